@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
@@ -31,7 +32,7 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) 
 	if len(values) != 0 {
 		blobs.ValuesDigest = fsm.DigestOf(values)
 	}
-	if registered.Splittable(s) {
+	if driver.Splittable(s) {
 		blobs.Shards = 1 << s.FRI.LogBlowup
 	}
 	return blobs, s, nil

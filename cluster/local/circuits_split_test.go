@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/driver"
 )
 
 // Each case has its own cluster, because the rates that the scheduler learns from a job decide whether it splits the next.
@@ -28,7 +28,7 @@ func TestRegisteredProofIsShared(t *testing.T) {
 	}
 	t.Run("a golden circuit, whose tables are too short for shards", func(t *testing.T) {
 		all := goldens(t)
-		i := slices.IndexFunc(all, func(g golden) bool { return registered.Splittable(g.system(t)) })
+		i := slices.IndexFunc(all, func(g golden) bool { return driver.Splittable(g.system(t)) })
 		if i < 0 {
 			t.Fatal("no golden circuit can be split")
 		}

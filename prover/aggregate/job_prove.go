@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 )
@@ -71,7 +72,8 @@ func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte,
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
 	}
-	job := k.loaded.job(run, o.Device)
+	job := driver.Job{Key: k.loaded.key, Policy: driver.BuiltIn} // the run has succeeded, so its rows need no diagnosis
+	job.Witness = func(driver.Mode) (*stark.Witness, error) { return k.loaded.witness(run, o.Device), nil }
 	job.Admit = func(m driver.Mode) (driver.Tidy, error) {
 		if !m.GPU {
 			o.Accelerator = nil
@@ -80,6 +82,9 @@ func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte,
 		return how.Begin, err // it also calls o.Begin
 	}
 	want.Proof, err = job.Prove(stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator})
+	if errors.Is(err, driver.ErrFault) || errors.Is(err, shard.ErrWrong) {
+		return nil, fmt.Errorf("%s accepts its children, but the proof is not valid: %w", k.listing.Name, err)
+	}
 	if err != nil {
 		return nil, err
 	}

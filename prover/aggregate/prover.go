@@ -92,7 +92,7 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
-	proof, err := l.job(run, o.Device).Prove(o)
+	proof, err := l.prove(run, o)
 	if err != nil {
 		return nil, err
 	}
@@ -140,12 +140,16 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 	return run, nil
 }
 
-// job describes the proof of a run to the driver. It needs no diagnosis, because the run has succeeded.
-func (l *loaded) job(run *program.Run, dev device.Device) *driver.Job {
-	return &driver.Job{Key: l.key, Policy: driver.BuiltIn, Witness: func(driver.Mode) (*stark.Witness, error) {
-		trace := l.Code.Trace(run.Memory, l.logRows, dev.For)
-		return &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{run.Public[:]}}, nil
-	}}
+// prove returns the encoded proof of a run. It neither verifies the proof nor assigns blame.
+func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
+	o.Consume = true
+	return driver.ProveUnchecked(l.key, l.witness(run, o.Device), o)
+}
+
+// witness returns a new copy of the trace of a run.
+func (l *loaded) witness(run *program.Run, dev device.Device) *stark.Witness {
+	trace := l.Code.Trace(run.Memory, l.logRows, dev.For)
+	return &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{run.Public[:]}}
 }
 
 // task is a node that is ready to run.

@@ -2,6 +2,7 @@ package driver
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -14,8 +15,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Policy says how far a circuit is trusted. Under every policy, a failure is first blamed on the witness if
-// Job.Diagnose finds a reason. It is then blamed on a GPU without helpers (shard.ErrWrong) if the CPU does better.
+// Policy says how far a circuit is trusted. Under every policy, a contradiction is first blamed on the witness if
+// Job.Diagnose finds a reason. A failure is then blamed on a GPU without helpers (shard.ErrWrong) if the CPU does better.
 type Policy uint8
 
 const (
@@ -26,7 +27,7 @@ const (
 	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
 	Local
 	// Tenant is for a user's circuit in a cluster, which may have no proof although every row is right. The
-	// voters would blame the device for that, so every proof is verified and every failure is repeated.
+	// voters would blame the device for that, so every proof is verified and every failure is diagnosed and repeated.
 	// Proving is deterministic: a second failure is ErrUnprovable, and a success shows an ErrFault.
 	Tenant
 )
@@ -52,15 +53,20 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split {
 		j.Group.Seat.vacate()
 	}
-	if j.Diagnose != nil {
-		if err := j.Diagnose(); err != nil {
-			return nil, err
-		}
+	satisfied, err := j.diagnose(first.spoiled)
+	if err != nil {
+		return nil, err
+	}
+	if j.Policy == Local { // the user has seen the stages once
+		o.Begin = nil
 	}
 	last, gpuAlone := first, m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
-		var err error
-		if last, err = j.attempt(j.choose(Mode{Frugal: o.Frugal}), o, j.Policy != Local); err != nil {
+		last, err = j.attempt(j.choose(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
+		if err == nil && !satisfied {
+			satisfied, err = j.diagnose(last.spoiled)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -70,11 +76,31 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	case failed && j.Policy == Local && !m.Split:
 		return nil, last.spoiled
 	case failed || !gpuAlone:
-		return nil, fmt.Errorf("%w, on this machine or on a helper: %w", ErrFault, first.spoiled)
+		return nil, fault(cmp.Or(last.spoiled, first.spoiled), m, satisfied)
 	case j.Policy == Local && bytes.Equal(last.proof, first.proof):
 		return last.proof, nil
 	}
 	return nil, BlameGPU(first.spoiled)
+}
+
+// diagnose checks the rows if they may explain a failure. It reports whether it has found them all valid.
+func (j *Job) diagnose(spoiled error) (satisfied bool, err error) {
+	if j.Diagnose == nil || j.Policy != Tenant && !errors.Is(spoiled, stark.ErrContradiction) {
+		return false, nil
+	}
+	err = j.Diagnose()
+	return err == nil, err
+}
+
+// fault returns the ErrFault for a proof in mode m.
+func fault(spoiled error, m Mode, satisfied bool) error {
+	if satisfied {
+		spoiled = fmt.Errorf("the witness satisfies the circuit, but %w", spoiled)
+	}
+	if m.Split {
+		return fmt.Errorf("%w, on this machine or on a helper: %w", ErrFault, spoiled)
+	}
+	return fmt.Errorf("%w: %w", ErrFault, spoiled)
 }
 
 // BlameGPU returns the error for a proof that a GPU has spoiled.

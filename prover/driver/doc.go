@@ -6,9 +6,9 @@
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
 //   - Shape predicts the memory of each Mode and chooses a mode. Cells predicts the work.
 //
-// A proof to which a GPU or a helper has contributed is always verified. A GPU is blamed only if the CPU
+// Job.Prove verifies every proof to which a GPU or a helper has contributed. A GPU is blamed only if the CPU
 // does better with the same witness, so that a bug or a false witness cannot cost a cluster its GPUs.
 //
-// Packages proving and aggregate wrap the driver in their promised APIs, and the command line calls it
-// directly. This package is not promised. It uses no clock and no files, and no goroutine outlives a call.
+// Packages proving and aggregate wrap the driver in their promised APIs, and the command line uses it to
+// choose a mode. This package is not promised. It uses no clock and no files, and no goroutine outlives a call.
 package driver

@@ -39,7 +39,7 @@ type Job struct {
 type Tidy = func(stark.Stage)
 
 // Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to
-// blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin also sees.
+// blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin sees unless the policy is Local.
 func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	mode := j.choose(Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil})
 	if j.Group != nil && !mode.Split {

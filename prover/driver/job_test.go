@@ -91,6 +91,11 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 	}
 	plan := shard.Plan{LogCrown: 1, LogGather: 2}
 	o := stark.Options{Device: device.NewCPU(1), Plan: plan, Force: c.lax, Stop: func() error { return c.stop }}
+	o.Begin = func(s stark.Stage) {
+		if policy == Local && len(modes) > 1 {
+			t.Errorf("the second attempt reports the stage %s", s)
+		}
+	}
 	if c.gpu != nil {
 		o.Accelerator = new(*c.gpu)
 	}
@@ -146,6 +151,7 @@ func TestRules(t *testing.T) {
 		"stopped":                     {trial{stop: errOwn, gpu: &fakeGPU{}}, gpu, nil, always(errOwn), nil},
 		"false witness":               {trial{brokenLoads: 2, diagnosis: errOwn}, cpu, nil, always(errOwn), nil},
 		"false witness on a GPU":      {trial{brokenLoads: 2, diagnosis: errOwn, gpu: &fakeGPU{}}, gpu, nil, always(errOwn), nil},
+		"no contradiction to explain": {trial{stop: system.ErrZeta, diagnosis: errOwn}, cpu, nil, errs{ErrFault, system.ErrZeta, errOwn}, nil},
 		"passing fault":               {trial{brokenLoads: 1}, cpu, tenant, errs{ErrFault, contradiction, ErrFault}, contradiction},
 		"CPU fails like the GPU":      {trial{brokenLoads: 2, gpu: &fakeGPU{}}, gpu, all, errs{ErrFault, contradiction, ErrUnprovable}, contradiction},
 		"zeta in a trace domain":      {trial{stop: system.ErrZeta}, cpu, tenant, errs{ErrFault, system.ErrZeta, ErrUnprovable}, system.ErrZeta},
@@ -170,6 +176,9 @@ func TestRules(t *testing.T) {
 				}
 				if c.cause != nil && (!strings.Contains(err.Error(), c.cause.Error()) || want == ErrFault && !errors.Is(err, c.cause)) {
 					t.Errorf("policy %d: %v lacks its cause", policy, err)
+				}
+				if want == ErrFault && strings.Contains(err.Error(), "on a helper") != c.first.Split {
+					t.Errorf("policy %d: %v in mode %+v", policy, err, c.first)
 				}
 				if plain, _, failed := (trial{}).prove(t, k, policy); failed != nil || err == nil && !c.lax && !bytes.Equal(proof, plain) {
 					t.Errorf("policy %d: the next proof, without faults, differs (%v)", policy, failed)

@@ -16,17 +16,22 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// liar changes the traces of a witness.
+// liar changes the traces of a witness the first times that they are made.
 type liar struct {
 	circuit.Witness
 	change func(traces []matrix.Matrix)
+	times  *int // left; always if nil
 }
 
 func (l liar) Traces() ([]matrix.Matrix, [][]field.Elem, error) {
 	traces, publics, err := l.Witness.Traces()
-	if err == nil {
-		l.change(traces)
+	if err != nil || l.times != nil && *l.times == 0 {
+		return traces, publics, err
 	}
+	if l.times != nil {
+		*l.times--
+	}
+	l.change(traces)
 	return traces, publics, err
 }
 
@@ -133,6 +138,26 @@ func TestBrokenAndOfAnotherStatement(t *testing.T) {
 		if !errors.As(err, &w) || w.Broken != broken {
 			t.Errorf("broken %v: %v", broken, err)
 		}
+	}
+}
+
+// TestFault: a machine that breaks the traces of a witness that is right does not blame the
+// witness.
+func TestFault(t *testing.T) {
+	f := fix(t)
+	p, err := Prepare(f.spec.Family, f.witness)
+	if err != nil {
+		t.Fatal(err)
+	}
+	once := 1
+	p.Witness = liar{Witness: p.Witness, change: add(0, 0), times: &once}
+	_, err = p.Prove(&f.keys, chain, options())
+	var w *InvalidWitness
+	if !errors.Is(err, ErrFault) || !errors.Is(err, stark.ErrContradiction) || errors.As(err, &w) {
+		t.Errorf("%v, want a fault", err)
+	}
+	if _, err := p.Prove(&f.keys, chain, options()); err != nil {
+		t.Errorf("the next attempt: %v", err)
 	}
 }
 

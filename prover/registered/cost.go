@@ -12,9 +12,6 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Cells counts the work of a proof; see driver.Cells.
-func Cells(s *system.System, logHeights []int) uint64 { return driver.Cells(s, logHeights) }
-
 // mostProofBytes bounds the size of a proof from above.
 func mostProofBytes(s *system.System, logHeights []int) int64 {
 	// A digest of Keccak's lanes is four varints, and a list begins with its length.

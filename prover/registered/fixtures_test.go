@@ -161,7 +161,7 @@ func options() proving.Options {
 func (t *task) whole() (*proving.Made, error) { return t.key.Make(t.spec, t.witness, options()) }
 
 // split proves with one helper, and cuts even small tables. It also returns the helper's journal.
-func (t *task) split() (made *proving.Made, helped []proving.Entry, err error) {
+func (t *task) split(helper *proving.Seat) (made *proving.Made, helped []proving.Entry, err error) {
 	here, there := net.Pipe()
 	o := options()
 	o.Plan = shard.Plan{LogCrown: 1, LogGather: 2}
@@ -170,7 +170,6 @@ func (t *task) split() (made *proving.Made, helped []proving.Entry, err error) {
 	go func(o proving.Options) {
 		defer close(done)
 		defer there.Close()
-		helper := new(proving.Seat)
 		defer helper.Release()
 		helperErr = t.key.Help(helper, there, t.spec, t.witness, o)
 		helped = helper.Journal()

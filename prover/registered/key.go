@@ -103,7 +103,7 @@ func (k *Key) MakeChecked(sp *spec.Spec, witness []byte, o proving.Options) (*pr
 	if err != nil {
 		return nil, err
 	}
-	return &proving.Made{Cells: Cells(k.custom.Sys, sp.LogHeights), File: &container.File{
+	return &proving.Made{Cells: driver.Cells(k.custom.Sys, sp.LogHeights), File: &container.File{
 		Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash, Field: sp.Field, Fingerprint: sp.Fingerprint,
 		Statement: bytes.Clone(in.statementFile), Proof: proof, // the caller overwrites the witness
 	}}, nil

@@ -9,9 +9,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
 )
 
 // The golden cases have all four hash suites, periodic columns, other round constants and other
@@ -35,11 +38,11 @@ func TestProofsEqualPlonky3s(t *testing.T) {
 			if made.Cells != task.job.Cost.Cells {
 				t.Errorf("%d cells, but %d were predicted", made.Cells, task.job.Cost.Cells)
 			}
-			made, helped, err := task.split()
+			made, helped, err := task.split(new(proving.Seat))
 			if err != nil || !bytes.Equal(made.File.Proof, want) {
 				t.Fatalf("the split proof differs from Plonky3's (%v)", err)
 			}
-			if !Splittable(task.sys) && len(helped) > 0 {
+			if !driver.Splittable(task.sys) && len(helped) > 0 {
 				t.Errorf("the helper did %d steps of a proof that cannot be split", len(helped))
 			}
 			shared += min(len(helped), 1)
@@ -87,12 +90,12 @@ func checkSplit(t *testing.T, task *task, shared bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, helped, err := task.split()
+	got, helped, err := task.split(new(proving.Seat))
 	if err != nil || !bytes.Equal(got.File.Encode(), want.File.Encode()) {
 		t.Fatalf("the split proof differs from the whole one (%v)", err)
 	}
-	if Splittable(task.sys) != shared || shared != (len(helped) > 0) {
-		t.Errorf("Splittable is %t and the helper did %d steps, want a split: %t", Splittable(task.sys), len(helped), shared)
+	if driver.Splittable(task.sys) != shared || shared != (len(helped) > 0) {
+		t.Errorf("Splittable is %t and the helper did %d steps, want a split: %t", driver.Splittable(task.sys), len(helped), shared)
 	}
 }
 
@@ -125,7 +128,7 @@ func TestTenantFaults(t *testing.T) {
 			if err != nil && strings.Contains(err.Error(), "123456789") {
 				t.Errorf("the error reveals a cell: %v", err)
 			}
-			_, _, err = task.split()
+			_, _, err = task.split(new(proving.Seat))
 			wantTenantFault(t, err, c.want)
 		})
 	}
@@ -142,6 +145,26 @@ func TestLoadRefusesFalseValues(t *testing.T) {
 	} {
 		_, err := blobs{body: b.body, values: values}.load()
 		wantTenantFault(t, err, want)
+	}
+}
+
+// No real transcript without a solution is known, so the test panics where the search would.
+func TestUnsolvableProofOfWork(t *testing.T) {
+	task, o := newScene(4).blobs().accept(t), options()
+	o.Begin = func(s stark.Stage) {
+		if s == stark.StageGrind {
+			panic(challenger.ErrUnsolvable)
+		}
+	}
+	_, err := task.key.Make(task.spec, task.witness, o)
+	wantTenantFault(t, err, "no field element solves the proof of work")
+}
+
+func TestFalseHelperIsNotTheTenantsFault(t *testing.T) {
+	task := newScene(6).blobs().accept(t)
+	_, _, err := task.split(&proving.Seat{Expanded: func(traces []matrix.Matrix) { traces[0].Row(3)[0] = 1 }})
+	if _, tenant := errors.AsType[*proving.InvalidWitness](err); tenant || !errors.Is(err, proving.ErrFault) {
+		t.Errorf("%v, want a fault of a machine", err)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/proving"
@@ -82,13 +83,9 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 		return nil, Job{}, err
 	}
 	normal, frugal := plannedBytes(s, in)
-	cost := proving.Cost{Cells: Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
+	cost := proving.Cost{Cells: driver.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
 	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
 }
-
-// Splittable reports whether several workers can share a proof. If such a job is given to several
-// workers all the same, the first one proves it alone.
-func Splittable(s *system.System) bool { return proving.Splittable(s) }
 
 // outline is what the cost of a job depends on.
 type outline struct {
@@ -148,7 +145,7 @@ func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
 	return st, cmp.Or(
 		s.CheckHeights(st.LogHeights),
 		atMost("bytes that the proof can have", mostProofBytes(s, st.LogHeights), MaxProofBytes),
-		atMost("cells of work", int64(Cells(s, st.LogHeights)), MaxCells),
+		atMost("cells of work", int64(driver.Cells(s, st.LogHeights)), MaxCells),
 		atMost("bytes of the statement and the traces", witnessBytes(s, file, st.LogHeights), MaxAttachedBytes),
 	)
 }

@@ -9,10 +9,10 @@ import (
 
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -107,7 +107,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	usage.Wall += grind
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
-	s.fastest = faster(s.fastest, Usage{Wall: usage.Wall, Cells: registered.Cells(&withGrinding, logHeights)})
+	s.fastest = faster(s.fastest, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
 	return usage, err
 }
 

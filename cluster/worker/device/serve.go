@@ -112,7 +112,7 @@ type server struct {
 	costs proving.Predictor
 	warm  bool  // it has proved a sample
 	wrong error // with a sample: every task is answered with it, for the leader to hear
-	// fastest is the time of the fastest sample, and its work as registered.Cells counts it.
+	// fastest is the time of the fastest sample, and its work as driver.Cells counts it.
 	fastest Usage
 
 	seat    proving.Seat

@@ -183,29 +183,23 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 		return traces, nil
 	}
 	watch.Begin("read")
+	traces, err := read()
+	if err != nil {
+		return nil, err
+	}
 	custom, err := proving.NewCustom(s, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer custom.Release()
 	o.Begin = NotifyAll(tidy, watch.Begin)
-	job := driver.Job{
-		Key: custom.Key, Policy: driver.Local,
-		Witness: func(driver.Mode) (*stark.Witness, error) {
-			traces, err := read()
-			if err != nil {
-				return nil, err
-			}
-			return driver.NewWitness(s, st, traces, seed), nil
-		},
-		Diagnose: func() error {
-			watch.Begin("check")
-			traces, err := read()
-			if err != nil {
-				return err
-			}
-			return custom.Diagnose(st, traces, nil)
-		},
+	proof, contradiction := custom.ProveChecked(st, traces, seed, o)
+	if !errors.Is(contradiction, stark.ErrContradiction) {
+		return proof, contradiction
 	}
-	return job.Prove(o)
+	watch.Begin("check")
+	if traces, err = read(); err != nil {
+		return nil, err
+	}
+	return nil, cmp.Or(custom.Diagnose(st, traces, nil), contradiction)
 }
