@@ -153,6 +153,7 @@
     allow(unused)
 )]
 
+mod api;
 mod call;
 mod debug_text;
 mod driver;

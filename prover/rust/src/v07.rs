@@ -3,27 +3,6 @@
 //! The functions return the proof itself, as those of Plonky3 0.7 do. They are otherwise used as
 //! the [crate's example](crate#example) shows.
 
-/// The crates of this release, under the names that the modules in `release` use.
-mod p3 {
-    pub(super) use p3_air_07 as air;
-    pub(super) use p3_baby_bear_07 as baby_bear;
-    pub(super) use p3_batch_stark_07 as batch_stark;
-    pub(super) use p3_challenger_07 as challenger;
-    pub(super) use p3_commit_07 as commit;
-    pub(super) use p3_dft_07 as dft;
-    pub(super) use p3_field_07 as field;
-    pub(super) use p3_fri_07 as fri;
-    pub(super) use p3_keccak_07 as keccak;
-    pub(super) use p3_koala_bear_07 as koala_bear;
-    pub(super) use p3_lookup_07 as lookup;
-    pub(super) use p3_matrix_07 as matrix;
-    pub(super) use p3_maybe_rayon_07 as maybe_rayon;
-    pub(super) use p3_merkle_tree_07 as merkle_tree;
-    pub(super) use p3_monty_31_07 as monty_31;
-    pub(super) use p3_symmetric_07 as symmetric;
-    pub(super) use p3_uni_stark_07 as uni_stark;
-}
-
 #[path = "release/api_07.rs"]
 mod api;
 #[path = "release/batch.rs"]
@@ -36,6 +15,8 @@ mod expressions;
 mod hiding;
 #[path = "release/known.rs"]
 mod known;
+#[path = "release/p3_07.rs"]
+mod p3;
 #[path = "release/pcs.rs"]
 mod pcs;
 #[path = "release/table.rs"]

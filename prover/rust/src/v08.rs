@@ -2,27 +2,6 @@
 //!
 //! The [crate's example](crate#example) shows a whole program.
 
-/// The crates of this release, under the names that the modules in `release` use.
-mod p3 {
-    pub(super) use p3_air_08 as air;
-    pub(super) use p3_baby_bear_08 as baby_bear;
-    pub(super) use p3_batch_stark_08 as batch_stark;
-    pub(super) use p3_challenger_08 as challenger;
-    pub(super) use p3_commit_08 as commit;
-    pub(super) use p3_dft_08 as dft;
-    pub(super) use p3_field_08 as field;
-    pub(super) use p3_fri_08 as fri;
-    pub(super) use p3_keccak_08 as keccak;
-    pub(super) use p3_koala_bear_08 as koala_bear;
-    pub(super) use p3_lookup_08 as lookup;
-    pub(super) use p3_matrix_08 as matrix;
-    pub(super) use p3_maybe_rayon_08 as maybe_rayon;
-    pub(super) use p3_merkle_tree_08 as merkle_tree;
-    pub(super) use p3_monty_31_08 as monty_31;
-    pub(super) use p3_symmetric_08 as symmetric;
-    pub(super) use p3_uni_stark_08 as uni_stark;
-}
-
 #[path = "release/api_08.rs"]
 mod api;
 #[path = "release/batch.rs"]
@@ -35,6 +14,8 @@ mod expressions;
 mod hiding;
 #[path = "release/known.rs"]
 mod known;
+#[path = "release/p3_08.rs"]
+mod p3;
 #[path = "release/pcs.rs"]
 mod pcs;
 #[path = "release/table.rs"]

@@ -3,27 +3,6 @@
 //! They are used as the [crate's example](crate#example) shows. The module was written against
 //! 0.9.0-rc.2, whose proofs have the format of 0.8.
 
-/// The crates of this release, under the names that the modules in `release` use.
-mod p3 {
-    pub(super) use p3_air_09 as air;
-    pub(super) use p3_baby_bear_09 as baby_bear;
-    pub(super) use p3_batch_stark_09 as batch_stark;
-    pub(super) use p3_challenger_09 as challenger;
-    pub(super) use p3_commit_09 as commit;
-    pub(super) use p3_dft_09 as dft;
-    pub(super) use p3_field_09 as field;
-    pub(super) use p3_fri_09 as fri;
-    pub(super) use p3_keccak_09 as keccak;
-    pub(super) use p3_koala_bear_09 as koala_bear;
-    pub(super) use p3_lookup_09 as lookup;
-    pub(super) use p3_matrix_09 as matrix;
-    pub(super) use p3_maybe_rayon_09 as maybe_rayon;
-    pub(super) use p3_merkle_tree_09 as merkle_tree;
-    pub(super) use p3_monty_31_09 as monty_31;
-    pub(super) use p3_symmetric_09 as symmetric;
-    pub(super) use p3_uni_stark_09 as uni_stark;
-}
-
 #[path = "release/api_08.rs"]
 mod api;
 #[path = "release/batch.rs"]
@@ -36,6 +15,8 @@ mod expressions;
 mod hiding;
 #[path = "release/known.rs"]
 mod known;
+#[path = "release/p3_09.rs"]
+mod p3;
 #[path = "release/pcs.rs"]
 mod pcs;
 #[path = "release/table.rs"]

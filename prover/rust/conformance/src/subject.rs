@@ -28,6 +28,10 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
     [
         v07::ENTRIES,
         v08::ENTRIES,
+        #[cfg(feature = "exhaustive")]
+        v07::EXHAUSTIVE_ENTRIES,
+        #[cfg(feature = "exhaustive")]
+        v08::EXHAUSTIVE_ENTRIES,
         v08::HIDING_ENTRIES,
         v09::HIDING_ENTRIES,
     ]

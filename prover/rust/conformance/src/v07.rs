@@ -1,31 +1,12 @@
 //! What is particular to Plonky3 0.7.0.
 
-/// The crates of this release, under the names that the shared modules use.
-mod p3 {
-    pub(super) use p3_air_07 as air;
-    pub(super) use p3_baby_bear_07 as baby_bear;
-    pub(super) use p3_batch_stark_07 as batch_stark;
-    pub(super) use p3_challenger_07 as challenger;
-    pub(super) use p3_commit_07 as commit;
-    pub(super) use p3_dft_07 as dft;
-    pub(super) use p3_field_07 as field;
-    pub(super) use p3_fri_07 as fri;
-    pub(super) use p3_keccak_07 as keccak;
-    pub(super) use p3_koala_bear_07 as koala_bear;
-    pub(super) use p3_lookup_07 as lookup;
-    pub(super) use p3_matrix_07 as matrix;
-    pub(super) use p3_maybe_rayon_07 as maybe_rayon;
-    pub(super) use p3_merkle_tree_07 as merkle_tree;
-    pub(super) use p3_poseidon2_07 as poseidon2;
-    pub(super) use p3_symmetric_07 as symmetric;
-    pub(super) use p3_uni_stark_07 as uni_stark;
-    pub(super) use rpp_p3::v07::Prover;
-}
-
 #[path = "release/air.rs"]
 mod air;
 #[path = "release/hashes.rs"]
 mod hashes;
+#[allow(unused_imports)]
+#[path = "../../src/release/p3_07.rs"]
+mod p3;
 #[path = "release/provers.rs"]
 mod provers;
 #[path = "release/subject.rs"]
@@ -35,7 +16,9 @@ use crate::case::Scheme;
 use crate::subject::Entry;
 use p3::fri::FriParameters;
 use p3::uni_stark::StarkConfig;
+use p3_poseidon2_07 as poseidon2;
 use provers::entry;
+use rpp_p3::v07::Prover;
 
 /// Returns the number of threads on which this release proves.
 pub(crate) fn threads() -> usize {
@@ -67,33 +50,34 @@ fn outcome<T>(value: T) -> Result<T, String> {
     Ok(value)
 }
 
+/// The command `families` needs the first four entries.
 pub(crate) const ENTRIES: &[Entry] = &[
-    entry!(V07, Uni, KoalaBear4, Poseidon2),
     entry!(V07, Batch, KoalaBear4, Poseidon2),
+    entry!(V07, Batch, KoalaBear4, Keccak),
+    entry!(V07, Batch, KoalaBear5, Poseidon2),
+    entry!(V07, Batch, KoalaBear5, Keccak),
+    entry!(V07, Uni, KoalaBear4, Keccak),
+    entry!(V07, Uni, BabyBear4, Poseidon2W16),
+    entry!(V07, Batch, BabyBear4, KeccakBytes),
+];
+
+#[cfg(feature = "exhaustive")]
+pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
+    entry!(V07, Uni, KoalaBear4, Poseidon2),
     entry!(V07, Uni, KoalaBear4, Poseidon2W16),
     entry!(V07, Batch, KoalaBear4, Poseidon2W16),
-    entry!(V07, Uni, KoalaBear4, Keccak),
-    entry!(V07, Batch, KoalaBear4, Keccak),
     entry!(V07, Uni, KoalaBear4, KeccakBytes),
     entry!(V07, Batch, KoalaBear4, KeccakBytes),
     entry!(V07, Uni, BabyBear4, Poseidon2),
     entry!(V07, Batch, BabyBear4, Poseidon2),
-    entry!(V07, Uni, BabyBear4, Poseidon2W16),
     entry!(V07, Batch, BabyBear4, Poseidon2W16),
     entry!(V07, Uni, BabyBear4, Keccak),
     entry!(V07, Batch, BabyBear4, Keccak),
     entry!(V07, Uni, BabyBear4, KeccakBytes),
-    entry!(V07, Batch, BabyBear4, KeccakBytes),
     entry!(V07, Uni, KoalaBear5, Poseidon2),
-    entry!(V07, Batch, KoalaBear5, Poseidon2),
-    #[cfg(feature = "exhaustive")]
     entry!(V07, Uni, KoalaBear5, Poseidon2W16),
-    #[cfg(feature = "exhaustive")]
     entry!(V07, Batch, KoalaBear5, Poseidon2W16),
     entry!(V07, Uni, KoalaBear5, Keccak),
-    entry!(V07, Batch, KoalaBear5, Keccak),
-    #[cfg(feature = "exhaustive")]
     entry!(V07, Uni, KoalaBear5, KeccakBytes),
-    #[cfg(feature = "exhaustive")]
     entry!(V07, Batch, KoalaBear5, KeccakBytes),
 ];

@@ -3,22 +3,22 @@
 use std::borrow::Cow;
 use std::cell::Cell;
 
-use super::p3_air::{Air, AirBuilder, BaseAir, ExtensionBuilder, WindowAccess};
-use super::p3_batch_stark::{ProverData, StarkInstance};
-use super::p3_challenger::{HashChallenger, SerializingChallenger32};
-use super::p3_commit::ExtensionMmcs;
-use super::p3_dft::Radix2Bowers;
-use super::p3_field::PrimeCharacteristicRing;
-use super::p3_field::extension::BinomialExtensionField;
-use super::p3_fri::{FriParameters, TwoAdicFriPcs};
-use super::p3_keccak::Keccak256Hash;
-use super::p3_lookup::InteractionBuilder;
-use super::p3_matrix::dense::RowMajorMatrix;
-use super::p3_merkle_tree::MerkleTreeMmcs;
-use super::p3_symmetric::{CompressionFunctionFromHasher, SerializingHasher};
-use super::p3_uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
+use super::p3::air::{Air, AirBuilder, BaseAir, ExtensionBuilder, WindowAccess};
+use super::p3::batch_stark::{ProverData, StarkInstance};
+use super::p3::challenger::{HashChallenger, SerializingChallenger32};
+use super::p3::commit::ExtensionMmcs;
+use super::p3::dft::Radix2Bowers;
+use super::p3::field::PrimeCharacteristicRing;
+use super::p3::field::extension::BinomialExtensionField;
+use super::p3::fri::{FriParameters, TwoAdicFriPcs};
+use super::p3::keccak::Keccak256Hash;
+use super::p3::lookup::InteractionBuilder;
+use super::p3::matrix::dense::RowMajorMatrix;
+use super::p3::merkle_tree::MerkleTreeMmcs;
+use super::p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
+use super::p3::uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
 
-pub type F = super::p3_koala_bear::KoalaBear;
+pub type F = super::p3::koala_bear::KoalaBear;
 pub type Trees<V> = MerkleTreeMmcs<
     V,
     u8,

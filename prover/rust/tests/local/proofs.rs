@@ -5,9 +5,9 @@ use serde::Serialize;
 use super::circuits::{
     Config, Counter, Done, F, ON_PREPROCESSED, PLAIN, PREPROCESSED, Port, ROWS, config,
 };
-use super::p3_batch_stark::{self, BatchProof};
-use super::p3_field::PrimeCharacteristicRing;
-use super::p3_uni_stark::{self, Proof};
+use super::p3::batch_stark::{self, BatchProof};
+use super::p3::field::PrimeCharacteristicRing;
+use super::p3::uni_stark::{self, Proof};
 use super::rpp;
 use crate::isolation::{Isolated, assert_outcomes};
 
@@ -26,7 +26,7 @@ fn proofs_equal_upstream() {
                 rpp::prove::<Config, Counter>(&config, &PLAIN, trace(), &publics).done(),
                 prover.prove(&config, &PLAIN, trace(), &publics).unwrap(),
             ],
-            p3_uni_stark::prove(&config, &PLAIN, trace(), &publics).done(),
+            uni_stark::prove(&config, &PLAIN, trace(), &publics).done(),
         );
 
         let (air, data) = (&PREPROCESSED, Counter::setup(&config));
@@ -39,7 +39,7 @@ fn proofs_equal_upstream() {
         ON_PREPROCESSED.set(None);
         assert_same::<Proof<Config>>(
             [first, second],
-            p3_uni_stark::prove_with_preprocessed(&config, air, trace(), &publics, data).done(),
+            uni_stark::prove_with_preprocessed(&config, air, trace(), &publics, data).done(),
         );
 
         // The traces are large enough for huge pages and for the extension in place.
@@ -56,7 +56,7 @@ fn proofs_equal_upstream() {
                 rpp::prove_batch(&config, &instances, &data).done(),
                 prover.prove_batch(&config, &instances, &data).unwrap(),
             ],
-            p3_batch_stark::prove_batch(&config, &instances, &data).done(),
+            batch_stark::prove_batch(&config, &instances, &data).done(),
         );
         assert_outcomes([7, 0, 0]);
     });

@@ -11,6 +11,17 @@ use crate::layout::{self, Part};
 pub struct Counts(BTreeMap<&'static str, BTreeMap<String, usize>>);
 
 const FEATURES: &str = "Cases by feature";
+const TYPES: &str = "Cases by types";
+
+/// The releases, kinds, fields and hash suites of which every pair must occur in a plain case.
+const PAIRED: [&[&str]; 4] = [
+    &["V07", "V08"],
+    &["Uni", "Batch"],
+    &["KoalaBear4", "KoalaBear5", "BabyBear4"],
+    &["Poseidon2", "Poseidon2W16", "Keccak", "KeccakBytes"],
+];
+/// The other fields, each of which must occur in a plain case.
+const UNPAIRED: [&str; 3] = ["KoalaBear8", "BabyBear5", "BabyBear8"];
 
 impl Counts {
     pub fn add(&mut self, section: &'static str, label: impl Into<String>, count: usize) {
@@ -33,19 +44,34 @@ impl Counts {
             "{:?} {:?} {:?} {:?}{salt}",
             types.release, case.kind, types.field, types.suite
         );
-        self.add("Cases by types", label, 1);
+        self.add(TYPES, label, 1);
         for (label, present) in features(case, parts) {
             self.add(FEATURES, label, present.into());
         }
     }
 
     /// Returns the features that no case had.
-    pub fn missing_features(&self) -> Vec<&str> {
+    pub fn missing_features(&self) -> Vec<String> {
         let features = self.0.get(FEATURES).into_iter().flatten();
         features
             .filter(|(_, count)| **count == 0)
-            .map(|(label, _)| label.as_str())
+            .map(|(label, _)| label.clone())
             .collect()
+    }
+
+    /// Returns the pairs of `PAIRED` and the fields of `UNPAIRED` that no case had.
+    pub fn missing_types(&self) -> Vec<String> {
+        let mut missing = Vec::from(UNPAIRED.map(|field| vec![field]));
+        for (index, names) in PAIRED.iter().enumerate() {
+            for other in PAIRED[index + 1..].concat() {
+                missing.extend(names.iter().map(|&name| vec![name, other]));
+            }
+        }
+        for label in self.0.get(TYPES).into_iter().flat_map(BTreeMap::keys) {
+            let present: Vec<_> = label.split(' ').collect();
+            missing.retain(|names| !names.iter().all(|name| present.contains(name)));
+        }
+        missing.iter().map(|names| names.join(" with ")).collect()
     }
 
     pub fn print(&self) {

@@ -100,7 +100,10 @@ pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
     }
 
     run.counts.print();
-    let missing = run.counts.missing_features();
+    let mut missing = run.counts.missing_features();
+    if !test.hides {
+        missing.extend(run.counts.missing_types());
+    }
     if failures > 0 {
         return Err(format!("{failures} of {cases} cases failed."));
     }

@@ -8,11 +8,11 @@ use super::p3::field::extension::{BinomialExtensionField, QuinticTrinomialExtens
 use super::p3::keccak::{Keccak256Hash, KeccakF};
 use super::p3::koala_bear::{self, KoalaBear, Poseidon2KoalaBear};
 use super::p3::merkle_tree::MerkleTreeMmcs;
-use super::p3::poseidon2::ExternalLayerConstants;
 use super::p3::symmetric::{
     CompressionFunctionFromHasher, CryptographicPermutation, PaddingFreeSponge, SerializingHasher,
     TruncatedPermutation,
 };
+use super::poseidon2::ExternalLayerConstants;
 use crate::case::{Constants, Scheme};
 
 /// Names the base field of an extension.

@@ -52,7 +52,7 @@ macro_rules! entry {
             let prepared = subject::prepare!($kind, case, pcs);
             move |request: Request<'_>| match request {
                 Request::UpstreamProof(_) => provers::prove!($kind, prepared),
-                Request::EngineProof(_) => provers::prove!($kind, prepared, p3::Prover::local()),
+                Request::EngineProof(_) => provers::prove!($kind, prepared, Prover::local()),
                 Request::Verify(bytes) => subject::verify!($kind, prepared, bytes),
             }
         })
