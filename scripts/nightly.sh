@@ -2,6 +2,7 @@
 # Runs the checks that take too long for every change, keeps their logs, and reports the results:
 #   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
 #   scripts/nightly.sh report
+# A run of steps that are chosen by NAME is kept in the folder partial, and does not count as a night.
 # Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
 # log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of
 # its checks. 'report' shows the last three nights. It exits with 0 only if all three ran and
@@ -35,7 +36,7 @@ run() {
   [ $# -gt 0 ] || set -- "${steps[@]}"
   local night=$nights/$today failed=0 step name start verdict known chosen=()
   for step; do
-    for known in "${steps[@]}"; do [ "${known%%=*}" != "$step" ] || step=$known; done
+    for known in "${steps[@]}"; do [ "${known%%=*}" != "$step" ] || step=$known night=$nights/partial; done
     [[ $step == *=* ]] || { echo "nightly: there is no step '$step'; the steps are: ${steps[*]%%=*}" >&2; exit 2; }
     chosen+=("$step")
   done

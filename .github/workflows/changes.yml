@@ -24,8 +24,7 @@ jobs:
       - uses: ./.github/actions/tools
       - run: .ci/run ${{ matrix.steps }}
 
-  # This job does what a newcomer does, with only Go, git and make, and without root. '.ci/run test'
-  # would fail on these runners, because it permits no skipped test, and one test needs cgroup version 1.
+  # This job does what a newcomer does, with only Go, git and make, and without root.
   platforms:
     strategy:
       fail-fast: false

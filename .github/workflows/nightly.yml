@@ -25,6 +25,15 @@ jobs:
         if: always()
         with: {name: 'logs-${{ strategy.job-index }}', path: nightly}
 
+  # '.ci/run test' permits no skipped test, but these runners lack the cgroup version 1 that one test needs.
+  test:
+    runs-on: ubuntu-24.04
+    container: {image: 'rust:1-bookworm', options: --privileged --init}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/tools
+      - run: .ci/prepare test && make test
+
   macos:
     runs-on: macos-15
     steps:

@@ -9,8 +9,11 @@ import (
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/identity/identitytest"
 	"rpp-node/prover/spec"
 )
+
+func init() { identitytest.SealCheaply() }
 
 // A recovery keeps the circuits whose blobs are in the backup, and takes the chain from the job of a family.
 func TestRecoverKeepsCircuits(t *testing.T) {

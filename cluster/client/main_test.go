@@ -9,12 +9,19 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/identity/identitytest"
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/testenv"
 )
+
+func init() {
+	identitytest.SealCheaply()
+	testenv.UseRecordedNonces()
+}
 
 // deviceEnv makes the test program act as the device process of a worker.
 const deviceEnv = "RPP_TEST_DEVICE"

@@ -28,6 +28,7 @@ import (
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/testenv"
 )
 
 // world is a cluster under test, with its clients.
@@ -73,6 +74,14 @@ func (d ruled) Run(ctx context.Context, t *worker.Task, begin func(string)) (*wo
 		return nil, err
 	}
 	return r, nil
+}
+
+// Calibrate proves no samples outside gates, because only gates depend on the speed of a device.
+func (d ruled) Calibrate(ctx context.Context, sample string) (float64, error) {
+	if testenv.InGate() {
+		return d.Device.Calibrate(ctx, sample)
+	}
+	return alike{}.Calibrate(ctx, sample)
 }
 
 // crash is what a device reports whose process ended.

@@ -185,14 +185,15 @@ func scriptUntil(ts *testscript.TestScript, neg bool, args []string) {
 	pattern := regexp.MustCompile("(?m)" + args[0])
 	path, err := exec.LookPath(args[1])
 	ts.Check(err)
-	for end := time.Now().Add(processPatience); ; time.Sleep(50 * time.Millisecond) {
+	// Each try starts a process, so the pauses grow with the wait.
+	for began := time.Now(); ; time.Sleep(50*time.Millisecond + min(time.Since(began)/4, time.Second/2)) {
 		cmd := exec.Command(path, args[2:]...)
 		cmd.Dir, cmd.Env = ts.Getenv("WORK"), scriptEnv(ts)
 		out, err := cmd.CombinedOutput()
 		if err == nil && pattern.Match(out) {
 			return
 		}
-		if time.Now().After(end) {
+		if time.Since(began) > processPatience {
 			ts.Fatalf("no %q within %s; last: %v\n%s", args[0], processPatience, err, out)
 		}
 	}

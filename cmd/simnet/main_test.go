@@ -9,9 +9,15 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/cluster/identity/identitytest"
 	"rpp-node/cmd/simnet/internal/summary"
 	"rpp-node/prover/testenv"
 )
+
+func init() {
+	identitytest.SealCheaply()
+	testenv.UseRecordedNonces()
+}
 
 // TestMain is the process of a device as well: embedded clusters start this program.
 func TestMain(m *testing.M) {

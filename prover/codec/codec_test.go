@@ -169,12 +169,13 @@ func TestDigests(t *testing.T) {
 
 // TestEveryCut refuses a proof after any number of its bytes, and one byte too many.
 func TestEveryCut(t *testing.T) {
+	var memory codec.Memory
 	for _, s := range samples(t) {
 		if len(s.bin) > 12000 || testing.Short() && len(s.bin) > 3000 {
 			continue
 		}
 		for at := range s.bin {
-			if _, err := s.format.Decode(s.bin[:at], len(s.bin)); !errors.Is(err, codec.ErrTruncated) {
+			if _, err := s.format.DecodeIn(&memory, s.bin[:at], len(s.bin)); !errors.Is(err, codec.ErrTruncated) {
 				t.Fatalf("%s: %d of %d bytes: %v", s.name, at, len(s.bin), err)
 			}
 		}
@@ -219,6 +220,8 @@ func TestCanonical(t *testing.T) {
 // TestNoProofIsDecodedTwice: whatever single bit of a proof is changed, decoding fails or
 // gives a value that is written as the changed bytes.
 func TestNoProofIsDecodedTwice(t *testing.T) {
+	var memory codec.Memory
+	var b []byte
 	for _, s := range samples(t) {
 		if s.name != "batch/bb-p2w16_batch.json" && s.name != "fib3_kk_d5_small" && s.name != "range_p2_d5_small" {
 			continue
@@ -228,9 +231,9 @@ func TestNoProofIsDecodedTwice(t *testing.T) {
 			step = 7
 		}
 		for at := 0; at < 8*len(s.bin); at += step {
-			b := bytes.Clone(s.bin)
+			b = append(b[:0], s.bin...)
 			b[at/8] ^= 1 << (at % 8)
-			if p, err := s.format.Decode(b, len(b)); err == nil && !bytes.Equal(s.format.Encode(nil, p), b) {
+			if p, err := s.format.DecodeIn(&memory, b, len(b)); err == nil && !bytes.Equal(s.format.Encode(make([]byte, 0, len(b)), p), b) {
 				t.Fatalf("%s: bit %d: decoded, but encoded otherwise", s.name, at)
 			}
 		}

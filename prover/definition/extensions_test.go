@@ -8,8 +8,11 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
+
+func init() { testenv.UseRecordedNonces() }
 
 func TestRandomCircuitsOverLargerExtensions(t *testing.T) {
 	for seed := range uint64(30) {

@@ -12,6 +12,8 @@ import (
 	"rpp-node/prover/verifier"
 )
 
+func init() { testenv.UseRecordedNonces() }
+
 // TestForgedClaims shows each false claim about a quorum that a liar has made a proof of, and
 // why the verifier refuses it. `make test-manipulation` runs it; TestNeverProvable tries those
 // of all families.
