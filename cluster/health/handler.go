@@ -102,14 +102,20 @@ func (p pages) page(action identity.Action, show func(http.ResponseWriter, *http
 func (p pages) node(w http.ResponseWriter, _ *http.Request, scope identity.Scope) {
 	facts := p.Node.Facts()
 	facts.Devices = append([]Device{}, facts.Devices...)
+	backend := p.Tracker.report(p.Node.Backend())
 	if scope != identity.All {
 		for i := range facts.Devices {
 			facts.Devices[i].Running = ""
 		}
+		for i, r := range backend.Recovery {
+			if r.What != "prover" { // A repaired artifact is named by its digest, and may be another tenant's.
+				backend.Recovery[i].Detail = ""
+			}
+		}
 	}
 	write(w, http.StatusOK, NodeStatus{
 		Node:    facts,
-		Backend: map[string]Backend{backendName: p.Tracker.report(p.Node.Backend())},
+		Backend: map[string]Backend{backendName: backend},
 		Health:  p.judge(), Now: p.Now().UnixMilli(),
 	})
 }

@@ -399,6 +399,9 @@ func TestPagesAskForRights(t *testing.T) {
 			if status != want {
 				t.Errorf("%s by %s: status %d, want %d", path, role, status, want)
 			}
+			if named := strings.Contains(body, "fetched the key"); named != (path == "/status/node" && scope == identity.All) {
+				t.Errorf("%s by %s: a repaired artifact is named: %v", path, role, named)
+			}
 			shown := strings.Contains(body, `"running": "ef`) || strings.Contains(body, `"running": "09"`) || strings.Contains(body, `"job": "09"`)
 			if isStatus := strings.HasPrefix(path, "/status/"); shown != (isStatus && scope == identity.All) {
 				t.Errorf("%s by %s: jobs shown: %v", path, role, shown)
