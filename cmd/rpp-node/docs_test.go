@@ -96,7 +96,7 @@ func parses(t *testing.T, file, line string) int {
 	}
 	var c commands
 	var out bytes.Buffer
-	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {})
+	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {}, skipOtherCommands(words[1:])...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func TestReadmeMakesACluster(t *testing.T) {
 	if len(blocks) < 2 {
 		t.Fatalf("%d blocks, want one that makes a cluster and one that proves", len(blocks))
 	}
-	found, build := strings.CutPrefix(blocks[0], "go build -o bin/ ./cmd/rpp-node\n")
+	found, build := strings.CutPrefix(blocks[0], "make build\n")
 	if commands := strings.Count(blocks[0], "\n"); !build || commands > 5 {
 		t.Errorf("%d commands from nothing to a cluster, want at most 5, the first to build:\n%s", commands, blocks[0])
 	}
