@@ -72,8 +72,7 @@ func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte,
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
 	}
-	job := driver.Job{Key: k.loaded.key, Policy: driver.BuiltIn} // the run has succeeded, so its rows need no diagnosis
-	job.Witness = func(driver.Mode) (*stark.Witness, error) { return k.loaded.witness(run, o.Device), nil }
+	job := k.loaded.job(run, o.Device, driver.BuiltIn)
 	job.Admit = func(m driver.Mode) (driver.Tidy, error) {
 		if !m.GPU {
 			o.Accelerator = nil

@@ -140,10 +140,14 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 	return run, nil
 }
 
-// prove returns the encoded proof of a run. It neither verifies the proof nor assigns blame.
+// prove returns the encoded proof of a run, for a caller outside a cluster.
 func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
-	o.Consume = true
-	return driver.ProveUnchecked(l.key, l.witness(run, o.Device), o)
+	return l.job(run, o.Device, driver.Local).Prove(o)
+}
+
+// job describes the proof of a run. The run has succeeded, so its rows need no diagnosis.
+func (l *loaded) job(run *program.Run, dev device.Device, policy driver.Policy) *driver.Job {
+	return &driver.Job{Key: l.key, Policy: policy, Witness: func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }}
 }
 
 // witness returns a new copy of the trace of a run.

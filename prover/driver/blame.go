@@ -20,10 +20,10 @@ import (
 type Policy uint8
 
 const (
-	// BuiltIn is for the families and the programs of aggregates. Every valid witness has a proof, so any
+	// BuiltIn is for the families and a cluster's aggregates. Every valid witness has a proof, so any
 	// other failure is an ErrFault.
 	BuiltIn Policy = iota
-	// Local is for a user's circuit on the user's machine. The CPU's proof or error is final, because our
+	// Local is for a user's circuit or aggregate on the user's machine. The CPU's proof or error is final, because our
 	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
 	Local
 	// Tenant is for a user's circuit in a cluster, which may have no proof although every row is right. The
