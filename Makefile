@@ -7,7 +7,7 @@ export GOFLAGS := $(shell GOFLAGS='$(GOFLAGS)'; . .ci/env 2> /dev/null; echo "$$
 export CGO_ENABLED := 0
 
 # These targets mostly run the compiler, which is faster if it collects garbage less often.
-check lint kernels compat licence-check vuln generate: export GOGC = 400
+check lint kernels licence-check vuln generate: export GOGC = 400
 
 # How long each fuzz target runs.
 FUZZTIME ?= 5s
@@ -89,10 +89,11 @@ release-check: ## check that a release is reproducible, signed and installable, 
 	.ci/release
 
 .PHONY: compat
-compat: ## check that the Go API, commands, JSON, protocol, metrics and stored data of each release still work
+compat: build ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
 	go run ./cmd/tools/compat
-	go test -run '^TestCompat' ./cmd/rpp-node
-	GATE=1 go test -run '^TestDataOfReleasesOpen$$' ./cluster/local
+	go test -vet=off -run '^TestCompat' ./cmd/rpp-node
+	GATE=1 go test -vet=off -run '^TestDataOfReleasesOpen$$' ./cluster/local
+	.ci/rust compat
 
 .PHONY: test-manipulation
 test-manipulation: ## forge quorums and manipulate proofs of every family, and show why each attempt is rejected

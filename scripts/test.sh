@@ -36,6 +36,9 @@ cd "$(dirname "$0")/.."
 . .ci/skips
 collect_skips
 code=0
+# Packages without tests are left out, because go test would compile them and their dependencies.
+tested=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+read -ra packages <<< "$(tr '\n' ' ' <<< "$tested")"
 # 'make check' and 'make lint' run vet. Tests have small heaps, so the garbage collector would run
 # all the time with the default GOGC. Tests of clusters mostly wait, so more of them run than there are cores.
 slots=$(($(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN) + 2))
