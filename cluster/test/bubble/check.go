@@ -124,6 +124,11 @@ func (c *Cluster) finish() error {
 	if !c.conf.Jobs {
 		return nil
 	}
+	for _, j := range c.voters[0].current.Load().allJobs() {
+		if j.Release != nil && c.checkReceipts(j) != nil {
+			return errors.New("not waiting for the jobs to end, because a release is invalid") // checkJobs has the details.
+		}
+	}
 	var stuck []string
 	done := func() bool {
 		stuck = nil
@@ -221,6 +226,11 @@ func (c *Cluster) checkStates() error {
 	return errors.Join(errs...)
 }
 
+func (l *life) allJobs() (jobs []*fsm.Job) {
+	l.machine.View(func(s *fsm.State) { jobs, _ = s.Jobs(fsm.Filter{}, 0, 1000) })
+	return jobs
+}
+
 func (c *Cluster) checkJobs() error {
 	if !c.conf.Jobs {
 		return nil
@@ -228,9 +238,7 @@ func (c *Cluster) checkJobs() error {
 	var errs []error
 	for _, v := range c.voters {
 		l := v.current.Load()
-		var jobs []*fsm.Job
-		l.machine.View(func(s *fsm.State) { jobs, _ = s.Jobs(fsm.Filter{}, 0, 1000) })
-		for _, j := range jobs {
+		for _, j := range l.allJobs() {
 			if j.Release == nil {
 				continue
 			}

@@ -30,7 +30,7 @@ type stores struct {
 }
 
 const (
-	cacheBytes    = 256 << 10
+	cacheBytes    = 8 << 20 // Pebble charges the memtables to the block cache, so it must be much larger.
 	memTableBytes = 256 << 10
 )
 

@@ -38,12 +38,9 @@ func Run(conf Config, crashes, rounds int) (r Report, err error) {
 	}
 	r.Lost, _ = c.lost() // CheckAll has told
 	r.Jobs = map[fsm.JobState]int{}
-	c.voters[0].current.Load().machine.View(func(s *fsm.State) {
-		jobs, _ := s.Jobs(fsm.Filter{}, 0, 1000)
-		for _, j := range jobs {
-			r.Jobs[j.State]++
-		}
-	})
+	for _, j := range c.voters[0].current.Load().allJobs() {
+		r.Jobs[j.State]++
+	}
 	return r, err
 }
 
