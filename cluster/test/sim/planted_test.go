@@ -29,7 +29,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			return Seams{NoSync: func(voter int) bool { return voter != 1 }}
 		}, lost},
 		{"clients are answered before anything is committed", 0, func() Seams { return Seams{AckEarly: true} }, lost},
-		{"artifacts are acknowledged before they are synced", 0, func() Seams { return Seams{LaxStore: true} }, stuck},
+		{"artifacts are acknowledged before they are synced", 15, func() Seams { return Seams{LaxStore: true} }, stuck},
 		{"a receipt is signed without verifying", 0, func() Seams {
 			return Seams{Verify: func(bool) bool { return true }}
 		}, unverified},
@@ -46,7 +46,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 		{"a leader forgets resident parts", 0, func() Seams {
 			return Seams{Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return forgetful{s} }}
 		}, says("answers")},
-		{"a stale fence is accepted", 0, func() Seams {
+		{"a stale fence is accepted", 71, func() Seams {
 			return Seams{Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return credulous{s, map[place]scheduler.Fence{}} }}
 		}, says("is heard")},
 		{"fences repeat", 0, func() Seams {
@@ -57,7 +57,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 		}, says("is leased to")},
 		{"any lease opens the witness of any job", 0, func() Seams { return Seams{MayRead: anyJob} }, says("witness of another job")},
 		{"a witness can be read after the lease", 0, func() Seams { return Seams{MayRead: forever()} }, says("true, want false")},
-		{"a new member is taken for an earlier one", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+		{"a new member is taken for an earlier one", 65, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
 			if j, ok := e.(scheduler.WorkerJoined); ok {
 				j.Newcomer = false
 				return j
@@ -73,7 +73,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			}
 			return e
 		}), says("is quarantined")},
-		{"the quarantine of a node is ignored", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+		{"the quarantine of a node is ignored", 48, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
 			if _, ok := e.(scheduler.WorkerQuarantined); ok {
 				return scheduler.Tick{}
 			}
