@@ -30,8 +30,13 @@ func openCircuit(tb testing.TB, name string) (*system.System, error) {
 	})
 }
 
-// batchVectors loads every provable vector of batch2.
+var loadedVectors []batchVector
+
+// batchVectors loads every provable vector of batch2 once. Tests must not change the vectors.
 func batchVectors(tb testing.TB) []batchVector {
+	if loadedVectors != nil {
+		return loadedVectors
+	}
 	var index []struct{ Name, Instance string }
 	vectors.JSON(tb, "batch2/index.json", &index)
 	var out []batchVector
@@ -52,6 +57,7 @@ func batchVectors(tb testing.TB) []batchVector {
 	if len(out) != len(index)-1 {
 		tb.Fatalf("%d of %d vectors loaded", len(out), len(index))
 	}
+	loadedVectors = out
 	return out
 }
 
