@@ -1,4 +1,4 @@
-package ledger
+package ledger_test
 
 import (
 	"errors"
@@ -6,23 +6,24 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/chain/account"
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/circuit/ledger"
 )
 
 // segments are two of one block of six transactions.
-func segments(t *testing.T) (f *Family, all []*Witness, whole *Witness) {
+func segments(t *testing.T) (f *ledger.Family, all []*ledger.Witness, whole *ledger.Witness) {
 	t.Helper()
-	f = New(Family{Name: "state", Format: "rpp-witness-state-1", Magic: "rpp-wstt", Block: true, Variants: []Variant{
+	f = ledger.New(ledger.Family{Name: "state", Format: "rpp-witness-state-1", Magic: "rpp-wstt", Block: true, Variants: []ledger.Variant{
 		{Name: "segment-4", Transactions: 4, Segment: true}, {Name: "block-512", Transactions: 512},
 	}})
-	b, err := f.Variants[0].draw(3, 2, 1, nil)
-	if err != nil {
-		t.Fatal(err)
+	s := newScene(t) // The proposer has no account until the end of the block.
+	people := []*person{s.person(1, 1000), s.person(2, 1000), s.person(3, 1000), s.person(4, 1000), s.person(9, 0)}
+	for i := range 6 {
+		s.pay(people[i%4], people[i%4+1].address, 5)
 	}
-	b.head.Proposer = account.AddressOf(gadget.Digest{1}) // who has no account until the end
-	whole = f.Variants[1].Open(b.accounts, b.head, b.transfers)
-	if all, err = f.Variants[0].OpenBlock(b.accounts, b.head, b.transfers, 4); err != nil || len(all) != 2 {
+	whole = f.Variants[1].Open(s.accounts, s.head, s.list)
+	all, err := f.Variants[0].OpenBlock(s.accounts, s.head, s.list, 4)
+	if err != nil || len(all) != 2 {
 		t.Fatalf("%d segments: %v", len(all), err)
 	}
 	return f, all, whole
@@ -51,23 +52,23 @@ func TestSegmentsBindTheirPublics(t *testing.T) {
 		if err := c.Check(traces, v.Lists(&p)); err != nil {
 			t.Fatal(err)
 		}
-		for name, change := range map[string]func(*Segment){
-			"prior":        func(s *Segment) { s.Prior[7] ^= 1 },
-			"carried":      func(s *Segment) { s.Carried.Lo ^= 1 },
-			"carried high": func(s *Segment) { s.Carried.Hi ^= 1 << 63 },
-			"last":         func(s *Segment) { s.Last = !s.Last },
+		for name, change := range map[string]func(*ledger.Segment){
+			"prior":        func(s *ledger.Segment) { s.Prior[7] ^= 1 },
+			"carried":      func(s *ledger.Segment) { s.Carried.Lo ^= 1 },
+			"carried high": func(s *ledger.Segment) { s.Carried.Hi ^= 1 << 63 },
+			"last":         func(s *ledger.Segment) { s.Last = !s.Last },
 		} {
 			other := p
 			if change(&other.Segment); c.Check(traces, v.Lists(&other)) == nil {
 				t.Errorf("last %v: %s is not bound", w.Segment.Last, name)
 			}
 		}
-		values := v.Lists(&p)[PublicTable]
+		values := v.Lists(&p)[ledger.PublicTable]
 		if got, err := v.DecodePublics(values); err != nil || got != p {
 			t.Errorf("%+v, %v", got, err)
 		}
 		values[len(values)-1] = gadget.Field.FromUint(2)
-		if _, err := v.DecodePublics(values); !errors.Is(err, ErrPublics) {
+		if _, err := v.DecodePublics(values); !errors.Is(err, ledger.ErrPublics) {
 			t.Errorf("last = 2: %v", err)
 		}
 	}
@@ -85,7 +86,7 @@ func TestSegmentWitnesses(t *testing.T) {
 	whole.Segment, all[0].Segment = all[0].Segment, nil
 	all[1].Segment.Carried = gadget.U128{Hi: math.MaxUint64, Lo: math.MaxUint64}
 	for _, w := range append(all, whole) {
-		if _, err := f.DecodeJSON(w.AppendJSON(nil)); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), "segment") {
+		if _, err := f.DecodeJSON(w.AppendJSON(nil)); !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), "segment") {
 			t.Errorf("%s: %v", w.Variant, err)
 		}
 	}
