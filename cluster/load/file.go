@@ -18,6 +18,9 @@ const Format = "rpp-load-1"
 // ErrFormat is wrapped by every error about what was read.
 var ErrFormat = errors.New("cannot be read as " + Format)
 
+// ErrSimulation is wrapped by every error about a load and a fleet that cannot be simulated.
+var ErrSimulation = errors.New("cannot be simulated")
+
 type header struct {
 	Format  string   `json:"format"`
 	FromMS  int64    `json:"from_ms"`

@@ -19,8 +19,8 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/votekey"
 	"rpp-node/prover/circuit/gadget"
 )
@@ -94,7 +94,7 @@ func readFiles(t *testing.T, dir string) {
 				return err
 			}
 			defer f.Close()
-			_, _, err = evidence.Verify(f)
+			_, _, err = incident.VerifyBundle(f)
 			return err
 		},
 		"5.validator": func(file string) error {

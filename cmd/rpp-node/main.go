@@ -18,7 +18,6 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/admin"
-	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
 	"rpp-node/cmd/rpp-node/internal/bench"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -69,12 +68,12 @@ type commands struct {
 	Audit    admin.AuditCmd       `cmd:"" group:"investigate" help:"Show, export and verify a node's audit log."`
 	Evidence incident.EvidenceCmd `cmd:"" group:"investigate" help:"Collect or verify a signed archive of a cluster's state."`
 
-	Demo      demo.Cmd           `cmd:"" group:"local" help:"Prove and verify a sample of every circuit family."`
-	Prove     offline.ProveCmd   `cmd:"" group:"local" help:"Prove a witness, or the traces of your own circuit."`
-	Aggregate aggregatecmd.Cmd   `cmd:"" group:"local" help:"Turn any number of proofs into one proof."`
-	Verify    offline.VerifyCmd  `cmd:"" group:"local" help:"Verify a proof file offline."`
-	Witness   offline.WitnessCmd `cmd:"" group:"local" help:"Create sample witnesses and check witnesses."`
-	GPU       devices.GPUCmd     `cmd:"" group:"local" name:"gpu" help:"List and test the GPUs of this machine."`
+	Demo      demo.Cmd             `cmd:"" group:"local" help:"Prove and verify a sample of every circuit family."`
+	Prove     offline.ProveCmd     `cmd:"" group:"local" help:"Prove a witness, or the traces of your own circuit."`
+	Aggregate offline.AggregateCmd `cmd:"" group:"local" help:"Turn any number of proofs into one proof."`
+	Verify    offline.VerifyCmd    `cmd:"" group:"local" help:"Verify a proof file offline."`
+	Witness   offline.WitnessCmd   `cmd:"" group:"local" help:"Create sample witnesses and check witnesses."`
+	GPU       devices.GPUCmd       `cmd:"" group:"local" name:"gpu" help:"List and test the GPUs of this machine."`
 
 	Circuits offline.CircuitsCmd `cmd:"" group:"develop" help:"List, export, inspect and sample circuits."`
 	Interop  offline.InteropCmd  `cmd:"" group:"develop" help:"Prove and verify rpp-circuit-1 files."`

@@ -109,8 +109,8 @@ var parts = []part{
 		{79, "Every action leaves an audit record, and a modified record is detected", []string{"cluster/local.TestAuditLogs", "store/audit.TestVerifyFindsEveryChange"}, ""},
 		{80, "Nobody gets access without a certificate or a token", []string{"cluster/local.TestOutsiders", "cluster/api.TestEveryRouteAsksForTheRight"}, ""},
 		{81, "Dangerous commands can be configured to require two approvals", []string{"cluster/fsm.TestDualControl", "cmd/rpp-node/testdata/script/control.txt"}, ""},
-		{82, "One command creates a signed evidence archive", []string{"cmd/rpp-node/internal/evidence.TestBundle"}, ""},
-		{83, "The events between two points in time can be exported", []string{"cmd/rpp-node/internal/incident.TestFigures", "cmd/rpp-node/internal/evidence.TestBundle"}, ""},
+		{82, "One command creates a signed evidence archive", []string{"cmd/rpp-node/internal/incident.TestBundle"}, ""},
+		{83, "The events between two points in time can be exported", []string{"cmd/rpp-node/internal/incident.TestFigures", "cmd/rpp-node/internal/incident.TestBundle"}, ""},
 	}},
 	{"Capacity", []row{
 		{84, "The benefit of an additional device can be predicted before it is bought", []string{"make gate-capacity", "cmd/rpp-node/internal/capacity.TestAssumedTimes"}, ""},

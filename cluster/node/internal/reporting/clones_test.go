@@ -1,4 +1,4 @@
-package reporting
+package reporting_test
 
 import (
 	"crypto/rand"
@@ -7,12 +7,13 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/internal/reporting"
 )
 
 func TestTwins(t *testing.T) {
 	at := time.UnixMilli(1_700_000_000_000)
-	run := func(after time.Duration) Instance {
-		i, err := NewInstance(at.Add(after), rand.Reader)
+	run := func(after time.Duration) reporting.Instance {
+		i, err := reporting.NewInstance(at.Add(after), rand.Reader)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -22,9 +23,9 @@ func TestTwins(t *testing.T) {
 	id := fsm.NodeID{1}
 
 	// Started again: at once taken, and sure when the former run would have spoken.
-	var w Clones
+	var w reporting.Clones
 	for _, s := range []struct {
-		i    Instance
+		i    reporting.Instance
 		at   time.Duration
 		sure bool
 	}{{first, 0, true}, {first, 2, true}, {second, 3, false}, {second, 5, false}, {second, 7, true}, {third, 60, true}} {
@@ -34,9 +35,9 @@ func TestTwins(t *testing.T) {
 	}
 
 	// Two at the same time, heard in either order: the later one is told.
-	for _, order := range [][]Instance{{first, second, first, second, first}, {second, first, second, first, second}} {
-		var w Clones
-		refused := map[Instance]int{}
+	for _, order := range [][]reporting.Instance{{first, second, first, second, first}, {second, first, second, first, second}} {
+		var w reporting.Clones
+		refused := map[reporting.Instance]int{}
 		for k, i := range order {
 			if _, err := w.Observe(id, i, at.Add(time.Duration(k)*time.Second)); fault.Is(err, fault.CodeTwin) {
 				refused[i]++

@@ -1,4 +1,4 @@
-package telemetry
+package telemetry_test
 
 import (
 	"log/slog"
@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/prover/circuit/consensus"
 )
 
@@ -18,7 +19,7 @@ func TestRefusedByTheCluster(t *testing.T) {
 		{"witness", "consensus", "quorum"}, {"witness", "pruning", "witness"}, {"worker", "consensus", "worker"},
 	} {
 		var log strings.Builder
-		n := &Telemetry{Metrics: metrics.New(metrics.Options{}), Self: &self.Self{Log: slog.New(slog.NewTextHandler(&log, nil))}}
+		n := &telemetry.Telemetry{Metrics: metrics.New(metrics.Options{}), Self: &self.Self{Log: slog.New(slog.NewTextHandler(&log, nil))}}
 		j := &fsm.Job{ID: fsm.JobID{7}, Epoch: 3}
 		j.Family = c.family
 		n.LeaderObserver().Refused(c.what, j)
@@ -46,10 +47,10 @@ func TestWitnessTamper(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s: accepted", want)
 		}
-		if got := WitnessTamper("consensus", err); got != want {
+		if got := telemetry.WitnessTamper("consensus", err); got != want {
 			t.Errorf("%v counts as %s, want %s", err, got, want)
 		}
-		if got := WitnessTamper("pruning", err); got != "witness" {
+		if got := telemetry.WitnessTamper("pruning", err); got != "witness" {
 			t.Errorf("of another family it counts as %s", got)
 		}
 	}

@@ -1,9 +1,10 @@
 package capacity
 
 import (
-	"errors"
 	"fmt"
 	"time"
+
+	"rpp-node/cluster/load"
 )
 
 const (
@@ -19,9 +20,6 @@ const (
 	rivalsMax = 5000
 )
 
-// ErrInput is wrapped by every error about a load and a fleet that cannot be simulated.
-var ErrInput = errors.New("cannot be simulated")
-
 func refuse(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrInput, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", load.ErrSimulation, fmt.Sprintf(format, args...))
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/merkle"
@@ -13,7 +13,7 @@ import (
 
 // aggregate restarts the killed worker, and has the cluster make one sealed aggregate of the proofs of the built-in
 // families. The samples are unrelated, so they are not linked. It also returns the number of nodes.
-func (d *demo) aggregate(ctx context.Context) (*aggregatecmd.Result, uint64, error) {
+func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64, error) {
 	req := &rppv1.SubmitAggregationRequest{Seal: merkle.Poseidon2.String()}
 	for _, j := range d.jobs {
 		if j.own == nil {
@@ -42,6 +42,6 @@ func (d *demo) aggregate(ctx context.Context) (*aggregatecmd.Result, uint64, err
 	if err != nil {
 		return nil, 0, err
 	}
-	stated, err := aggregatecmd.Verify(aggregate.SetOf(d.as.Membership.ChainID), file)
+	stated, err := offline.VerifyAggregate(aggregate.SetOf(d.as.Membership.ChainID), file)
 	return stated, uint64(ended.Nodes), err
 }

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/validator"
@@ -30,14 +30,14 @@ const (
 
 // demoResult is what the demo prints.
 type demoResult struct {
-	Verdict   string               `json:"verdict"`
-	Seconds   float64              `json:"seconds"`
-	Killed    []string             `json:"killed"`
-	Leader    string               `json:"leader"`
-	Released  uint64               `json:"released"` // without the nodes of the aggregate
-	Jobs      []demoOutcome        `json:"jobs"`
-	Nodes     uint64               `json:"aggregate_nodes,omitempty"`
-	Aggregate *aggregatecmd.Result `json:"aggregate,omitempty"`
+	Verdict   string                   `json:"verdict"`
+	Seconds   float64                  `json:"seconds"`
+	Killed    []string                 `json:"killed"`
+	Leader    string                   `json:"leader"`
+	Released  uint64                   `json:"released"` // without the nodes of the aggregate
+	Jobs      []demoOutcome            `json:"jobs"`
+	Nodes     uint64                   `json:"aggregate_nodes,omitempty"`
+	Aggregate *offline.AggregateResult `json:"aggregate,omitempty"`
 }
 
 // demoOutcome is how one job came out.

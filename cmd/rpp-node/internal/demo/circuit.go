@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
@@ -30,7 +30,7 @@ const (
 
 // submitCircuit writes the files of a user's circuit, registers the circuit and submits its job.
 func (d *demo) submitCircuit(ctx context.Context, seed uint64) error {
-	files := owncircuit.FilesAt(filepath.Join(d.dir, circuitName))
+	files := offline.CircuitFilesAt(filepath.Join(d.dir, circuitName))
 	if err := files.WriteSample(circuitLogRows, seed); err != nil {
 		return err
 	}
@@ -52,15 +52,15 @@ func (d *demo) submitCircuit(ctx context.Context, seed uint64) error {
 }
 
 // ownJob is the input of a job of a user's circuit.
-type ownJob struct{ owncircuit.Files }
+type ownJob struct{ offline.CircuitFiles }
 
 // compare verifies the job's proof, makes the proof again, and records the results in o.
 func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error {
-	s, _, err := owncircuit.ReadCircuit(j.Circuit)
+	s, _, err := offline.ReadCircuit(j.Circuit)
 	if err != nil {
 		return err
 	}
-	st, err := owncircuit.ReadStatement(j.Statement, s)
+	st, err := offline.ReadStatement(j.Statement, s)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 		return err
 	}
 	defer key.Release()
-	traces, err := fileio.ReadSized(j.Traces, owncircuit.FilePrefix, definition.MaxTracesBytes, func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
+	traces, err := fileio.ReadSized(j.Traces, offline.CircuitFilePrefix, definition.MaxTracesBytes, func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
 		return definition.TraceFile{Data: f, Size: size}.Read(s, st.LogHeights, dev.For)
 	})
 	if err != nil {

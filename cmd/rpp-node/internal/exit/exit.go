@@ -12,7 +12,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/load"
-	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/air"
 	"rpp-node/prover/bundle"
@@ -90,7 +89,7 @@ var kinds = []struct {
 	{"E100-rejected", Rejected, is(ErrRejected)},
 	{"E215-configuration", Usage, as[*config.Error]},
 	{"E220-load-file", Usage, is(load.ErrFormat)},
-	{"E221-simulation", Usage, is(capacity.ErrInput)},
+	{"E221-simulation", Usage, is(load.ErrSimulation)},
 	{"E301-start-up", StartUp, as[startUpError]},
 	{"E216-no-identity", Usage, func(err error) bool {
 		return errors.Is(err, datadir.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)

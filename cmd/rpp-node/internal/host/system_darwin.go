@@ -12,6 +12,9 @@ const (
 	SetTermios = unix.TIOCSETA
 )
 
+// maxrssBytes is the unit of the peak resident size that getrusage reports.
+const maxrssBytes = 1
+
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
 	size, err := unix.SysctlUint64("hw.memsize")

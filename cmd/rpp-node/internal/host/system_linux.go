@@ -12,6 +12,9 @@ const (
 	SetTermios = unix.TCSETS
 )
 
+// maxrssBytes is the unit of the peak resident size that getrusage reports.
+const maxrssBytes = 1024
+
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
 	var info unix.Sysinfo_t

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
@@ -38,7 +37,7 @@ func TestCollectedPathsGetDistinctNames(t *testing.T) {
 	if err := os.Symlink("b/logs", filepath.Join(dir, "link")); err != nil {
 		t.Fatal(err)
 	}
-	m := &evidence.Manifest{}
+	m := &Manifest{}
 	for _, path := range []string{"a/logs", "b/logs/", "a/logs/..", "link", "a/logs/x", "b/logs/x"} {
 		if err := addPath(m, dir+"/"+path); err != nil {
 			t.Fatal(err)

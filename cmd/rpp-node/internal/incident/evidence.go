@@ -21,7 +21,6 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -66,7 +65,7 @@ func (c *evidenceCollectCmd) Run(e *cli.Env) error {
 }
 
 // pack signs and writes a bundle.
-func pack(e *cli.Env, to *caller.Caller, m *evidence.Manifest, out string, asJSON bool) error {
+func pack(e *cli.Env, to *caller.Caller, m *Manifest, out string, asJSON bool) error {
 	if err := fileio.WriteStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
 		return err
 	}
@@ -79,7 +78,7 @@ func pack(e *cli.Env, to *caller.Caller, m *evidence.Manifest, out string, asJSO
 
 // collect asks every voter. One that does not answer is no reason to have nothing: what it
 // said instead is in its place.
-func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest) (*evidence.Manifest, error) {
+func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest) (*Manifest, error) {
 	s, err := remote.ClusterStatus(ctx, to)
 	if err != nil {
 		return nil, err
@@ -92,7 +91,7 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 	if err != nil {
 		return nil, err
 	}
-	m := &evidence.Manifest{Cluster: s.Cluster, MadeMS: time.Now().UnixMilli(), By: to.Identity.URI()}
+	m := &Manifest{Cluster: s.Cluster, MadeMS: time.Now().UnixMilli(), By: to.Identity.URI()}
 	for name, value := range map[string]any{
 		"cluster/status.json": output.ProtoJSON(s), "cluster/incidents.json": output.ProtoJSON(incidents.Msg), "cluster/quarantine.json": output.ProtoJSON(quarantine.Msg),
 	} {
@@ -133,7 +132,7 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 const nodePatience = time.Minute
 
 // addPath adds a file, or all regular files below a folder, under files/ and its own name.
-func addPath(m *evidence.Manifest, path string) error {
+func addPath(m *Manifest, path string) error {
 	path, err := filepath.Abs(path) // Now . and .. have names too.
 	if err != nil {
 		return err
@@ -164,9 +163,9 @@ func addPath(m *evidence.Manifest, path string) error {
 }
 
 // freeName returns name, or name-2, name-3 and so on if the bundle has a file or folder of that name.
-func freeName(m *evidence.Manifest, name string) string {
+func freeName(m *Manifest, name string) string {
 	free := name
-	taken := func(f evidence.File) bool { return strings.HasPrefix(f.Name+"/", free+"/") }
+	taken := func(f File) bool { return strings.HasPrefix(f.Name+"/", free+"/") }
 	for n := 2; slices.ContainsFunc(m.Files, taken); n++ {
 		free = fmt.Sprintf("%s-%d", name, n)
 	}
@@ -192,8 +191,8 @@ func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
 		return err
 	}
 	defer f.Close()
-	m, who, err := evidence.Verify(f)
-	if errors.Is(err, evidence.ErrBundle) {
+	m, who, err := VerifyBundle(f)
+	if errors.Is(err, ErrBundle) {
 		return fmt.Errorf("%w: %s: %w", exit.ErrRejected, c.File, err)
 	}
 	if err != nil {

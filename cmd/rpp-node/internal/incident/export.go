@@ -16,7 +16,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -128,7 +127,7 @@ func jobsOf(ctx context.Context, to *caller.Caller, family string, from, until i
 // maxExportedProofs bounds the proofs of an export: the table names them all.
 const maxExportedProofs = 200
 
-func addJobs(ctx context.Context, to *caller.Caller, m *evidence.Manifest, jobs []*rppv1.Job) error {
+func addJobs(ctx context.Context, to *caller.Caller, m *Manifest, jobs []*rppv1.Job) error {
 	var b bytes.Buffer
 	t := csv.NewWriter(&b)
 	_ = t.Write([]string{"job", "state", "accepted", "finished", "proof", "made by", "code", "reason"}) // Flush tells its error
@@ -152,7 +151,7 @@ func addJobs(ctx context.Context, to *caller.Caller, m *evidence.Manifest, jobs 
 }
 
 // addTables writes the audit logs once more, for spreadsheets.
-func addTables(m *evidence.Manifest) error {
+func addTables(m *Manifest) error {
 	for _, f := range m.Files {
 		name, ok := strings.CutSuffix(f.Name, "/audit.jsonl")
 		if !ok {

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"time"
 
-	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 )
@@ -41,8 +40,8 @@ func logExcerpt(name string, from, until int64) ([]byte, error) {
 			out.Write(lines.Bytes())
 			out.WriteByte('\n')
 		}
-		if out.Len() > evidence.MaxFileBytes {
-			return nil, exit.UsageError(fmt.Errorf("%s: the lines in that period exceed %d MiB; shorten the period with --from and --to", name, evidence.MaxFileBytes>>20))
+		if out.Len() > MaxFileBytes {
+			return nil, exit.UsageError(fmt.Errorf("%s: the lines in that period exceed %d MiB; shorten the period with --from and --to", name, MaxFileBytes>>20))
 		}
 	}
 	if err := lines.Err(); err != nil {

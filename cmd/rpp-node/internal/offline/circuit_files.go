@@ -1,11 +1,18 @@
 package offline
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"io"
 
+	"rpp-node/cluster/caller"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // fitsMachine refuses work that needs more memory than the machine or its container has.
@@ -24,4 +31,75 @@ func describeProtocol(s *system.System) string {
 		kind = "hiding " + kind
 	}
 	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
+}
+
+// CircuitFilePrefix begins a definition, a statement and a traces file.
+const CircuitFilePrefix = "RPP"
+
+// CircuitFiles names the three files of one proof.
+type CircuitFiles struct{ Circuit, Statement, Traces string }
+
+// CircuitFilesAt returns the names that the Rust crate gives to the files of one call.
+func CircuitFilesAt(stem string) CircuitFiles {
+	return CircuitFiles{stem + ".circuit", stem + ".statement", stem + ".traces"}
+}
+
+// readDefinition reads a definition file.
+func readDefinition(name string) (*system.System, error) {
+	s, err := fileio.ReadSized(name, CircuitFilePrefix, definition.MaxBytes, definition.Read)
+	return s, explainHiding(err)
+}
+
+// ReadStatement reads a statement file, and checks that it fits the circuit.
+func ReadStatement(name string, s *system.System) (*verifier.Statement, error) {
+	return fileio.ReadSized(name, CircuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
+		st, err := definition.ReadStatement(f, size, s)
+		return st, explainHiding(err)
+	})
+}
+
+// explainHiding adds the remedy to an error that wraps system.ErrHiding.
+func explainHiding(err error) error {
+	switch {
+	case !errors.Is(err, system.ErrHiding):
+		return err
+	case errors.Is(err, system.ErrHeights):
+		return fmt.Errorf("%w; raise the table's height to at least that many rows, or lower the queries", err)
+	}
+	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
+}
+
+// ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts.
+func ReadCircuit(name string) (*system.System, *caller.Circuit, error) {
+	s, err := readDefinition(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	circuit, err := caller.CircuitOf(s)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return s, circuit, nil
+}
+
+// Request reads the files, and checks that they belong together. The traces are mapped, and must not be used
+// after a call of free.
+func (f CircuitFiles) Request() (r caller.CircuitRequest, free func(), err error) {
+	s, circuit, err := ReadCircuit(f.Circuit)
+	if err != nil {
+		return r, nil, err
+	}
+	st, err := ReadStatement(f.Statement, s)
+	if err != nil {
+		return r, nil, err
+	}
+	traces, free, err := fileio.Map(f.Traces, CircuitFilePrefix, definition.MaxTracesBytes)
+	if err != nil {
+		return r, nil, err
+	}
+	if err := (definition.TraceFile{Data: bytes.NewReader(traces), Size: int64(len(traces))}).CheckHeader(s, st.LogHeights); err != nil {
+		free()
+		return r, nil, fmt.Errorf("%s: %w", f.Traces, err)
+	}
+	return caller.CircuitRequest{Circuit: circuit, Statement: definition.EncodeStatement(st), Traces: traces}, free, nil
 }

@@ -9,7 +9,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/estimate"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/key"
@@ -93,7 +92,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	s, err := owncircuit.ReadDefinition(c.Circuit)
+	s, err := readDefinition(c.Circuit)
 	if err != nil {
 		return err
 	}
@@ -125,7 +124,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 // preprocessed columns give.
 func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, error) {
 	if c.Statement != "" {
-		return owncircuit.ReadStatement(c.Statement, s)
+		return ReadStatement(c.Statement, s)
 	}
 	var heights []int
 	for i := range s.Circuit.Tables {

@@ -2,11 +2,21 @@ package offline
 
 import (
 	"fmt"
+	"io"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // circuitsSampleCmd writes files that stand in for a user's own circuit.
@@ -29,7 +39,7 @@ func (c *circuitsSampleCmd) Run(e *cli.Env) error {
 	if c.LogRows < 1 || c.LogRows > maxSampleLogRows {
 		return exit.UsageError(fmt.Errorf("--log-rows: %d, but it must be from 1 to %d", c.LogRows, maxSampleLogRows))
 	}
-	f := owncircuit.FilesAt(c.Name)
+	f := CircuitFilesAt(c.Name)
 	if err := f.WriteSample(c.LogRows, c.Seed); err != nil {
 		return err
 	}
@@ -37,4 +47,47 @@ func (c *circuitsSampleCmd) Run(e *cli.Env) error {
 		return output.WriteJSON(e.Out, map[string]string{"circuit": f.Circuit, "statement": f.Statement, "traces": f.Traces})
 	}
 	return output.Line(e.Out, 0, "wrote %s, %s and %s: a Fibonacci sequence in 2^%d rows", f.Circuit, f.Statement, f.Traces, c.LogRows)
+}
+
+// WriteSample writes the files of a proof that a Fibonacci sequence, which begins with the seed and 1,
+// ends with a stated number. The definition is the same for every seed and height.
+func (f CircuitFiles) WriteSample(logRows int, seed uint64) error {
+	s, err := sampleSystem()
+	if err != nil {
+		return err
+	}
+	base := s.Ext.Base
+	trace := matrix.Matrix{Values: make([]field.Elem, 0, 2<<logRows), Width: 2}
+	for a, b := base.FromUint(seed), base.FromUint(1); len(trace.Values) < 2<<logRows; a, b = b, base.Add(a, b) {
+		trace.Values = append(trace.Values, a, b)
+	}
+	first, last := trace.Values[0], trace.Values[len(trace.Values)-1]
+	st := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{{first, last}}}
+	if err := fileio.Write(f.Circuit, definition.Encode(s)); err != nil {
+		return err
+	}
+	if err := fileio.Write(f.Statement, definition.EncodeStatement(st)); err != nil {
+		return err
+	}
+	return fileio.WriteStream(f.Traces, func(w io.Writer) error { return definition.WriteTraces(w, []matrix.Matrix{trace}) })
+}
+
+// sampleSystem has parameters that pass the default floors of a cluster and of 'rpp-node verify'.
+func sampleSystem() (*system.System, error) {
+	base := field.KoalaBear
+	b := air.NewBuilder(base, "fibonacci", 2, 2)
+	b.When(b.First(), func() {
+		b.AssertEqual(b.Main(0), b.Public(0))
+		b.AssertEqual(b.Main(1), b.Const(1))
+	})
+	b.When(b.Transition(), func() {
+		b.AssertEqual(b.Next(0), b.Main(1))
+		b.AssertEqual(b.Next(1), b.Main(0).Add(b.Main(1)))
+	})
+	b.When(b.Last(), func() { b.AssertEqual(b.Main(1), b.Public(1)) })
+	params := fri.Params{LogBlowup: 2, MaxLogArity: 2, NumQueries: 100, QueryPoWBits: 8}
+	protocol := system.DefaultProtocol(merkle.Poseidon2, params)
+	protocol.Format, protocol.Kind = system.Format08, system.Uni
+	packed := lookup.Pack(&air.Circuit{Field: base, Tables: []air.Table{b.Table()}}, []lookup.Rules{{}})
+	return system.NewCustom(packed, field.ExtOf(base, 5), merkle.Poseidon2, params, protocol)
 }

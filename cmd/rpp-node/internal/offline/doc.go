@@ -1,6 +1,6 @@
 // Package offline implements the commands that prove and verify on this machine, without a cluster:
-// prove, verify, witness, circuits, interop, pipe and the hidden participant.
+// prove, verify, aggregate, witness, circuits, interop, pipe and the hidden participant.
 //
-// The benchmarks, the demo and the validator commands use its exported functions to load witnesses,
-// run a proof and print public values.
+// Other commands use its exported functions to load witnesses, read the files of a user's own
+// circuit, run a proof, verify an aggregate and print public values.
 package offline

@@ -13,7 +13,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
@@ -66,11 +65,11 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	secrecy.SilenceDumpSignals()
-	s, err := owncircuit.ReadDefinition(c.Circuit)
+	s, err := readDefinition(c.Circuit)
 	if err != nil {
 		return err
 	}
-	st, err := owncircuit.ReadStatement(c.Statement, s)
+	st, err := ReadStatement(c.Statement, s)
 	if err != nil {
 		return err
 	}
@@ -167,7 +166,7 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	file, err := fileio.OpenSized(c.Traces, owncircuit.FilePrefix, definition.MaxTracesBytes)
+	file, err := fileio.OpenSized(c.Traces, CircuitFilePrefix, definition.MaxTracesBytes)
 	if err != nil {
 		return nil, err
 	}

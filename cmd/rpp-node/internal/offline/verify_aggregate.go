@@ -5,7 +5,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -23,7 +22,7 @@ func (c *VerifyCmd) verifyAggregate(e *cli.Env, ctx *kong.Context, in *fileio.In
 		return err
 	}
 	set := aggregate.NewSet(c.ChainID)
-	r, err := aggregatecmd.Verify(set, file)
+	r, err := VerifyAggregate(set, file)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}

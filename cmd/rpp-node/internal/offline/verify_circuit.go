@@ -14,7 +14,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
@@ -46,11 +45,11 @@ type circuitVerifyResult struct {
 
 // verifyCircuit verifies a proof of a statement about a user's own circuit.
 func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
-	s, err := owncircuit.ReadDefinition(c.Circuit)
+	s, err := readDefinition(c.Circuit)
 	if err != nil {
 		return err
 	}
-	st, err := owncircuit.ReadStatement(c.Statement, s)
+	st, err := ReadStatement(c.Statement, s)
 	if errors.Is(err, system.ErrHeights) || errors.Is(err, system.ErrPublics) {
 		return fmt.Errorf("%w: %w", exit.ErrRejected, err) // such a statement has no proof
 	}

@@ -13,7 +13,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/plaintext"
@@ -40,7 +40,7 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 	if err := cli.RequireFlags(line, "rate"); err != nil {
 		return nil, err
 	}
-	s, _, err := owncircuit.ReadCircuit(f.Circuit)
+	s, _, err := offline.ReadCircuit(f.Circuit)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) 
 	tables := s.Circuit.Tables
 	switch n := len(f.LogRows); {
 	case f.Statement != "":
-		return owncircuit.ReadStatement(f.Statement, s)
+		return offline.ReadStatement(f.Statement, s)
 	case n == 0:
 		return nil, exit.UsageError(errors.New("--circuit: pass --statement or --log-rows, because the cost of a job depends on the heights of its tables"))
 	case n != 1 && n != len(tables):

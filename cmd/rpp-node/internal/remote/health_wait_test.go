@@ -1,4 +1,4 @@
-package remote
+package remote_test
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+
+	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
 func TestHealthWaitEnds(t *testing.T) {
@@ -25,7 +27,7 @@ func TestHealthWaitEnds(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), c.interrupted)
 			defer cancel()
 			began, calls := time.Now(), 0
-			HealthWait{c.wait}.Repeat(ctx, func() bool {
+			remote.HealthWait{WaitHealthy: c.wait}.Repeat(ctx, func() bool {
 				calls++
 				return time.Since(began) >= c.healthy
 			})
@@ -48,11 +50,11 @@ func TestHealthWaitRequiresWorkers(t *testing.T) {
 		},
 		Capacity: &rppv1.Capacity{Workers: []*rppv1.WorkerCapacity{{Name: "working"}}},
 	}
-	if RequireWorkers(s); s.Health != "healthy" || len(s.Reasons) > 0 {
+	if remote.RequireWorkers(s); s.Health != "healthy" || len(s.Reasons) > 0 {
 		t.Errorf("%s: %q, want healthy", s.Health, s.Reasons)
 	}
 	s.Members = append(s.Members, &rppv1.Member{Name: "starting", Liveness: "alive", Devices: devices})
-	if RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"starting does not accept work yet"}) {
+	if remote.RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"starting does not accept work yet"}) {
 		t.Errorf("%s: %q, want degraded by the worker that is starting", s.Health, s.Reasons)
 	}
 }
@@ -62,11 +64,11 @@ func TestHealthWaitRequiresEveryRunningNodeToReport(t *testing.T) {
 		Health: "healthy", Admission: &rppv1.Admission{}, Capacity: &rppv1.Capacity{},
 		Members: []*rppv1.Member{{Name: "voter", Liveness: "alive", Health: "healthy"}, {Name: "stopped", Liveness: "left"}},
 	}
-	if RequireWorkers(s); s.Health != "healthy" {
+	if remote.RequireWorkers(s); s.Health != "healthy" {
 		t.Errorf("%s: %q, want healthy", s.Health, s.Reasons)
 	}
 	s.Members = append(s.Members, &rppv1.Member{Name: "w", Liveness: "alive", Session: true})
-	if RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"w has not reported its health yet"}) {
+	if remote.RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"w has not reported its health yet"}) {
 		t.Errorf("%s: %q, want degraded by the worker that has only a session", s.Health, s.Reasons)
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/terminal"
-	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
@@ -33,9 +33,9 @@ type aggregationRun struct {
 
 // aggregationResult is what --json prints. A part that the command does not have is null.
 type aggregationResult struct {
-	Aggregation any                  `json:"aggregation"`
-	Existing    bool                 `json:"existing"`
-	Aggregate   *aggregatecmd.Result `json:"aggregate"`
+	Aggregation any                      `json:"aggregation"`
+	Existing    bool                     `json:"existing"`
+	Aggregate   *offline.AggregateResult `json:"aggregate"`
 }
 
 // runAggregation connects to the cluster, and runs do until it returns or a signal arrives.
@@ -124,14 +124,14 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 }
 
 // fetch verifies and writes the aggregate of a released job, and returns what it states.
-func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*aggregatecmd.Result, error) {
+func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.AggregateResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
 	file, err := r.to.FetchAggregate(ctx, root)
 	if err != nil {
 		return nil, err
 	}
-	stated, err := aggregatecmd.Verify(aggregate.SetOf(r.to.Membership.ChainID), file)
+	stated, err := offline.VerifyAggregate(aggregate.SetOf(r.to.Membership.ChainID), file)
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*aggregatecmd.
 	return stated, nil
 }
 
-func (r *aggregationRun) printWritten(stated *aggregatecmd.Result) error {
+func (r *aggregationRun) printWritten(stated *offline.AggregateResult) error {
 	fmt.Fprintf(r.env.Out, "wrote %s: an aggregate of %s, %d bytes\n", r.out, stated.Proofs(), stated.FileBytes)
 	return stated.PrintStatement(r.env.Out)
 }

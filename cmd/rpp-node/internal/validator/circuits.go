@@ -16,7 +16,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/plaintext"
@@ -44,7 +43,7 @@ func (c *circuitsRegisterCmd) Help() string {
 }
 
 func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
-	_, circuit, err := owncircuit.ReadCircuit(c.Circuit)
+	_, circuit, err := offline.ReadCircuit(c.Circuit)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/container"
@@ -314,7 +313,7 @@ func (c *proofsFetchCmd) Help() string {
 func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 	var circuit *caller.Circuit
 	if c.Circuit != "" {
-		if _, circuit, err = owncircuit.ReadCircuit(c.Circuit); err != nil {
+		if _, circuit, err = offline.ReadCircuit(c.Circuit); err != nil {
 			return err
 		}
 	}

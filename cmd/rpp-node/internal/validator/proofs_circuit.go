@@ -16,7 +16,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -37,7 +36,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	}
 	secrecy.SilenceDumpSignals()
 	cli.DefaultGCPercent(200) // This command makes no proof, and maps the traces outside the heap.
-	r, free, err := owncircuit.Files{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
+	r, free, err := offline.CircuitFiles{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
 	if err != nil {
 		return err
 	}

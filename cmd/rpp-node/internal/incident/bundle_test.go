@@ -1,4 +1,4 @@
-package evidence
+package incident
 
 import (
 	"bytes"
@@ -49,7 +49,7 @@ func TestBundle(t *testing.T) {
 		}
 		return b.Bytes()
 	}
-	m, who, err := Verify(bytes.NewReader(write(func(*Manifest) {}, key)))
+	m, who, err := VerifyBundle(bytes.NewReader(write(func(*Manifest) {}, key)))
 	if err != nil || len(m.Files) != 2 || who.Role != identity.Operator {
 		t.Fatalf("%+v, %+v, %v", m, who, err)
 	}
@@ -63,7 +63,7 @@ func TestBundle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := Verify(bytes.NewReader(compress(t, archive, make([]byte, 8192)))); err != nil {
+	if _, _, err := VerifyBundle(bytes.NewReader(compress(t, archive, make([]byte, 8192)))); err != nil {
 		t.Errorf("padded as tar does: %v", err)
 	}
 	for name, b := range map[string][]byte{
@@ -78,7 +78,7 @@ func TestBundle(t *testing.T) {
 		"cut":              write(func(*Manifest) {}, key)[:200],
 		"no bundle":        []byte("hello"),
 	} {
-		if _, _, err := Verify(bytes.NewReader(b)); !errors.Is(err, ErrBundle) {
+		if _, _, err := VerifyBundle(bytes.NewReader(b)); !errors.Is(err, ErrBundle) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package aggregatecmd
+package offline
 
 import (
 	"fmt"
@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/circuit/gadget"
 )
 
-// Result is what a verified aggregate states.
-type Result struct {
+// AggregateResult is what a verified aggregate states.
+type AggregateResult struct {
 	Verified *aggregate.Verified `json:"-"`
 
 	Verdict    string           `json:"verdict"`
@@ -23,7 +23,7 @@ type Result struct {
 	EarlierSet bool             `json:"earlier_set"`
 	Count      uint32           `json:"count"`
 	Items      aggregate.Digest `json:"items"`
-	Chains     []chain          `json:"chains"`
+	Chains     []aggregateChain `json:"chains"`
 	Bits       float64          `json:"bits_proven"`
 	FileBytes  int              `json:"file_bytes"`
 	VerifyMS   float64          `json:"verify_ms"`
@@ -31,8 +31,8 @@ type Result struct {
 	Inputs []aggregate.Item `json:"inputs,omitempty"`
 }
 
-// chain is the linked proofs of one family.
-type chain struct {
+// aggregateChain is the linked proofs of one family.
+type aggregateChain struct {
 	Family string        `json:"family"`
 	Count  uint32        `json:"count"`
 	Chain  uint64        `json:"chain"` // that the statements name
@@ -43,26 +43,26 @@ type chain struct {
 	NextHeight  gadget.U128 `json:"next_height"`
 }
 
-// Verify verifies an aggregate.
-func Verify(set *aggregate.Set, file []byte) (*Result, error) {
+// VerifyAggregate verifies an aggregate.
+func VerifyAggregate(set *aggregate.Set, file []byte) (*AggregateResult, error) {
 	start := time.Now()
 	v, err := set.Verify(file)
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{
+	r := &AggregateResult{
 		Verified: v, Verdict: "verified", Program: v.Program, Sealed: v.Sealed(), ChainID: v.ChainID, Set: v.Set, EarlierSet: v.Earlier,
-		Count: v.Count, Items: v.Items, Chains: []chain{}, Bits: v.Bits, FileBytes: len(file), VerifyMS: output.MillisSince(start),
+		Count: v.Count, Items: v.Items, Chains: []aggregateChain{}, Bits: v.Bits, FileBytes: len(file), VerifyMS: output.MillisSince(start),
 	}
 	for i, family := range aggregate.ChainFamilies() {
 		if c := v.Chains[i]; c.Count > 0 {
-			r.Chains = append(r.Chains, chain{family, c.Count, c.Start.Chain, c.Start.Root, c.End.Root, c.Start.Height, c.End.Height})
+			r.Chains = append(r.Chains, aggregateChain{family, c.Count, c.Start.Chain, c.Start.Root, c.End.Root, c.Start.Height, c.End.Height})
 		}
 	}
 	return r, nil
 }
 
-func proofs(count uint32) string {
+func countProofs(count uint32) string {
 	if count == 1 {
 		return "1 proof"
 	}
@@ -70,14 +70,14 @@ func proofs(count uint32) string {
 }
 
 // Proofs says in words how many proofs the aggregate covers.
-func (r *Result) Proofs() string { return proofs(r.Count) }
+func (r *AggregateResult) Proofs() string { return countProofs(r.Count) }
 
 // PrintStatement prints what the aggregate states.
-func (r *Result) PrintStatement(w io.Writer) error {
+func (r *AggregateResult) PrintStatement(w io.Writer) error {
 	t, unlinked := output.NewTable(w), r.Count
 	for _, c := range r.Chains {
 		unlinked -= c.Count
-		t.Row("  "+c.Family, proofs(c.Count)+", linked")
+		t.Row("  "+c.Family, countProofs(c.Count)+", linked")
 		t.Row("    before", c.Before)
 		t.Row("    after", c.After)
 		if last, _ := c.NextHeight.Sub(gadget.U128{Lo: 1}); c.NextHeight != c.FirstHeight {
@@ -85,7 +85,7 @@ func (r *Result) PrintStatement(w io.Writer) error {
 		}
 	}
 	if unlinked > 0 {
-		t.Row("  not linked", proofs(unlinked))
+		t.Row("  not linked", countProofs(unlinked))
 	}
 	t.Row("  items", r.Items)
 	t.Row("  set", r.Set)
@@ -93,7 +93,7 @@ func (r *Result) PrintStatement(w io.Writer) error {
 		return err
 	}
 	for i, in := range r.Inputs {
-		if err := printInput(w, i, in); err != nil {
+		if err := printAggregateInput(w, i, in); err != nil {
 			return err
 		}
 	}
@@ -101,12 +101,12 @@ func (r *Result) PrintStatement(w io.Writer) error {
 	return err
 }
 
-func printInput(w io.Writer, i int, in aggregate.Item) error {
+func printAggregateInput(w io.Writer, i int, in aggregate.Item) error {
 	what, values := fmt.Sprintf("%s/%s, not linked", in.Family, in.Variant), in.Statement
 	if in.Linked {
 		what = fmt.Sprintf("%s/%s, linked", in.Family, in.Variant)
 	} else if in.Family == "" {
-		what, values = "an aggregate of "+proofs(in.Count), []circuit.Value{{Name: "items", Value: in.Items.String()}}
+		what, values = "an aggregate of "+countProofs(in.Count), []circuit.Value{{Name: "items", Value: in.Items.String()}}
 	}
 	fmt.Fprintf(w, "input %d: %s\n", i+1, what)
 	t := output.NewTable(w)

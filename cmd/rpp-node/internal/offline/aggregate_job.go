@@ -1,4 +1,4 @@
-package aggregatecmd
+package offline
 
 import (
 	"errors"
@@ -13,8 +13,8 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// job is one aggregate to make.
-type job struct {
+// aggregateJob is one aggregate to make.
+type aggregateJob struct {
 	Set    *aggregate.Set
 	Device *device.CPU
 	// Loose applies to the proof files that are added, but not to the children of bundles.
@@ -30,8 +30,8 @@ type job struct {
 	files  [][]byte
 }
 
-// checkHeader refuses a file that can be no input, by its first bytes.
-func checkHeader(head []byte) error {
+// checkAggregateInput refuses a file that can be no input, by its first bytes.
+func checkAggregateInput(head []byte) error {
 	if bundle.Is(head) || aggregate.Is(head) {
 		return nil
 	}
@@ -39,7 +39,7 @@ func checkHeader(head []byte) error {
 }
 
 // Add appends a proof file, an aggregate, or the children of a bundle. Errors begin with the name.
-func (j *job) Add(name string, file []byte) error {
+func (j *aggregateJob) Add(name string, file []byte) error {
 	if !bundle.Is(file) {
 		return j.add(name, file, j.Loose)
 	}
@@ -55,7 +55,7 @@ func (j *job) Add(name string, file []byte) error {
 	return nil
 }
 
-func (j *job) add(name string, file []byte, loose bool) (err error) {
+func (j *aggregateJob) add(name string, file []byte, loose bool) (err error) {
 	var in aggregate.Input
 	if aggregate.Is(file) {
 		in.Aggregate, err = aggregate.Decode(file)
@@ -72,7 +72,7 @@ func (j *job) add(name string, file []byte, loose bool) (err error) {
 
 // Run returns the aggregate and the number of nodes that it has proved. It checks all links and
 // verifies all inputs before it proves the first node.
-func (j *job) Run() (file []byte, nodes int, err error) {
+func (j *aggregateJob) Run() (file []byte, nodes int, err error) {
 	plan, err := j.Set.Plan(j.inputs)
 	if err != nil {
 		return nil, 0, j.nameInput(err)
@@ -101,7 +101,7 @@ func (j *job) Run() (file []byte, nodes int, err error) {
 }
 
 // nameInput replaces the number of the input that an error blames by the input's name.
-func (j *job) nameInput(err error) error {
+func (j *aggregateJob) nameInput(err error) error {
 	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
 		return fmt.Errorf("%s: %w", j.names[bad.Child-1], bad.Err)
 	}

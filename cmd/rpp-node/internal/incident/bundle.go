@@ -1,4 +1,4 @@
-package evidence
+package incident
 
 import (
 	"archive/tar"
@@ -117,7 +117,7 @@ func (m *Manifest) checkFiles() error {
 	return nil
 }
 
-// Write writes the bundle: manifest, seal, files by name. It refuses what Verify would refuse.
+// Write writes the bundle: manifest, seal, files by name. It refuses what VerifyBundle would refuse.
 func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, chain [][]byte)) error {
 	m.Format = Format
 	slices.SortStableFunc(m.Files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
@@ -158,17 +158,17 @@ type Signer struct {
 	Root [32]byte // SHA-256 of the cluster's root certificate
 }
 
-// Verify reads a bundle and checks its contents against the signed manifest. The caller must check
+// VerifyBundle reads a bundle and checks its contents against the signed manifest. The caller must check
 // that the signer's root is the root of the expected cluster.
-func Verify(in io.Reader) (*Manifest, *Signer, error) {
-	m, who, err := verify(bufio.NewReader(in))
+func VerifyBundle(in io.Reader) (*Manifest, *Signer, error) {
+	m, who, err := verifyBundle(bufio.NewReader(in))
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrBundle, err)
 	}
 	return m, who, nil
 }
 
-func verify(in *bufio.Reader) (*Manifest, *Signer, error) {
+func verifyBundle(in *bufio.Reader) (*Manifest, *Signer, error) {
 	z, err := gzip.NewReader(in)
 	if err != nil {
 		return nil, nil, err

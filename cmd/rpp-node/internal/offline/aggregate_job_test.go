@@ -1,4 +1,4 @@
-package aggregatecmd
+package offline
 
 import (
 	"errors"
@@ -16,7 +16,7 @@ func TestChildrenOfABundleAreNamedAndStayLinked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	j := job{Set: aggregate.NewSet(0), Loose: true}
+	j := aggregateJob{Set: aggregate.NewSet(0), Loose: true}
 	if err := errors.Join(j.Add("block.bundle", file), j.Add("single.proof", child)); err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package aggregatecmd
+package offline
 
 import (
 	"fmt"
@@ -15,8 +15,8 @@ import (
 	"rpp-node/prover/interop"
 )
 
-// Cmd aggregates files.
-type Cmd struct {
+// AggregateCmd aggregates files.
+type AggregateCmd struct {
 	Files    []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2."`
 	Out      string   `short:"o" required:"" help:"Aggregate file to write." type:"output"`
 	ChainID  uint64   `name:"chain-id" help:"ID of the chain that every input must be bound to. Default: 0, which is for development." default:"0"`
@@ -29,7 +29,7 @@ type Cmd struct {
 	JSON     bool     `help:"Print the result as JSON."`
 }
 
-func (c *Cmd) Help() string {
+func (c *AggregateCmd) Help() string {
 	return "Turns any number of proofs of the built-in families into one proof, which 'rpp-node verify' checks. Each proof of a " +
 		"family that has a chain, such as state, must begin where the previous proof of that family ends. To have a cluster do the work, use 'rpp-node validator proofs aggregate'.\n\nExamples:\n" +
 		"  rpp-node aggregate block.bundle -o block.aggregate --chain-id 7\n" +
@@ -38,15 +38,15 @@ func (c *Cmd) Help() string {
 		"  rpp-node aggregate a.proof b.proof --loose --items-out items.json -o both.aggregate"
 }
 
-// made is what the command prints.
-type made struct {
-	*Result
+// madeAggregate is what the command prints.
+type madeAggregate struct {
+	*AggregateResult
 	Nodes   int     `json:"nodes"`
 	ProveMS float64 `json:"prove_ms"`
 }
 
-func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
-	job := &job{Set: aggregate.NewSet(c.ChainID), Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
+func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
+	job := &aggregateJob{Set: aggregate.NewSet(c.ChainID), Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
 	if !c.Seal {
 		if err := cli.RefuseFlags(ctx, "this flag needs --seal", "hash"); err != nil {
 			return err
@@ -60,7 +60,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	for _, name := range c.Files {
-		file, err := fileio.ReadChecked(name, bundle.MaxBytes, checkHeader)
+		file, err := fileio.ReadChecked(name, bundle.MaxBytes, checkAggregateInput)
 		if err != nil {
 			return err
 		}
@@ -77,8 +77,8 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if notes.Clear(); err != nil {
 		return err
 	}
-	r := made{Nodes: nodes, ProveMS: output.MillisSince(start)}
-	if r.Result, err = Verify(job.Set, file); err != nil {
+	r := madeAggregate{Nodes: nodes, ProveMS: output.MillisSince(start)}
+	if r.AggregateResult, err = VerifyAggregate(job.Set, file); err != nil {
 		return err
 	}
 	if err := c.write(job, r.Verified.File, file); err != nil {
@@ -93,7 +93,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 }
 
 // write writes the aggregate, and the other files that the flags ask for.
-func (c *Cmd) write(job *job, f *aggregate.File, file []byte) error {
+func (c *AggregateCmd) write(job *aggregateJob, f *aggregate.File, file []byte) error {
 	if err := fileio.Write(c.Out, file); err != nil {
 		return err
 	}
