@@ -78,7 +78,7 @@ check: ## run vet and the short tests; use it before every commit
 	go vet ./...
 	go test -vet=off -short ./...
 
-race: ## run the short tests of concurrent packages under the race detector; ALL=1 adds the sequential packages
+race: ## run the short tests of concurrent packages under the race detector; ALL=1 adds sequential and slow packages
 	.ci/race
 
 .PHONY: release release-check
@@ -104,7 +104,7 @@ test-manipulation: ## forge quorums and manipulate proofs of every family, and s
 kernels: ## run the kernel tests with this CPU's other kernel sets; ALL=1 runs all tests of the prover
 	.ci/kernels
 
-cross: ## check that rpp-node compiles for Linux and macOS on arm64; ALL=1 adds macOS on amd64
+cross: ## check that rpp-node compiles for macOS on arm64; ALL=1 adds Linux on arm64 and macOS on amd64
 	.ci/cross
 
 arm64: ## compile for arm64, and run the short kernel tests under qemu-user
