@@ -38,14 +38,14 @@ func output(p *packages.Package) map[string]bool {
 }
 
 // owner names the command that a function belongs to. The name stays the same when the command
-// moves to another package: demo.Cmd, DemoCmd and demoCmd are one command.
+// moves to another package: demo.Cmd, democmd.Cmd, DemoCmd and demoCmd are one command.
 func owner(pkg string, f *ast.FuncDecl) string {
 	name := f.Name.Name
 	if f.Recv != nil {
 		name = strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*")
 	}
 	if name == "Cmd" {
-		name = pkg + name
+		name = strings.TrimSuffix(pkg, "cmd") + name
 	}
 	return strings.ToLower(name[:1]) + name[1:]
 }
