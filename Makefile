@@ -6,7 +6,7 @@
 export GOFLAGS := $(shell GOFLAGS='$(GOFLAGS)'; . .ci/env 2> /dev/null; echo "$$GOFLAGS")
 export CGO_ENABLED := 0
 
-# These targets mostly run the compiler, which is faster if it collects garbage less often.
+# These targets run analysers and tests, which are faster if they collect garbage less often.
 check lint kernels licence-check vuln generate: export GOGC = 400
 
 # How long each fuzz target runs.

@@ -60,7 +60,7 @@ func faultyProgram(dir string, patches []patch) (string, error) {
 	if err := os.WriteFile(list, b, 0o644); err != nil {
 		return "", err
 	}
-	if out, err := exec.Command("env", "GOGC=400", "go", "build", "-overlay", list, "-o", program, "rpp-node/cmd/rpp-node").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-overlay", list, "-o", program, "rpp-node/cmd/rpp-node").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building a faulty release: %w\n%s", err, out)
 	}
 	return program, nil

@@ -159,7 +159,7 @@ func build(t *testing.T, commit string) string {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "rpp-node")
 	c := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-o", out, "./"+program)
-	c.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400")
+	c.Env = append(os.Environ(), "CGO_ENABLED=0")
 	c.Dir = filepath.Join("..", "..", "..")
 	if commit != "" {
 		dir := t.TempDir()
