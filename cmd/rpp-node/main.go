@@ -153,6 +153,7 @@ func forgetOtherCommands(ctx *kong.Context) {
 
 // run executes one command line and returns its exit code.
 func run(args []string, e *cli.Env) int {
+	cli.NormaliseVariables()
 	var c commands
 	code := -1
 	parser, err := newParser(&c, e, func(n int) { code = n }, skipOtherCommands(args)...)
@@ -168,6 +169,9 @@ func run(args []string, e *cli.Env) int {
 		err = e.PrepareOutputs(ctx)
 	}
 	if err != nil {
+		if level := os.Getenv(cli.LogLevelVariable); level != "" && level == c.LogLevel && strings.HasPrefix(err.Error(), "--log-level") {
+			err = fmt.Errorf("environment variable %s: %w", cli.LogLevelVariable, err)
+		}
 		if !helpForGroup(e, err) {
 			e.Fail("E200-usage", suggestCommand(err))
 		}

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -19,8 +21,12 @@ import (
 // the environment variable requests, or else the fastest kernels that this CPU supports.
 func UseDevice(name string) error {
 	if name == "cpu" || gpu.Name(name) != "" {
-		if err := kernels.Err(); err != nil {
-			return exit.UsageError(err)
+		if kernels.Err() != nil { // that package read the variable before NormaliseVariables ran
+			set, err := kernels.ByName(cmp.Or(os.Getenv(kernels.Variable), "auto"))
+			if err != nil {
+				return exit.UsageError(kernels.Err())
+			}
+			kernels.Use(set)
 		}
 		return nil
 	}
