@@ -40,8 +40,8 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if err := secrecy.DisableCoreDumps(); err != nil {
 		return err
 	}
-	// A terminal sends these signals to the parent too. The parent decides whether its proofs go on.
-	signal.Ignore(syscall.SIGINT, syscall.SIGHUP)
+	// A terminal or a service manager sends these signals to the parent too. The parent decides whether its proofs go on.
+	signal.Ignore(syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM)
 	server := pipe.Server{
 		MemoryBytes: host.TotalMemory(), LimitBytes: pipeMemoryLimit(e), Available: host.AvailableMemory,
 		Code: func(err error) string {
@@ -49,6 +49,8 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 			return code
 		},
 	}
+	parent := os.Getppid()
+	server.Orphaned = func() bool { return os.Getppid() != parent }
 	if c.As != "" {
 		server.Cluster = &pipe.Cluster{Open: c.openCluster}
 	}
@@ -76,7 +78,7 @@ func (c *PipeCmd) openCluster(ctx context.Context) (*caller.Caller, error) {
 }
 
 // pipeMemoryLimit returns the limit that RPP_MEMORY_LIMIT sets, or 0. A wrong value is only a
-// warning, because the crate hides the messages of an engine that does not start.
+// warning, because without an engine the crate would fall back to Plonky3, which needs more memory.
 func pipeMemoryLimit(e *cli.Env) int64 {
 	var limit cli.ByteSize
 	if text := os.Getenv("RPP_MEMORY_LIMIT"); text != "" {

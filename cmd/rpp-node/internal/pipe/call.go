@@ -67,6 +67,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	if q.seed != nil {
 		defer clear(q.seed[:])
 	}
+	if q.action >= actionSubmit && c.Cluster == nil {
+		return 0, nil, fmt.Errorf("%w: this engine was started without the identity of a cluster", errProtocol)
+	}
 	c.report(stageSetUp)
 	switch q.action {
 	case actionSubmit:

@@ -40,6 +40,7 @@ var classes = []struct {
 	{[]error{air.ErrWitness, stark.ErrContradiction}, classUnsatisfied, unsatisfiedRemedy},
 	{[]error{proving.ErrTooFewChunks}, classUnsatisfied, "Raise or remove the AIR's max_constraint_degree."},
 	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit, or use a machine with more memory."},
+	{[]error{errTooManyCalls}, classUnavailable, "Make fewer calls at once, or raise the limit on open files (ulimit -n)."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
 	{[]error{proving.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
 	{[]error{system.ErrHiding}, classInvalid, "Use taller tables or fewer queries, and at least as many random codewords as the degree of the extension."},

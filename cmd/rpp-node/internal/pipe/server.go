@@ -2,11 +2,11 @@ package pipe
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"os"
 	"runtime"
+	"sync"
 
 	"golang.org/x/sys/unix"
 
@@ -15,11 +15,12 @@ import (
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
-// the jobs of a cluster.
+// the jobs of a cluster, and version 4 adds heartbeats.
 const (
 	version1 = 1
 	version2 = 2
 	version3 = 3
+	version4 = 4
 )
 
 const ballastBytes = 48 << 20
@@ -41,19 +42,13 @@ type Server struct {
 	Cluster *Cluster
 	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
 	GPU *GPU
+	// Orphaned reports whether the client's process has ended. It may be nil.
+	Orphaned func() bool
 
 	keys cache[*proving.Custom] // by the digest of the definition's body
 }
 
-// highestVersion is the highest version of the protocol that the engine speaks.
-func (s *Server) highestVersion() byte {
-	if s.Cluster == nil {
-		return version2
-	}
-	return version3
-}
-
-// Serve accepts calls on the control socket until the client closes it. Serve does not wait for
+// Serve accepts calls on the control socket until the client closes it or ends. Serve does not wait for
 // running calls, because the process is expected to exit.
 func (s *Server) Serve(control *os.File) error {
 	conn, err := unixConn(control)
@@ -67,21 +62,30 @@ func (s *Server) Serve(control *os.File) error {
 	ballast := make([]byte, ballastBytes)
 	defer runtime.KeepAlive(ballast)
 	memory.ReleaseProgram()
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, s.highestVersion())); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version4)); err != nil {
 		return clientGone(err)
 	}
+	done := make(chan struct{})
+	defer close(done)
+	if s.Orphaned != nil {
+		go s.closeWhenOrphaned(conn, done)
+	}
+	startHeartbeats := sync.OnceFunc(func() { go sendHeartbeats(conn, done) })
 	for {
-		c, err := s.accept(conn)
+		version, fds, err := receiveCall(conn)
 		if err != nil {
 			return clientGone(err)
 		}
-		go c.serve()
+		if version >= version4 {
+			startHeartbeats()
+		}
+		s.accept(version, fds)
 	}
 }
 
 // clientGone returns nil for the errors that only say that the client has ended.
 func clientGone(err error) error {
-	if errors.Is(err, io.EOF) || errors.Is(err, unix.EPIPE) || errors.Is(err, unix.ECONNRESET) {
+	if errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, unix.EPIPE) || errors.Is(err, unix.ECONNRESET) {
 		return nil
 	}
 	return err
@@ -98,34 +102,4 @@ func unixConn(f *os.File) (*net.UnixConn, error) {
 		return nil, errors.Join(ErrNoSocket, conn.Close())
 	}
 	return socket, nil
-}
-
-// accept waits for the next call.
-func (s *Server) accept(control *net.UnixConn) (*call, error) {
-	const descriptors, descriptorBytes = 2, 4
-	var spoken [1]byte
-	rights := make([]byte, unix.CmsgSpace(descriptors*descriptorBytes))
-	n, rightsLen, _, _, err := control.ReadMsgUnix(spoken[:], rights)
-	if err != nil {
-		return nil, err
-	}
-	if n == 0 {
-		return nil, io.EOF
-	}
-	var fds []int
-	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
-		fds, _ = unix.ParseUnixRights(&messages[0]) // the count below refuses anything else
-	}
-	if spoken[0] < version1 || spoken[0] > s.highestVersion() || len(fds) != descriptors {
-		return nil, fmt.Errorf("a call of version %d came with %d descriptors, but a version from %d to %d with %d is required; use matching releases "+
-			"of rpp-p3 and rpp-node, and check the limit on open files",
-			spoken[0], len(fds), version1, s.highestVersion(), descriptors)
-	}
-	file := os.NewFile(uintptr(fds[0]), "call socket")
-	defer file.Close()
-	socket, err := unixConn(file)
-	if err != nil {
-		return nil, err
-	}
-	return &call{Server: s, version: spoken[0], socket: socket, traces: os.NewFile(uintptr(fds[1]), "traces")}, nil
 }
