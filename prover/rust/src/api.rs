@@ -19,6 +19,7 @@ macro_rules! declare {
     ) => {
         use std::path::{Path, PathBuf};
         use std::sync::Arc;
+        use std::time::Duration;
 
         #[cfg(debug_assertions)]
         use p3::air::DebugConstraintBuilder;
@@ -37,19 +38,20 @@ macro_rules! declare {
         use super::batch::Batch;
         use super::uni::Uni;
         use $crate::call::{Verified, release};
+        use $crate::limits::{Deadline, Limits};
         use $crate::replay::Replay;
-        use $crate::{Error, Pending, driver, engine, settings};
+        use $crate::{Cancellation, Error, Pending, driver, engine, settings};
 
         /// Proves one trace, in place of `p3_uni_stark::prove`.
         ///
         /// The engine makes the proof, and upstream's verifier checks it with `config`. Small proofs, and
         /// those that the engine cannot make, [fall back](crate#fallback) to upstream's prover.
-        $(#[$hiding_docs])*
         $(#[$error_docs])*
         ///
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+        $(#[$hiding_docs])*
         #[track_caller]
         pub fn prove<
             SC,
@@ -77,6 +79,7 @@ macro_rules! declare {
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+        $(#[$hiding_docs])*
         #[track_caller]
         pub fn prove_with_preprocessed<
             SC,
@@ -94,19 +97,14 @@ macro_rules! declare {
             $(SC::Challenger: $challenger,)?
             A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
         {
-            let call = Uni {
-                config,
-                air,
-                trace: &trace,
-                public_values,
-                preprocessed,
-            };
+            let call = Uni { config, air, trace: &trace, public_values, preprocessed };
             match driver::offer(&call) {
                 Ok(proof) => {
                     release(trace.values);
                     $success(proof)
                 }
                 Err(fallback) => {
+                    let key = call.verifier_key();
                     let output = p3::uni_stark::prove_with_preprocessed(
                         config,
                         air,
@@ -114,7 +112,9 @@ macro_rules! declare {
                         public_values,
                         preprocessed,
                     );
-                    $finish(fallback, output)
+                    $finish(fallback, output, &|proof| {
+                        verify_with_preprocessed(config, air, proof, public_values, key.as_ref()).is_ok()
+                    })
                 }
             }
         }
@@ -127,6 +127,7 @@ macro_rules! declare {
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+        $(#[$hiding_docs])*
         #[track_caller]
         pub fn prove_batch<
             SC,
@@ -152,27 +153,24 @@ macro_rules! declare {
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
         {
-            let call = Batch {
-                config,
-                instances,
-                prover_data,
-            };
+            let call = Batch { config, instances, prover_data };
             driver::offer(&call).map($success).unwrap_or_else(|fallback| {
                 let output = p3::batch_stark::prove_batch(config, instances, prover_data);
-                $finish(fallback, output)
+                $finish(fallback, output, &|proof| call.verify(proof).is_ok())
             })
         }
 
         /// A prover that never falls back.
         ///
         /// The engine or the cluster makes every proof, however small, and every failure is an [`Error`].
-        /// `RPP_FALLBACK` and `RPP_AS` have no effect.
+        /// `RPP_ENGINE`, `RPP_FALLBACK` and `RPP_AS` have no effect.
         /// The [crate's documentation](crate#typed-errors) has an example.
         #[derive(Clone, Debug)]
         #[non_exhaustive]
         pub struct Prover {
             cluster: Option<PathBuf>,
             replay: Option<Arc<Replay>>,
+            limits: Limits,
         }
 
         impl Prover {
@@ -182,12 +180,9 @@ macro_rules! declare {
             ///
             /// # Errors
             ///
-            /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
+            /// Returns [`Error::Unavailable`] if `rpp-node` is missing, mismatched or fails to start.
             pub fn local() -> Result<Self, Error> {
-                engine::running(None).map(|_| Self {
-                    cluster: None,
-                    replay: None,
-                })
+                Self::start(None)
             }
 
             /// Returns a prover that uses the [cluster](crate#clusters) of an identity.
@@ -197,14 +192,28 @@ macro_rules! declare {
             ///
             /// # Errors
             ///
-            /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
+            /// Returns [`Error::Unavailable`] if `rpp-node` is missing, mismatched or fails to start.
             pub fn cluster(identity: impl AsRef<Path>) -> Result<Self, Error> {
-                let cluster = Some(settings::absolute(identity.as_ref()));
-                engine::running(cluster.as_deref())?;
-                Ok(Self {
-                    cluster,
-                    replay: None,
-                })
+                Self::start(Some(settings::absolute(identity.as_ref())))
+            }
+
+            fn start(cluster: Option<PathBuf>) -> Result<Self, Error> {
+                engine::running(cluster.as_deref(), &Deadline::unlimited())?;
+                Ok(Self { cluster, replay: None, limits: Limits::default() })
+            }
+
+            /// [Ends](crate#ending-a-call-early) each call that takes longer with [`Error::TimedOut`].
+            #[must_use]
+            pub fn with_time_limit(mut self, limit: Duration) -> Self {
+                self.limits.time = Some(limit);
+                self
+            }
+
+            /// Lets another thread [end](crate#ending-a-call-early) the calls with [`Error::Cancelled`].
+            #[must_use]
+            pub fn with_cancellation(mut self, cancellation: &Cancellation) -> Self {
+                self.limits.cancellation = Some(cancellation.clone());
+                self
             }
 
             /// Proves one trace, as [`prove`] does.
@@ -253,16 +262,31 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
             {
-                let call = Uni {
-                    config,
-                    air,
-                    trace: &trace,
-                    public_values,
-                    preprocessed,
-                };
-                let proof = driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref())?;
+                let proof = self.prove_borrowed(config, air, &trace, public_values, preprocessed)?;
                 release(trace.values);
                 Ok(proof)
+            }
+
+            /// Proves a trace that the caller keeps, so that a retry after an error needs no clone.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
+            pub fn prove_borrowed<SC, A>(
+                &self,
+                config: &SC,
+                air: &A,
+                trace: &RowMajorMatrix<Val<SC>>,
+                public_values: &[Val<SC>],
+                preprocessed: Option<&PreprocessedProverData<SC>>,
+            ) -> Result<Proof<SC>, Error>
+            where
+                SC: StarkGenericConfig,
+                $(SC::Challenger: $challenger,)?
+                A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
+            {
+                let call = Uni { config, air, trace, public_values, preprocessed };
+                driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
             /// Proves several tables and their lookups, as [`prove_batch`] does.
@@ -295,12 +319,8 @@ macro_rules! declare {
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
             {
-                let call = Batch {
-                    config,
-                    instances,
-                    prover_data,
-                };
-                driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref())
+                let call = Batch { config, instances, prover_data };
+                driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
             /// Requests the proof of one trace, and returns as soon as the cluster has accepted the job.
@@ -343,21 +363,36 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
             {
-                let call = Uni {
-                    config,
-                    air,
-                    trace: &trace,
-                    public_values,
-                    preprocessed,
-                };
+                let pending = self.submit_borrowed(config, air, &trace, public_values, preprocessed)?;
+                release(trace.values);
+                Ok(pending)
+            }
+
+            /// Requests the proof of a trace that the caller keeps, as [`submit`](Self::submit) does.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+            pub fn submit_borrowed<'a, SC, A>(
+                &self,
+                config: &'a SC,
+                air: &'a A,
+                trace: &RowMajorMatrix<Val<SC>>,
+                public_values: &[Val<SC>],
+                preprocessed: Option<&PreprocessedProverData<SC>>,
+            ) -> Result<Pending<'a, Proof<SC>>, Error>
+            where
+                SC: StarkGenericConfig,
+                $(SC::Challenger: $challenger,)?
+                A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
+            {
+                let call = Uni { config, air, trace, public_values, preprocessed };
                 let (key, public_values) = (call.verifier_key(), public_values.to_vec());
                 let verify = move |proof: &Proof<SC>| {
                     verify_with_preprocessed(config, air, proof, &public_values, key.as_ref())
                         .map_err(|error| format!("{error:?}"))
                 };
-                let pending = driver::submit(&call, self.cluster.as_deref(), Box::new(verify))?;
-                release(trace.values);
-                Ok(pending)
+                driver::submit(&call, self.cluster.as_deref(), &self.limits, Box::new(verify))
             }
 
             /// Requests the proof of several tables and their lookups, as [`submit`](Self::submit) does.
@@ -381,17 +416,13 @@ macro_rules! declare {
                     + Clone
                     + 'a,
             {
-                let call = Batch {
-                    config,
-                    instances,
-                    prover_data,
-                };
+                let call = Batch { config, instances, prover_data };
                 let (airs, public_values) = call.verifier_inputs();
                 let verify = move |proof: &BatchProof<SC>| {
                     verify_batch(config, &airs, proof, &public_values, &prover_data.common)
                         .map_err(|error| format!("{error:?}"))
                 };
-                driver::submit(&call, self.cluster.as_deref(), Box::new(verify))
+                driver::submit(&call, self.cluster.as_deref(), &self.limits, Box::new(verify))
             }
         }
 
@@ -402,6 +433,10 @@ macro_rules! declare {
             A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
         {
             type Proof = Proof<SC>;
+
+            fn hides(&self) -> bool {
+                self.config.is_zk() != 0
+            }
 
             fn verify(&self, proof: &Proof<SC>) -> Result<(), String> {
                 let key = self.verifier_key();
@@ -427,6 +462,10 @@ macro_rules! declare {
                 + Clone,
         {
             type Proof = BatchProof<SC>;
+
+            fn hides(&self) -> bool {
+                self.config.is_zk() != 0
+            }
 
             fn verify(&self, proof: &BatchProof<SC>) -> Result<(), String> {
                 let (airs, public_values) = self.verifier_inputs();

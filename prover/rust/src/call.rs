@@ -30,6 +30,9 @@ pub(crate) trait Call {
 pub(crate) trait Verified: Call {
     type Proof: Serialize + DeserializeOwned;
 
+    /// Reports whether the configuration hides, even if the engine does not support it.
+    fn hides(&self) -> bool;
+
     /// Runs upstream's verifier with the caller's configuration and AIRs.
     fn verify(&self, proof: &Self::Proof) -> Result<(), String>;
 }
@@ -106,7 +109,7 @@ pub(crate) fn accept<P: DeserializeOwned>(
 }
 
 /// Turns a panic into its message, so that upstream's prover still gets its turn.
-fn guarded<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub(crate) fn guarded<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|payload| {
         let text = payload.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| payload.downcast_ref::<&str>().copied());

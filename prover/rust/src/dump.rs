@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use crate::call::{Call, export, preprocessed_values};
+use crate::engine::check_file_size;
 use crate::format::as_bytes;
 use crate::format::traces::Traces;
 use crate::{settings, warning};
@@ -21,7 +22,7 @@ pub(crate) struct Dump {
 impl Dump {
     /// Writes definition, statement and traces if `RPP_DUMP` is set. A failure is only a warning.
     pub(crate) fn write(call: &dyn Call) -> Option<Self> {
-        let directory = PathBuf::from(settings::variable("RPP_DUMP")?);
+        let directory = settings::output("RPP_DUMP")?;
         let dump = Self::try_write(call, &directory);
         let directory = directory.display();
         warning::once(&match &dump {
@@ -36,8 +37,8 @@ impl Dump {
 
     /// Adds the proof.
     pub(crate) fn add_proof(self, proof: &[u8]) {
-        if let Err(error) = self
-            .create("proof")
+        if let Err(error) = check_file_size(proof.len() as u64)
+            .and_then(|()| self.create("proof"))
             .and_then(|mut file| file.write_all(proof))
         {
             warning::once(&format!("RPP_DUMP cannot write a proof: {error}."));
@@ -48,6 +49,13 @@ impl Dump {
         let outline = call.outline()?;
         let encoded = export(call, &outline)?;
         let values = preprocessed_values(call, &outline)?;
+        let traces = Traces::new(&outline.shapes);
+
+        let words: usize = values.iter().map(Vec::len).sum();
+        let definition_len = encoded.body.len() + size_of::<u32>() * (1 + words);
+        for len in [definition_len, encoded.statement.len(), traces.len()] {
+            check_file_size(len as u64)?;
+        }
 
         let (dump, mut file) = Self::reserve(directory)?;
         file.write_all(&encoded.body)?;
@@ -58,7 +66,6 @@ impl Dump {
 
         dump.create("statement")?.write_all(&encoded.statement)?;
 
-        let traces = Traces::new(&outline.shapes);
         let mut file = dump.create("traces")?;
         file.set_len(traces.len() as u64)?;
         for (offset, bytes) in traces.pieces(0..traces.len()) {

@@ -78,13 +78,25 @@ pub enum Error {
         /// The verifier's complaint.
         reason: String,
     },
+    /// The call exceeded the limit of `Prover::with_time_limit`.
+    #[non_exhaustive]
+    TimedOut {
+        /// A sentence that names the limit.
+        reason: String,
+    },
+    /// A [`Cancellation`](crate::Cancellation) or [`stop_engine`](crate::stop_engine) ended the call.
+    #[non_exhaustive]
+    Cancelled {
+        /// How the call was ended.
+        reason: String,
+    },
 }
 
 impl Error {
     /// Returns a code for the kind of error, which stays the same in all versions of the crate.
     ///
     /// The codes are `unsupported`, `invalid`, `unsatisfied`, `too-large`, `unavailable`,
-    /// `refused`, `engine` and `rejected`.
+    /// `refused`, `engine`, `rejected`, `timed-out` and `cancelled`.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Unsupported { .. } => "unsupported",
@@ -95,6 +107,8 @@ impl Error {
             Self::Refused { .. } => "refused",
             Self::Engine { .. } => "engine",
             Self::Rejected { .. } => "rejected",
+            Self::TimedOut { .. } => "timed-out",
+            Self::Cancelled { .. } => "cancelled",
         }
     }
 
@@ -107,6 +121,8 @@ impl Error {
             | Self::TooLarge { remedy, .. }
             | Self::Unavailable { remedy, .. }
             | Self::Refused { remedy, .. } => remedy,
+            Self::TimedOut { .. } => "Raise the time limit, or prove a smaller circuit.",
+            Self::Cancelled { .. } => "Repeat the call if you still need the proof.",
             Self::Engine { .. } => {
                 "Check that the machine has enough memory. If the failure repeats, report it \
                  with the files that RPP_DUMP=DIR writes, which contain the witness."
@@ -170,7 +186,9 @@ impl fmt::Display for Error {
         | Self::Unavailable { reason, .. }
         | Self::Refused { reason, .. }
         | Self::Engine { reason }
-        | Self::Rejected { reason }) = self;
+        | Self::Rejected { reason }
+        | Self::TimedOut { reason }
+        | Self::Cancelled { reason }) = self;
         f.write_str(reason)
     }
 }

@@ -85,9 +85,12 @@
 //!
 //! | value | small proofs | failures |
 //! |---|---|---|
-//! | `on`, the default | go to upstream silently | fall back |
+//! | `on`, the default | go to upstream | fall back |
 //! | `unsupported` | go to the engine | fall back |
 //! | `off` | go to the engine | panic |
+//!
+//! With `RPP_ENGINE=off`, the free functions call upstream's prover silently, whatever `RPP_FALLBACK`
+//! and `RPP_AS` say. Use it for tests that prove invalid traces or compare seeded hiding proofs.
 //!
 //! # Clusters
 //!
@@ -109,7 +112,7 @@
 //! system, from which the engine derives all masks and salts. The engine does not use the
 //! configuration's generators, so a fixed seed does not give a fixed proof. Upstream still uses
 //! them for the salts of preprocessed columns, and for every proof that is small or falls back, so
-//! seed them from the operating system.
+//! seed them from the operating system. The crate warns when such a proof uses them.
 //!
 //! Traces, seeds and masks stay in memory, unless `RPP_DUMP` is set, which writes the traces. The
 //! crate cannot keep them out of swap or out of a core dump of your own program. No outside audit
@@ -142,6 +145,23 @@
 //! # Ok(()) } }
 //! ```
 //!
+//! # Ending a call early
+//!
+//! ```no_run
+//! # #[cfg(feature = "v08")] {
+//! let cancellation = rpp_p3::Cancellation::new();
+//! let prover = rpp_p3::v08::Prover::local()?
+//!     .with_time_limit(std::time::Duration::from_secs(60))
+//!     .with_cancellation(&cancellation);
+//! std::thread::spawn(move || cancellation.cancel());
+//! # }
+//! # Ok::<(), rpp_p3::Error>(())
+//! ```
+//!
+//! A call notices both while it waits for the engine or the cluster, but not while it evaluates your
+//! AIR, copies the traces or verifies. The engine abandons that proof and continues the others. A job
+//! that a cluster has accepted keeps running. [`stop_engine`] ends all calls and the engine itself.
+//!
 //! [Plonky3]: https://github.com/Plonky3/Plonky3
 
 #![deny(missing_docs, unsafe_op_in_unsafe_fn)]
@@ -167,7 +187,9 @@ mod dump;
 )]
 mod engine;
 mod error;
+mod fallback;
 mod format;
+mod limits;
 mod pending;
 mod replay;
 mod settings;
@@ -185,5 +207,6 @@ pub mod v08;
 pub mod v09;
 
 pub use error::Error;
-pub use pending::Pending;
+pub use limits::{Cancellation, stop_engine};
+pub use pending::{Pending, Ticket};
 pub use statistics::{Statistics, statistics};

@@ -1,13 +1,15 @@
 //! Proofs that were submitted and are collected later.
 
-use std::cell::Cell;
 use std::fmt;
+use std::marker::PhantomData;
 use std::path::PathBuf;
+use std::sync::Mutex;
 
 use serde::de::DeserializeOwned;
 
 use crate::call::{Verifier, accept};
 use crate::dump::Dump;
+use crate::limits::Limits;
 use crate::statistics::{Outcome, record};
 use crate::{Error, engine};
 
@@ -31,57 +33,117 @@ pub(crate) enum Source {
 ///
 /// The engine keeps a copy of [attached](crate#clusters) traces until their job has ended. Such a
 /// job fails if the program ends before a worker has the traces.
+///
+/// A configuration need not be `Sync`, so the handle is not `Send`. To wait on another thread, use
+/// [`into_ticket`](Self::into_ticket).
 #[must_use = "the proof is returned by `wait`"]
 pub struct Pending<'a, P> {
-    source: Source,
-    dump: Cell<Option<Dump>>,
+    ticket: Ticket<P>,
     verify: Box<Verifier<'a, P>>,
 }
 
 impl<'a, P> Pending<'a, P> {
-    pub(crate) fn new(source: Source, dump: Option<Dump>, verify: Box<Verifier<'a, P>>) -> Self {
-        let dump = Cell::new(dump);
-        Self {
+    pub(crate) fn new(
+        source: Source,
+        dump: Option<Dump>,
+        limits: Limits,
+        verify: Box<Verifier<'a, P>>,
+    ) -> Self {
+        let ticket = Ticket {
             source,
-            dump,
-            verify,
-        }
+            dump: Mutex::new(dump),
+            limits,
+            proof: PhantomData,
+        };
+        Self { ticket, verify }
     }
 
     /// Returns the job's ID as `rpp-node validator proofs` shows it, or `None` for a local proof.
+    pub fn job_id(&self) -> Option<String> {
+        self.ticket.job_id()
+    }
+
+    /// Waits until the job has ended, and returns its proof if upstream's verifier accepts it.
+    ///
+    /// The time limit and the cancellation of the `Prover` apply to each call of this method.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if there is no such proof. After [`Error::TimedOut`] or
+    /// [`Error::Unavailable`] the cluster still has the job, and this method can be called again.
+    /// If the cluster was unavailable and the traces are attached, submit the job again instead.
+    pub fn wait(&self) -> Result<P, Error>
+    where
+        P: DeserializeOwned,
+    {
+        self.ticket.collect(&*self.verify)
+    }
+
+    /// Returns a handle that borrows nothing and can move to another thread.
+    pub fn into_ticket(self) -> Ticket<P> {
+        self.ticket
+    }
+}
+
+/// A [`Pending`] proof without its configuration and AIR, which is `Send` and `Sync`.
+///
+/// ```text
+/// let ticket = prover.submit(&*config, &*air, trace, &[])?.into_ticket();
+/// let task = spawn_blocking(move || ticket.wait(|proof| verify(&*config, &*air, proof, &[])));
+/// ```
+#[must_use = "the proof is returned by `wait`"]
+pub struct Ticket<P> {
+    source: Source,
+    dump: Mutex<Option<Dump>>,
+    limits: Limits,
+    proof: PhantomData<fn() -> P>,
+}
+
+impl<P> Ticket<P> {
+    /// Returns the job's ID, as [`Pending::job_id`] does.
     pub fn job_id(&self) -> Option<String> {
         match &self.source {
             Source::Proof(_) => None,
             Source::Job { id, .. } => Some(id.iter().map(|byte| format!("{byte:02x}")).collect()),
         }
     }
+}
 
-    /// Waits until the job has ended, and returns its proof if upstream's verifier accepts it.
+impl<P: DeserializeOwned> Ticket<P> {
+    /// Waits as [`Pending::wait`] does. `verify` must run upstream's verifier on the proof.
     ///
     /// # Errors
     ///
-    /// Returns the reason if there is no such proof. After [`Error::Unavailable`] the cluster still
-    /// has the job, and this method can be called again. If the traces are attached, submit the job
-    /// again instead.
-    pub fn wait(&self) -> Result<P, Error>
-    where
-        P: DeserializeOwned,
-    {
+    /// Returns the errors of [`Pending::wait`]. An error of `verify` becomes [`Error::Rejected`].
+    pub fn wait<E: fmt::Debug>(&self, verify: impl Fn(&P) -> Result<(), E>) -> Result<P, Error> {
+        self.collect(&|proof| verify(proof).map_err(|error| format!("{error:?}")))
+    }
+
+    fn collect(&self, verify: &Verifier<'_, P>) -> Result<P, Error> {
         let _span = tracing::info_span!("wait for rpp-node").entered();
+        let deadline = self.limits.begin();
+        deadline.check()?;
         let collected;
         let (bytes, outcome) = match &self.source {
             Source::Proof(bytes) => (bytes, Outcome::Engine),
             Source::Job { identity, id } => {
-                collected = engine::collect(identity, id)?;
+                collected = engine::collect(identity, id, &deadline)?;
                 (&collected, Outcome::Cluster)
             }
         };
-        if let Some(dump) = self.dump.take() {
+        if let Ok(Some(dump)) = self.dump.lock().map(|mut dump| dump.take()) {
             dump.add_proof(bytes);
         }
-        let proof = accept(bytes, &*self.verify)?;
+        let proof = accept(bytes, verify)?;
         record(outcome);
         Ok(proof)
+    }
+}
+
+impl<P> fmt::Debug for Ticket<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = f.debug_struct("Ticket");
+        text.field("job_id", &self.job_id()).finish_non_exhaustive()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::fs::OpenOptions;
 use std::io::Write;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use crate::Error;
@@ -12,16 +13,19 @@ use crate::Error;
 pub struct Statistics {
     /// The proofs that this machine's engine made and upstream's verifier accepted.
     pub engine: u64,
-    /// The calls that went to upstream without a warning, because they were small.
+    /// The calls that went to upstream because they were small.
     pub small: u64,
     /// The calls that went to upstream because the engine made no proof.
     pub fallbacks: u64,
     /// The proofs that a cluster made and upstream's verifier accepted.
     pub cluster: u64,
+    /// The calls that went to upstream because `RPP_ENGINE` is off.
+    pub disabled: u64,
 }
 
 static ENGINE: AtomicU64 = AtomicU64::new(0);
 static CLUSTER: AtomicU64 = AtomicU64::new(0);
+static DISABLED: AtomicU64 = AtomicU64::new(0);
 static SMALL: AtomicU64 = AtomicU64::new(0);
 static FALLBACKS: AtomicU64 = AtomicU64::new(0);
 
@@ -39,6 +43,7 @@ pub fn statistics() -> Statistics {
         small: SMALL.load(Relaxed),
         fallbacks: FALLBACKS.load(Relaxed),
         cluster: CLUSTER.load(Relaxed),
+        disabled: DISABLED.load(Relaxed),
     }
 }
 
@@ -47,6 +52,7 @@ pub(crate) enum Outcome<'a> {
     Engine,
     Cluster,
     Small,
+    Disabled,
     Fallback(&'a Error),
 }
 
@@ -56,28 +62,37 @@ pub(crate) fn record(outcome: Outcome<'_>) {
         Outcome::Engine => &ENGINE,
         Outcome::Cluster => &CLUSTER,
         Outcome::Small => &SMALL,
+        Outcome::Disabled => &DISABLED,
         Outcome::Fallback(_) => &FALLBACKS,
     };
     counter.fetch_add(1, Relaxed);
 
-    let Some(path) = crate::settings::variable("RPP_REPORT") else {
+    let Some(path) = crate::settings::output("RPP_REPORT") else {
         return;
     };
     let line = match outcome {
         Outcome::Engine => "engine\n".to_owned(),
         Outcome::Cluster => "cluster\n".to_owned(),
         Outcome::Small => "small\n".to_owned(),
+        Outcome::Disabled => "disabled\n".to_owned(),
         Outcome::Fallback(error) => {
             let reason = error.to_string().replace(char::is_control, " ");
             format!("fallback\t{}\t{reason}\n", error.code())
         }
     };
+    // No other thread may append between the check of the size and the write.
+    static WRITING: Mutex<()> = Mutex::new(());
+    let writing = WRITING.lock();
     // One appending write for each line keeps the lines of concurrent processes apart.
     let written = OpenOptions::new()
         .append(true)
         .create(true)
         .open(&path)
-        .and_then(|mut file| file.write_all(line.as_bytes()));
+        .and_then(|mut file| {
+            crate::engine::check_file_size(file.metadata()?.len() + line.len() as u64)?;
+            file.write_all(line.as_bytes())
+        });
+    drop(writing);
     if let Err(error) = written {
         crate::warning::once(&format!(
             "RPP_REPORT names {}, which cannot be written: {error}.",

@@ -5,10 +5,11 @@ use std::path::Path;
 use crate::Error;
 use crate::call::Call;
 use crate::format::definition::Outline;
+use crate::limits::Deadline;
 use crate::pending::JobId;
 use crate::replay::Replay;
 
-pub(crate) fn running(_: Option<&Path>) -> Result<Vec<u8>, Error> {
+pub(crate) fn running(_: Option<&Path>, _: &Deadline) -> Result<Vec<u8>, Error> {
     absent()
 }
 
@@ -24,6 +25,7 @@ pub(crate) fn prove(
     _: &Outline<'_>,
     _: usize,
     _: Option<&Replay>,
+    _: &Deadline,
 ) -> Result<Vec<u8>, Error> {
     absent()
 }
@@ -33,14 +35,31 @@ pub(crate) fn prove_in_cluster(
     _: &dyn Call,
     _: &Outline<'_>,
     _: usize,
+    _: &Deadline,
 ) -> Result<Vec<u8>, Error> {
     absent()
 }
 
-pub(crate) fn submit(_: &Path, _: &dyn Call, _: &Outline<'_>, _: usize) -> Result<JobId, Error> {
+pub(crate) fn submit(
+    _: &Path,
+    _: &dyn Call,
+    _: &Outline<'_>,
+    _: usize,
+    _: &Deadline,
+) -> Result<JobId, Error> {
     absent()
 }
 
-pub(crate) fn collect(_: &Path, _: &JobId) -> Result<Vec<u8>, Error> {
+pub(crate) fn collect(_: &Path, _: &JobId, _: &Deadline) -> Result<Vec<u8>, Error> {
     absent()
 }
+
+pub(crate) fn stop(_: impl FnOnce()) {}
+
+pub(crate) fn check_file_size(_: u64) -> std::io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn disable_core_dumps() {}
+
+pub(crate) fn unpin_thread() {}

@@ -9,6 +9,7 @@ use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
+use crate::limits::Deadline;
 use crate::pending::JobId;
 
 /// Returns the cluster's proof, which is not yet verified.
@@ -17,11 +18,16 @@ pub(crate) fn prove_in_cluster(
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
+    deadline: &Deadline,
 ) -> Result<Vec<u8>, Error> {
-    match collect(identity, &submit(identity, call, outline, threads)?) {
+    match collect(
+        identity,
+        &submit(identity, call, outline, threads, deadline)?,
+        deadline,
+    ) {
         // The cluster names a table, but several tables can have the same name.
         Err(vague @ Error::Unsatisfied { table: None, .. }) => {
-            match check_locally(call, outline, threads) {
+            match ask_about(None, Action::Check, call, outline, threads, deadline) {
                 Err(precise @ Error::Unsatisfied { .. }) => Err(precise),
                 _ => Err(vague),
             }
@@ -36,13 +42,21 @@ pub(crate) fn submit(
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
+    deadline: &Deadline,
 ) -> Result<JobId, Error> {
-    let id = ask_about(Some(identity), Action::Submit, call, outline, threads)?;
+    let id = ask_about(
+        Some(identity),
+        Action::Submit,
+        call,
+        outline,
+        threads,
+        deadline,
+    )?;
     id.try_into().map_err(|_| exchange::malformed())
 }
 
 /// Waits for a job, and returns its proof, which is not yet verified.
-pub(crate) fn collect(identity: &Path, job: &JobId) -> Result<Vec<u8>, Error> {
+pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Result<Vec<u8>, Error> {
     let nothing = Encoded {
         body: Vec::new(),
         statement: Vec::new(),
@@ -53,14 +67,11 @@ pub(crate) fn collect(identity: &Path, job: &JobId) -> Result<Vec<u8>, Error> {
         encoded: &nothing,
         seed: None,
         job: Some(job),
+        deadline,
     };
     let traces = Traces::new(&[]);
     let (memory, ()) = transfer::copy_during(&traces, 1, || Ok(()))?;
     ask(Some(identity), &request, memory, &|| Ok(Vec::new()))
-}
-
-fn check_locally(call: &dyn Call, outline: &Outline<'_>, threads: usize) -> Result<Vec<u8>, Error> {
-    ask_about(None, Action::Check, call, outline, threads)
 }
 
 /// Makes a request that carries the circuit and the traces of a call.
@@ -70,8 +81,9 @@ fn ask_about(
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
+    deadline: &Deadline,
 ) -> Result<Vec<u8>, Error> {
-    running(identity)?;
+    running(identity, deadline)?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
     let hiding = outline.parameters.hiding;
@@ -82,6 +94,7 @@ fn ask_about(
         encoded: &encoded,
         seed: seed.as_ref(),
         job: None,
+        deadline,
     };
     ask(identity, &request, memory, &|| {
         preprocessed_values(call, outline)
@@ -97,11 +110,19 @@ fn ask(
 ) -> Result<Vec<u8>, Error> {
     // An engine that has sent nothing has not touched the memory either.
     let spare = memory.try_clone();
-    let answer = exchange::run(&*running(identity)?, request, memory, values);
+    let answer = exchange::run(
+        &*running(identity, request.deadline)?,
+        request,
+        memory,
+        values,
+    );
     match (answer, spare) {
-        (Err(Failure::Unheard(_)), Ok(memory)) => {
-            exchange::run(&*running(identity)?, request, memory, values)
-        }
+        (Err(Failure::Unheard(_)), Ok(memory)) => exchange::run(
+            &*running(identity, request.deadline)?,
+            request,
+            memory,
+            values,
+        ),
         (answer, _) => answer,
     }
     .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)

@@ -1,13 +1,13 @@
 //! The frames of one call.
 
-use std::io::{self, ErrorKind, Read};
-use std::os::fd::{AsFd, OwnedFd};
-use std::os::unix::net::UnixStream;
+use std::io::{self, ErrorKind, Read, Write};
+use std::os::fd::OwnedFd;
 
+use super::connection::Connection;
 use super::process::Engine;
-use super::socket;
 use crate::format::definition::Encoded;
 use crate::format::{Put, as_bytes};
+use crate::limits::Deadline;
 use crate::pending::JobId;
 use crate::{Error, warning};
 
@@ -39,6 +39,7 @@ pub(super) struct Request<'a> {
     pub seed: Option<&'a [u8; 32]>,
     /// The job whose proof is collected.
     pub job: Option<&'a JobId>,
+    pub deadline: &'a Deadline,
 }
 
 impl Request<'_> {
@@ -78,22 +79,25 @@ pub(super) fn run(
     memory: OwnedFd,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
-    let request = request.encode(engine.version).map_err(Failure::Other)?;
-    let unreachable = |error| Error::engine(format!("the engine cannot be reached: {error}"));
-    let (stream, theirs) = socket::pair().map_err(|error| Failure::Other(unreachable(error)))?;
-    engine
-        .open(theirs.as_fd(), memory.as_fd())
-        .map_err(|error| Failure::Unheard(unreachable(error)))?;
-    // The engine now decides when the memory is freed, and its death ends the stream.
-    drop((theirs, memory));
+    let deadline = request.deadline;
+    let request = request.encode(engine.version()).map_err(Failure::Other)?;
+    let opened = Connection::open(engine, deadline, memory);
+    deadline.check().map_err(Failure::Other)?;
+    let mut stream = opened.map_err(|error| {
+        Failure::Unheard(Error::engine(format!(
+            "the engine cannot be reached: {error}"
+        )))
+    })?;
 
-    send_frame(&stream, REQUEST, &[&request]);
+    send_frame(&mut stream, REQUEST, &[&request]);
     drop(request);
 
     let mut heard = false;
     let mut stage = None;
     loop {
-        let (kind, contents) = read_frame(&stream).map_err(|error| match error.kind() {
+        let frame = read_frame(&mut stream);
+        deadline.check().map_err(Failure::Other)?;
+        let (kind, contents) = frame.map_err(|error| match error.kind() {
             ErrorKind::InvalidData => Failure::Other(malformed()),
             _ if heard => Failure::Other(engine.explain(&error)),
             _ => Failure::Unheard(engine.explain(&error)),
@@ -104,7 +108,7 @@ pub(super) fn run(
                 let _span = tracing::info_span!("send preprocessed values").entered();
                 let tables = values().map_err(Failure::Other)?;
                 let parts: Vec<_> = tables.iter().map(|rows| as_bytes(rows)).collect();
-                send_frame(&stream, VALUES, &parts);
+                send_frame(&mut stream, VALUES, &parts);
             }
             STAGE => {
                 // The previous span must end first, or it would become the parent of this one.
@@ -112,7 +116,10 @@ pub(super) fn run(
                 let name = String::from_utf8_lossy(&contents);
                 stage = Some(tracing::info_span!("engine", stage = %name).entered());
             }
-            NOTICE => warning::once(&String::from_utf8_lossy(&contents)),
+            NOTICE => {
+                let notice = String::from_utf8_lossy(&contents);
+                warning::once_for("notice", &warning::without_numbers(&notice), &notice);
+            }
             PROOF | JOB => return Ok(contents),
             ERROR => {
                 return Err(Failure::Other(
@@ -129,18 +136,12 @@ pub(super) fn malformed() -> Error {
 }
 
 /// Sends a frame. If that fails, the next read returns the engine's refusal or notices its death.
-fn send_frame(stream: &UnixStream, kind: u32, parts: &[&[u8]]) {
+fn send_frame(mut stream: impl Write, kind: u32, parts: &[&[u8]]) {
     let len: u64 = parts.iter().map(|part| part.len() as u64).sum();
     let header = [&kind.to_le_bytes()[..], &len.to_le_bytes()].concat();
-    let sent = socket::send_all(stream, &header).and_then(|()| {
-        parts
-            .iter()
-            .try_for_each(|part| socket::send_all(stream, part))
-    });
-    if sent.is_err() {
-        // The engine must not wait for the rest.
-        let _ = stream.shutdown(std::net::Shutdown::Write);
-    }
+    let _ = stream
+        .write_all(&header)
+        .and_then(|()| parts.iter().try_for_each(|part| stream.write_all(part)));
 }
 
 fn read_frame(mut stream: impl Read) -> io::Result<(u32, Vec<u8>)> {

@@ -14,7 +14,6 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use rustix::fs::{MemfdFlags, memfd_create};
 use rustix::mm::{MapFlags, ProtFlags, mmap, mmap_anonymous, munmap};
-use rustix::process::{Resource, getrlimit};
 
 use crate::format::traces::Traces;
 
@@ -31,15 +30,7 @@ pub(super) struct SharedMemory {
 
 impl SharedMemory {
     pub(super) fn new(len: usize) -> io::Result<Self> {
-        // Growing a file beyond this limit would raise SIGXFSZ.
-        if getrlimit(Resource::Fsize)
-            .current
-            .is_some_and(|limit| len as u64 > limit)
-        {
-            return Err(io::Error::other(
-                "the limit on the size of files (ulimit -f) is lower",
-            ));
-        }
+        super::check_file_size(len as u64)?;
         let file = File::from(memfd_create("rpp-p3 traces", MemfdFlags::CLOEXEC)?);
         file.set_len(len as u64)?;
         Ok(Self {

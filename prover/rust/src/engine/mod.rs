@@ -2,23 +2,29 @@
 //! the protocol.
 
 mod cluster;
+mod connection;
 mod exchange;
+mod host;
 #[cfg_attr(target_os = "linux", path = "memory_linux.rs")]
 #[cfg_attr(target_os = "macos", path = "memory_macos.rs")]
 mod memory;
 mod process;
 mod socket;
+mod start;
+mod stopwatch;
 mod supervisor;
 mod transfer;
 
 pub(crate) use cluster::{collect, prove_in_cluster, submit};
 use exchange::{Action, Failure, Request};
-pub(crate) use supervisor::running;
+pub(crate) use host::{check_file_size, disable_core_dumps, unpin_thread};
+pub(crate) use supervisor::{running, stop};
 
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::Outline;
 use crate::format::traces::Traces;
+use crate::limits::Deadline;
 use crate::replay::Replay;
 
 /// Returns the engine's proof, which is not yet verified.
@@ -27,8 +33,9 @@ pub(crate) fn prove(
     outline: &Outline<'_>,
     threads: usize,
     replay: Option<&Replay>,
+    deadline: &Deadline,
 ) -> Result<Vec<u8>, Error> {
-    let first = running(None)?;
+    let first = running(None, deadline)?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
     let seed = match (replay, outline.parameters.hiding) {
@@ -44,12 +51,13 @@ pub(crate) fn prove(
             encoded: &encoded,
             seed: seed.as_ref(),
             job: None,
+            deadline,
         };
         exchange::run(engine, &request, memory, &values)
     };
     // The engine overwrites the shared memory, so every further request needs a new copy.
     let ask_again = |action| {
-        let engine = running(None)?;
+        let engine = running(None, deadline)?;
         let (memory, ()) = transfer::copy_during(&traces, threads, || Ok(()))?;
         ask(&engine, action, memory)
             .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)

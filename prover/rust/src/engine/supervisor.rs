@@ -5,75 +5,62 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicPtr, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::process::Engine;
+use super::start::Program;
+use crate::limits::Deadline;
 use crate::{Error, settings};
 
-/// After a failed start, the next attempt waits this long.
-const PAUSE: Duration = Duration::from_secs(1);
+/// The values of `RPP_NODE` and `PATH` with which an engine was started.
+type Search = (Option<PathBuf>, Option<OsString>);
 
-/// The pause grows by this multiple of the failed attempt's time, because a wrong binary can hang.
-const PAUSE_FACTOR: u32 = 50;
-
-enum State {
-    New,
-    Started(Arc<Engine>),
-    Failed {
-        error: Error,
-        search: Search,
-        until: Instant,
-    },
-}
-
-/// The values of `RPP_NODE` and `PATH`.
-type Search = [Option<OsString>; 2];
+/// The engines by their identities.
+type Engines = BTreeMap<Option<PathBuf>, (Arc<Engine>, Search)>;
 
 struct Slot {
     owner: u32,
-    states: Mutex<BTreeMap<Option<PathBuf>, State>>,
+    engines: Mutex<Engines>,
 }
 
 /// Returns the running engine of an identity, or the local one, and starts it if there is none.
-pub(crate) fn running(identity: Option<&Path>) -> Result<Arc<Engine>, Error> {
-    // Other threads wait here during a start. No rayon work and no user code runs under the lock.
-    let mut states = slot().states.lock().unwrap_or_else(PoisonError::into_inner);
-    let state = states
-        .entry(identity.map(Path::to_owned))
-        .or_insert(State::New);
-    if let State::Started(engine) = &*state
-        && engine.is_usable()
-    {
-        return Ok(Arc::clone(engine));
-    }
-
-    let search = ["RPP_NODE", "PATH"].map(settings::variable);
-    let now = Instant::now();
-    if let State::Failed {
-        error,
-        search: failed,
-        until,
-    } = &*state
-        && *failed == search
-        && now < *until
-    {
-        return Err(error.clone());
-    }
-
-    let started = Engine::start(search[0].as_deref(), identity);
-    *state = match &started {
-        Ok(engine) => State::Started(Arc::clone(engine)),
-        Err(error) => {
-            let until = Instant::now() + PAUSE + now.elapsed() * PAUSE_FACTOR;
-            State::Failed {
-                error: error.clone(),
-                search,
-                until,
+pub(crate) fn running(identity: Option<&Path>, deadline: &Deadline) -> Result<Arc<Engine>, Error> {
+    let identity = identity.map(Path::to_owned);
+    let search = (settings::binary(), std::env::var_os("PATH"));
+    let mut engines = engines();
+    deadline.check()?;
+    let engine = match engines.get(&identity) {
+        Some((engine, used)) if !engine.needs_replacement(*used != search) => Arc::clone(engine),
+        previous => {
+            if let Some((engine, _)) = previous {
+                engine.kill();
             }
+            let binary = search.0.clone();
+            let program = Program { binary, identity };
+            let engine =
+                Engine::spawn(program.clone()).map_err(|error| program.cannot_start(error))?;
+            engines.insert(program.identity, (Arc::clone(&engine), search));
+            engine
         }
     };
-    started
+    drop(engines);
+    engine.wait_for_start(deadline).map(|()| engine)
+}
+
+/// Stops all engines. `cancel_calls` runs under the lock, so that no running call starts a new engine.
+pub(crate) fn stop(cancel_calls: impl FnOnce()) {
+    let mut engines = engines();
+    cancel_calls();
+    let stopped = std::mem::take(&mut *engines);
+    drop(engines);
+    stopped.values().for_each(|(engine, _)| engine.stop());
+}
+
+fn engines() -> MutexGuard<'static, Engines> {
+    slot()
+        .engines
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Returns the slot of this process.
@@ -94,7 +81,7 @@ fn slot() -> &'static Slot {
         }
         let new = Box::into_raw(Box::new(Slot {
             owner,
-            states: Mutex::default(),
+            engines: Mutex::default(),
         }));
         if SLOT
             .compare_exchange(current, new, Ordering::AcqRel, Ordering::Acquire)

@@ -13,7 +13,7 @@ crate::api::declare! {
     uni_output: Proof<SC>,
     batch_output: BatchProof<SC>,
     success: std::convert::identity,
-    finish: driver::Fallback::finish,
+    finish: crate::fallback::Fallback::finish,
     field_bound: PrimeField,
     hiding_docs: {},
     error_docs: {},

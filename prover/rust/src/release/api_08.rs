@@ -13,6 +13,7 @@ use p3::uni_stark::{PcsProverError, ProvingError};
 use serde::Serialize;
 
 use super::p3;
+use crate::fallback::Fallback;
 
 crate::api::declare! {
     uni_output: Result<Proof<SC>, ProvingError<PcsProverError<SC>>>,
@@ -23,7 +24,8 @@ crate::api::declare! {
     challenger_bound: GrindingChallenger<Witness = Val<SC>>,
     pcs_error: PcsProverError<SC>,
     hiding_docs: {
-        /// The engine does not use the generators of a [hiding](crate#hiding) configuration.
+        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
+        /// `RPP_ENGINE=off` prevents both of these panics.
     },
     error_docs: {
         ///
@@ -45,8 +47,12 @@ impl Prover {
     }
 }
 
-fn finish<P: Serialize, E>(fallback: driver::Fallback, output: Result<P, E>) -> Result<P, E> {
-    output.map(|proof| fallback.finish(proof))
+fn finish<P: Serialize, E>(
+    fallback: Fallback,
+    output: Result<P, E>,
+    is_valid: &dyn Fn(&P) -> bool,
+) -> Result<P, E> {
+    output.map(|proof| fallback.finish(proof, is_valid))
 }
 
 /// The number of the proof format in a definition.

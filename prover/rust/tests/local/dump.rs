@@ -7,6 +7,7 @@ use std::process::Command;
 
 use p3_field_08::PrimeCharacteristicRing;
 use rpp_p3::v08::{Prover, prove_with_preprocessed};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::hiding::{self, SEED};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
@@ -118,4 +119,25 @@ fn an_unwritable_directory_costs_only_a_warning() {
         .env("RPP_DUMP", "/dev/null/dumps")
         .env("RPP_FALLBACK", "off");
     test.warns(&["RPP_DUMP cannot write a call"], prove_tiny);
+}
+
+#[test]
+fn a_limit_on_the_size_of_files_costs_only_warnings() {
+    let directory = scratch();
+    let test = Isolated::new()
+        .env("RPP_DUMP", &directory)
+        .env("RPP_REPORT", directory.join("report"));
+    test.warns(&["ulimit -f", "ulimit -f"], || {
+        let limit = Rlimit {
+            current: Some(12),
+            ..getrlimit(Resource::Fsize)
+        };
+        setrlimit(Resource::Fsize, limit).unwrap();
+        (0..4).for_each(|_| prove_tiny());
+    });
+    assert_eq!(fs::read_dir(&directory).unwrap().count(), 1);
+    assert_eq!(
+        fs::read(directory.join("report")).unwrap(),
+        b"small\nsmall\n"
+    );
 }

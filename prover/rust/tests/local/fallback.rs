@@ -13,9 +13,11 @@ use p3_keccak_08::Keccak256Hash;
 use p3_uni_stark_08::{StarkConfig, verify};
 use rpp_p3::v08::{Prover, prove};
 
-use crate::hiding::prove_hiding;
-use crate::isolation::{Isolated, assert_outcomes, children, is_inside, prove_tiny, scratch};
-use crate::v08::circuits::{Counter, PLAIN, pcs};
+use crate::hiding::{self, prove_hiding};
+use crate::isolation::{
+    Isolated, assert_outcomes, children, eventually, is_inside, prove_tiny, scratch,
+};
+use crate::v08::circuits::{Counter, F, PLAIN, config, pcs};
 
 #[test]
 fn a_small_proof_starts_no_engine() {
@@ -114,6 +116,13 @@ fn impostor(script: &str) -> PathBuf {
     path
 }
 
+/// Returns a test whose engine is started by a script, after these commands have succeeded.
+pub fn wrapped_engine(commands: &str) -> Isolated {
+    let real = std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into());
+    let script = impostor(&format!(r#"{commands} && exec "$REAL" "$@""#));
+    Isolated::new().env("REAL", real).env("RPP_NODE", script)
+}
+
 fn assert_mismatch(script: &str, cause: &str) -> String {
     let test = Isolated::new()
         .env("RPP_FALLBACK", "unsupported")
@@ -128,13 +137,14 @@ fn assert_mismatch(script: &str, cause: &str) -> String {
 
 #[test]
 fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
-    let stderr = assert_mismatch("echo usage >&2; exit 2", "its command `pipe` is missing");
+    let script = "echo rpp-node: E200-usage: unexpected argument pipe >&2; exit 2";
+    let stderr = assert_mismatch(script, "its command `pipe` is missing");
     assert!(!stderr.contains("usage"), "{stderr}");
 }
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\004\005' >&0", "it speaks versions 4 to 5");
+    assert_mismatch(r"printf 'RPPPIPE\005\006' >&0", "it speaks versions 5 to 6");
 }
 
 #[test]
@@ -166,4 +176,80 @@ fn an_engine_that_dies_before_every_answer_is_tried_only_twice() {
             .count(),
         2
     );
+}
+
+#[test]
+fn a_failed_start_quotes_its_cause_and_nothing_else() {
+    // The background process keeps standard error open.
+    let script = r"sleep 999 & printf '\nwarning: minor\nno\033memory\nstack\n' >&2; exit 3";
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_NODE", impostor(script));
+    let cause = "ended during its start (exit status: 3): no memory [unavailable]";
+    let stderr = test.warns(&[cause], prove_tiny);
+    assert_eq!(stderr.lines().count(), 2, "{stderr}");
+}
+
+#[test]
+fn a_slow_engine_is_used_as_soon_as_it_has_started() {
+    let test = wrapped_engine(r#"mkfifo "$0.go" && read -r _ <"$0.go""#)
+        .env("RPP_FALLBACK", "unsupported");
+    test.warns(&["has not started within"], || {
+        prove_tiny();
+        let (starting, go) = (children(), scratch().join("rpp-node.go"));
+        eventually(|| go.exists());
+        fs::write(go, "\n").unwrap();
+        eventually(|| Prover::local().is_ok());
+        prove_tiny();
+        assert_eq!(children(), starting);
+        assert_outcomes([1, 0, 1]);
+    });
+}
+
+/// In a debug build, a hiding call is small only if its table is so short that upstream refuses it.
+fn make_small_hiding_call() {
+    let trace = Counter::trace_with(4);
+    assert!(prove(&hiding::config(4, 2), &PLAIN, trace, &[F::ZERO]).is_err());
+}
+
+#[test]
+fn a_small_hiding_proof_warns_about_the_generator_once() {
+    Isolated::new().warns(&["generator now makes the masks"], || {
+        make_small_hiding_call();
+        make_small_hiding_call();
+        assert_outcomes([0, 2, 0]);
+    });
+}
+
+#[test]
+fn refusals_for_memory_cost_one_warning_that_says_what_changes() {
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_MEMORY_LIMIT", "1KiB");
+    let stderr = test.warns(&["Plonky3 usually needs more memory"], || {
+        for rows in [32, 256] {
+            prove(
+                &hiding::config(4, 2),
+                &PLAIN,
+                Counter::trace_with(rows),
+                &[F::ZERO],
+            )
+            .unwrap();
+        }
+        assert_outcomes([0, 0, 2]);
+    });
+    assert!(stderr.contains("generator now makes the masks"), "{stderr}");
+}
+
+#[test]
+fn a_flood_of_warnings_hides_no_other_kind() {
+    let mut expected = vec!["[invalid]"; 100];
+    expected.extend(["Further warnings", "generator now makes the masks"]);
+    Isolated::new().warns(&expected, || {
+        for rows in 129..256 {
+            let _ =
+                catch_unwind(|| prove(&config(), &PLAIN, Counter::trace_with(rows), &[F::ZERO]));
+        }
+        make_small_hiding_call();
+    });
 }

@@ -186,6 +186,7 @@ fn a_broken_trace_never_reaches_upstreams_prover() {
         });
         let message = *panic.unwrap_err().downcast::<String>().unwrap();
         assert!(message.contains("hiding proof is invalid"), "{message}");
+        assert!(message.contains("RPP_ENGINE=off"), "{message}");
         assert!(message.contains("row 5"), "{message}");
         assert_outcomes([0, 0, 0]);
     });

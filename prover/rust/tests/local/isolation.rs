@@ -27,6 +27,7 @@ impl Isolated {
         for name in [
             "RPP_AS",
             "RPP_API",
+            "RPP_ENGINE",
             "RPP_FALLBACK",
             "RPP_REPORT",
             "RPP_DUMP",
@@ -139,7 +140,11 @@ pub fn engine() -> u32 {
 }
 
 pub fn kill(pid: u32) {
-    kill_process(Pid::from_raw(pid as i32).unwrap(), Signal::KILL).unwrap();
+    signal(pid, Signal::KILL);
+}
+
+pub fn signal(pid: u32, signal: Signal) {
+    kill_process(Pid::from_raw(pid as i32).unwrap(), signal).unwrap();
 }
 
 /// Waits for a condition that must come true. The limit only keeps a failing test from hanging.

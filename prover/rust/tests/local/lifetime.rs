@@ -2,15 +2,17 @@
 
 use std::fs;
 use std::panic::catch_unwind;
+use std::sync::RwLock;
 use std::thread;
 
 use p3_field_08::PrimeCharacteristicRing;
-use rpp_p3::v08::prove_with_preprocessed;
-use rustix::process::{Pid, Resource, Rlimit, WaitOptions, getrlimit, setrlimit, waitpid};
+use rpp_p3::v08::{Prover, prove_with_preprocessed};
+use rustix::process::{Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, setrlimit, waitpid};
 
+use crate::fallback::wrapped_engine;
 use crate::isolation::{
     Isolated, assert_outcomes, children, engine, eventually, kill, numbered, prove_tiny, scratch,
-    status,
+    signal, status,
 };
 use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PREPROCESSED, config};
 
@@ -165,5 +167,97 @@ fn many_calls_leak_nothing() {
             );
         }
         assert_outcomes([10_000, 0, 0]);
+    });
+}
+
+#[test]
+fn the_signals_that_stop_a_service_leave_the_engine_running() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        prove_and_interrupt(|| {
+            for number in [Signal::TERM, Signal::INT, Signal::HUP] {
+                signal(engine(), number);
+            }
+        });
+        assert_outcomes([1, 0, 0]);
+    });
+}
+
+#[test]
+fn a_forked_child_does_not_keep_the_engine_alive() {
+    let output = Isolated::new().env("RPP_FALLBACK", "off").output(|| {
+        prove_tiny();
+        eprint!("{} ", engine());
+        // SAFETY: The child makes only system calls.
+        unsafe {
+            match libc::fork() {
+                0 => _ = (libc::close(1), libc::close(2), libc::sleep(600)),
+                child => eprint!("{child}"),
+            }
+            libc::_exit(0);
+        }
+    });
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    let (engine, child) = stderr.split_once(' ').unwrap();
+    eventually(|| status(engine.parse().unwrap(), "State").is_none_or(|state| state == "Z"));
+    kill(child.parse().unwrap());
+}
+
+#[test]
+fn the_first_caller_does_not_decide_the_scheduling() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        // SAFETY: All zeros are valid for both structures, and the set has the given size.
+        unsafe {
+            let mut cores = std::mem::zeroed();
+            libc::CPU_SET(libc::sched_getcpu() as usize, &mut cores);
+            // The test itself may run on the main thread.
+            let pinned = thread::spawn(move || {
+                assert_eq!(libc::sched_setaffinity(0, size_of_val(&cores), &cores), 0);
+                if libc::sched_getscheduler(0) == libc::SCHED_OTHER {
+                    libc::sched_setscheduler(0, libc::SCHED_BATCH, &std::mem::zeroed());
+                }
+                prove_tiny();
+            });
+            pinned.join().unwrap();
+        }
+        let [ours, theirs] = [std::process::id(), engine()].map(|pid| {
+            // SAFETY: The call takes no pointer.
+            let policy = unsafe { libc::sched_getscheduler(pid as i32) };
+            (status(pid, "Cpus_allowed_list"), policy)
+        });
+        assert_eq!(ours, theirs);
+    });
+}
+
+#[test]
+fn a_shortage_of_descriptors_ends_no_running_call() {
+    static GATE: RwLock<()> = RwLock::new(());
+    wrapped_engine("ulimit -n 40").warns(&[], || {
+        let (prover, pid) = (Prover::local().unwrap(), engine());
+        let prove = || {
+            let (config, trace) = (config(), Counter::trace());
+            let data = Counter::setup(&config);
+            ON_PREPROCESSED.set(Some(|| drop(GATE.read())));
+            prover
+                .prove_borrowed(&config, &PREPROCESSED, &trace, &[F::ZERO], Some(&data))
+                .err()
+        };
+        let errors: Vec<_> = thread::scope(|scope| {
+            let closed = GATE.write();
+            let calls = [(); 24].map(|()| scope.spawn(prove));
+            eventually(|| calls.iter().any(|call| call.is_finished()));
+            drop(closed);
+            calls
+                .into_iter()
+                .filter_map(|call| call.join().unwrap())
+                .collect()
+        });
+        assert!((1..24).contains(&errors.len()), "{errors:?}");
+        assert!(
+            errors
+                .iter()
+                .all(|error| error.remedy().contains("ulimit -n")),
+            "{errors:?}"
+        );
+        assert_eq!(engine(), pid);
     });
 }

@@ -12,8 +12,10 @@ mod fallback;
 mod hiding;
 mod isolation;
 mod lifetime;
+mod limits;
 mod memory;
 mod secrecy;
+mod variables;
 
 /// Declares the test circuits for one release of Plonky3.
 macro_rules! release {

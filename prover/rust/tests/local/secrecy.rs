@@ -63,6 +63,7 @@ fn a_prover_does_not_show_its_seed() {
     let prover = rpp_p3::v08::Prover::local().unwrap().with_seed(*SEED);
     assert_eq!(
         format!("{prover:?}"),
-        "Prover { cluster: None, replay: Some(Replay { .. }) }"
+        "Prover { cluster: None, replay: Some(Replay { .. }), \
+         limits: Limits { time: None, cancellation: None } }"
     );
 }

@@ -1,0 +1,153 @@
+//! Hands a call to upstream's prover, and tells the user what that changes.
+
+use serde::Serialize;
+
+use crate::call::guarded;
+use crate::dump::Dump;
+use crate::settings::FallbackMode;
+use crate::statistics::{Outcome, record};
+use crate::{Error, engine, warning};
+
+const MASKS: &str = "Your configuration's generator now makes the masks, so seed it from the \
+                     operating system: a fixed seed repeats the masks and can reveal the witness.";
+
+const MEMORY: &str = "Plonky3 usually needs more memory than the engine and observes no limit, \
+                      so the system may kill this program.";
+
+/// The decision that upstream's prover makes the proof.
+pub(crate) struct Fallback {
+    dump: Option<Dump>,
+    /// Whether upstream's proof is verified, because an invalid proof would reveal secrets.
+    verified: bool,
+}
+
+impl Fallback {
+    /// Hands over a call because `RPP_ENGINE` is off.
+    pub(crate) fn disabled(dump: Option<Dump>) -> Self {
+        record(Outcome::Disabled);
+        Self {
+            dump,
+            verified: false,
+        }
+    }
+
+    /// Hands over a small call. Verifying its proof could take as long as making it.
+    pub(crate) fn small(dump: Option<Dump>, hides: bool) -> Self {
+        record(Outcome::Small);
+        if hides {
+            warning::once_for(
+                "hiding",
+                "small",
+                &format!(
+                    "small hiding proofs go to Plonky3's prover. {MASKS} An invalid trace gives an \
+                 invalid proof, which does not hide. Set RPP_FALLBACK=unsupported to send small \
+                 proofs to the engine."
+                ),
+            );
+        }
+        Self {
+            dump,
+            verified: false,
+        }
+    }
+
+    /// Hands over a call for which the engine made no proof, or panics if that is not allowed.
+    #[track_caller]
+    pub(crate) fn failed(
+        dump: Option<Dump>,
+        hides: bool,
+        mode: FallbackMode,
+        error: &Error,
+    ) -> Self {
+        let cause = format!("{error} [{}]. {}", error.code(), error.remedy());
+        if hides && matches!(error, Error::Unsatisfied { .. }) {
+            // Upstream would print cells of the trace, or return an invalid proof that does not hide them.
+            refuse(
+                hides,
+                &format!(
+                    "the trace of a hiding proof is invalid: {cause} \
+                 If a test proves an invalid trace on purpose, run it with RPP_ENGINE=off."
+                ),
+            );
+        }
+        if mode == FallbackMode::Off {
+            refuse(
+                hides,
+                &format!("the engine made no proof, and RPP_FALLBACK is off: {cause}"),
+            );
+        }
+        record(Outcome::Fallback(error));
+
+        let too_large = matches!(error, Error::TooLarge { .. });
+        let sentences = [
+            Some("falling back to Plonky3's prover:"),
+            Some(&cause),
+            too_large.then_some(MEMORY),
+            hides.then_some(MASKS),
+            (too_large || hides).then_some("Set RPP_FALLBACK=off to panic instead."),
+        ];
+        let message = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
+        let key = if too_large {
+            &warning::without_numbers(&message)
+        } else {
+            &message
+        };
+        warning::once_for(error.code(), key, &message);
+        Self {
+            dump,
+            verified: hides,
+        }
+    }
+
+    /// Takes note of upstream's proof and returns it.
+    pub(crate) fn finish<P: Serialize>(self, proof: P, is_valid: &dyn Fn(&P) -> bool) -> P {
+        if self.verified && guarded(|| is_valid(&proof)) != Ok(true) {
+            warning::once_for(
+                "hiding",
+                "invalid",
+                "Plonky3's prover made an invalid hiding proof, which can reveal the witness. \
+                 Do not publish the proof, and correct the trace.",
+            );
+        }
+        if let Some(dump) = self.dump
+            && let Ok(bytes) = postcard::to_allocvec(&proof)
+        {
+            dump.add_proof(&bytes);
+        }
+        proof
+    }
+}
+
+/// Panics. If that aborts a program with a secret witness, the program leaves no core dump.
+#[track_caller]
+fn refuse(hides: bool, message: &str) -> ! {
+    if hides && cfg!(panic = "abort") {
+        engine::disable_core_dumps();
+    }
+    panic!("rpp-p3: {message}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    // Upstream's prover panics on an invalid trace in a debug build, so the integration tests cannot reach this.
+    #[test]
+    fn an_invalid_hiding_proof_is_returned_with_a_warning() {
+        let error = Error::unavailable("there is no engine");
+        for (hides, valid) in [(false, false), (true, true), (true, false)] {
+            let fallback = Fallback::failed(None, hides, FallbackMode::On, &error);
+            assert_eq!(fallback.finish(7, &|_| valid), 7);
+            assert_eq!(warning::keys("hiding").contains("invalid"), hides && !valid);
+        }
+    }
+
+    #[test]
+    fn a_change_of_the_free_memory_causes_no_new_warning() {
+        for free in [9, 40, 41] {
+            let error = Error::too_large(format!("only {free} MiB are free"));
+            Fallback::failed(None, false, FallbackMode::On, &error);
+        }
+        assert_eq!(warning::keys("too-large").len(), 1);
+    }
+}

@@ -1,0 +1,96 @@
+//! Ends calls early: at a time limit, on cancellation, or when the program stops the engine.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+use std::time::{Duration, Instant};
+
+use crate::{Error, engine};
+
+/// Counts the calls of [`stop_engine`].
+static STOPS: AtomicUsize = AtomicUsize::new(0);
+
+/// Stops the engine, including the engines that call clusters, and waits until they have exited.
+///
+/// The engine exits with the program anyway. Call this function to free its memory earlier, or
+/// before the program waits for all its child processes. The next call starts a new engine.
+///
+/// Running calls of a `Prover` return [`Error::Cancelled`], and running free functions
+/// [fall back](crate#fallback). An [attached](crate#clusters) job fails if no worker has its traces yet.
+pub fn stop_engine() {
+    engine::stop(|| _ = STOPS.fetch_add(1, SeqCst));
+}
+
+/// Cancels calls from another thread. Pass it to `Prover::with_cancellation`.
+///
+/// All clones share one state. The [crate's documentation](crate#ending-a-call-early) has an example.
+#[derive(Clone, Debug, Default)]
+pub struct Cancellation(Arc<AtomicBool>);
+
+impl Cancellation {
+    /// Returns a value that is not yet cancelled.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Makes all running and later calls that use this value return [`Error::Cancelled`].
+    pub fn cancel(&self) {
+        self.0.store(true, SeqCst);
+    }
+
+    /// Reports whether [`cancel`](Self::cancel) was called.
+    pub fn is_cancelled(&self) -> bool {
+        self.0.load(SeqCst)
+    }
+}
+
+/// The limits that a `Prover` applies to each of its calls.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Limits {
+    pub time: Option<Duration>,
+    pub cancellation: Option<Cancellation>,
+}
+
+impl Limits {
+    /// Returns the deadline of a call that begins now.
+    pub(crate) fn begin(&self) -> Deadline {
+        Deadline {
+            limits: self.clone(),
+            start: Instant::now(),
+            stops: STOPS.load(SeqCst),
+        }
+    }
+}
+
+/// The limits of one running call.
+pub(crate) struct Deadline {
+    limits: Limits,
+    start: Instant,
+    stops: usize,
+}
+
+impl Deadline {
+    /// Returns the deadline of a call that only [`stop_engine`] can end early.
+    pub(crate) fn unlimited() -> Self {
+        Limits::default().begin()
+    }
+
+    /// Returns an error if the call must end. After one error, every later check fails too.
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        let Limits { time, cancellation } = &self.limits;
+        if cancellation
+            .as_ref()
+            .is_some_and(Cancellation::is_cancelled)
+        {
+            let reason = "the call was cancelled".into();
+            Err(Error::Cancelled { reason })
+        } else if self.stops != STOPS.load(SeqCst) {
+            let reason = "the program stopped the engine during the call".into();
+            Err(Error::Cancelled { reason })
+        } else if let Some(time) = time.filter(|&time| self.start.elapsed() >= time) {
+            let reason = format!("the call exceeded its time limit of {time:?}");
+            Err(Error::TimedOut { reason })
+        } else {
+            Ok(())
+        }
+    }
+}
