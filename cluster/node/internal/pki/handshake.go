@@ -11,15 +11,49 @@ import (
 // before it refuses a certificate.
 func (own *Identity) RefreshWith(refresh func(context.Context) bool) { own.refresh.Store(&refresh) }
 
+// refreshCall is one call of the refresh function.
+type refreshCall struct {
+	done chan struct{}
+	ok   bool // set before done is closed
+}
+
 // confirm reports whether known holds now, or after the view has been refreshed.
 func (own *Identity) confirm(known func() bool) bool {
 	if known() {
 		return true
 	}
+	ok, shared := own.refreshView()
+	if ok && shared && !known() { // That refresh may have begun before the member joined.
+		ok, _ = own.refreshView()
+	}
+	return ok && known()
+}
+
+// refreshView refreshes the view, or shares the result of a refresh that is running. A refresh dials
+// the leader's address, where an unknown node may answer. If that handshake started another refresh,
+// the node would dial without end.
+func (own *Identity) refreshView() (ok, shared bool) {
 	refresh := own.refresh.Load()
+	if refresh == nil {
+		return false, false
+	}
 	ctx, cancel := context.WithTimeout(own.Tasks.Context(), newsPatience)
 	defer cancel()
-	return refresh != nil && (*refresh)(ctx) && known()
+	call := &refreshCall{done: make(chan struct{})}
+	for !own.refreshing.CompareAndSwap(nil, call) {
+		if running := own.refreshing.Load(); running != nil {
+			select {
+			case <-running.done:
+				return running.ok, true
+			case <-ctx.Done():
+				return false, true
+			}
+		}
+	}
+	call.ok = (*refresh)(ctx)
+	own.refreshing.Store(nil)
+	close(call.done)
+	return call.ok, false
 }
 
 // isMember reports whether the holder of a certificate has joined in the role that the certificate

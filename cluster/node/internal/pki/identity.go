@@ -33,6 +33,8 @@ type Identity struct {
 	mu      sync.Mutex // held while the identity directory changes
 	issuer  atomic.Pointer[identity.CA]
 	refresh atomic.Pointer[func(context.Context) bool]
+
+	refreshing atomic.Pointer[refreshCall] // nil unless a refresh is running
 }
 
 // Open loads the credentials from the identity directory, and sets the ID and the key of Self.
