@@ -209,8 +209,9 @@ gate-cluster: ## test a cluster in one process with kills under load, flipped bi
 gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
 	@.ci/gate $@ fleet ./cluster/test/process TestFleetGate
 
-gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller (needs 20 GiB)
-	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate
+gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller, and search crash reports for secrets (needs 20 GiB)
+	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate \
+		crashes ./cluster/test/process TestCrashGate
 
 gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -104,7 +107,7 @@ func TestForeignErrorsAreNotShown(t *testing.T) {
 type panicking struct{ Keys }
 
 func (panicking) Coverage(context.Context, Caller, *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
-	panic("a bug")
+	panic("a bug with cell 1234567000")
 }
 
 func TestPanicFailsOneCall(t *testing.T) {
@@ -115,6 +118,21 @@ func TestPanicFailsOneCall(t *testing.T) {
 		wantFault(t, err, fault.CodeInternal)
 	}
 	poll.True(t, "giving the slots back", func() bool { return n.admission.count(small) == 0 })
+}
+
+func TestPanicIsLoggedWithoutValues(t *testing.T) {
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	w, n := solo(t, func(c *Config) { c.Keys, c.Log = panicking{c.Keys}, slog.New(slog.NewTextHandler(log, nil)) })
+	_, err = w.client(identity.Operator, "", n).Keys.Coverage(t.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
+	wantFault(t, err, fault.CodeInternal)
+	b, _ := os.ReadFile(log.Name())
+	if s := string(b); !strings.Contains(s, "a bug with cell ?") || !strings.Contains(s, "Coverage(...)") || strings.Contains(s, "0x") {
+		t.Errorf("the log is %s", s)
+	}
 }
 
 func TestFromErrorWithoutDetail(t *testing.T) {

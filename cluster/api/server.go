@@ -15,6 +15,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 )
@@ -165,7 +166,7 @@ func (s *Server) BodyBytesHeld() int64 { return s.admission.held() }
 
 // recovered turns a panic of a backend into an error: one call fails, not the node.
 func (s *Server) recovered(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
-	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", panicked, "stack", string(debug.Stack()))
+	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", crash.Redact(panicked), "stack", crash.Redact(string(debug.Stack())))
 	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
 }
 

@@ -3,13 +3,16 @@ package health
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 )
@@ -66,7 +69,7 @@ type Sources struct {
 // Handler serves the pages.
 func Handler(s Sources, authorise Authorise) http.Handler {
 	p := pages{Sources: s, authorise: authorise}
-	metrics := promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: statusTimeout})
+	metrics := promhttp.HandlerFor(redactedGatherer{s.Metrics}, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: statusTimeout})
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status/node", p.page(identity.HTTPStatusNode, p.node))
 	mux.HandleFunc("GET /status/cluster", p.page(identity.HTTPStatusCluster, p.cluster))
@@ -77,6 +80,17 @@ func Handler(s Sources, authorise Authorise) http.Handler {
 		metrics.ServeHTTP(w, r)
 	}))
 	return mux
+}
+
+// redactedGatherer redacts the error for a collector's panic, which becomes the body of the response.
+type redactedGatherer struct{ prometheus.Gatherer }
+
+func (g redactedGatherer) Gather() ([]*dto.MetricFamily, error) {
+	families, err := g.Gatherer.Gather()
+	if err != nil && crash.HasStack(err.Error()) {
+		err = errors.New(crash.Redact(err))
+	}
+	return families, err
 }
 
 type pages struct {

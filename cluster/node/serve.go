@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/console"
+	"rpp-node/cluster/crash"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/replica"
@@ -127,7 +129,7 @@ func (n *Node) openPages() error {
 	n.serve("http", &http.Server{
 		Handler:           console.NodeDoor(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory)),
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: time.Minute,
-		MaxHeaderBytes: 16 << 10,
+		MaxHeaderBytes: 16 << 10, ErrorLog: crash.ServerLog(n.self.Log, slog.LevelWarn),
 	}, l)
 	return nil
 }

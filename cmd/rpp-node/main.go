@@ -17,6 +17,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/bench"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
@@ -96,6 +97,7 @@ type commands struct {
 const gcPercent = 20
 
 func main() {
+	crash.Protect()
 	cli.DefaultGCPercent(gcPercent)
 	memory.UseClock(time.Now)
 	os.Exit(run(os.Args[1:], &cli.Env{Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}))

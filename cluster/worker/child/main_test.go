@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/memory"
 )
@@ -30,6 +31,7 @@ func TestMain(m *testing.M) {
 		goleak.VerifyTestMain(m)
 		return
 	}
+	crash.Protect()
 	debug.SetGCPercent(20) // as the product has it
 	in, out := device.Standard()
 	if err := in.SetReadDeadline(time.Time{}); err != nil { // only what does not block has deadlines

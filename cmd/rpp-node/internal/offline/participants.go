@@ -10,7 +10,6 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
@@ -47,7 +46,6 @@ type pipes struct {
 func (p pipes) Close() error { return errors.Join(p.WriteCloser.Close(), p.ReadCloser.Close()) }
 
 func (c *ParticipantCmd) Run(*cli.Env) error {
-	host.DisableCoreDumps()
 	profile, hash, err := cli.ProfileAndHash(c.Profile, c.Hash)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -157,9 +158,9 @@ func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Stateme
 func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, f stark.Footprint, o stark.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
-		// The prover panics if the system refuses it memory. A stack trace could show cells of the witness.
+		// The prover panics if the system refuses it memory.
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the prover failed: %v", cause)
+			err = fmt.Errorf("the prover failed: %s", crash.Redact(cause))
 		}
 	}()
 	tidy, err := proving.Admit(f, int64(c.Memory))

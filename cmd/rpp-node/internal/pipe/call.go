@@ -13,6 +13,7 @@ import (
 	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/matrix"
@@ -57,7 +58,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	defer func() {
 		// The prover panics if the system refuses it memory, or if no proof of work exists.
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the engine failed: %v", cause)
+			err = fmt.Errorf("the engine failed: %s", crash.Redact(cause))
 		}
 	}()
 	q, err := readRequest(c.socket, c.version)

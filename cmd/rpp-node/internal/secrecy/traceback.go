@@ -6,8 +6,8 @@ import (
 	"syscall"
 )
 
-// SilenceDumpSignals makes SIGQUIT and SIGABRT end the process without a stack trace. The Go runtime
-// would print registers and arguments, which can hold cells of a trace or masks.
+// SilenceDumpSignals makes SIGQUIT and SIGABRT end the process without a stack trace, and with
+// the exit status of the signal. The Go runtime would exit with the status of a usage error.
 func SilenceDumpSignals() {
 	received := make(chan os.Signal, 1)
 	signal.Notify(received, syscall.SIGQUIT, syscall.SIGABRT)

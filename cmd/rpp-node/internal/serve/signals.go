@@ -23,7 +23,6 @@ var reclaimSignals = map[string]os.Signal{"USR1": syscall.SIGUSR1, "USR2": sysca
 
 func listenForSignals(reclaim string) *signals {
 	host.IgnoreHangup()
-	host.DisableCoreDumps()
 	s := &signals{end: make(chan os.Signal, 2), reclaim: make(chan os.Signal, 1)}
 	signal.Notify(s.end, syscall.SIGINT, syscall.SIGTERM)
 	signal.Notify(s.reclaim, reclaimSignals[reclaim])

@@ -1,0 +1,6 @@
+package crash
+
+// refuseCoreDump has nothing to do on macOS, where the limit stops every core dump.
+//
+//go:norace
+func refuseCoreDump() {}
