@@ -201,7 +201,8 @@ gate-verifier: ## check that mutated proofs are rejected without a panic, and th
 
 gate-circuits: ## check that false statements, manipulated proofs and circuits with a missing constraint are detected
 	@.ci/gate $@ circuits ./prover/circuit/circuittest TestCircuitsGate \
-		machine ./prover/aggregate/internal/machine TestMachineGate
+		machine ./prover/aggregate/internal/machine TestMachineGate \
+		data-flow ./prover/aggregate TestReleasedProgramsHashAllAdvice
 
 gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients
 	@.ci/gate $@ cluster ./cluster/local TestClusterGate
