@@ -18,7 +18,7 @@ import (
 //go:embed catalog.json
 var catalogFile []byte
 
-// edition is the programs of one release. The set of each edition lists the sets of all earlier editions.
+// edition is the programs of one release. The set of each edition lists the earlier sets that it can adopt.
 type edition struct {
 	Programs []listing `json:"programs"`
 }
@@ -30,6 +30,9 @@ type listing struct {
 	// Bits is the proven security of the program's proofs, or that of a lift's leaves if it is lower.
 	Bits float64      `json:"bits"`
 	Leaf *leafListing `json:"leaf,omitempty"` // of a lift
+	// StillSound says that a later edition has replaced the program, but not because it proves false statements.
+	// A replaced program without this mark is withdrawn.
+	StillSound bool `json:"still_sound,omitempty"`
 }
 
 // leafListing names the key of a lift's leaves.

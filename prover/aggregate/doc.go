@@ -13,6 +13,9 @@
 // Set.Verify checks a file. A node is a function of its Set, its Witness and its children, so it has
 // the same bytes wherever it is made. docs/circuits/aggregate.md gives the statement.
 //
+// A record shows only the ends of each chain. Verified.Leaves says which public values are unseen, and
+// checks the items files that show them.
+//
 // In a cluster, each node is a job whose spec holds its record and names its children. Set.PlanJobs gives
 // these specs, a Key proves one, and Set.VerifyJob checks a file against one.
 //

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/field"
 )
@@ -55,7 +57,18 @@ func EncodeItems(inputs []Input) ([]byte, error) {
 	return append(b, '\n'), err
 }
 
-// Item is an input of an aggregate, as CheckItems has confirmed it.
+// ItemsFileName returns a name under which an items file can be kept beside the other files of a history. The name has
+// the number of leaves and a digest of the file, so a repeated or failed append never replaces another append's file.
+func ItemsFileName(items []byte) string {
+	file, _ := decodeItems(items) // The digest alone makes the name unique.
+	var count uint32
+	for _, it := range file.Items {
+		count += max(it.Count, 1)
+	}
+	return fmt.Sprintf("%09d-%.16x.json", count, blake3.Sum256(items))
+}
+
+// Item is a leaf or an earlier aggregate, as CheckItems or Verified.Leaves has confirmed it.
 type Item struct {
 	// Family, Variant, Linked and Statement describe a leaf. They are empty for an earlier aggregate.
 	Family    string          `json:"family,omitempty"`
@@ -65,26 +78,40 @@ type Item struct {
 	// Count and Items are those of the input's record.
 	Count uint32 `json:"count"`
 	Items Digest `json:"items"`
+
+	key *leafListing // of a leaf
 }
 
-// CheckItems checks that an items file lists the inputs of a verified aggregate, and returns them.
+// CheckItems checks that an items file lists the inputs of a verified aggregate, and returns them. Any leaves can
+// hide in an input that is listed as an earlier aggregate.
+//
+// To learn which leaves are unseen, use Verified.Leaves. To refuse unseen leaves, use Verified.AllLeaves.
 func (s *Set) CheckItems(v *Verified, items []byte) ([]Item, error) {
 	own, _, err := s.locate(v.File)
 	if err != nil {
 		return nil, err
 	}
+	list, err := own.readItems(items)
+	if err != nil {
+		return nil, err
+	}
+	if root, err := (forest{}).add(list); err != nil || root != (subtree{v.Count, v.Items}) {
+		return nil, errOtherInputs
+	}
+	return list, nil
+}
+
+// readItems decodes an items file, and hashes its leaves.
+func (s *Set) readItems(items []byte) (list []Item, err error) {
 	file, ok := decodeItems(items)
 	if !ok {
 		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s; use the file as it was written", ErrItems, itemsFormat)
 	}
-	list := make([]Item, len(file.Items))
+	list = make([]Item, len(file.Items))
 	for i := range list {
-		if list[i], err = own.readItem(&file.Items[i]); err != nil {
+		if list[i], err = s.readItem(&file.Items[i]); err != nil {
 			return nil, fmt.Errorf("%w: item %d: %v", ErrItems, i+1, err)
 		}
-	}
-	if r, err := itemsRecord(list); err != nil || r.Count != v.Count || r.Items != v.Items {
-		return nil, fmt.Errorf("%w: the file lists other inputs, or lists them in another order", ErrItems)
 	}
 	return list, nil
 }
@@ -136,21 +163,5 @@ func (s *Set) readItem(it *item) (Item, error) {
 		return Item{}, err
 	}
 	values, err := v.Values(publics)
-	return Item{v.Family, v.Name, it.Linked, values, 1, itemDigest([32]byte(it.Key), it.Linked, publics)}, err
-}
-
-// itemsRecord returns a record with the count and the items of the tree over a list.
-func itemsRecord(list []Item) (Record, error) {
-	if len(list) == 1 {
-		return Record{Count: list[0].Count, Items: list[0].Items}, nil
-	}
-	left, err := itemsRecord(list[:split(len(list))])
-	if err != nil {
-		return left, err
-	}
-	right, err := itemsRecord(list[split(len(list)):])
-	if err != nil {
-		return right, err
-	}
-	return left.join(right)
+	return Item{v.Family, v.Name, it.Linked, values, 1, itemDigest([32]byte(it.Key), it.Linked, publics), l.Leaf}, err
 }

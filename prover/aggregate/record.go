@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -52,7 +53,7 @@ func ChainFamilies() (names []string) {
 	return names
 }
 
-// Values names what a record states, for display.
+// Values names what a record states and what it leaves unseen, for display.
 func (r *Record) Values() []circuit.Value {
 	var list []circuit.Value
 	add := func(name string, value any) { list = append(list, circuit.Value{Name: name, Value: fmt.Sprint(value)}) }
@@ -78,6 +79,15 @@ func (r *Record) Values() []circuit.Value {
 	}
 	add("items", r.Items)
 	add("set", r.Set)
+	for i, family := range ChainFamilies() {
+		if chain := r.Chains[i].Start.Chain; chain != 0 {
+			add(family+".chain", chain)
+		}
+	}
+	add("leaves", &Leaves{Count: r.Count})
+	for _, u := range r.unseen(nil) {
+		add(cmp.Or(u.Family, "other")+".unseen", u)
+	}
 	return list
 }
 

@@ -22,13 +22,14 @@ const setDepth = 10
 // Set is what the aggregates of one release may contain on one chain: programs, the keys of leaves
 // with their seeds, and the sets of earlier releases. It is immutable.
 type Set struct {
-	scheme   *scheme
-	chainID  uint64
-	programs []listing
-	earlier  []*Set
-	entries  []Digest
-	tree     *tree.Tree
-	bits     float64 // of the weakest key that a node can depend on
+	scheme    *scheme
+	chainID   uint64
+	programs  []listing
+	earlier   []*Set
+	adoptable []*Set // the earlier sets that are not withdrawn
+	entries   []Digest
+	tree      *tree.Tree
+	bits      float64 // of the weakest key that a node can depend on
 }
 
 // NewSet returns this release's set for a chain. It derives no key.
@@ -62,12 +63,27 @@ func newSet(sc *scheme, catalog []edition, chainID uint64) (s *Set) {
 			}
 		}
 		for _, old := range earlier {
-			s.entries, s.bits = append(s.entries, tagEarlier.hash(old.Root())), min(s.bits, old.bits)
+			if s.canAdopt(old) {
+				s.adoptable = append(s.adoptable, old)
+				s.entries, s.bits = append(s.entries, tagEarlier.hash(old.Root())), min(s.bits, old.bits)
+			}
 		}
 		s.tree = tree.Build(s.entries, setDepth)
 		earlier = append(earlier, s)
 	}
 	return s
+}
+
+// trusts reports whether a program of any edition is also a program of s, or is marked as still sound.
+func (s *Set) trusts(l *listing) bool {
+	return l.StillSound || s.find(func(own *listing) bool { return own.Commitment == l.Commitment }) != nil
+}
+
+// canAdopt reports whether s trusts every program that can have run below a node of an earlier set. One unsound
+// program can state any record, and the other programs of its set would pass that record on.
+func (s *Set) canAdopt(old *Set) bool {
+	withdrawn := func(l *listing) bool { return s.scheme.layerOf(l) == s.scheme.inner && !s.trusts(l) }
+	return old.find(withdrawn) == nil && !slices.ContainsFunc(old.adoptable, func(older *Set) bool { return older.find(withdrawn) != nil })
 }
 
 // Root identifies the set.
@@ -124,21 +140,28 @@ func (s *Set) liftFor(fingerprint [32]byte) *listing {
 // locate returns the set of a node, which is s or an earlier set, and the node's program.
 func (s *Set) locate(f *File) (*Set, *listing, error) {
 	if f.ChainID != s.chainID {
-		return nil, nil, fmt.Errorf("%w: it is bound to chain %d, not %d", ErrSet, f.ChainID, s.chainID)
+		return nil, nil, otherChainError{f.ChainID, s.chainID}
 	}
 	for _, own := range append([]*Set{s}, s.earlier...) {
 		if own.Root() != f.Set {
 			continue
 		}
-		if l := own.named(f.Program); l != nil {
-			return own, l, nil
+		l := own.named(f.Program)
+		switch {
+		case own != s && !slices.Contains(s.adoptable, own):
+			return nil, nil, fmt.Errorf("%w: set %s is withdrawn, because it may allow false statements; aggregate the proofs of the leaves again", ErrSet, f.Set)
+		case l == nil:
+			return nil, nil, fmt.Errorf("%w: its set has no program %q", ErrSet, f.Program)
+		case !s.trusts(l):
+			return nil, nil, fmt.Errorf("%w: its program %q is withdrawn; seal the unsealed aggregate again", ErrSet, f.Program)
 		}
-		return nil, nil, fmt.Errorf("%w: its set has no program %q", ErrSet, f.Program)
+		return own, l, nil
 	}
 	return nil, nil, fmt.Errorf("%w: this software version does not list set %s; use the software version that made the aggregate, or aggregate the proofs again", ErrSet, f.Set)
 }
 
-// Verified is an aggregate that has been verified.
+// Verified is an aggregate that has been verified. Its record shows only the ends of each chain, so a reader
+// must also check the leaves: see Leaves and AllLeaves.
 type Verified struct {
 	*File
 	// Bits is the proven security of the weakest key that the aggregate can depend on.
@@ -146,27 +169,8 @@ type Verified struct {
 	// Earlier says that the aggregate belongs to the set of an earlier release.
 	Earlier bool
 
-	set *Set // its own
-}
-
-// CheckMinVersion refuses an aggregate whose set allows leaves of a superseded circuit version below
-// the minimum. The aggregate does not say which of its set's keys its leaves have.
-func (v *Verified) CheckMinVersion(minimum uint32) error {
-	for _, s := range append([]*Set{v.set}, v.set.earlier...) {
-		for _, l := range s.programs {
-			if l.Leaf == nil {
-				continue
-			}
-			variant, err := l.Leaf.find()
-			if err == nil {
-				err = variant.CheckMinVersion(minimum)
-			}
-			if err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	set      *Set // its own
+	verifier *Set // that has verified it
 }
 
 // Verify checks that a file is a valid aggregate of the set or of an earlier set, and that none of
@@ -195,7 +199,7 @@ func (s *Set) VerifyNode(file []byte) (*Verified, error) {
 	if err := verifier.VerifyBytes(s.system(l), s.statement(l, &f.Record), f.Proof, codec.MaxProofBytes); err != nil {
 		return nil, err
 	}
-	return &Verified{f, min(own.bits, l.Bits), own != s, own}, nil
+	return &Verified{f, min(own.bits, l.Bits), own != s, own, s}, nil
 }
 
 // system returns the system that verifies the proofs of a program.

@@ -28,6 +28,19 @@ func (v *Variant) Values(publics [][]field.Elem) ([]Value, error) {
 	return list, nil
 }
 
+// ValueNames lists the names that Values gives to the public values of any variant of the family.
+func (f *Family) ValueNames() (names []string) {
+	for i := range f.Variants {
+		values, _ := f.Variants[i].values(nil) // A variant also names the values that it cannot decode.
+		for _, v := range values {
+			if !slices.Contains(names, v.Name) {
+				names = append(names, v.Name)
+			}
+		}
+	}
+	return names
+}
+
 // Describe says in one sentence what the public values, given by table, state.
 func (v *Variant) Describe(publics [][]field.Elem) (string, error) {
 	sentence, err := v.describe(slices.Concat(publics...))

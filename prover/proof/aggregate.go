@@ -14,8 +14,9 @@ func VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
 }
 
 // VerifyAggregate checks that file is a valid aggregate for the given chain ID, and returns what it
-// states. The caller must still check that the chains of its record start where they should. Every
-// error wraps [ErrRejected].
+// states. The caller must still check that the chains of its record start where they should, and must
+// check the leaves' other public values, which [aggregate.Verified.AllLeaves] returns.
+// [aggregate.Verified.Leaves] says which of them are unseen. Every error wraps [ErrRejected].
 func (v *Verifier) VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
 	a, err := aggregate.SetOf(chain).Verify(file)
 	if err == nil {
