@@ -77,20 +77,39 @@ func (a aggregates) RemoveHistory(ctx context.Context, req *connect.Request[rppv
 }
 
 func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
+	heads := 0
+	if len(r.Inputs) > 0 && r.Inputs[0].GetHead() != nil {
+		heads = 1
+	}
 	switch {
-	case len(r.Inputs) == 0:
+	case len(r.Inputs) == heads:
 		return badField("inputs", "is empty")
 	case r.History != "" && r.Seal != "":
 		return badField("seal", "the head of a history cannot be sealed; seal it with a further aggregation, whose only input is the head")
 	}
 	return first(
-		checkEach("inputs", r.Inputs, AggregationInputsMax, func(field string, in *rppv1.AggregationInput) error {
+		checkEach("inputs", r.Inputs, heads+AggregationInputsMax, func(field string, in *rppv1.AggregationInput) error {
+			if in.GetHead() != nil {
+				return checkExpectedHead(field+".head", r, in)
+			}
 			return checkDigest(field+".job", in.GetJob())
 		}),
 		checkOneOf("seal", r.Seal, hashes...),
 		optional(checkName)("history", r.History),
 		checkTenant("tenant", r.Tenant),
 	)
+}
+
+func checkExpectedHead(field string, r *rppv1.SubmitAggregationRequest, in *rppv1.AggregationInput) error {
+	switch {
+	case r.History == "" || in != r.Inputs[0]:
+		return badField(field, "is allowed only in the first input of a request that names a history")
+	case len(in.Job) > 0 || in.Loose:
+		return badField(field, "cannot be combined with job or loose")
+	case len(in.Head.Job) > 0 && !in.Head.Exists:
+		return badField(field, "names a job, so exists must be true")
+	}
+	return checkOptionalDigest(field+".job", in.Head.Job)
 }
 
 func checkAggregation(tenant string, id []byte) error {

@@ -109,6 +109,13 @@ func TestAggregateRequestsAreChecked(t *testing.T) {
 	if err := submit(func(r *rppv1.SubmitAggregationRequest) { r.Seal = "keccak" }); err != nil {
 		t.Errorf("a valid request: %v", err)
 	}
+	job, head := &rppv1.AggregationInput{Job: digest(1)}, &rppv1.AggregationInput{Head: &rppv1.ExpectedHead{}}
+	appendTo := func(history string, inputs ...*rppv1.AggregationInput) error {
+		return checkSubmitAggregation(&rppv1.SubmitAggregationRequest{History: history, Inputs: inputs})
+	}
+	if err := appendTo("main", slices.Insert(slices.Repeat([]*rppv1.AggregationInput{job}, AggregationInputsMax), 0, head)...); err != nil {
+		t.Errorf("the largest append with an expected head: %v", err)
+	}
 	for _, c := range []struct {
 		field string
 		code  fault.Code
@@ -120,6 +127,12 @@ func TestAggregateRequestsAreChecked(t *testing.T) {
 		{"seal", fault.CodeField, submit(func(r *rppv1.SubmitAggregationRequest) { r.Seal = "sha256" })},
 		{"seal", fault.CodeField, submit(func(r *rppv1.SubmitAggregationRequest) { r.Seal, r.History = "keccak", "main" })},
 		{"history", fault.CodeField, submit(func(r *rppv1.SubmitAggregationRequest) { r.History = "\x1b[2J" })},
+		{"inputs", fault.CodeField, appendTo("main", head)},
+		{"inputs[0].head", fault.CodeField, appendTo("", head, job)},
+		{"inputs[1].head", fault.CodeField, appendTo("main", job, head)},
+		{"inputs[0].head", fault.CodeField, appendTo("main", &rppv1.AggregationInput{Job: job.Job, Head: head.Head}, job)},
+		{"inputs[0].head", fault.CodeField, appendTo("main", &rppv1.AggregationInput{Head: &rppv1.ExpectedHead{Job: job.Job}}, job)},
+		{"inputs[0].job", fault.CodeField, appendTo("main", &rppv1.AggregationInput{}, job)}, // as an older voter reads a head
 		{"id", fault.CodeField, checkAggregation("one", []byte{1})},
 		{"name", fault.CodeField, checkHistory("one", "")},
 		{"aggregate_file", fault.CodeTooBig, checkImport(&rppv1.ImportAggregateRequest{AggregateFile: bytes.Repeat([]byte{1}, aggregate.MaxBytes+1)})},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect"
@@ -30,16 +31,22 @@ type Aggregation struct {
 	*rppv1.SubmitAggregationResponse
 	// Inputs are those of the request. The previous head of a history stands before them.
 	Inputs []aggregate.JobInput
+	// PreviousHead is the job that an append extends. It is nil if the aggregation creates its history, or has none.
+	PreviousHead []byte
 }
 
 // SubmitAggregation submits an aggregation, and checks that its root is the job that follows from the specs of
 // the requested inputs. The ID of that job is a digest of the whole tree, so FetchAggregate can then accept no
-// other aggregate. Only the previous head of a history is the cluster's choice.
+// other aggregate. Only the previous head of a history is the cluster's choice, unless the request names it.
 func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggregationRequest) (*Aggregation, error) {
+	expected, jobs := jobspec.SplitInputs(req)
 	resp, err := c.Aggregates.Submit(ctx, connect.NewRequest(req))
-	if fault.Is(err, fault.CodeVersion) {
+	switch {
+	case fault.Is(err, fault.CodeVersion):
 		return nil, errOlderRelease("aggregations")
-	} else if err != nil {
+	case expected != nil && fault.Is(err, fault.CodeField) && strings.HasPrefix(fault.Of(err).Message, "inputs[0].job:"):
+		return nil, errOlderRelease("an expected head")
+	case err != nil:
 		return nil, err
 	}
 	a := resp.Msg.GetAggregation()
@@ -59,7 +66,7 @@ func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggrega
 	if err != nil {
 		return nil, err
 	}
-	inputs, err := inputsOf(req, a, got.Msg.Tree)
+	inputs, err := inputsOf(req.History, jobs, a, got.Msg.Tree)
 	if err != nil {
 		return nil, err
 	}
@@ -70,13 +77,20 @@ func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggrega
 	if !bytes.Equal(plan.Root[:], a.Root) {
 		return nil, otherAggregation(a, "its root is job %x instead of job %s", a.Root, plan.Root)
 	}
-	return &Aggregation{resp.Msg, inputs}, nil
+	accepted := &Aggregation{SubmitAggregationResponse: resp.Msg, Inputs: inputs}
+	if len(inputs) > len(jobs) {
+		accepted.PreviousHead = got.Msg.Tree[0].Job
+	}
+	if err := jobspec.CheckHead(expected, req.History, accepted.PreviousHead); err != nil {
+		return nil, otherAggregation(a, "%s", err.Message)
+	}
+	return accepted, nil
 }
 
 // inputsOf reads the specs of an aggregation's inputs from its tree, and checks them against the requested job IDs.
-func inputsOf(req *rppv1.SubmitAggregationRequest, a *rppv1.Aggregation, tree []*rppv1.TreeEntry) ([]aggregate.JobInput, error) {
-	wanted := req.Inputs
-	if req.History != "" && int(a.Inputs) == len(wanted)+1 && len(tree) > 0 {
+func inputsOf(history string, jobs []*rppv1.AggregationInput, a *rppv1.Aggregation, tree []*rppv1.TreeEntry) ([]aggregate.JobInput, error) {
+	wanted := jobs
+	if history != "" && int(a.Inputs) == len(wanted)+1 && len(tree) > 0 {
 		wanted = append([]*rppv1.AggregationInput{{Job: tree[0].Job}}, wanted...)
 	}
 	if int(a.Inputs) != len(wanted) || len(tree) < len(wanted) {
@@ -85,14 +99,14 @@ func inputsOf(req *rppv1.SubmitAggregationRequest, a *rppv1.Aggregation, tree []
 	inputs := make([]aggregate.JobInput, len(wanted))
 	for i, in := range wanted {
 		encoded := tree[i].Spec
-		if len(encoded) == 0 {
+		if len(encoded) == 0 && a.State == rppv1.JobState_JOB_STATE_RELEASED { // The inputs of a live aggregation do not expire.
 			return nil, releasedEarlier(a, fmt.Sprintf("its input, job %x, has expired", in.Job))
 		}
 		s, err := spec.Decode(encoded)
 		if id := spec.IDOf(encoded); err != nil || !bytes.Equal(id[:], in.Job) {
 			return nil, otherAggregation(a, "its input %d does not have the spec of job %x", i+1, in.Job)
 		}
-		if i < len(wanted)-len(req.Inputs) && !jobspec.KindOf(s).Recursive {
+		if i < len(wanted)-len(jobs) && !jobspec.KindOf(s).Recursive {
 			return nil, otherAggregation(a, "the head of its history is not an aggregate")
 		}
 		inputs[i] = aggregate.JobInput{Spec: s, Loose: in.Loose}

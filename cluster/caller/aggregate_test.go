@@ -72,9 +72,13 @@ func TestClientAcceptsOnlyTheAggregationOfItsRequest(t *testing.T) {
 	a, b, other := leaves[0], leaves[1], leaves[2]
 	_, earlier := planned(t, "", other)
 	head := aggregate.JobInput{Spec: earlier.Jobs[0].Spec}
+	withoutSpec := func(state rppv1.JobState) func(*rppv1.GetAggregationResponse) {
+		return func(m *rppv1.GetAggregationResponse) { m.Aggregation.State, m.Tree[1].Spec = state, nil }
+	}
 	type inputs = []aggregate.JobInput
 	for name, c := range map[string]struct {
 		history string // of the request
+		expect  *rppv1.ExpectedHead
 		inputs  inputs // of the answer
 		seal    string
 		change  func(*rppv1.GetAggregationResponse)
@@ -91,7 +95,13 @@ func TestClientAcceptsOnlyTheAggregationOfItsRequest(t *testing.T) {
 		"another flag":             {inputs: inputs{a, {Spec: b.Spec}}, want: fault.CodeProofRejected},
 		"a seal":                   {inputs: inputs{a, b}, seal: "keccak", want: fault.CodeProofRejected},
 		"a short tree":             {inputs: inputs{a, b}, change: func(m *rppv1.GetAggregationResponse) { m.Tree = m.Tree[:1] }, want: fault.CodeProofRejected},
-		"an expired input":         {inputs: inputs{a, b}, change: func(m *rppv1.GetAggregationResponse) { m.Tree[1].Spec = nil }, want: fault.CodeFinal},
+		"an expired input":         {inputs: inputs{a, b}, change: withoutSpec(rppv1.JobState_JOB_STATE_RELEASED), want: fault.CodeFinal},
+		"running without a spec":   {inputs: inputs{a, b}, change: withoutSpec(rppv1.JobState_JOB_STATE_RUNNING), want: fault.CodeProofRejected},
+		"failed without a spec":    {inputs: inputs{a, b}, change: withoutSpec(rppv1.JobState_JOB_STATE_FAILED), want: fault.CodeProofRejected},
+		"the expected head":        {history: "main", expect: &rppv1.ExpectedHead{Exists: true, Job: earlier.Root[:]}, inputs: inputs{head, a, b}},
+		"another head":             {history: "main", expect: &rppv1.ExpectedHead{Exists: true, Job: make([]byte, 32)}, inputs: inputs{head, a, b}, want: fault.CodeProofRejected},
+		"a missing head":           {history: "main", expect: &rppv1.ExpectedHead{Exists: true}, inputs: inputs{a, b}, want: fault.CodeProofRejected},
+		"an unexpected head":       {history: "main", expect: &rppv1.ExpectedHead{}, inputs: inputs{head, a, b}, want: fault.CodeProofRejected},
 		"released under another set": {inputs: inputs{a, b}, want: fault.CodeFinal, change: func(m *rppv1.GetAggregationResponse) {
 			m.Aggregation.Set[0]++
 			m.Aggregation.State = rppv1.JobState_JOB_STATE_RELEASED
@@ -108,6 +118,7 @@ func TestClientAcceptsOnlyTheAggregationOfItsRequest(t *testing.T) {
 			id := in.Spec.ID()
 			req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: id[:], Loose: true})
 		}
+		jobspec.ExpectHead(req, c.expect)
 		got, err := (&fixedAggregation{answer: answer}).caller().SubmitAggregation(t.Context(), req)
 		if c.want == "" && (err != nil || len(got.Inputs) != len(c.inputs)) || c.want != "" && !fault.Is(err, c.want) {
 			t.Errorf("%s: %v, want the code %q", name, err, c.want)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/aggregate"
 )
 
 // Input is a job that enters an aggregate: a job of a built-in family with the default profile and hash, the Root
@@ -26,6 +28,31 @@ type AggregateRequest struct {
 	// Seal is empty, or names the hash of a last step that halves the size: "poseidon2" or "keccak". A sealed
 	// aggregate cannot be an input, so a request cannot have both a history and a seal.
 	Seal string
+	// Expect is an optional condition on the head of the history. If it does not hold, nothing is appended, and
+	// the error has the code fault.CodeHistoryHead.
+	Expect *ExpectedHead
+	// KeepItems, if it is not nil, receives the items file when the cluster has accepted the request, with a file
+	// name that no other items file has. The cluster does not keep items, and a reader needs the files of all appends
+	// to see the leaves of a history. If KeepItems fails, the aggregation continues; repeat the request.
+	KeepItems func(name string, items []byte) error `json:"-"`
+}
+
+// ExpectedHead describes the head that an append must extend. The zero value requires a new history.
+type ExpectedHead struct {
+	// Exists requires that the history has a head.
+	Exists bool
+	// Job, unless it is zero, must be the head: the Root of the previous append. It implies Exists.
+	Job ID
+}
+
+func (e *ExpectedHead) message() *rppv1.ExpectedHead {
+	switch {
+	case e == nil:
+		return nil
+	case e.Job == ID{}:
+		return &rppv1.ExpectedHead{Exists: e.Exists}
+	}
+	return &rppv1.ExpectedHead{Exists: true, Job: e.Job[:]}
 }
 
 // Aggregation identifies a submitted AggregateRequest. A program can store it, and fetch the result after a restart.
@@ -33,6 +60,8 @@ type Aggregation struct {
 	ID ID
 	// Root is the job whose proof is the result. It can be an input once the aggregation has been released.
 	Root ID
+	// PreviousHead is the job that an append extends. It is zero if the aggregation creates its history, or has none.
+	PreviousHead ID
 }
 
 // SubmitAggregation submits an aggregation, and does not wait for its inputs. Once it succeeds, the aggregation
@@ -45,11 +74,24 @@ func (c *Client) SubmitAggregation(ctx context.Context, r AggregateRequest) (Agg
 	for _, in := range r.Inputs {
 		req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: in.Job[:], Loose: in.Loose})
 	}
+	jobspec.ExpectHead(req, r.Expect.message())
 	a, err := c.caller.SubmitAggregation(ctx, req)
 	if err != nil {
 		return Aggregation{}, err
 	}
-	return Aggregation{ID: ID(a.Aggregation.Id), Root: ID(a.Aggregation.Root)}, nil
+	accepted := Aggregation{ID: ID(a.Aggregation.Id), Root: ID(a.Aggregation.Root)}
+	copy(accepted.PreviousHead[:], a.PreviousHead)
+	if r.KeepItems == nil {
+		return accepted, nil
+	}
+	items, err := aggregate.EncodeJobItems(a.Inputs)
+	if err == nil {
+		err = r.KeepItems(aggregate.ItemsFileName(items), items)
+	}
+	if err != nil {
+		err = fmt.Errorf("aggregation %x continues, but its items were not kept; repeat the request: %w", a.Aggregation.Id, err)
+	}
+	return accepted, err
 }
 
 // WatchAggregation calls see when the aggregation has changed, and returns the aggregation when it has ended:
@@ -95,6 +137,7 @@ func (c *Client) Import(ctx context.Context, aggregateFile []byte) (ID, error) {
 
 // FetchHistory downloads and verifies the head of a history. It also returns the head's job, which can be the
 // input of a seal. The cluster says which job is the head, so check where the aggregate's chains start and end.
+// The file shows no leaf: check the files of AggregateRequest.KeepItems with [aggregate.Verified.AllLeaves].
 func (c *Client) FetchHistory(ctx context.Context, name string) (file []byte, head ID, err error) {
 	h, err := c.caller.HistoryWithHead(ctx, "", name)
 	if err != nil {

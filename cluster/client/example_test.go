@@ -52,7 +52,17 @@ func ExampleClient_Aggregate() {
 		log.Fatal(err)
 	}
 	// The job does not have to be finished.
-	if _, err := c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: job}}, History: "main"}); err != nil {
+	var items [][]byte // A real program stores these files for as long as the history.
+	_, err = c.Aggregate(ctx, client.AggregateRequest{
+		Inputs:  []client.Input{{Job: job}},
+		History: "main",
+		Expect:  &client.ExpectedHead{Exists: false}, // This is the first block.
+		KeepItems: func(_ string, file []byte) error {
+			items = append(items, file)
+			return nil
+		},
+	})
+	if err != nil {
 		log.Fatal(err)
 	}
 	// Later, any program of the tenant can fetch the history.
@@ -64,6 +74,14 @@ func ExampleClient_Aggregate() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	// Only the items show the public values of each block, which the reader compares with its own records.
+	leaves, err := history.AllLeaves(items...)
+	if err != nil {
+		log.Fatal(err)
+	}
 	fmt.Println("blocks in the history:", history.Count)
-	// Output: blocks in the history: 1
+	fmt.Println("the family of the first leaf:", leaves[0].Family)
+	// Output:
+	// blocks in the history: 1
+	// the family of the first leaf: pruning
 }

@@ -52,7 +52,7 @@ const (
 	CodeFloor Code = "C206-below-floor"
 	// CodeIdemKey means that the idempotency key is already used for a different job.
 	CodeIdemKey Code = "C207-idempotency-key"
-	// CodeLink means that the proofs of a bundle do not form a chain.
+	// CodeLink means that the proofs of a bundle or the inputs of an aggregation do not form a chain.
 	CodeLink Code = "C208-bundle-link"
 	// CodeMinVersion means that the witness is for a circuit version below the cluster's minimum.
 	CodeMinVersion Code = "C209-min-version"
@@ -131,6 +131,8 @@ const (
 	CodeAggregateSet Code = "C422-aggregate-set"
 	// CodeTimeLimit means that the proof of a user's circuit did not finish within the time limit.
 	CodeTimeLimit Code = "C423-time-limit"
+	// CodeHistoryHead means that a history does not have the head that an append expects. Nothing was appended.
+	CodeHistoryHead Code = "C424-history-head"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -258,6 +260,7 @@ var codes = map[Code]struct {
 	CodeNoAggregation:     {NotFound, "check the ID; a finished aggregation is deleted after the retention period"},
 	CodeNoHistory:         {NotFound, "check the name; the first aggregation that names a history creates it"},
 	CodeHistoryBusy:       {Conflict, "wait until the other aggregation has ended, then try again"},
+	CodeHistoryHead:       {Conflict, "check the name and the head with 'rpp-node validator histories list'"},
 	CodeChildFailed:       {Conflict, "submit the named input again if it has failed, then repeat the aggregation; its released nodes are reused"},
 	CodeVerifiersDisagree: {Internal, "this is a defect of the software: keep the named proof, and tell the cluster's operator"},
 	CodeAggregateSet:      {Conflict, "finish the upgrade of all nodes, then submit the aggregation again"},

@@ -3,8 +3,10 @@ package leader
 import (
 	"context"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 )
 
@@ -15,6 +17,8 @@ type Aggregate struct {
 	Seal    string // the Merkle hash of the seal, or empty
 	Class   uint8
 	Inputs  []fsm.Input
+	// Head is the condition on the head of the history, or nil.
+	Head *rppv1.ExpectedHead
 	// Propose commits the command. Its error is the log's, or the state machine's.
 	Propose func(fsm.Command) (*fsm.Result, error)
 }
@@ -37,7 +41,14 @@ func (l *Leader) Aggregate(ctx context.Context, r Aggregate) (*fsm.Result, error
 		return nil, refused
 	}
 	if repeated != nil {
-		return r.Propose(&fsm.SubmitAggregation{Layout: repeated.Layout})
+		if err := r.checkHead(&repeated.Layout); err != nil {
+			err.Message = "these inputs were submitted earlier, as aggregation " + repeated.ID.String() + "; " + err.Message
+			return nil, err
+		}
+		return r.commit(&fsm.SubmitAggregation{Layout: repeated.Layout})
+	}
+	if err := r.checkHead(&c.Layout); err != nil {
+		return nil, err
 	}
 	tree, err := planTree(set, &c.Layout, specs)
 	if err != nil {
@@ -47,5 +58,27 @@ func (l *Leader) Aggregate(ctx context.Context, r Aggregate) (*fsm.Result, error
 	if err := l.try(ctx, func(t *term) error { return t.AdmitAggregation(&c.Layout, tree) }); err != nil {
 		return nil, err
 	}
-	return r.Propose(c)
+	return r.commit(c)
+}
+
+// checkHead compares the head in a layout with the request's condition. The condition need not enter the log, because
+// the state machine refuses a layout whose head is no longer the head of the history.
+func (r *Aggregate) checkHead(l *fsm.Layout) *fault.Error {
+	var head []byte
+	if l.OntoHead {
+		head = l.Inputs[0].Job[:]
+	}
+	return jobspec.CheckHead(r.Head, r.History, head)
+}
+
+// commit proposes the command. The result may be the aggregation of a concurrent request with another head.
+func (r *Aggregate) commit(c *fsm.SubmitAggregation) (*fsm.Result, error) {
+	result, err := r.Propose(c)
+	if err != nil {
+		return result, err
+	}
+	if err := r.checkHead(&result.Aggregation.Layout); err != nil {
+		return nil, err
+	}
+	return result, nil
 }

@@ -30,7 +30,9 @@ func planTree(set *aggregate.Set, l *fsm.Layout, specs [][]byte) (*leaderstate.T
 	plan, err := set.PlanJobs(inputs, l.Seal)
 	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
 		why := fault.Of(jobspec.AggregateError(bad.Err))
-		return nil, fault.New(why.Code, "%s: %s", l.NamePlace(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
+		named := fault.New(why.Code, "%s: %s", l.NamePlace(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
+		named.Remedy = why.Remedy
+		return nil, named
 	} else if err != nil {
 		return nil, jobspec.AggregateError(err)
 	}

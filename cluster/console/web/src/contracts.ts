@@ -67,7 +67,7 @@ export interface Calls {
 export type Admission = { families: string[]; closed: Refusal[]; recent: Refusal[]; };
 export type AggregateHistory = { tenant: string; name: string; head?: Job | null; leaves: number; updatedMs: string; appending: string; };
 export type Aggregation = { id: string; tenant: string; state: JobState; code: string; reason: string; remedy: string; failedJob: string; acceptedMs: string; finishedMs: string; set: string; seal: string; history: string; root: string; inputs: number; inputsReleased: number; nodes: number; nodesReleased: number; leaves: number; held: string; };
-export type AggregationInput = { job: string; loose: boolean; };
+export type AggregationInput = { job: string; loose: boolean; head?: ExpectedHead | null; };
 export type Approval = { id: string; act: string; by: string; untilMs: string; consents: string[]; root: boolean; approved: boolean; };
 export type ApproveRequest = { id: string; rootSignature: string; };
 export type ApproveResponse = { request?: Approval | null; };
@@ -99,6 +99,7 @@ export type DeviceUpdate = { name: string; kind: string; state: string; job: str
 export type Download = { data: string; };
 export type DrainRequest = { node: string; undo: boolean; };
 export type DrainResponse = { running: number; moved: number; };
+export type ExpectedHead = { exists: boolean; job: string; };
 export type FamilyKeys = { family: string; epoch: string; rotatedMs: string; };
 export type Feed = { worker: string; node: string; address: string; term: string; sequence: string; };
 export type FetchProofRequest = { id: string; };

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/self"
@@ -33,12 +34,13 @@ func (svc *Aggregations) Submit(ctx context.Context, caller api.Caller, req *rpp
 	if err := svc.checkOffered(ctx); err != nil {
 		return nil, err
 	}
-	inputs := make([]fsm.Input, len(req.Inputs))
-	for i, in := range req.Inputs {
+	head, jobs := jobspec.SplitInputs(req)
+	inputs := make([]fsm.Input, len(jobs))
+	for i, in := range jobs {
 		inputs[i] = fsm.Input{Job: fsm.JobID(in.Job), Loose: in.Loose}
 	}
 	result, err := svc.Leader.Aggregate(ctx, leader.Aggregate{
-		Tenant: req.Tenant, History: req.History, Seal: req.Seal, Class: uint8(keys.ClassOf(fsm.AggregateFamily)), Inputs: inputs,
+		Tenant: req.Tenant, History: req.History, Seal: req.Seal, Class: uint8(keys.ClassOf(fsm.AggregateFamily)), Inputs: inputs, Head: head,
 		Propose: func(c fsm.Command) (*fsm.Result, error) { return svc.Commit.Propose(ctx, caller, c) },
 	})
 	if err != nil {

@@ -52,6 +52,9 @@ func judgeAggregate(file []byte, chainID uint64, floor float64) (*rppv1.VerifyRe
 	} else {
 		resp.Spec, resp.ProvenBits = jobspec.Message(v.Spec()), v.Bits
 		jobspec.Describe(resp.Spec, 0)
+		if leaves, err := v.Leaves(); err == nil {
+			resp.Spec.Weakness = leaves.Weakness()
+		}
 		err = v.CheckFloor(floor)
 	}
 	if err != nil {

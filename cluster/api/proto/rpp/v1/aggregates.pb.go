@@ -26,7 +26,10 @@ type AggregationInput struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
 	// The proof does not have to begin where the previous proof of its family ends.
-	Loose         bool `protobuf:"varint,2,opt,name=loose,proto3" json:"loose,omitempty"`
+	Loose bool `protobuf:"varint,2,opt,name=loose,proto3" json:"loose,omitempty"`
+	// Only in the first input of an append, and instead of the other fields: a condition on the history's head.
+	// A voter that does not know this field refuses the request, because the input has no job.
+	Head          *ExpectedHead `protobuf:"bytes,3,opt,name=head,proto3" json:"head,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -75,6 +78,69 @@ func (x *AggregationInput) GetLoose() bool {
 	return false
 }
 
+func (x *AggregationInput) GetHead() *ExpectedHead {
+	if x != nil {
+		return x.Head
+	}
+	return nil
+}
+
+// ExpectedHead describes the head that an append must extend. A repeated append is compared with the head that
+// it has extended.
+type ExpectedHead struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// True if the history must have a head, and false if the append must create the history.
+	Exists bool `protobuf:"varint,1,opt,name=exists,proto3" json:"exists,omitempty"`
+	// With exists: the job that must be the head. Empty means any job.
+	Job           []byte `protobuf:"bytes,2,opt,name=job,proto3" json:"job,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExpectedHead) Reset() {
+	*x = ExpectedHead{}
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExpectedHead) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExpectedHead) ProtoMessage() {}
+
+func (x *ExpectedHead) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExpectedHead.ProtoReflect.Descriptor instead.
+func (*ExpectedHead) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *ExpectedHead) GetExists() bool {
+	if x != nil {
+		return x.Exists
+	}
+	return false
+}
+
+func (x *ExpectedHead) GetJob() []byte {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
 type Aggregation struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Id     []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -113,7 +179,7 @@ type Aggregation struct {
 
 func (x *Aggregation) Reset() {
 	*x = Aggregation{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[1]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -125,7 +191,7 @@ func (x *Aggregation) String() string {
 func (*Aggregation) ProtoMessage() {}
 
 func (x *Aggregation) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[1]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -138,7 +204,7 @@ func (x *Aggregation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Aggregation.ProtoReflect.Descriptor instead.
 func (*Aggregation) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{1}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Aggregation) GetId() []byte {
@@ -304,7 +370,7 @@ type TreeEntry struct {
 
 func (x *TreeEntry) Reset() {
 	*x = TreeEntry{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[2]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -316,7 +382,7 @@ func (x *TreeEntry) String() string {
 func (*TreeEntry) ProtoMessage() {}
 
 func (x *TreeEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[2]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -329,7 +395,7 @@ func (x *TreeEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TreeEntry.ProtoReflect.Descriptor instead.
 func (*TreeEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{2}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *TreeEntry) GetKind() string {
@@ -436,7 +502,7 @@ type AggregateHistory struct {
 
 func (x *AggregateHistory) Reset() {
 	*x = AggregateHistory{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[3]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -448,7 +514,7 @@ func (x *AggregateHistory) String() string {
 func (*AggregateHistory) ProtoMessage() {}
 
 func (x *AggregateHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[3]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -461,7 +527,7 @@ func (x *AggregateHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AggregateHistory.ProtoReflect.Descriptor instead.
 func (*AggregateHistory) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{3}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *AggregateHistory) GetTenant() string {
@@ -523,7 +589,7 @@ type SubmitAggregationRequest struct {
 
 func (x *SubmitAggregationRequest) Reset() {
 	*x = SubmitAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[4]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -535,7 +601,7 @@ func (x *SubmitAggregationRequest) String() string {
 func (*SubmitAggregationRequest) ProtoMessage() {}
 
 func (x *SubmitAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[4]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -548,7 +614,7 @@ func (x *SubmitAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitAggregationRequest.ProtoReflect.Descriptor instead.
 func (*SubmitAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SubmitAggregationRequest) GetTenant() string {
@@ -590,7 +656,7 @@ type SubmitAggregationResponse struct {
 
 func (x *SubmitAggregationResponse) Reset() {
 	*x = SubmitAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -602,7 +668,7 @@ func (x *SubmitAggregationResponse) String() string {
 func (*SubmitAggregationResponse) ProtoMessage() {}
 
 func (x *SubmitAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -615,7 +681,7 @@ func (x *SubmitAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitAggregationResponse.ProtoReflect.Descriptor instead.
 func (*SubmitAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SubmitAggregationResponse) GetAggregation() *Aggregation {
@@ -647,7 +713,7 @@ type GetAggregationRequest struct {
 
 func (x *GetAggregationRequest) Reset() {
 	*x = GetAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -659,7 +725,7 @@ func (x *GetAggregationRequest) String() string {
 func (*GetAggregationRequest) ProtoMessage() {}
 
 func (x *GetAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -672,7 +738,7 @@ func (x *GetAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAggregationRequest.ProtoReflect.Descriptor instead.
 func (*GetAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *GetAggregationRequest) GetId() []byte {
@@ -714,7 +780,7 @@ type GetAggregationResponse struct {
 
 func (x *GetAggregationResponse) Reset() {
 	*x = GetAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -726,7 +792,7 @@ func (x *GetAggregationResponse) String() string {
 func (*GetAggregationResponse) ProtoMessage() {}
 
 func (x *GetAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -739,7 +805,7 @@ func (x *GetAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAggregationResponse.ProtoReflect.Descriptor instead.
 func (*GetAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GetAggregationResponse) GetAggregation() *Aggregation {
@@ -772,7 +838,7 @@ type ListAggregationsRequest struct {
 
 func (x *ListAggregationsRequest) Reset() {
 	*x = ListAggregationsRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -784,7 +850,7 @@ func (x *ListAggregationsRequest) String() string {
 func (*ListAggregationsRequest) ProtoMessage() {}
 
 func (x *ListAggregationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -797,7 +863,7 @@ func (x *ListAggregationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAggregationsRequest.ProtoReflect.Descriptor instead.
 func (*ListAggregationsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ListAggregationsRequest) GetTenant() string {
@@ -840,7 +906,7 @@ type ListAggregationsResponse struct {
 
 func (x *ListAggregationsResponse) Reset() {
 	*x = ListAggregationsResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -852,7 +918,7 @@ func (x *ListAggregationsResponse) String() string {
 func (*ListAggregationsResponse) ProtoMessage() {}
 
 func (x *ListAggregationsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +931,7 @@ func (x *ListAggregationsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAggregationsResponse.ProtoReflect.Descriptor instead.
 func (*ListAggregationsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ListAggregationsResponse) GetAggregations() []*Aggregation {
@@ -893,7 +959,7 @@ type CancelAggregationRequest struct {
 
 func (x *CancelAggregationRequest) Reset() {
 	*x = CancelAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -905,7 +971,7 @@ func (x *CancelAggregationRequest) String() string {
 func (*CancelAggregationRequest) ProtoMessage() {}
 
 func (x *CancelAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -918,7 +984,7 @@ func (x *CancelAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelAggregationRequest.ProtoReflect.Descriptor instead.
 func (*CancelAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *CancelAggregationRequest) GetId() []byte {
@@ -944,7 +1010,7 @@ type CancelAggregationResponse struct {
 
 func (x *CancelAggregationResponse) Reset() {
 	*x = CancelAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -956,7 +1022,7 @@ func (x *CancelAggregationResponse) String() string {
 func (*CancelAggregationResponse) ProtoMessage() {}
 
 func (x *CancelAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -969,7 +1035,7 @@ func (x *CancelAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelAggregationResponse.ProtoReflect.Descriptor instead.
 func (*CancelAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CancelAggregationResponse) GetAggregation() *Aggregation {
@@ -991,7 +1057,7 @@ type ImportAggregateRequest struct {
 
 func (x *ImportAggregateRequest) Reset() {
 	*x = ImportAggregateRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1003,7 +1069,7 @@ func (x *ImportAggregateRequest) String() string {
 func (*ImportAggregateRequest) ProtoMessage() {}
 
 func (x *ImportAggregateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1016,7 +1082,7 @@ func (x *ImportAggregateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportAggregateRequest.ProtoReflect.Descriptor instead.
 func (*ImportAggregateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ImportAggregateRequest) GetTenant() string {
@@ -1044,7 +1110,7 @@ type ImportAggregateResponse struct {
 
 func (x *ImportAggregateResponse) Reset() {
 	*x = ImportAggregateResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1056,7 +1122,7 @@ func (x *ImportAggregateResponse) String() string {
 func (*ImportAggregateResponse) ProtoMessage() {}
 
 func (x *ImportAggregateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1069,7 +1135,7 @@ func (x *ImportAggregateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportAggregateResponse.ProtoReflect.Descriptor instead.
 func (*ImportAggregateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ImportAggregateResponse) GetJob() *Job {
@@ -1096,7 +1162,7 @@ type ListHistoriesRequest struct {
 
 func (x *ListHistoriesRequest) Reset() {
 	*x = ListHistoriesRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1108,7 +1174,7 @@ func (x *ListHistoriesRequest) String() string {
 func (*ListHistoriesRequest) ProtoMessage() {}
 
 func (x *ListHistoriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1121,7 +1187,7 @@ func (x *ListHistoriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoriesRequest.ProtoReflect.Descriptor instead.
 func (*ListHistoriesRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ListHistoriesRequest) GetTenant() string {
@@ -1141,7 +1207,7 @@ type ListHistoriesResponse struct {
 
 func (x *ListHistoriesResponse) Reset() {
 	*x = ListHistoriesResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1153,7 +1219,7 @@ func (x *ListHistoriesResponse) String() string {
 func (*ListHistoriesResponse) ProtoMessage() {}
 
 func (x *ListHistoriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1166,7 +1232,7 @@ func (x *ListHistoriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoriesResponse.ProtoReflect.Descriptor instead.
 func (*ListHistoriesResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListHistoriesResponse) GetHistories() []*AggregateHistory {
@@ -1187,7 +1253,7 @@ type GetHistoryRequest struct {
 
 func (x *GetHistoryRequest) Reset() {
 	*x = GetHistoryRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1199,7 +1265,7 @@ func (x *GetHistoryRequest) String() string {
 func (*GetHistoryRequest) ProtoMessage() {}
 
 func (x *GetHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1212,7 +1278,7 @@ func (x *GetHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetHistoryRequest.ProtoReflect.Descriptor instead.
 func (*GetHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *GetHistoryRequest) GetTenant() string {
@@ -1238,7 +1304,7 @@ type GetHistoryResponse struct {
 
 func (x *GetHistoryResponse) Reset() {
 	*x = GetHistoryResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1250,7 +1316,7 @@ func (x *GetHistoryResponse) String() string {
 func (*GetHistoryResponse) ProtoMessage() {}
 
 func (x *GetHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1263,7 +1329,7 @@ func (x *GetHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetHistoryResponse.ProtoReflect.Descriptor instead.
 func (*GetHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GetHistoryResponse) GetHistory() *AggregateHistory {
@@ -1284,7 +1350,7 @@ type RemoveHistoryRequest struct {
 
 func (x *RemoveHistoryRequest) Reset() {
 	*x = RemoveHistoryRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1296,7 +1362,7 @@ func (x *RemoveHistoryRequest) String() string {
 func (*RemoveHistoryRequest) ProtoMessage() {}
 
 func (x *RemoveHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1309,7 +1375,7 @@ func (x *RemoveHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveHistoryRequest.ProtoReflect.Descriptor instead.
 func (*RemoveHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RemoveHistoryRequest) GetTenant() string {
@@ -1336,7 +1402,7 @@ type RemoveHistoryResponse struct {
 
 func (x *RemoveHistoryResponse) Reset() {
 	*x = RemoveHistoryResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1348,7 +1414,7 @@ func (x *RemoveHistoryResponse) String() string {
 func (*RemoveHistoryResponse) ProtoMessage() {}
 
 func (x *RemoveHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1361,7 +1427,7 @@ func (x *RemoveHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveHistoryResponse.ProtoReflect.Descriptor instead.
 func (*RemoveHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RemoveHistoryResponse) GetHistory() *AggregateHistory {
@@ -1375,10 +1441,14 @@ var File_rpp_v1_aggregates_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\n" +
-	"\x17rpp/v1/aggregates.proto\x12\x06rpp.v1\x1a\x11rpp/v1/jobs.proto\":\n" +
+	"\x17rpp/v1/aggregates.proto\x12\x06rpp.v1\x1a\x11rpp/v1/jobs.proto\"d\n" +
 	"\x10AggregationInput\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12\x14\n" +
-	"\x05loose\x18\x02 \x01(\bR\x05loose\"\x80\x04\n" +
+	"\x05loose\x18\x02 \x01(\bR\x05loose\x12(\n" +
+	"\x04head\x18\x03 \x01(\v2\x14.rpp.v1.ExpectedHeadR\x04head\"8\n" +
+	"\fExpectedHead\x12\x16\n" +
+	"\x06exists\x18\x01 \x01(\bR\x06exists\x12\x10\n" +
+	"\x03job\x18\x02 \x01(\fR\x03job\"\x80\x04\n" +
 	"\vAggregation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12&\n" +
@@ -1499,67 +1569,69 @@ func file_rpp_v1_aggregates_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_aggregates_proto_rawDescData
 }
 
-var file_rpp_v1_aggregates_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_rpp_v1_aggregates_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_rpp_v1_aggregates_proto_goTypes = []any{
 	(*AggregationInput)(nil),          // 0: rpp.v1.AggregationInput
-	(*Aggregation)(nil),               // 1: rpp.v1.Aggregation
-	(*TreeEntry)(nil),                 // 2: rpp.v1.TreeEntry
-	(*AggregateHistory)(nil),          // 3: rpp.v1.AggregateHistory
-	(*SubmitAggregationRequest)(nil),  // 4: rpp.v1.SubmitAggregationRequest
-	(*SubmitAggregationResponse)(nil), // 5: rpp.v1.SubmitAggregationResponse
-	(*GetAggregationRequest)(nil),     // 6: rpp.v1.GetAggregationRequest
-	(*GetAggregationResponse)(nil),    // 7: rpp.v1.GetAggregationResponse
-	(*ListAggregationsRequest)(nil),   // 8: rpp.v1.ListAggregationsRequest
-	(*ListAggregationsResponse)(nil),  // 9: rpp.v1.ListAggregationsResponse
-	(*CancelAggregationRequest)(nil),  // 10: rpp.v1.CancelAggregationRequest
-	(*CancelAggregationResponse)(nil), // 11: rpp.v1.CancelAggregationResponse
-	(*ImportAggregateRequest)(nil),    // 12: rpp.v1.ImportAggregateRequest
-	(*ImportAggregateResponse)(nil),   // 13: rpp.v1.ImportAggregateResponse
-	(*ListHistoriesRequest)(nil),      // 14: rpp.v1.ListHistoriesRequest
-	(*ListHistoriesResponse)(nil),     // 15: rpp.v1.ListHistoriesResponse
-	(*GetHistoryRequest)(nil),         // 16: rpp.v1.GetHistoryRequest
-	(*GetHistoryResponse)(nil),        // 17: rpp.v1.GetHistoryResponse
-	(*RemoveHistoryRequest)(nil),      // 18: rpp.v1.RemoveHistoryRequest
-	(*RemoveHistoryResponse)(nil),     // 19: rpp.v1.RemoveHistoryResponse
-	(JobState)(0),                     // 20: rpp.v1.JobState
-	(*Job)(nil),                       // 21: rpp.v1.Job
+	(*ExpectedHead)(nil),              // 1: rpp.v1.ExpectedHead
+	(*Aggregation)(nil),               // 2: rpp.v1.Aggregation
+	(*TreeEntry)(nil),                 // 3: rpp.v1.TreeEntry
+	(*AggregateHistory)(nil),          // 4: rpp.v1.AggregateHistory
+	(*SubmitAggregationRequest)(nil),  // 5: rpp.v1.SubmitAggregationRequest
+	(*SubmitAggregationResponse)(nil), // 6: rpp.v1.SubmitAggregationResponse
+	(*GetAggregationRequest)(nil),     // 7: rpp.v1.GetAggregationRequest
+	(*GetAggregationResponse)(nil),    // 8: rpp.v1.GetAggregationResponse
+	(*ListAggregationsRequest)(nil),   // 9: rpp.v1.ListAggregationsRequest
+	(*ListAggregationsResponse)(nil),  // 10: rpp.v1.ListAggregationsResponse
+	(*CancelAggregationRequest)(nil),  // 11: rpp.v1.CancelAggregationRequest
+	(*CancelAggregationResponse)(nil), // 12: rpp.v1.CancelAggregationResponse
+	(*ImportAggregateRequest)(nil),    // 13: rpp.v1.ImportAggregateRequest
+	(*ImportAggregateResponse)(nil),   // 14: rpp.v1.ImportAggregateResponse
+	(*ListHistoriesRequest)(nil),      // 15: rpp.v1.ListHistoriesRequest
+	(*ListHistoriesResponse)(nil),     // 16: rpp.v1.ListHistoriesResponse
+	(*GetHistoryRequest)(nil),         // 17: rpp.v1.GetHistoryRequest
+	(*GetHistoryResponse)(nil),        // 18: rpp.v1.GetHistoryResponse
+	(*RemoveHistoryRequest)(nil),      // 19: rpp.v1.RemoveHistoryRequest
+	(*RemoveHistoryResponse)(nil),     // 20: rpp.v1.RemoveHistoryResponse
+	(JobState)(0),                     // 21: rpp.v1.JobState
+	(*Job)(nil),                       // 22: rpp.v1.Job
 }
 var file_rpp_v1_aggregates_proto_depIdxs = []int32{
-	20, // 0: rpp.v1.Aggregation.state:type_name -> rpp.v1.JobState
-	20, // 1: rpp.v1.TreeEntry.state:type_name -> rpp.v1.JobState
-	21, // 2: rpp.v1.AggregateHistory.head:type_name -> rpp.v1.Job
-	0,  // 3: rpp.v1.SubmitAggregationRequest.inputs:type_name -> rpp.v1.AggregationInput
-	1,  // 4: rpp.v1.SubmitAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	1,  // 5: rpp.v1.GetAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	2,  // 6: rpp.v1.GetAggregationResponse.tree:type_name -> rpp.v1.TreeEntry
-	20, // 7: rpp.v1.ListAggregationsRequest.state:type_name -> rpp.v1.JobState
-	1,  // 8: rpp.v1.ListAggregationsResponse.aggregations:type_name -> rpp.v1.Aggregation
-	1,  // 9: rpp.v1.CancelAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	21, // 10: rpp.v1.ImportAggregateResponse.job:type_name -> rpp.v1.Job
-	3,  // 11: rpp.v1.ListHistoriesResponse.histories:type_name -> rpp.v1.AggregateHistory
-	3,  // 12: rpp.v1.GetHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
-	3,  // 13: rpp.v1.RemoveHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
-	4,  // 14: rpp.v1.AggregateService.Submit:input_type -> rpp.v1.SubmitAggregationRequest
-	6,  // 15: rpp.v1.AggregateService.Get:input_type -> rpp.v1.GetAggregationRequest
-	8,  // 16: rpp.v1.AggregateService.List:input_type -> rpp.v1.ListAggregationsRequest
-	10, // 17: rpp.v1.AggregateService.Cancel:input_type -> rpp.v1.CancelAggregationRequest
-	12, // 18: rpp.v1.AggregateService.Import:input_type -> rpp.v1.ImportAggregateRequest
-	14, // 19: rpp.v1.AggregateService.ListHistories:input_type -> rpp.v1.ListHistoriesRequest
-	16, // 20: rpp.v1.AggregateService.GetHistory:input_type -> rpp.v1.GetHistoryRequest
-	18, // 21: rpp.v1.AggregateService.RemoveHistory:input_type -> rpp.v1.RemoveHistoryRequest
-	5,  // 22: rpp.v1.AggregateService.Submit:output_type -> rpp.v1.SubmitAggregationResponse
-	7,  // 23: rpp.v1.AggregateService.Get:output_type -> rpp.v1.GetAggregationResponse
-	9,  // 24: rpp.v1.AggregateService.List:output_type -> rpp.v1.ListAggregationsResponse
-	11, // 25: rpp.v1.AggregateService.Cancel:output_type -> rpp.v1.CancelAggregationResponse
-	13, // 26: rpp.v1.AggregateService.Import:output_type -> rpp.v1.ImportAggregateResponse
-	15, // 27: rpp.v1.AggregateService.ListHistories:output_type -> rpp.v1.ListHistoriesResponse
-	17, // 28: rpp.v1.AggregateService.GetHistory:output_type -> rpp.v1.GetHistoryResponse
-	19, // 29: rpp.v1.AggregateService.RemoveHistory:output_type -> rpp.v1.RemoveHistoryResponse
-	22, // [22:30] is the sub-list for method output_type
-	14, // [14:22] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	1,  // 0: rpp.v1.AggregationInput.head:type_name -> rpp.v1.ExpectedHead
+	21, // 1: rpp.v1.Aggregation.state:type_name -> rpp.v1.JobState
+	21, // 2: rpp.v1.TreeEntry.state:type_name -> rpp.v1.JobState
+	22, // 3: rpp.v1.AggregateHistory.head:type_name -> rpp.v1.Job
+	0,  // 4: rpp.v1.SubmitAggregationRequest.inputs:type_name -> rpp.v1.AggregationInput
+	2,  // 5: rpp.v1.SubmitAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	2,  // 6: rpp.v1.GetAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	3,  // 7: rpp.v1.GetAggregationResponse.tree:type_name -> rpp.v1.TreeEntry
+	21, // 8: rpp.v1.ListAggregationsRequest.state:type_name -> rpp.v1.JobState
+	2,  // 9: rpp.v1.ListAggregationsResponse.aggregations:type_name -> rpp.v1.Aggregation
+	2,  // 10: rpp.v1.CancelAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	22, // 11: rpp.v1.ImportAggregateResponse.job:type_name -> rpp.v1.Job
+	4,  // 12: rpp.v1.ListHistoriesResponse.histories:type_name -> rpp.v1.AggregateHistory
+	4,  // 13: rpp.v1.GetHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
+	4,  // 14: rpp.v1.RemoveHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
+	5,  // 15: rpp.v1.AggregateService.Submit:input_type -> rpp.v1.SubmitAggregationRequest
+	7,  // 16: rpp.v1.AggregateService.Get:input_type -> rpp.v1.GetAggregationRequest
+	9,  // 17: rpp.v1.AggregateService.List:input_type -> rpp.v1.ListAggregationsRequest
+	11, // 18: rpp.v1.AggregateService.Cancel:input_type -> rpp.v1.CancelAggregationRequest
+	13, // 19: rpp.v1.AggregateService.Import:input_type -> rpp.v1.ImportAggregateRequest
+	15, // 20: rpp.v1.AggregateService.ListHistories:input_type -> rpp.v1.ListHistoriesRequest
+	17, // 21: rpp.v1.AggregateService.GetHistory:input_type -> rpp.v1.GetHistoryRequest
+	19, // 22: rpp.v1.AggregateService.RemoveHistory:input_type -> rpp.v1.RemoveHistoryRequest
+	6,  // 23: rpp.v1.AggregateService.Submit:output_type -> rpp.v1.SubmitAggregationResponse
+	8,  // 24: rpp.v1.AggregateService.Get:output_type -> rpp.v1.GetAggregationResponse
+	10, // 25: rpp.v1.AggregateService.List:output_type -> rpp.v1.ListAggregationsResponse
+	12, // 26: rpp.v1.AggregateService.Cancel:output_type -> rpp.v1.CancelAggregationResponse
+	14, // 27: rpp.v1.AggregateService.Import:output_type -> rpp.v1.ImportAggregateResponse
+	16, // 28: rpp.v1.AggregateService.ListHistories:output_type -> rpp.v1.ListHistoriesResponse
+	18, // 29: rpp.v1.AggregateService.GetHistory:output_type -> rpp.v1.GetHistoryResponse
+	20, // 30: rpp.v1.AggregateService.RemoveHistory:output_type -> rpp.v1.RemoveHistoryResponse
+	23, // [23:31] is the sub-list for method output_type
+	15, // [15:23] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_aggregates_proto_init() }
@@ -1574,7 +1646,7 @@ func file_rpp_v1_aggregates_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_aggregates_proto_rawDesc), len(file_rpp_v1_aggregates_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
