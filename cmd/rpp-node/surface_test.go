@@ -102,6 +102,9 @@ func (s surface) value(path string, v *kong.Value) {
 		kind = "switch"
 	case v.IsSlice():
 		kind = "list"
+		if v.Flag != nil && v.Tag.Sep == -1 { // A flag that repeats without a separator takes any single value unchanged.
+			s.add("takes%s value", path)
+		}
 	}
 	s.add("takes%s %s", path, kind)
 	if v.Tag != nil {

@@ -100,7 +100,11 @@ func setInt(v *kong.Value, text string, to reflect.Value) error {
 
 func setPath(_ *kong.Value, text string, to reflect.Value) error {
 	path, err := ExpandHome(strings.TrimRight(text, "\r\n")) // the end of a line in a file that a variable was read from
-	to.SetString(path)
+	if to.Kind() == reflect.Slice {                          // a flag that can be repeated
+		to.Set(reflect.Append(to, reflect.ValueOf(path)))
+	} else {
+		to.SetString(path)
+	}
 	return err
 }
 

@@ -188,8 +188,8 @@ func (r *demoResult) table(e *cli.Env) error {
 		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\n",
 		len(r.Jobs), r.Released, r.Killed[0], r.Killed[1], r.Leader, r.Verdict, r.Seconds)
 	if a := r.Aggregate; a != nil {
-		fmt.Fprintf(e.Out, "in %d more jobs, the cluster turned the %s of the built-in families into one aggregate of %d bytes; it verifies in %.1f ms, with %.2f bits proven\n",
-			r.Nodes, a.Proofs(), a.FileBytes, a.VerifyMS, a.Bits)
+		fmt.Fprintf(e.Out, "in %d more jobs, the cluster turned the %s of the built-in families into one aggregate of %d bytes; it verifies in %.1f ms, with %.2f bits proven and %d of %d leaves shown\n",
+			r.Nodes, a.Proofs(), a.FileBytes, a.VerifyMS, a.Bits, a.LeavesShown, a.Count)
 	}
 	_, err := fmt.Fprintln(e.Out, "next: 'rpp-node dev' runs a cluster like this one and shows how to call it; README.md explains how to set up your own cluster")
 	return err

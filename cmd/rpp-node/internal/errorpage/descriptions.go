@@ -88,7 +88,11 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	},
 	"E133-aggregate-items": {
 		"The items file does not list the inputs of the aggregate.",
-		"Use the file that 'rpp-node aggregate --items-out' wrote together with this aggregate.",
+		"Use the files that --items-out or --items-dir wrote for this aggregate.",
+	},
+	"E134-unseen-leaves": {
+		"With --all-items: the items do not show every leaf of the aggregate.",
+		"Pass the items of every step with --items.",
 	},
 	"E200-usage": {
 		"A command, a flag, an argument or an input file is wrong.",

@@ -86,6 +86,7 @@ var kinds = []struct {
 	{"E131-aggregate-input", Rejected, is(aggregate.ErrInput)},
 	{"E132-aggregate-set", Rejected, is(aggregate.ErrSet)},
 	{"E133-aggregate-items", Rejected, is(aggregate.ErrItems)},
+	{"E134-unseen-leaves", Rejected, is(aggregate.ErrUnseen)},
 	{"E100-rejected", Rejected, is(ErrRejected)},
 	{"E215-configuration", Usage, as[*config.Error]},
 	{"E220-load-file", Usage, is(load.ErrFormat)},

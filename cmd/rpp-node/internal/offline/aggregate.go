@@ -2,6 +2,7 @@ package offline
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -17,23 +18,23 @@ import (
 
 // AggregateCmd aggregates files.
 type AggregateCmd struct {
-	Files    []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2."`
-	Out      string   `short:"o" required:"" help:"Aggregate file to write." type:"output"`
-	ChainID  uint64   `name:"chain-id" help:"ID of the chain that every input must be bound to. Default: 0, which is for development." default:"0"`
-	Loose    bool     `help:"Do not require that a proof file begins where the previous proof of its family ends. Such proofs are counted and listed among the items, but do not move the first or last root. Bundles and aggregates stay linked."`
-	Seal     bool     `help:"Add a last step that halves the size. A sealed aggregate cannot be extended, so keep an unsealed aggregate of a history."`
-	Hash     string   `help:"With --seal: the hash function for the Merkle trees and the transcript of the last step, poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
-	ItemsOut string   `name:"items-out" help:"Also write the list of the inputs' statements to this file. 'verify --items' checks the list against the aggregate." type:"output"`
-	Upstream string   `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
-	Threads  int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
-	JSON     bool     `help:"Print the result as JSON."`
+	Files   []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2."`
+	Out     string   `short:"o" required:"" help:"Aggregate file to write." type:"output"`
+	ChainID uint64   `name:"chain-id" help:"ID of the chain that every input must be bound to. Default: 0, which is for development." default:"0"`
+	Loose   bool     `help:"Do not require that a proof file begins where the previous proof of its family ends. Such proofs are counted and listed among the items, but do not move the first or last root. Bundles and aggregates stay linked."`
+	Seal    bool     `help:"Add a last step that halves the size. A sealed aggregate cannot be extended, so keep an unsealed aggregate of a history."`
+	Hash    string   `help:"With --seal: the hash function for the Merkle trees and the transcript of the last step, poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	ItemsOutFlags
+	Upstream string `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
+	Threads  int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	JSON     bool   `help:"Print the result as JSON."`
 }
 
 func (c *AggregateCmd) Help() string {
 	return "Turns any number of proofs of the built-in families into one proof, which 'rpp-node verify' checks. Each proof of a " +
 		"family that has a chain, such as state, must begin where the previous proof of that family ends. To have a cluster do the work, use 'rpp-node validator proofs aggregate'.\n\nExamples:\n" +
-		"  rpp-node aggregate block.bundle -o block.aggregate --chain-id 7\n" +
-		"  rpp-node aggregate history.aggregate next.proof votes.proof -o longer.aggregate --chain-id 7\n" +
+		"  rpp-node aggregate block.bundle --items-dir items -o history.aggregate --chain-id 7\n" +
+		"  rpp-node aggregate history.aggregate next.proof votes.proof --items-dir items -o longer.aggregate --chain-id 7\n" +
 		"  rpp-node aggregate history.aggregate --seal --hash keccak -o small.aggregate --chain-id 7\n" +
 		"  rpp-node aggregate a.proof b.proof --loose --items-out items.json -o both.aggregate"
 }
@@ -46,7 +47,7 @@ type madeAggregate struct {
 }
 
 func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
-	job := &aggregateJob{Set: aggregate.NewSet(c.ChainID), Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
+	job := &aggregateJob{Set: aggregate.NewSet(c.ChainID), ChainID: c.ChainID, Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
 	if !c.Seal {
 		if err := cli.RefuseFlags(ctx, "this flag needs --seal", "hash"); err != nil {
 			return err
@@ -68,6 +69,9 @@ func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
 			return err
 		}
 	}
+	if err := c.PrepareItems(); err != nil {
+		return err
+	}
 	notes := terminal.NewNotes(e.Err)
 	if !c.JSON {
 		job.Progress = notes.Say
@@ -78,13 +82,14 @@ func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	r := madeAggregate{Nodes: nodes, ProveMS: output.MillisSince(start)}
-	if r.AggregateResult, err = VerifyAggregate(job.Set, file); err != nil {
+	if r.AggregateResult, err = VerifyAggregate(job.Set, file, ItemsFlags{}); err != nil {
 		return err
 	}
-	if err := c.write(job, r.Verified.File, file); err != nil {
+	if err := c.write(e, job, r.Verified.File, file); err != nil {
 		return err
 	}
 	e.Log.Info("aggregated", "leaves", r.Count, "nodes", nodes, "chain_id", c.ChainID, "ms", r.ProveMS, "bytes", len(file))
+	r.Warn(e.Err)
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
@@ -93,18 +98,17 @@ func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
 }
 
 // write writes the aggregate, and the other files that the flags ask for.
-func (c *AggregateCmd) write(job *aggregateJob, f *aggregate.File, file []byte) error {
-	if err := fileio.Write(c.Out, file); err != nil {
-		return err
+func (c *AggregateCmd) write(e *cli.Env, job *aggregateJob, f *aggregate.File, file []byte) error {
+	// The items come first, because the aggregate may replace the input that is needed to repeat the command.
+	items, err := aggregate.EncodeItems(job.inputs)
+	if err == nil {
+		err = c.WriteItems(e.Err, items, slices.ContainsFunc(job.files, aggregate.Is))
 	}
-	if c.ItemsOut != "" {
-		items, err := aggregate.EncodeItems(job.inputs)
-		if err != nil {
-			return err
-		}
-		if err := fileio.Write(c.ItemsOut, items); err != nil {
-			return err
-		}
+	if err == nil {
+		err = fileio.Write(c.Out, file)
+	}
+	if err != nil {
+		return err
 	}
 	if c.Upstream == "" {
 		return nil

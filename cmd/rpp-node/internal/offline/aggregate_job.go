@@ -15,8 +15,9 @@ import (
 
 // aggregateJob is one aggregate to make.
 type aggregateJob struct {
-	Set    *aggregate.Set
-	Device *device.CPU
+	Set     *aggregate.Set
+	ChainID uint64 // of the set
+	Device  *device.CPU
 	// Loose applies to the proof files that are added, but not to the children of bundles.
 	Loose bool
 	Seal  bool
@@ -103,7 +104,7 @@ func (j *aggregateJob) Run() (file []byte, nodes int, err error) {
 // nameInput replaces the number of the input that an error blames by the input's name.
 func (j *aggregateJob) nameInput(err error) error {
 	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
-		return fmt.Errorf("%s: %w", j.names[bad.Child-1], bad.Err)
+		return fmt.Errorf("%s: %w%s", j.names[bad.Child-1], bad.Err, chainHint(j.files[bad.Child-1], j.ChainID))
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"time"
@@ -27,8 +28,16 @@ type AggregateResult struct {
 	Bits       float64          `json:"bits_proven"`
 	FileBytes  int              `json:"file_bytes"`
 	VerifyMS   float64          `json:"verify_ms"`
-	// Inputs are those of an items file that has been checked.
+	// Inputs are those of the items files that have been checked.
 	Inputs []aggregate.Item `json:"inputs,omitempty"`
+	// These fields say what the reader has not seen. aggregate.Leaves describes them.
+	LeavesShown uint32             `json:"leaves_shown"`
+	Gaps        []aggregate.Gap    `json:"leaves_not_shown"`
+	Unseen      []aggregate.Unseen `json:"unseen"`
+	UnusedFiles []string           `json:"unused_items_files,omitempty"`
+	Weakness    string             `json:"weakness,omitempty"`
+
+	leaves *aggregate.Leaves
 }
 
 // aggregateChain is the linked proofs of one family.
@@ -43,16 +52,27 @@ type aggregateChain struct {
 	NextHeight  gadget.U128 `json:"next_height"`
 }
 
-// VerifyAggregate verifies an aggregate.
-func VerifyAggregate(set *aggregate.Set, file []byte) (*AggregateResult, error) {
+// VerifyAggregate verifies an aggregate, and checks its items.
+func VerifyAggregate(set *aggregate.Set, file []byte, items ItemsFlags) (*AggregateResult, error) {
 	start := time.Now()
 	v, err := set.Verify(file)
 	if err != nil {
 		return nil, err
 	}
+	return DescribeAggregate(v, len(file), output.MillisSince(start), items)
+}
+
+// DescribeAggregate checks the items of an aggregate that has been verified, and returns what they state together.
+func DescribeAggregate(v *aggregate.Verified, fileBytes int, verifyMS float64, items ItemsFlags) (*AggregateResult, error) {
+	l, unused, err := items.leaves(v)
+	if err != nil {
+		return nil, err
+	}
 	r := &AggregateResult{
 		Verified: v, Verdict: "verified", Program: v.Program, Sealed: v.Sealed(), ChainID: v.ChainID, Set: v.Set, EarlierSet: v.Earlier,
-		Count: v.Count, Items: v.Items, Chains: []aggregateChain{}, Bits: v.Bits, FileBytes: len(file), VerifyMS: output.MillisSince(start),
+		Count: v.Count, Items: v.Items, Chains: []aggregateChain{}, Bits: v.Bits, FileBytes: fileBytes, VerifyMS: verifyMS,
+		Inputs: l.Items, LeavesShown: l.Shown, Gaps: append([]aggregate.Gap{}, l.Gaps...), Unseen: append([]aggregate.Unseen{}, l.Unseen...),
+		UnusedFiles: unused, Weakness: l.Weakness(), leaves: l,
 	}
 	for i, family := range aggregate.ChainFamilies() {
 		if c := v.Chains[i]; c.Count > 0 {
@@ -72,7 +92,17 @@ func countProofs(count uint32) string {
 // Proofs says in words how many proofs the aggregate covers.
 func (r *AggregateResult) Proofs() string { return countProofs(r.Count) }
 
-// PrintStatement prints what the aggregate states.
+// Warn prints the warnings about the aggregate and its items.
+func (r *AggregateResult) Warn(w io.Writer) {
+	if r.Weakness != "" {
+		_ = output.Line(w, 0, "warning: the aggregate may have leaves of a superseded circuit version: %s. "+RemedyOfProof+".", r.Weakness, circuit.NewestVersion())
+	}
+	if n := len(r.UnusedFiles); n > 0 {
+		_ = output.Line(w, 0, "warning: the aggregate does not confirm %d of the items files, such as %s. Their contents are not shown.", n, r.UnusedFiles[n-1])
+	}
+}
+
+// PrintStatement prints what the aggregate states, and what the reader has not seen.
 func (r *AggregateResult) PrintStatement(w io.Writer) error {
 	t, unlinked := output.NewTable(w), r.Count
 	for _, c := range r.Chains {
@@ -83,12 +113,18 @@ func (r *AggregateResult) PrintStatement(w io.Writer) error {
 		if last, _ := c.NextHeight.Sub(gadget.U128{Lo: 1}); c.NextHeight != c.FirstHeight {
 			t.Row("    heights", fmt.Sprintf("%s to %s", c.FirstHeight, last))
 		}
+		if c.Chain != 0 {
+			t.Row("    chain", c.Chain)
+		}
 	}
 	if unlinked > 0 {
-		t.Row("  not linked", countProofs(unlinked))
+		t.Row("  other", countProofs(unlinked)+", for which no link is required")
 	}
 	t.Row("  items", r.Items)
 	t.Row("  set", r.Set)
+	if r.Sealed {
+		t.Row("  sealed", "yes, so this file cannot be extended")
+	}
 	if err := t.Flush(); err != nil {
 		return err
 	}
@@ -97,8 +133,29 @@ func (r *AggregateResult) PrintStatement(w io.Writer) error {
 			return err
 		}
 	}
-	_, err := fmt.Fprintf(w, "%.2f bits proven, by the weakest key that the set allows\n", r.Bits)
-	return err
+	fmt.Fprintf(w, "%.2f bits proven, by the weakest key that the set allows\n", r.Bits)
+	return r.printUnseen(w)
+}
+
+func (r *AggregateResult) printUnseen(w io.Writer) error {
+	if _, err := fmt.Fprintln(w, r.leaves); err != nil || len(r.Gaps) == 0 {
+		return err
+	}
+	t := output.NewTable(w)
+	for _, gap := range r.Gaps {
+		t.Row("  not shown", gap)
+	}
+	for _, u := range r.Unseen {
+		noun := "leaves"
+		if u.Count == 1 {
+			noun = "leaf"
+		}
+		t.Row(fmt.Sprintf("  unseen in %d %s %s", u.Count, cmp.Or(u.Family, "other"), noun), u)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	return output.Line(w, 0, "The prover chose the unseen values. Check them with 'rpp-node verify --items PATH --all-items' before you rely on this aggregate.")
 }
 
 func printAggregateInput(w io.Writer, i int, in aggregate.Item) error {

@@ -34,8 +34,8 @@ type VerifyCmd struct {
 	Profile    string   `help:"Profile (set of proof parameters) that the proof must use. Naming a development profile (fast or bench) also accepts its low security. Default: any profile that meets --security-floor."`
 	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is rejected. Default: 100, or no minimum if --profile names a development profile."`
 	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N, also inside a bundle. Families that have no later version are not affected. Default: no minimum."`
-	Items      string   `help:"With an aggregate: the file that 'aggregate --items-out' wrote. The command checks that it lists the inputs of the aggregate, and prints their statements." type:"path"`
-	JSON       bool     `help:"Print the result as JSON."`
+	ItemsFlags
+	JSON bool `help:"Print the result as JSON."`
 
 	Circuit   string `help:"Definition file of your own circuit. Use it to verify a proof of that circuit: a bare Plonky3 proof, or the proof file of a cluster." type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
@@ -44,7 +44,7 @@ type VerifyCmd struct {
 func (c *VerifyCmd) Help() string {
 	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
 		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
-		"  rpp-node verify history.aggregate --chain-id 7 --items items.json\n" +
+		"  rpp-node verify history.aggregate --chain-id 7 --items items --all-items\n" +
 		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
 }
 
@@ -115,7 +115,7 @@ func (c *VerifyCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		}
 		return c.verifyFamily(e, ctx)
 	}
-	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version", "items")
+	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version", "items", "all-items")
 	if err := cmp.Or(familyFlags, cli.RequireFlags(ctx, "statement")); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (c *VerifyCmd) verifyFamily(e *cli.Env, ctx *kong.Context) error {
 	if aggregate.Is(in.Head) {
 		return c.verifyAggregate(e, ctx, in)
 	}
-	if err := cli.RefuseFlags(ctx, "this flag needs an aggregate", "items"); err != nil {
+	if err := cli.RefuseFlags(ctx, "this flag needs an aggregate", "items", "all-items"); err != nil {
 		return err
 	}
 	if bundle.Is(in.Head) {

@@ -3,12 +3,14 @@ package validator
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -26,9 +28,14 @@ type aggregationRun struct {
 	notes *terminal.Notes
 	to    *caller.Caller
 
-	wait          bool
-	newJobs       int    // that the command has submitted as inputs
-	out, itemsOut string // the files to write, if they are not empty
+	wait     bool
+	newJobs  int                 // that the command has submitted as inputs
+	head     *rppv1.ExpectedHead // the condition of an append, or nil
+	out      string              // the file to write, if it is not empty
+	itemsOut offline.ItemsOutFlags
+	items    offline.ItemsFlags // to check against the result
+
+	appended *appendResult // set when the cluster has accepted an append
 }
 
 // aggregationResult is what --json prints. A part that the command does not have is null.
@@ -36,6 +43,7 @@ type aggregationResult struct {
 	Aggregation any                      `json:"aggregation"`
 	Existing    bool                     `json:"existing"`
 	Aggregate   *offline.AggregateResult `json:"aggregate"`
+	History     *appendResult            `json:"history"`
 }
 
 // runAggregation connects to the cluster, and runs do until it returns or a signal arrives.
@@ -57,38 +65,42 @@ func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregatio
 	// A busy cluster may admit the aggregation only when it has proved some of the new jobs.
 	submitting, cancel := context.WithTimeout(ctx, time.Duration(1+r.newJobs)*r.Timeout)
 	defer cancel()
+	jobspec.ExpectHead(req, r.head)
 	accepted, err := r.to.SubmitAggregation(submitting, req)
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted; the cluster may have accepted the aggregation, and running the same command again finds it")
 	}
+	if fault.Is(err, fault.CodeLink) && r.newJobs > 0 {
+		return fmt.Errorf("the aggregation is refused: %w; the submitted jobs continue", err)
+	}
 	if err != nil && r.newJobs > 0 {
-		return fmt.Errorf("the jobs were accepted, and running the same command again finds them; the aggregation: %w", err)
+		return fmt.Errorf("%w; the submitted jobs continue, and running the command again finds them", err)
 	}
 	if err != nil {
 		return err
 	}
-	if r.itemsOut != "" {
-		items, err := aggregate.EncodeJobItems(accepted.Inputs)
-		if err == nil {
-			err = fileio.Write(r.itemsOut, items)
-		}
-		if err != nil {
-			return err
-		}
+	items, err := aggregate.EncodeJobItems(accepted.Inputs)
+	if err == nil {
+		extends := slices.ContainsFunc(accepted.Inputs, func(in aggregate.JobInput) bool { return in.Spec.IsAggregate() })
+		err = r.itemsOut.WriteItems(r.env.Err, items, extends)
 	}
+	if err != nil {
+		return fmt.Errorf("aggregation %x continues, but its items were not written; run the command again: %w", accepted.Aggregation.Id, err)
+	}
+	r.appended = appendOf(req.History, accepted)
 	a := accepted.Aggregation
 	if r.wait || r.out != "" {
 		return r.finish(ctx, a, accepted.Existing)
 	}
 	r.notes.Clear()
 	if r.JSON {
-		return output.WriteJSON(r.env.Out, &aggregationResult{Aggregation: output.ProtoJSON(a), Existing: accepted.Existing})
+		return output.WriteJSON(r.env.Out, &aggregationResult{Aggregation: output.ProtoJSON(a), Existing: accepted.Existing, History: r.appended})
 	}
 	known := ""
 	if accepted.Existing {
 		known = ", already submitted"
 	}
-	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is %s%s: %s\n", a.Id, StateName(a.State), known, aggregationProgress(a))
+	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is %s%s: %s\n%s", a.Id, StateName(a.State), known, aggregationProgress(a), r.appended.line())
 	return err
 }
 
@@ -98,7 +110,7 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 		r.notes.Say(AggregationNote(now))
 		return nil
 	})
-	result := &aggregationResult{Aggregation: output.ProtoJSON(a), Existing: existing}
+	result := &aggregationResult{Aggregation: output.ProtoJSON(a), Existing: existing, History: r.appended}
 	if err == nil && a.State == rppv1.JobState_JOB_STATE_RELEASED && r.out != "" {
 		result.Aggregate, err = r.fetch(ctx, accepted.Root)
 	}
@@ -116,7 +128,7 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 	if err := AggregationError(a); err != nil || r.JSON {
 		return err
 	}
-	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is released after %s; its root is job %x\n", a.Id, time.Duration(a.FinishedMs-a.AcceptedMs)*time.Millisecond, a.Root)
+	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is released after %s; its root is job %x\n%s", a.Id, time.Duration(a.FinishedMs-a.AcceptedMs)*time.Millisecond, a.Root, r.appended.line())
 	if err != nil || result.Aggregate == nil {
 		return err
 	}
@@ -131,13 +143,15 @@ func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.Aggre
 	if err != nil {
 		return nil, err
 	}
-	stated, err := offline.VerifyAggregate(aggregate.SetOf(r.to.Membership.ChainID), file)
+	stated, err := offline.VerifyAggregate(aggregate.SetOf(r.to.Membership.ChainID), file, r.items)
 	if err != nil {
 		return nil, err
 	}
 	if err := fileio.Write(r.out, file); err != nil {
 		return nil, fmt.Errorf("the aggregate is released and can be fetched again: %w", err)
 	}
+	r.notes.Clear()
+	stated.Warn(r.env.Err)
 	return stated, nil
 }
 

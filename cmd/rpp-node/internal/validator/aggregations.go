@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -241,11 +242,12 @@ func (c *aggregationsCancelCmd) Run(e *cli.Env) error {
 type aggregationsFetchCmd struct {
 	aggregationFlags
 	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output"`
+	offline.ItemsFlags
 }
 
 func (c *aggregationsFetchCmd) Help() string {
 	return "The aggregate is verified before it is written, and the command prints what it states.\n\nExample:\n" +
-		"  rpp-node validator aggregations fetch 5d1e08c4 -o block.aggregate --as me"
+		"  rpp-node validator aggregations fetch 5d1e08c4 --items items.json --all-items -o block.aggregate --as me"
 }
 
 func (c *aggregationsFetchCmd) Run(e *cli.Env) error {
@@ -254,7 +256,7 @@ func (c *aggregationsFetchCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		r.out = c.Out
+		r.out, r.items = c.Out, c.ItemsFlags
 		return r.finish(ctx, m.Aggregation, true)
 	})
 }

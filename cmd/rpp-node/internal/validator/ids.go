@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"rpp-node/cluster/caller"
@@ -78,6 +80,14 @@ func jobIDs(ctx context.Context, from *caller.Caller, cleaned []string) (ids [][
 		}
 	}
 	return ids, nil
+}
+
+// noteCompleted tells the user if a result is verified against an ID that the cluster has chosen. A dishonest cluster
+// can find another job whose ID has the same first digits.
+func noteCompleted(w io.Writer, cleaned ...string) {
+	if slices.ContainsFunc(cleaned, func(id string) bool { return id != "" && len(id) < idDigits }) {
+		_ = output.Line(w, 0, "note: the cluster has completed a shortened job ID; if you do not trust the cluster, give all %d digits", idDigits)
+	}
 }
 
 // idCell is an ID in a table, which a narrow terminal shortens.

@@ -1,6 +1,7 @@
 package validator
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/spec"
 )
@@ -311,9 +313,9 @@ func (c *proofsFetchCmd) Help() string {
 }
 
 func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
-	var circuit *caller.Circuit
+	var own *caller.Circuit
 	if c.Circuit != "" {
-		if _, circuit, err = offline.ReadCircuit(c.Circuit); err != nil {
+		if _, own, err = offline.ReadCircuit(c.Circuit); err != nil {
 			return err
 		}
 	}
@@ -322,16 +324,21 @@ func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 		if err != nil {
 			return err
 		}
-		size, err := fetchProof(ctx, to, job, circuit, c.Out, c.Bare)
+		size, err := fetchProof(ctx, to, job, own, c.Out, c.Bare)
 		if err != nil {
 			return err
 		}
 		offline.WarnSuperseded(e.Err, c.Out, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
+		noteCompleted(e.Err, c.Job)
+		var stated []circuit.Value
+		if isNode(job) {
+			stated = offline.StatementOf(job.Spec) // This also replaces the cluster's description in the JSON.
+		}
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(job))
 		}
 		_, err = fmt.Fprintf(e.Out, "wrote %s: %d bytes%s\n", c.Out, size, ownSecurity(job))
-		return err
+		return cmp.Or(err, offline.PrintStatement(e.Out, stated))
 	})
 }
 

@@ -19,6 +19,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
 )
@@ -47,12 +48,13 @@ type proofsAggregateCmd struct {
 	Loose   []string `help:"A job whose proof does not have to begin where the previous proof of its family ends. If the job is not among the arguments, it follows them. The flag can be repeated." placeholder:"JOB"`
 	Onto    string   `help:"An earlier aggregate to extend, which becomes the first input: the ID of its root job, or an unsealed aggregate file, which the command imports." placeholder:"JOB|FILE" type:"path"`
 	History string   `help:"Append to the history with this name, which is created if it does not exist. Its head becomes the first input, and the result becomes its head." placeholder:"NAME"`
+	headFlags
 	sealFlags
-	Tenant   string `help:"For operators: the tenant on whose behalf the aggregation is submitted." placeholder:"TENANT"`
-	Retry    bool   `help:"If the cluster is overloaded, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
-	Wait     bool   `help:"Wait until the aggregate is released."`
-	Out      string `short:"o" help:"Aggregate file to write. Implies --wait." placeholder:"FILE" type:"output"`
-	ItemsOut string `name:"items-out" help:"Also write the list of the inputs' statements to this file. 'verify --items' checks the list against the aggregate." placeholder:"FILE" type:"output"`
+	Tenant string `help:"For operators: the tenant on whose behalf the aggregation is submitted." placeholder:"TENANT"`
+	Retry  bool   `help:"If the cluster is overloaded, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
+	Wait   bool   `help:"Wait until the aggregate is released."`
+	Out    string `short:"o" help:"Aggregate file to write. Implies --wait." placeholder:"FILE" type:"output"`
+	offline.ItemsOutFlags
 }
 
 func (c *proofsAggregateCmd) Help() string {
@@ -63,8 +65,8 @@ func (c *proofsAggregateCmd) Help() string {
 		"restarts it if it has failed.\n\nExamples:\n" +
 		"  rpp-node validator proofs aggregate 9f2c41d7 0b7e55a1 -o both.aggregate --as me\n" +
 		"  rpp-node validator proofs aggregate 9f2c41d7 --loose 77d0c3e2 --seal --items-out items.json -o small.aggregate --as me\n" +
-		"  rpp-node validator proofs aggregate 0b7e55a1 --history main --wait --as me\n" +
-		"  rpp-node validator proofs aggregate --onto old.aggregate --history main --wait --as me"
+		"  rpp-node validator proofs aggregate 0b7e55a1 --history main --expect-head any --items-dir items --wait --as me\n" +
+		"  rpp-node validator proofs aggregate --onto old.aggregate --history main --expect-head none --wait --as me"
 }
 
 func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
@@ -79,13 +81,21 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	head, err := c.expectedHead(line, c.History)
+	if err == nil {
+		err = c.PrepareItems()
+	}
+	if err != nil {
+		return err
+	}
 	return runAggregation(e, &c.Flags, c.Retry, func(ctx context.Context, r *aggregationRun) error {
 		preparing, cancel := context.WithTimeout(ctx, c.Timeout)
 		defer cancel()
 		if req.Inputs, err = c.inputs(preparing, r.to, imported); err != nil {
 			return err
 		}
-		r.wait, r.out, r.itemsOut = c.Wait, c.Out, c.ItemsOut
+		noteCompleted(e.Err, slices.Concat(c.Jobs, c.Loose)...)
+		r.wait, r.head, r.out, r.itemsOut = c.Wait, head, c.Out, c.ItemsOutFlags
 		return r.submit(ctx, req)
 	})
 }
@@ -143,7 +153,7 @@ func markLoose(jobs, loose [][]byte) (inputs []*rppv1.AggregationInput) {
 }
 
 // runAggregate is submit for witnesses whose proofs become one aggregate.
-func (c *proofsSubmitCmd) runAggregate(e *cli.Env) error {
+func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 	if c.Profile != jobspec.DefaultProfile || c.Hash != jobspec.DefaultHash {
 		return exit.UsageError(fmt.Errorf("--aggregate: only proofs with the profile %s and the hash %s can be aggregated", jobspec.DefaultProfile, jobspec.DefaultHash))
 	}
@@ -153,12 +163,20 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env) error {
 			return errSealedHistory
 		}
 	}
+	head, err := c.expectedHead(line, c.History)
+	if err == nil {
+		err = c.PrepareItems()
+	}
+	if err != nil {
+		return err
+	}
 	return runAggregation(e, &c.Flags, c.Retry || c.Bundle, func(ctx context.Context, r *aggregationRun) error {
 		ids, err := c.submitLeaves(ctx, r.notes, r.to)
 		if err != nil {
 			return err
 		}
-		req.Inputs, r.newJobs, r.wait, r.out = markLoose(ids, nil), len(ids), c.Wait, c.Out
+		req.Inputs, r.newJobs = markLoose(ids, nil), len(ids)
+		r.wait, r.head, r.out, r.itemsOut = c.Wait, head, c.Out, c.ItemsOutFlags
 		return r.submit(ctx, req)
 	})
 }

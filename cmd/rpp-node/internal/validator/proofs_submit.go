@@ -43,6 +43,8 @@ type proofsSubmitCmd struct {
 	Aggregate bool   `help:"Have the cluster turn the proof, or all proofs of the bundle, into one aggregate. --wait and --out then apply to the aggregate. See 'rpp-node validator proofs aggregate'."`
 	History   string `help:"With --aggregate: append to the history with this name, which is created if it does not exist." placeholder:"NAME"`
 	Seal      bool   `help:"With --aggregate: add a last step that halves the size. A sealed aggregate cannot be extended."`
+	headFlags
+	offline.ItemsOutFlags
 
 	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The circuit is registered at its first use." placeholder:"FILE" type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." placeholder:"FILE" type:"path"`
@@ -63,13 +65,13 @@ func (c *proofsSubmitCmd) Help() string {
 		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
 		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --family state --bundle segment-*.bin --aggregate " +
-		"--history main -o main.aggregate --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
+		"--history main --expect-head any --items-dir items -o main.aggregate --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
 		"--traces mine.traces -o mine.proof --as me"
 }
 
 func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	if !c.Aggregate {
-		if err := cli.RefuseFlags(line, "this flag needs --aggregate", "history", "seal"); err != nil {
+		if err := cli.RefuseFlags(line, "this flag needs --aggregate", "history", "seal", "expect-head", "items-out", "items-dir"); err != nil {
 			return err
 		}
 	}
@@ -87,7 +89,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	case !c.Bundle && c.Witness == "":
 		return exit.UsageError(errors.New("missing flags: --witness=FILE"))
 	case c.Aggregate:
-		return c.runAggregate(e)
+		return c.runAggregate(e, line)
 	case c.Bundle:
 		return c.runBundle(e)
 	}

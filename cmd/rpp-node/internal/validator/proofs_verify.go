@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"connectrpc.com/connect"
+	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -18,6 +19,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/key"
@@ -32,6 +34,7 @@ type proofsVerifyCmd struct {
 	remote.Flags
 	Proof      string `arg:"" help:"Proof file, bundle file or aggregate file to verify." type:"path"`
 	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N. The cluster's own minimum always applies too. Default: only the cluster's minimum."`
+	offline.ItemsFlags
 
 	keys derive.Keeper
 }
@@ -39,16 +42,22 @@ type proofsVerifyCmd struct {
 func (c *proofsVerifyCmd) Help() string {
 	return "The node that receives the request verifies the proof with the cluster's verifying key. To verify offline" +
 		" on this machine, use 'rpp-node verify'. The proofs of a bundle are sent one by one, and the links " +
-		"between them are checked on this machine.\n\nExamples:\n  rpp-node validator proofs verify block.proof " +
-		"--as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me"
+		"between them are checked on this machine, as are the items of an aggregate.\n\nExamples:\n  rpp-node validator proofs verify block.proof " +
+		"--as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me\n" +
+		"  rpp-node validator proofs verify history.aggregate --items items --all-items --as me"
 }
 
-func (c *proofsVerifyCmd) Run(e *cli.Env) error {
+func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 	in, err := fileio.Open(c.Proof)
 	if err != nil {
 		return err
 	}
 	defer in.Close()
+	if !aggregate.Is(in.Head) {
+		if err := cli.RefuseFlags(line, "this flag needs an aggregate", "items", "all-items"); err != nil {
+			return err
+		}
+	}
 	if bundle.Is(in.Head) {
 		return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 			r, err := jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
@@ -78,6 +87,9 @@ func (c *proofsVerifyCmd) Run(e *cli.Env) error {
 		r, err := c.ask(ctx, to, b, false)
 		if err != nil {
 			return err
+		}
+		if r.Accepted && aggregate.Is(b) {
+			return c.printAggregate(e, r, b)
 		}
 		return c.print(e, r)
 	})
@@ -135,10 +147,27 @@ func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
 
 func printVerdict(w io.Writer, lead string, r *rppv1.VerifiedChild) error {
 	s, bits := r.Spec, soundness.FormatBits(r.ProvenBits)
-	if s.Family == spec.Aggregate {
-		fmt.Fprintf(w, "%s an aggregate (%s), chain %d: %.1f ms, %s bits proven\n", lead, s.Variant, s.ChainId, r.VerifyMs, bits)
-	} else {
-		fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %s bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
-	}
+	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %s bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
 	return offline.PrintStatement(w, offline.StatementOf(s))
+}
+
+// printAggregate checks the items of an aggregate that the node has accepted, and prints it as 'rpp-node verify' does.
+func (c *proofsVerifyCmd) printAggregate(e *cli.Env, r *rppv1.VerifyResponse, file []byte) error {
+	f, err := aggregate.Decode(file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.Proof, err)
+	}
+	v := &aggregate.Verified{File: f, Bits: r.ProvenBits, Earlier: f.Set != aggregate.SetOf(f.ChainID).Root()}
+	stated, err := offline.DescribeAggregate(v, len(file), r.VerifyMs, c.ItemsFlags)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.Proof, err)
+	}
+	stated.Warn(e.Err)
+	if c.JSON {
+		fields := output.ProtoJSON(r).(map[string]any)
+		fields["aggregate"] = stated
+		return output.WriteJSON(e.Out, fields)
+	}
+	fmt.Fprintf(e.Out, "verified an aggregate (%s), chain %d: %.1f ms, %s bits proven\n", f.Program, f.ChainID, r.VerifyMs, soundness.FormatBits(r.ProvenBits))
+	return stated.PrintStatement(e.Out)
 }
