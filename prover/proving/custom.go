@@ -86,8 +86,12 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 
 // ProveWithSeed is Prove for any circuit. If the circuit hides, all masks and salts are derived from
 // the seed and the inputs. The seed must come from a cryptographic generator, and must stay as secret
-// as the witness. The same seed and inputs give the same proof.
+// as the witness. The same seed and inputs give the same proof. With an accelerator, a hiding proof is
+// made as by ProveChecked, because an invalid proof does not hide.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
+	if o.Accelerator != nil && c.Sys.Hides() {
+		return c.ProveChecked(st, traces, seed, o)
+	}
 	o.Consume = true
 	return driver.ProveUnchecked(c.Key, driver.NewWitness(c.Sys, st, traces, seed), o)
 }

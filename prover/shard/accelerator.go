@@ -2,6 +2,7 @@ package shard
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"rpp-node/prover/device"
@@ -52,8 +53,14 @@ func (p *participant[T]) fallBack(err error) bool {
 	return true
 }
 
+// sendsAway reports whether the accelerator does the steps of a kind. It does not grind for a hiding proof: if it
+// missed the smallest nonce, the proof would be valid, and another attempt would open the same masks at other rows.
+func (p *participant[T]) sendsAway(k Kind) bool {
+	return p.away != nil && (k != Grind || !p.job.Sys.Hides())
+}
+
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
-	if away, ok := p.away.(StarterOf[T]); ok && p.checkShards(s, shards) == nil {
+	if away, ok := p.away.(StarterOf[T]); ok && p.sendsAway(s.Kind) && p.checkShards(s, shards) == nil {
 		away.Start(s, shards, p.dev)
 	}
 }
@@ -64,6 +71,18 @@ func (p *participant[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
 	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
 		p.heldAway = append(p.heldAway, shard)
 	}
+	if err == nil && p.job.Sys.Hides() && (s.Kind == Commit || s.Kind == CommitFold) {
+		p.topsAway[treeKey{s.Tree, shard}] = slices.Clone(r.Digests)
+	}
 	p.keptAway = p.keptAway || r.Kept
 	return r, err
+}
+
+// confirmTop compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
+// proof. The accelerator may have failed before it could check its masks.
+func (p *participant[T]) confirmTop(s *StepOf[T], shard int) error {
+	if top, ok := p.topsAway[treeKey{s.Tree, shard}]; ok && !slices.Equal(top, p.subtree(&s.Seen, s.Tree, shard).Top()) {
+		return fmt.Errorf("%w: a Merkle tree that it built before it failed differs from the tree on the CPU", ErrWrong)
+	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
@@ -19,9 +20,10 @@ type participant[T field.Element] struct {
 	part Part
 	ch   system.Challenges[T]
 
-	away     AcceleratedOf[T] // nil without an accelerator, or after its failure
-	heldAway []int            // shards
-	keptAway bool             // the accelerator has kept values of the quotient, which chunks therefore lacks
+	away     AcceleratedOf[T]            // nil without an accelerator, or after its failure
+	heldAway []int                       // shards
+	keptAway bool                        // the accelerator has kept values of the quotient, which chunks therefore lacks
+	topsAway map[treeKey][]merkle.Digest // of the accelerator's subtrees, if the proof hides
 
 	// What rows are made of, by matrix. One that is alone gives each up at its last use.
 	traces, lookups, chunks []matrix.Matrix
@@ -76,6 +78,7 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
 	return &participant[T]{
 		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
+		topsAway:     map[treeKey][]merkle.Digest{},
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
 		rows:         map[rowsKey]matrix.Matrix{},
 		trees:        map[treeKey]*tree.Tree{},
@@ -150,7 +153,7 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	for k := range shards {
 		i := (first + k) % len(shards)
 		var err error
-		if out[i], err = p.do(s, shards[i]); p.fallBack(err) {
+		if out[i], err = p.do(s, shards[i]); p.sendsAway(s.Kind) && p.fallBack(err) {
 			return p.Do(s, shards...)
 		} else if err != nil {
 			return nil, err
@@ -173,7 +176,7 @@ func (p *participant[T]) checkShards(s *StepOf[T], shards []int) error {
 func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {
 	j, seen := p.job, &s.Seen
 	p.ran[s.Kind]++
-	if p.away != nil {
+	if p.sendsAway(s.Kind) {
 		return p.doAway(s, shard)
 	}
 	switch s.Kind {
@@ -192,7 +195,7 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	case Gather:
 		r = p.gather(seen, shard)
 	case Query:
-		r = p.query(s, shard)
+		r, err = p.query(s, shard), p.confirmTop(s, shard)
 	case Grind:
 		from, to := j.Nonces(s.Batch, shard)
 		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, j.Sys.FRI.QueryPoWBits, from, to, p.dev.Workers())

@@ -145,8 +145,19 @@ func (f *folding[T]) run() error {
 			return err
 		}
 	}
+	if f.shared && j.Sys.Hides() && !f.hasFinalDegree() {
+		return fmt.Errorf("%w: the last FRI codeword has too high a degree", ErrResult)
+	}
 	f.finish(j.Arities)
 	return nil
+}
+
+// hasFinalDegree reports whether the whole last codeword agrees with the final polynomial. Every committed cell is folded
+// into that codeword, so this finds a wrong cell that the queries would miss, and that would give a second valid proof.
+func (f *folding[T]) hasFinalDegree() bool {
+	var zero T
+	excess := f.interpolate(f.words[f.cur])[1<<f.job.Sys.FRI.LogFinalPolyLen:]
+	return !slices.ContainsFunc(excess, func(c T) bool { return c != zero })
 }
 
 // gather takes the shards' codewords over, unless they make the next round too.
@@ -200,11 +211,15 @@ func (f *folding[T]) round(a int) error {
 
 // finish sends the final polynomial.
 func (f *folding[T]) finish(arities []int) {
-	x, p := f.sys.X, f.job.Sys.FRI
-	n := 1 << p.LogFinalPolyLen
-	word := f.words[f.cur][:n]
-	final := make([]T, n)
-	col := make([]field.Elem, n)
+	f.proof.FinalPoly = f.interpolate(f.words[f.cur][:1<<f.job.Sys.FRI.LogFinalPolyLen])
+	f.sys.Opening().FinalPoly(f.t, f.proof.FinalPoly, arities)
+}
+
+// interpolate returns the coefficients of the polynomial through the first entries of a codeword.
+func (f *folding[T]) interpolate(word []T) []T {
+	x := f.sys.X
+	final := make([]T, len(word))
+	col := make([]field.Elem, len(word))
 	for e := range x.D {
 		for i := range word {
 			col[i] = word[i][e]
@@ -214,8 +229,7 @@ func (f *folding[T]) finish(arities []int) {
 			final[i][e] = col[i]
 		}
 	}
-	f.proof.FinalPoly = final
-	f.sys.Opening().FinalPoly(f.t, final, arities)
+	return final
 }
 
 // answer opens every tree at the queries.

@@ -37,6 +37,7 @@ type Options struct {
 	Plan         shard.Plan
 	Participants int // in this process; at least one
 	// Accelerator, if set, does the steps of the first participant. Prove does not verify what comes of it.
+	// An invalid proof does not hide, so verify a hiding proof before it leaves the process, as package proving does.
 	Accelerator shard.Accelerator
 	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
 	// it may be given shards like any other, and is left alone between steps.
