@@ -36,7 +36,7 @@ func (c *deviceCmd) Run(*env) error {
 		}
 		card = cards[0]
 	}
-	return gpus.Serve(card, 1, device.Options{Threads: c.Threads, Now: time.Now})
+	return gpus.Serve(card, 1, nil, device.Options{Threads: c.Threads, Now: time.Now})
 }
 
 // openDevice starts a device process, which is this program.

@@ -128,6 +128,13 @@ func (d *Device) submit() {
 	d.free(in.buffer)
 }
 
+// flush submits all launches, and has the GPU begin them while the host goes on.
+func (d *Device) flush() {
+	if d.submit(); d.err == nil {
+		d.err = d.driver.Flush()
+	}
+}
+
 // collect submits all launches, and downloads their results.
 func (d *Device) collect() {
 	d.submit()

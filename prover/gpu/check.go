@@ -35,7 +35,21 @@ func (d *Device) Check(f *field.Field) error {
 			return fmt.Errorf("%s: %w", f.Name(), err)
 		}
 	}
-	return d.checkUsers(f)
+	err := d.checkUsers(f)
+	d.passed[f] = err == nil
+	return err
+}
+
+// CheckOnce is Check, unless the device has passed it for this field. Its work does not count as Usage.
+func (d *Device) CheckOnce(f *field.Field) error {
+	if d.passed[f] {
+		return nil
+	}
+	defer func(before Usage) { d.usage = before }(d.usage)
+	if err := d.Check(f); err != nil {
+		return fmt.Errorf("the known-answer test of %s failed: %w", d.Name, err)
+	}
+	return nil
 }
 
 // exam is a small proof that needs every step. Its witness need not satisfy the constraints.
@@ -115,7 +129,7 @@ func (d *Device) examine(e *exam) error {
 	_, err = stark.Prove(k, w, stark.Options{
 		Device: device.NewCPU(1), Plan: e.plan, Force: true,
 		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
-			x = examiner{shard.LocalOf(own), d.Take(j, w.Traces)}
+			x = examiner{shard.LocalOf(own), d.begin(j, w.Traces)}
 			return x
 		},
 	})

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/testenv"
 )
@@ -34,6 +35,9 @@ func TestOnStandIn(t *testing.T) {
 			t.Errorf("a kernel that does not exist: %v", err)
 		}
 		t.Run("feed", feedGate)
+		t.Run("compute mode", testComputeMode)
+		t.Run("known answers", testKnownAnswersPrecedeTheFirstProof)
+		t.Run("losses", lossesGate)
 		return
 	} else if !d.Emulated {
 		testenv.SkipToStep(t, "make gate-gpu GPU=opencl")
@@ -54,6 +58,22 @@ func TestOnStandIn(t *testing.T) {
 			fmt.Print("gpu-ptx ", rest)
 		} else if strings.HasPrefix(line, "gpu-") {
 			fmt.Print(line)
+		}
+	}
+}
+
+// A card in the exclusive compute mode accepts one process, unless MPS shares it.
+func testComputeMode(t *testing.T) {
+	var setenv func(name, value string, overwrite int32) int32 // of the C library, which the stand-in reads
+	must(t, driver.Bind("libcuda.so.1", map[string]any{"setenv": &setenv}))
+	for _, c := range []struct {
+		mode, mps string
+		exclusive bool
+	}{{"3", "0", true}, {"3", "1", false}, {"0", "0", false}} {
+		setenv("COMPUTE_MODE", c.mode, 1)
+		setenv("MPS", c.mps, 1)
+		if i, err := find("cuda"); err != nil || i.Exclusive != c.exclusive {
+			t.Errorf("%+v: %+v, %v", c, i, err)
 		}
 	}
 }

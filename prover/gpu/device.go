@@ -12,6 +12,8 @@ import (
 // Device is an open GPU.
 type Device struct {
 	Info
+	// HostAvailable, if set, returns the main memory that this process can still use, or 0 if that is not known.
+	HostAvailable func() int64
 
 	driver   driver.Driver
 	programs map[source.Program]driver.Program
@@ -21,14 +23,15 @@ type Device struct {
 	batch
 	err      error // the job's first
 	usage    Usage
-	takeTurn func() (give func()) // nil unless the card is shared
-	samples  sequence             // chooses the leaves to audit
+	takeTurn func() (give func())  // nil unless the card is shared
+	samples  sequence              // chooses the leaves to audit, and the point of checksums
+	passed   map[*field.Field]bool // the known-answer test
 }
 
 func newDevice(info Info, d driver.Driver) *Device {
 	return &Device{
 		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
-		pool: newPool(Room(info)),
+		pool: newPool(Room(info)), passed: map[*field.Field]bool{},
 	}
 }
 
@@ -57,8 +60,12 @@ func (d *Device) Usage() (u Usage) {
 	return u
 }
 
-// Close wipes the device's memory and lets it go.
+// Close wipes the device's memory and lets it go. Its Info stays valid, and a second call does nothing.
 func (d *Device) Close() error {
+	if d.driver == nil {
+		return nil
+	}
+	defer func() { d.driver = nil }()
 	d.Trim()
 	return cmp.Or(d.err, d.driver.Close())
 }

@@ -4,7 +4,8 @@
 // Traces are copied to the GPU once. The low-degree extensions (LDEs), lookup columns, Merkle trees
 // and FRI codewords are computed on the GPU and stay there, in column-major layout with rows in
 // committed order. Only the results of steps are copied back. As a check, the CPU hashes samples of
-// every Merkle tree again.
+// every Merkle tree again. A hiding proof has further checks (hiding_check.go), and a device passes a
+// known-answer test before its first job over each field (check.go).
 //
 // The code of a step only queues work: kernels, and copies through pinned memory (transfer.go). Small
 // inputs and results are copied in batches (batch.go). The host waits once, when the result of the step

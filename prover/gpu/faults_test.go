@@ -90,3 +90,34 @@ func TestSharedWithAProcessor(t *testing.T) {
 		t.Errorf("%+v", u)
 	}
 }
+
+// The first proof over a field runs that field's known-answer test, and so does every proof until the device has passed.
+func testKnownAnswersPrecedeTheFirstProof(t *testing.T) {
+	d := open(t)
+	delete(d.passed, field.BabyBear)
+	o := newScene(field.BabyBear4, 5, 2, false).order(t)
+	unused, err := d.kernel(source.AIR.For(field.BabyBear4), "running") // the circuit has no lookups
+	must(t, err)
+	var failure error
+	sound := d.driver
+	broken := faulty{sound, func(k driver.Kernel, args []driver.Arg) error {
+		if k != unused {
+			return nil
+		}
+		args[0].Value = 0
+		return failure
+	}}
+	d.driver = broken
+	if _, err := o.locally(d); !errors.Is(err, shard.ErrWrong) || !strings.Contains(err.Error(), "known-answer test") {
+		t.Errorf("with a wrong kernel: %v", err)
+	}
+	failure = errors.New("fallen off the bus")
+	o.same(t, d)
+	if u := d.Usage(); u.Tasks > 0 || u.Fallbacks != 2 {
+		t.Errorf("with a failing driver: %+v", u)
+	}
+	for _, d.driver = range []driver.Driver{sound, broken} {
+		o.same(t, d)
+		wantOnGPU(t, d, "after the test was passed")
+	}
+}

@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/mask"
@@ -12,7 +13,7 @@ import (
 )
 
 // The masks and salts of a hiding proof (docs/protocol-0.8.md, "Hiding"). The host derives them and uploads
-// them like traces, so the key of the masks never reaches the GPU.
+// them like traces, so the key of the masks never reaches the GPU. hiding_check.go checks that they take effect.
 
 // workers are those of the host.
 func (r *run) workers() device.Device {
@@ -25,8 +26,14 @@ func (r *run) workers() device.Device {
 // shipMask fills a view with the beginning of a stream of masks, whose rows are in natural order.
 func (r *run) shipMask(v view, purpose mask.Purpose, k system.RoundKind, mat int) {
 	m := r.job.Mask(r.workers(), purpose, k, mat, v.height, v.width)
+	r.shipped[maskKey{purpose, k, mat}] = r.shipRandom(m, ntt.Natural, v)
+}
+
+// shipRandom is ship for masks or salts. It puts the matrix back, and returns its checksum.
+func (r *run) shipRandom(m matrix.Matrix, in ntt.Order, v view) checksum {
 	defer m.Put()
-	r.ship(m, ntt.Natural, v)
+	r.ship(m, in, v)
+	return r.hostChecksum(m)
 }
 
 // mask completes the values of a matrix of a hiding proof, which has twice the rows of its table. Unless it is
@@ -53,11 +60,15 @@ func (r *run) maskChunk(v view, mat int) {
 	r.extend(v, j.LogHeights[m.Table], f.One())
 	coefficients, t := r.chunkMask(m, mat, n), r.newColumns(n, v.width)
 	defer r.free(t.buffer)
-	r.ship(coefficients, ntt.Reversed, t) // which keeps their order
-	coefficients.Put()
-	s := f.Mul(f.Generator(), f.Exp(f.Root(j.LogQuotient(m.Table)), uint64(m.Chunk)))
-	r.evaluateCoefficients(t, f.Mul(s, f.Root(m.LogHeight)))
+	r.shipped[maskKey{mask.Quotient, system.Quotient, mat}] = r.shipRandom(coefficients, ntt.Reversed, t) // which keeps their order
+	r.evaluateCoefficients(t, f.Mul(r.chunkShift(m), f.Root(m.LogHeight)))
 	r.launch(source.Mask.For(r.x), "subtractTwice", n, v.width, v.rows(n, 2*n), t)
+}
+
+// chunkShift is the first point s of the coset on which a chunk has its values.
+func (r *run) chunkShift(m *system.Mat) field.Elem {
+	f := r.x.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(r.job.LogQuotient(m.Table)), uint64(m.Chunk)))
 }
 
 // chunkMask returns the coefficients of a chunk's polynomial t. That of a table's last chunk is the negated sum
@@ -89,19 +100,21 @@ func saltOf(j *shard.Job, k system.RoundKind) int {
 	return j.Sys.Hiding().Salt
 }
 
-// salt fills a view, unless it has no columns, with the salts of one matrix of a tree from the given row on.
-func (r *run) salt(v view, id shard.TreeID, mat, first int) {
-	if v.width > 0 {
-		salts := r.job.SaltRows(r.workers(), id, mat, first, v.height)
-		defer salts.Put()
-		r.ship(salts, ntt.Reversed, v)
-	}
+// salt fills a view with the salts of one matrix of a tree from the given row on, and returns their checksum.
+func (r *run) salt(v view, id shard.TreeID, mat, first int) checksum {
+	return r.shipRandom(r.job.SaltRows(r.workers(), id, mat, first, v.height), ntt.Reversed, v)
 }
 
-// saltedRows returns a copy of a shard's rows of a codeword, each followed by its salt. The caller frees it.
-func (r *run) saltedRows(rows view, id shard.TreeID, at int) view {
-	v := r.newColumns(rows.height, rows.width+r.job.Trees(id).Salt)
+// saltedRows returns a copy of a shard's rows of a codeword, each followed by its salt. The caller hashes
+// the copy and then calls done, which checks and frees it.
+func (r *run) saltedRows(rows view, id shard.TreeID, at int) (v view, done func()) {
+	v = r.newColumns(rows.height, rows.width+r.job.Trees(id).Salt)
 	r.arrange(v, rows, 0)
-	r.salt(v.columns(rows.width, v.width), id, 0, at*rows.height)
-	return v
+	salts := v.columns(rows.width, v.width)
+	shipped := r.salt(salts, id, 0, at*rows.height)
+	return v, func() {
+		r.expect("the salts of a FRI codeword", salts, ntt.Reversed, shipped)
+		r.expect("the values of a FRI codeword", v.columns(0, rows.width), ntt.Reversed, r.deviceChecksum(rows, ntt.Reversed))
+		r.free(v.buffer)
+	}
 }

@@ -26,6 +26,7 @@ func open(t *testing.T) *Device {
 	}
 	d, err := Open(name)
 	must(t, err)
+	d.passed[field.KoalaBear], d.passed[field.BabyBear] = true, true // so that planted faults reach the proofs
 	t.Cleanup(func() {
 		if len(d.live) > 0 {
 			t.Errorf("%d buffers outlive their job", len(d.live))
@@ -35,7 +36,7 @@ func open(t *testing.T) *Device {
 	return d
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

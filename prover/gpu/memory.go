@@ -50,16 +50,26 @@ func Room(i Info) int64 {
 // SlotRoom is the memory that each of so many processes may take when all of them use the card.
 func SlotRoom(i Info, slots int) int64 {
 	n := int64(slots)
-	return max(Room(i)/n-(n-1)*contextBytes, 0)
+	return max(Room(i)-(n-1)*contextBytes, 0) / n
 }
 
 // share is the most that the pool keeps between jobs.
 func (d *Device) share() int64 { return SlotRoom(d.Info, d.slots) }
 
+// available returns an upper bound on the bytes that the driver can still give. For an integrated GPU, CUDA
+// counts cached files as used, although the operating system drops them on demand.
+func (d *Device) available() (int64, error) {
+	free, err := d.driver.Available()
+	if d.Integrated && d.HostAvailable != nil {
+		free = max(free, d.HostAvailable())
+	}
+	return free, err
+}
+
 // plan sets the room for a job with the given Footprint, from what the pool holds and what is free now. It fails
 // a job that cannot fit. Small jobs use little of the Footprint's fixed allowances, so these need not be free.
 func (d *Device) plan(need int64) {
-	free, err := d.driver.Available()
+	free, err := d.available()
 	held := d.liveBytes + d.idleBytes
 	available := held + min(Room(d.Info)-held, free)
 	d.room = min(max(d.share(), need), held+min(Room(d.Info)-held, free-spareBytes))

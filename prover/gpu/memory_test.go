@@ -55,3 +55,24 @@ func TestAdmits(t *testing.T) {
 		}
 	}
 }
+
+func TestSlotsShareTheCostOfTheirContexts(t *testing.T) {
+	for slots, want := range map[int]int64{1: 7168 << 20, 4: 1408 << 20, 16: 0} {
+		if got := SlotRoom(Info{MemoryBytes: 8 << 30}, slots); got != want {
+			t.Errorf("%d slots have %d bytes each, want %d", slots, got, want)
+		}
+	}
+}
+
+func TestIntegratedGPUMayReplaceCachedFiles(t *testing.T) {
+	for _, c := range []struct {
+		integrated, fits bool
+		host             int64
+	}{{true, true, 4 << 30}, {true, false, 200 << 20}, {false, false, 4 << 30}} {
+		d := newDevice(Info{MemoryBytes: 8 << 30, Integrated: c.integrated}, &watched{free: 100 << 20})
+		d.HostAvailable = func() int64 { return c.host }
+		if d.plan(1 << 30); (d.err == nil) != c.fits {
+			t.Errorf("%+v: %v", c, d.err)
+		}
+	}
+}

@@ -49,27 +49,36 @@ func (r *run) evaluateCoefficients(v view, shift field.Elem) {
 	r.transform(v, passes(ntt.Log(v.height), sectorBits), false, shift)
 }
 
+// interpolate replaces values on a subgroup, in committed order, by the coefficients times v's height.
+func (r *run) interpolate(v view) {
+	for _, p := range passes(ntt.Log(v.height), sectorBits) {
+		r.launchPass("interpolate", v, p, r.inverses)
+	}
+}
+
+// launchPass launches a kernel of the NTT for every tile of v.
+func (r *run) launchPass(kernel string, v view, p pass, more ...any) {
+	tiles := v.height >> (p.side + p.layers)
+	r.launch(source.NTT.For(r.x), kernel, tiles*source.Group, v.width, append([]any{v, p.gap, p.layers, p.side}, more...)...)
+}
+
 // transform evaluates polynomials on all rows of v, which must be column-major. The first rows, as many as the passes cover, give the
 // polynomials by their values or by their coefficients. The last pass of the interpolation and the first
 // pass of the evaluation are one launch.
 func (r *run) transform(v view, list []pass, values bool, shift field.Elem) {
-	launch := func(kernel string, p pass, rows int, more ...any) {
-		tiles := rows >> (p.side + p.layers)
-		r.launch(source.NTT.For(r.x), kernel, tiles*source.Group, v.width, append([]any{v, p.gap, p.layers, p.side}, more...)...)
-	}
 	lower, top := list[:len(list)-1], list[len(list)-1]
 	f, n := r.x.Base, 1<<(top.gap+top.layers)
 	scale := f.One()
 	if values {
 		scale = f.Inv(f.FromUint(uint64(n)))
 		for _, p := range lower {
-			launch("interpolate", p, n, r.inverses)
+			r.launchPass("interpolate", v.rows(0, n), p, r.inverses)
 		}
 	}
 	factors := r.powers(n, scale, shift, 0)
 	defer r.free(factors)
-	launch("extend", top, n, values, r.inverses, factors, r.twiddles, v.height/n)
+	r.launchPass("extend", v.rows(0, n), top, values, r.inverses, factors, r.twiddles, v.height/n)
 	for _, p := range slices.Backward(lower) {
-		launch("evaluate", p, v.height, r.twiddles)
+		r.launchPass("evaluate", v, p, r.twiddles)
 	}
 }

@@ -1,6 +1,7 @@
 package gpu
 
 import (
+	"rpp-node/prover/mask"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
@@ -39,7 +40,9 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 			v.buffer = c.blocks[v.height].buffer
 			c.byTable[m.Table] = *v
 			r.fill(*v, k, i)
-			r.salt(v.columns(m.Width, m.Width+salt), shard.TreeID{Round: k}, i, 0)
+			if salt > 0 {
+				r.shipped[maskKey{mask.Salts, k, i}] = r.salt(v.columns(m.Width, m.Width+salt), shard.TreeID{Round: k}, i, 0)
+			}
 		}
 	}
 	r.commitments[k] = c

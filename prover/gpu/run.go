@@ -36,6 +36,9 @@ type run struct {
 	words       map[wordKey]driver.Buffer
 	searched    search
 
+	checkPoint field.E              // of all checksums
+	shipped    map[maskKey]checksum // of the masks and salts that have yet to be checked
+
 	started  map[taskKey]*shard.Result // complete after the next wait
 	giveTurn func()                    // nil unless the job has the turn (see Share)
 }
@@ -47,16 +50,28 @@ type taskKey struct {
 }
 
 // Take implements shard.Accelerator. It may decline a user's circuit, which then goes to the CPU.
+// It runs the known-answer test for the job's field, unless the device has passed it. A failure is the job's failure.
 func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	if reason := d.declines(j); reason != nil {
 		d.usage.Declined = reason.Error()
 		return declined{reason}
 	}
+	if err := d.CheckOnce(j.Sys.Ext.Base); err != nil {
+		d.err = err
+	}
+	return d.begin(j, traces)
+}
+
+// begin is Take without any conditions.
+func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 	r := &run{
 		Device: d, job: j, x: j.Sys.Ext, traces: traces,
 		commitments: map[system.RoundKind]*commitment{}, unextended: map[int]view{}, terminals: map[int]*field.E{}, unsound: map[int]bool{},
 		trees: map[treeKey]*subtree{}, reduced: map[wordKey]driver.Buffer{}, words: map[wordKey]driver.Buffer{},
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{},
+	}
+	if j.Sys.Hides() {
+		r.checkPoint, r.shipped = checksumPoint(r.x, &d.samples), map[maskKey]checksum{}
 	}
 	d.plan(Footprint(j))
 	f, log := r.x.Base, j.LogMax()
@@ -89,7 +104,7 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 		r.queue(s, at)
 	}
 	if s.Kind != shard.Query { // the queries of all trees are started together, and make one batch
-		r.submit()
+		r.flush()
 	}
 	if !first {
 		r.endTurn()
@@ -126,6 +141,7 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 		out.Values, out.Kept = r.evaluate(at, s.Keep), s.Keep
 	case shard.Open:
 		out.Sums = r.open(s, at)
+		r.checkInputs() // all commitments have been hashed by now
 	case shard.Reduce:
 		for _, h := range r.job.CutHeights() {
 			r.reduce(h, at)

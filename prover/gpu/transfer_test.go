@@ -19,11 +19,11 @@ import (
 // watched is a driver with little memory, that counts the waits and the copies, and can fail in a wait.
 type watched struct {
 	driver.Driver
-	free, claimed  int64 // bytes that Alloc can give, and how many more Available claims
-	sizes          map[driver.Buffer]int64
-	pins           int // blocks that Pin can give
-	waits, failsAt int
-	copies         int
+	free, claimed   int64 // bytes that Alloc can give, and how many more Available claims
+	sizes           map[driver.Buffer]int64
+	pins            int // blocks that Pin can give
+	waits, failsAt  int
+	copies, flushes int
 }
 
 func watch(d *Device) *watched {
@@ -66,6 +66,11 @@ func (w *watched) Download(pinned []uint32, src driver.Buffer, at int) error {
 	return w.Driver.Download(pinned, src, at)
 }
 
+func (w *watched) Flush() error {
+	w.flushes++
+	return w.Driver.Flush()
+}
+
 func (w *watched) Wait() error {
 	if w.waits++; w.waits == w.failsAt {
 		return errors.New("fallen off the bus")
@@ -104,6 +109,18 @@ func TestWaits(t *testing.T) {
 		if u := d.Usage(); !same || u.Fallbacks > 0 || u.Waits > 9+1<<logShards {
 			t.Errorf("2^%d shards: the proof is the CPU's: %t, %+v", logShards, same, u)
 		}
+	}
+}
+
+func TestStartFlushes(t *testing.T) {
+	d, e := open(t), standardExam(field.KoalaBear4, merkle.Keccak)
+	k, witness, err := e.set()
+	must(t, err)
+	defer k.Release()
+	w, job := watch(d), d.begin(shard.NewJob(k.Sys, k.Prep, k.Programs, e.logs, witness.Publics, e.plan), witness.Traces)
+	defer job.Release()
+	if job.Start(&shard.Step{Kind: shard.Commit}, []int{0}, cpu); w.flushes != 1 || w.waits != 0 || d.err != nil {
+		t.Errorf("%d flushes and %d waits: %v", w.flushes, w.waits, d.err)
 	}
 }
 

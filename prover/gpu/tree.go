@@ -41,8 +41,9 @@ func (r *run) subtree(id shard.TreeID, at int) *subtree {
 	if id.Folding {
 		t.mats = []view{byRows(r.codeword(id.Index, at), t.leaves, r.x.D<<j.Arities[id.Index])}
 		if t.blocks[t.leaves] = t.mats[0]; j.Folds.Salt > 0 {
-			t.blocks[t.leaves] = r.saltedRows(t.mats[0], id, at)
-			defer r.free(t.blocks[t.leaves].buffer) // queries open the rows without their salts
+			salted, done := r.saltedRows(t.mats[0], id, at)
+			defer done() // queries open the rows without their salts
+			t.blocks[t.leaves] = salted
 		}
 	} else {
 		c := r.commitment(id.Round)
@@ -53,23 +54,40 @@ func (r *run) subtree(id shard.TreeID, at int) *subtree {
 			t.blocks[height>>j.Plan.LogShards] = r.part(v, at)
 		}
 	}
-	t.nodes = byRows(r.alloc(2*t.leaves*digestWords), 2*t.leaves, digestWords)
-	leaves, nodes := treeHashers(j.Sys, id.Folding)
+	t.nodes = r.newNodes(t.leaves, 0)
 	stop := min(r.length(j.CrownLog()), t.leaves)
+	top := r.hashLevels(t.nodes, t, id, stop)
+	r.then(func() { t.top = digests(top) })
+	r.audit(t, j.Trees(id).Suite, stop)
+	if j.Sys.Hides() {
+		r.hashAgain(t, id, stop)
+	}
+	r.trees[treeKey{id, at}] = t
+	return t
+}
+
+// newNodes allocates the nodes of a subtree. For a hiding proof, it fills them with a word.
+func (r *run) newNodes(leaves int, word uint32) view {
+	v := r.newColumns(2*leaves, digestWords)
+	if r.job.Sys.Hides() {
+		r.set(v, word)
+	}
+	return byRows(v.buffer, v.height, v.width)
+}
+
+// hashLevels hashes the rows of a subtree into a buffer of nodes, and downloads the level of width stop.
+func (r *run) hashLevels(to view, t *subtree, id shard.TreeID, stop int) []field.Elem {
+	leaves, nodes := treeHashers(r.job.Sys, id.Folding)
 	for width := t.leaves; width >= stop; width /= 2 {
 		v, rows := t.blocks[width]
 		if rows {
-			r.hash(leaves, "leaves", width, t.nodes.buffer, v, v.width)
+			r.hash(leaves, "leaves", width, to.buffer, v, v.width)
 		}
 		if width < t.leaves {
-			r.hash(nodes, "nodes", width, t.nodes.buffer, rows)
+			r.hash(nodes, "nodes", width, to.buffer, rows)
 		}
 	}
-	top := r.download(t.nodes.buffer, stop*digestWords, stop*digestWords)
-	r.then(func() { t.top = digests(top) })
-	r.audit(t, j.Trees(id).Suite, stop)
-	r.trees[treeKey{id, at}] = t
-	return t
+	return r.download(to.buffer, stop*digestWords, stop*digestWords)
 }
 
 // query downloads those of the rows and nodes of a tree that lie in a shard.

@@ -45,7 +45,7 @@ func (d *Device) userLimit(j *shard.Job) int64 {
 	if expected := 2 * (&stark.Key{Sys: j.Sys}).Footprint(j.LogHeights, 1, true, true).Peak; expected <= Room(d.Info) {
 		limit = max(limit, expected)
 	}
-	if free, err := d.driver.Available(); err == nil { // plan reports the error
+	if free, err := d.available(); err == nil { // plan reports the error
 		free = min(free, d.MemoryBytes) // a driver that does not know gives the largest number
 		limit = min(limit, max(d.liveBytes+d.idleBytes+free-spareBytes, leastBytes))
 	}
@@ -99,7 +99,7 @@ func userWords(j *shard.Job) int {
 	picked := max(s.FRI.NumQueries, auditPaths) * widest
 	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
 	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
-	return salts + max(passing, picked) + picked + rows
+	return salts + max(passing, picked) + picked + rows + checkWords(j)
 }
 
 // programWords bounds the buffers with which the interpreter evaluates a table, beyond scratchWords.

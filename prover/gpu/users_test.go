@@ -69,7 +69,7 @@ func wantOnGPU(t *testing.T, d *Device, what any) Usage {
 // order is a user's circuit with a witness.
 type order struct{ *proving.Order }
 
-func newOrder(t *testing.T, s *system.System, st *verifier.Statement, traces []byte) order {
+func newOrder(t testing.TB, s *system.System, st *verifier.Statement, traces []byte) order {
 	key, err := proving.NewCustom(s, cpu)
 	must(t, err)
 	t.Cleanup(key.Release)
@@ -190,9 +190,9 @@ func userExam(t *testing.T, seed int) *exam {
 }
 
 // compareExam compares the GPU's proof with the CPU's. At full size it also compares each step, in which the
-// GPU does not keep the quotient.
+// GPU does not keep the quotient. It always does so for a hiding exam, whose proof does not use the GPU's grinding.
 func compareExam(t *testing.T, d *Device, e *exam, name string) {
-	if testenv.FullSize(t) {
+	if testenv.FullSize(t) || e.protocol.Hiding != (system.Hiding{}) {
 		if err := d.examine(e); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -245,7 +245,7 @@ func newScene(x *field.Ext, logRows, width int, lookups bool) *scene {
 	return sc
 }
 
-func (sc *scene) order(t *testing.T) order {
+func (sc *scene) order(t testing.TB) order {
 	rules := lookup.Rules{LogHeight: sc.logRows, Periods: []int{len(sc.period)}, Hiding: sc.protocol.Hiding != system.Hiding{}}
 	c := lookup.Pack(&air.Circuit{Field: sc.x.Base, Tables: []air.Table{sc.table.Table()}}, []lookup.Rules{rules})
 	s, err := system.NewCustom(c, sc.x, sc.hash, sc.fri, sc.protocol)

@@ -39,12 +39,15 @@ func (d *Device) newColumns(height, width int) view {
 
 var moving = source.Move.For(nil)
 
-func (d *Device) wipe(v view) { d.launch(moving, "set", v.height, v.width, v, 0) }
+// set writes a word to every cell of a view.
+func (d *Device) set(v view, word uint32) { d.launch(moving, "set", v.height, v.width, v, int(word)) }
+
+func (d *Device) wipe(v view) { d.set(v, 0) }
 
 // newWord returns a new buffer that begins with a word.
 func (d *Device) newWord(word uint32) driver.Buffer {
 	v := d.newColumns(1, 1)
-	d.launch(moving, "set", 1, 1, v, int(word))
+	d.set(v, word)
 	return v.buffer
 }
 
@@ -56,14 +59,19 @@ func (d *Device) arrange(to, from view, bits int) {
 
 // ship puts a matrix, whose rows are in that order, into the first rows of views, in committed order.
 func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
-	from, bits := byRows(d.upload(field.Words(m.Values)), m.Height(), m.Width), 0
+	from := byRows(d.upload(field.Words(m.Values)), m.Height(), m.Width)
 	defer d.free(from.buffer)
-	if in == ntt.Natural {
-		bits = ntt.Log(m.Height())
-	}
 	for _, v := range to {
-		d.arrange(v, from, bits)
+		d.arrange(v, from, reversedBits(in, m.Height()))
 	}
+}
+
+// reversedBits is the argument with which arrange converts between an order and committed order.
+func reversedBits(in ntt.Order, height int) int {
+	if in == ntt.Natural {
+		return ntt.Log(height)
+	}
+	return 0
 }
 
 // pick downloads some rows.

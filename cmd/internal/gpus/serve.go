@@ -1,6 +1,7 @@
 package gpus
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -9,28 +10,46 @@ import (
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
+	"rpp-node/prover/shard"
 )
 
-// Open opens a GPU, unless the environment forbids that.
-func Open(name string) (*gpu.Device, error) {
+// Open opens a GPU, unless the environment forbids that. hostAvailable may be nil (see gpu.Device).
+func Open(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	if health.GPUDisabled(os.Getenv(health.GPUSwitch)) {
 		return nil, fmt.Errorf("%w may be used: %s is set", gpu.ErrAbsent, health.GPUSwitch)
 	}
-	return gpu.Open(name)
+	d, err := gpu.Open(name)
+	if err == nil {
+		d.HostAvailable = hostAvailable
+	}
+	return d, err
+}
+
+// OpenChecked is Open, but runs the known-answer test at once instead of in the first proof, and refuses a GPU that
+// gives a wrong answer. After another failure, such as a lack of memory, each proof repeats the test or uses the CPU.
+func OpenChecked(name string, hostAvailable func() int64) (*gpu.Device, error) {
+	d, err := Open(name, hostAvailable)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.CheckOnce(field.KoalaBear); errors.Is(err, shard.ErrWrong) {
+		_ = d.Close() // the wrong answer is the error to report
+		return nil, err
+	}
+	return d, nil
 }
 
 // Serve is device.Serve on standard input and output, with the GPU of that name if there is one. A GPU
 // gives known answers first. slots is the number of processes that share it.
-func Serve(name string, slots int, o device.Options) error {
+func Serve(name string, slots int, hostAvailable func() int64, o device.Options) error {
 	if name != "" {
-		d, err := Open(name)
+		d, err := Open(name, hostAvailable)
 		if err == nil {
 			defer d.Close()
 			if slots > 1 {
 				d.Share(slots, device.StandardTurn(gpu.TurnPatienceMillis*time.Millisecond).Take)
 			}
-			err = d.Check(field.KoalaBear)
-			d.Usage() // which is no task's
+			err = d.CheckOnce(field.KoalaBear)
 		}
 		if o.GPU = (served{d}); err != nil {
 			o.GPU = broken{name, err}

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/prover/device"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/kernels"
@@ -64,8 +65,15 @@ func CPU(n int) (*device.CPU, error) {
 func (e *Env) OpenGPU(command string) (err error) {
 	switch {
 	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device", "pipe"}, command):
-	case slices.Contains([]string{"prove", "bench run", "bench families", "bench throughput"}, command), strings.HasPrefix(command, "capacity measure"):
-		e.GPU, err = gpus.Open(e.Device)
+	case command == "prove", command == "bench run":
+		e.GPU, err = gpus.Open(e.Device, host.AvailableMemory)
+	case command == "bench families": // so that the test is not timed
+		e.GPU, err = gpus.OpenChecked(e.Device, host.AvailableMemory)
+	case command == "bench throughput", strings.HasPrefix(command, "capacity measure"):
+		// These commands need only the GPU's description. Their device processes could not open an exclusive GPU beside them.
+		if e.GPU, err = gpus.Open(e.Device, nil); err == nil {
+			err = e.GPU.Close()
+		}
 	default:
 		err = exit.UsageError(errors.New("--device: only prove, pipe, bench, bench families, bench throughput, capacity measure, worker and start can use a GPU"))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
@@ -48,6 +49,8 @@ func (c *gpuListCmd) Run(e *cli.Env) error {
 			i.Model += " (not a GPU, for tests only)"
 		case i.Integrated:
 			i.Model += " (integrated)"
+		case i.Exclusive:
+			i.Model += " (one process at a time)"
 		}
 		t.Row(i.Name, output.Bytes(uint64(i.MemoryBytes)), i.ECC, i.PCI, i.UUID, i.Model)
 	}
@@ -68,7 +71,7 @@ func (c *gpuCheckCmd) Help() string {
 }
 
 func (c *gpuCheckCmd) Run(e *cli.Env) error {
-	d, err := gpus.Open(c.Name)
+	d, err := gpus.Open(c.Name, host.AvailableMemory)
 	if err != nil {
 		return err
 	}

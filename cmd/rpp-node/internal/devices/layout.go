@@ -47,7 +47,7 @@ type card struct {
 }
 
 // NewLayout divides each GPU into the configured number of slots, or into the default number if that is 0.
-// A GPU gets fewer slots if there is no memory for them.
+// A GPU gets fewer slots if there is no memory for them, and one slot if it accepts only one process.
 func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured int) *Layout {
 	l := &Layout{node: node, kernels: cpuKernels, share: s}
 	var further []slot
@@ -55,6 +55,9 @@ func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured in
 		wanted, least := configured, int64(slotBytesMin)
 		if wanted == 0 {
 			wanted, least = min(defaultSlotsMax, s.Threads/slotThreads), slotBytes
+		}
+		if i.Exclusive {
+			wanted = 1
 		}
 		c := &card{Info: i, slots: max(min(wanted, (worker.MaxDevices-s.Count)/len(cards)), 1)}
 		for c.slots > 1 && s.admits(i, c.slots) < least {

@@ -22,8 +22,8 @@ func TestNumberOfSlots(t *testing.T) {
 		hostGiB, cardGiB    int64
 		want                int
 	}{
-		{2, 0, 64, 24, 1}, {6, 0, 64, 24, 3}, {64, 0, 64, 24, 4}, {64, 0, 6, 24, 2}, {64, 0, 64, 8, 2}, {64, 0, 64, 2, 1},
-		{1, 8, 64, 80, 8}, {64, 1, 64, 24, 1}, {64, 8, 64, 4, 3},
+		{2, 0, 64, 24, 1}, {6, 0, 64, 24, 3}, {64, 0, 64, 24, 4}, {64, 0, 6, 24, 2}, {64, 0, 64, 8, 3}, {64, 0, 64, 2, 1},
+		{1, 8, 64, 80, 8}, {64, 1, 64, 24, 1}, {64, 8, 64, 4, 6},
 	} {
 		s := Share{Threads: c.threads, Memory: c.hostGiB << 30}
 		if got := NewLayout("w", "cpu", s, cardsOf(1, c.cardGiB<<30), c.configured).Count(); got != c.want {
@@ -32,6 +32,16 @@ func TestNumberOfSlots(t *testing.T) {
 	}
 	if got := NewLayout("w", "cpu", Share{Count: 1}, cardsOf(16, 80<<30), 8).Count(); got > worker.MaxDevices {
 		t.Errorf("%d devices are more than a worker may have", got)
+	}
+}
+
+func TestExclusiveGPUHasOneSlot(t *testing.T) {
+	cards := cardsOf(2, 24<<30)
+	cards[0].Exclusive = true
+	for _, configured := range []int{0, 4} {
+		if got := NewLayout("w", "cpu", Share{Threads: 8}, cards, configured).Count(); got != 1+4 {
+			t.Errorf("%d slots configured: the two GPUs have %d slots", configured, got)
+		}
 	}
 }
 

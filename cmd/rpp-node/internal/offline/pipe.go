@@ -55,7 +55,7 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		server.Cluster = &pipe.Cluster{Open: c.openCluster}
 	}
 	if name := e.CircuitGPU(ctx); name != "" {
-		server.GPU = pipe.NewGPU(gpus.Open(name))
+		server.GPU = pipe.NewGPU(func() (pipe.Card, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
 		defer server.GPU.Close()
 	}
 	err := server.Serve(os.Stdin)

@@ -87,7 +87,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	}
 	WarnUnsalted(e.Err, s)
 	if name := e.CircuitGPU(ctx); name != "" && e.GPU == nil && !c.Frugal { // the environment has named it
-		if e.GPU, err = gpus.Open(name); err != nil {
+		if e.GPU, err = gpus.Open(name, host.AvailableMemory); err != nil {
 			return fmt.Errorf("%s: %w", cli.GPUVariable, err)
 		}
 		defer e.GPU.Close()

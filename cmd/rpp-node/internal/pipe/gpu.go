@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"rpp-node/prover/driver"
 	"rpp-node/prover/gpu"
@@ -21,29 +23,39 @@ type Card interface {
 
 // GPU lets the calls of an engine use a card, one call at a time.
 type GPU struct {
-	turn     chan Card             // holds the card while no call uses it
+	open     func() (Card, error)
+	turn     chan Card             // holds the card while no call uses it; the card is nil until it is open
 	unusable atomic.Pointer[error] // why calls prove on the CPU, or nil
 }
 
-// NewGPU takes over the result of opening a card. After an error, every call tells it to the client
-// and proves on the CPU.
-func NewGPU(card Card, err error) *GPU {
-	g := new(GPU)
-	if err != nil {
-		g.unusable.Store(&err)
-		return g
-	}
-	g.turn = make(chan Card, 1)
-	g.turn <- card
+// NewGPU returns a GPU that the first call opens, because a driver may take longer than a client waits for the
+// engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
+func NewGPU(open func() (Card, error)) *GPU {
+	g := &GPU{open: open, turn: make(chan Card, 1)}
+	g.turn <- nil
 	return g
 }
 
-// Close waits until no call uses the card, and closes it.
+// closePatience is the time in which a running call must end, and the card must be wiped and closed.
+const closePatience = 3 * time.Second
+
+var errGPUHangs = errors.New("the GPU does not respond")
+
+// Close waits until no call uses the card, and closes it. It gives up on a card that hangs, so that the engine can exit.
 func (g *GPU) Close() error {
-	if g.turn == nil {
-		return nil
+	closed := make(chan error, 1)
+	go func() {
+		defer close(closed)
+		if card := <-g.turn; card != nil {
+			closed <- card.Close()
+		}
+	}()
+	select {
+	case err := <-closed:
+		return err
+	case <-time.After(closePatience):
+		return errGPUHangs
 	}
-	return (<-g.turn).Close()
 }
 
 // usable reports whether the call should prefer the GPU. If the engine has an unusable GPU, it tells the client why.
@@ -67,10 +79,20 @@ func (c *call) onGPU(client context.Context, prove func(shard.Accelerator) ([]by
 	case <-client.Done():
 		return prove(nil) // it ends before its first step, and gives the traces back
 	}
-	defer func() {
-		card.Wipe()
-		c.GPU.turn <- card
-	}()
+	endTurn := sync.OnceFunc(func() { c.GPU.turn <- card })
+	defer endTurn()
+	if card == nil && c.GPU.unusable.Load() == nil {
+		if opened, err := c.GPU.open(); err != nil {
+			c.GPU.unusable.Store(&err)
+		} else {
+			card = opened
+		}
+	}
+	if !c.usable() { // also if the card has failed another call while this call waited
+		endTurn()
+		return prove(nil)
+	}
+	defer card.Wipe()
 	proof, err := prove(card)
 	if errors.Is(err, shard.ErrWrong) {
 		c.GPU.unusable.Store(&err)

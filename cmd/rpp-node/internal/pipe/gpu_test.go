@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -19,8 +20,13 @@ type fakeCard struct {
 	t           *testing.T
 	lies        bool
 	busy, dirty atomic.Bool
-	jobs        atomic.Int32
+	opens, jobs atomic.Int32
 	part        *shard.Participant
+}
+
+func (c *fakeCard) open() (Card, error) {
+	c.opens.Add(1)
+	return c, nil
 }
 
 func (c *fakeCard) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
@@ -66,8 +72,11 @@ func proveRequest(j *job) []byte { return withSeed(j.request(actionProve), "") }
 
 func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 	card := &fakeCard{t: t}
-	g := NewGPU(card, nil)
+	g := NewGPU(card.open)
 	c, j := startOnGPU(t, g), newJob(12, 3, 0)
+	if card.opens.Load() != 0 {
+		t.Error("the card was opened before the greeting")
+	}
 	var calls sync.WaitGroup
 	for range 3 {
 		calls.Go(func() {
@@ -77,6 +86,9 @@ func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 		})
 	}
 	calls.Wait()
+	if n := card.opens.Load(); n != 1 {
+		t.Errorf("the card was opened %d times", n)
+	}
 	if err := g.Close(); err != nil || card.jobs.Load() != 3 || card.dirty.Load() {
 		t.Errorf("%d jobs, wiped %v: %v", card.jobs.Load(), !card.dirty.Load(), err)
 	}
@@ -90,17 +102,40 @@ func wantNotice(t *testing.T, a answer, words string) {
 }
 
 func TestEngineWithoutItsGPUProvesOnTheCPU(t *testing.T) {
-	c, j := startOnGPU(t, NewGPU(nil, gpu.ErrAbsent)), newJob(4, 3, 0)
+	c, j := startOnGPU(t, NewGPU(func() (Card, error) { return nil, gpu.ErrAbsent })), newJob(4, 3, 0)
 	wantNotice(t, c.proveWith(j, proveRequest(j)), gpu.ErrAbsent.Error())
 }
 
 func TestWrongGPUIsNotUsedAgain(t *testing.T) {
 	card := &fakeCard{t: t, lies: true}
-	c, j := startOnGPU(t, NewGPU(card, nil)), newJob(12, 3, 0)
+	c, j := startOnGPU(t, NewGPU(card.open)), newJob(12, 3, 0)
 	if a := c.call(j, proveRequest(j)); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
 		t.Errorf("frame %d, %.200q", a.last, a.payload)
 	}
 	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); card.jobs.Load() != 1 {
 		t.Errorf("the card has had %d jobs", card.jobs.Load())
 	}
+}
+
+func TestWaitingCallsAvoidAWrongGPU(t *testing.T) {
+	card := &fakeCard{t: t, lies: true}
+	c, j := startOnGPU(t, NewGPU(card.open)), newJob(12, 3, 0)
+	var calls sync.WaitGroup
+	for range 3 {
+		calls.Go(func() { c.call(j, proveRequest(j)) })
+	}
+	if calls.Wait(); card.jobs.Load() != 1 {
+		t.Errorf("the card has had %d jobs", card.jobs.Load())
+	}
+}
+
+func TestCloseGivesUpOnAHungGPU(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := NewGPU(nil)
+		card := <-g.turn // as a call does
+		if err := g.Close(); !errors.Is(err, errGPUHangs) {
+			t.Errorf("%v, want %v", err, errGPUHangs)
+		}
+		g.turn <- card
+	})
 }

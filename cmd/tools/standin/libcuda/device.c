@@ -67,10 +67,12 @@ EXPORT int cuDeviceGetUuid_v2(u8 uuid[16], int d) {
 }
 
 EXPORT int cuDeviceGetAttribute(int *value, int attribute, int d) {
-  enum { INTEGRATED = 18, ECC = 32, PCI_BUS = 33, PCI_DEVICE = 34, PCI_DOMAIN = 50, MAJOR = 75, MINOR = 76 };
+  enum { INTEGRATED = 18, COMPUTE_MODE = 20, ECC = 32, PCI_BUS = 33, PCI_DEVICE = 34, PCI_DOMAIN = 50, MAJOR = 75, MINOR = 76, MPS = 133 };
   CARD(d);
   switch (attribute) {
   case INTEGRATED: case PCI_DEVICE: case PCI_DOMAIN: *value = 0; return 0;
+  case COMPUTE_MODE: *value = setting("COMPUTE_MODE", 0); return 0;
+  case MPS: *value = setting("MPS", 0); return 0;
   case ECC: *value = 1; return 0;
   case PCI_BUS: *value = d + 1; return 0;
   case MAJOR: *value = setting("CAPABILITY", CAPABILITY) / 10; return 0;

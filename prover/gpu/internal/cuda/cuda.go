@@ -141,6 +141,9 @@ func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg
 	})
 }
 
+// Flush does nothing, because CUDA on Linux begins work as soon as it is queued.
+func (d *session) Flush() error { return nil }
+
 func (d *session) Wait() error {
 	return d.do("waiting for the GPU", func() status { return cu.synchronize(d.compute) })
 }

@@ -10,14 +10,19 @@ import (
 
 // Values of CUdevice_attribute in cuda.h.
 const (
-	attributeIntegrated = 18
-	attributeECC        = 32
-	attributePCIBus     = 33
-	attributePCIDevice  = 34
-	attributePCIDomain  = 50
-	attributeMajor      = 75
-	attributeMinor      = 76
+	attributeIntegrated  = 18
+	attributeComputeMode = 20
+	attributeECC         = 32
+	attributePCIBus      = 33
+	attributePCIDevice   = 34
+	attributePCIDomain   = 50
+	attributeMajor       = 75
+	attributeMinor       = 76
+	attributeMPS         = 133
 )
+
+// modeExclusive is CU_COMPUTEMODE_EXCLUSIVE_PROCESS.
+const modeExclusive = 3
 
 // minMajor is the major compute capability of the architecture that the PTX targets.
 const minMajor = 6
@@ -73,6 +78,11 @@ func describe(ordinal int32) (i driver.Info, s status) {
 	if major, minor := attribute(attributeMajor), attribute(attributeMinor); major > 0 && major < minMajor {
 		i.Unsupported = fmt.Sprintf("its compute capability is %d.%d, but the CUDA kernels need %d.0 or later", major, minor, minMajor)
 	}
+	has := func(what, want int32) bool { // an older driver lacks some attributes
+		var value int32
+		return cu.attribute(&value, what, d) == 0 && value == want
+	}
+	i.Exclusive = has(attributeComputeMode, modeExclusive) && !has(attributeMPS, 1) // the MPS server is the only process
 	var uuid [16]byte
 	if read := loadUUID(); read != nil && read(&uuid, d) == 0 {
 		i.UUID = driver.UUID(uuid)

@@ -42,6 +42,8 @@ type Driver interface {
 	Download(pinned []uint32, src Buffer, at int) error
 	// Launch queues so many groups of source.Group items for each column.
 	Launch(k Kernel, groups, columns int, args []Arg) error
+	// Flush has the device begin the queued work, which a driver may otherwise hold back until Wait.
+	Flush() error
 	// Wait blocks until all queued work is done.
 	Wait() error
 

@@ -19,6 +19,8 @@ type Info struct {
 	PCI  string `json:"pci_address,omitempty"`
 	// Integrated is set if the GPU uses the main memory of the machine.
 	Integrated bool `json:"integrated,omitempty"`
+	// Exclusive is set if only one process at a time can use the GPU.
+	Exclusive bool `json:"exclusive,omitempty"`
 	// Unsupported says why the kernels cannot run on this device. It is empty if they can.
 	Unsupported string `json:"unsupported,omitempty"`
 	NVIDIA      bool   `json:"-"`

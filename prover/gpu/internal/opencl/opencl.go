@@ -112,6 +112,8 @@ func (d *session) Download(pinned []uint32, src driver.Buffer, at int) error {
 	return cl.read(d.queue, handle(src), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, nil).err("downloading")
 }
 
+func (d *session) Flush() error { return cl.flush(d.queue).err("starting the queued work") }
+
 func (d *session) Wait() error { return cl.finish(d.queue).err("waiting for the GPU") }
 
 func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {

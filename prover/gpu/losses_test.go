@@ -1,0 +1,175 @@
+package gpu
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"testing"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
+)
+
+// loss is what happens to one transfer or launch.
+type loss string
+
+const (
+	dropped loss = "dropped"
+	// A damaged upload has a zero as its last word. A damaged download or launch lacks its last word or item.
+	damaged loss = "damaged"
+	// fatal damage is followed by a failure of the driver in the next step, so that the CPU finishes the proof.
+	fatal loss = "fatal"
+)
+
+// lossy is a driver that silently loses one operation, or a part of it.
+type lossy struct {
+	driver.Driver
+	loss          loss
+	target, count int // operations are numbered from 1
+	lastDownload  int // later operations only wipe the card
+	waits         int // since the loss
+}
+
+func (l *lossy) hit() bool {
+	l.count++
+	return l.count == l.target
+}
+
+func (l *lossy) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
+	if l.hit() {
+		if l.loss == dropped {
+			return nil
+		}
+		pinned[len(pinned)-1] = 0
+	}
+	return l.Driver.Upload(dst, at, pinned, overlap)
+}
+
+func (l *lossy) Download(pinned []uint32, src driver.Buffer, at int) error {
+	if l.hit() {
+		if l.loss == dropped {
+			return nil
+		}
+		pinned = pinned[:len(pinned)-1]
+	}
+	l.lastDownload = l.count
+	return l.Driver.Download(pinned, src, at)
+}
+
+func (l *lossy) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
+	if l.hit() {
+		if l.loss == dropped {
+			return nil
+		}
+		args[0].Value--
+	}
+	return l.Driver.Launch(k, groups, columns, args)
+}
+
+func (l *lossy) Wait() error {
+	if l.loss == fatal && l.count >= l.target {
+		if l.waits++; l.waits == 2 {
+			return errors.New("fallen off the bus")
+		}
+	}
+	return l.Driver.Wait()
+}
+
+// lossyProver returns a function that makes a small hiding proof in which the verifier notices little: it has
+// one query and a long final polynomial, and its last column is unconstrained.
+func lossyProver(t *testing.T, batch bool) func(shard.Accelerator) ([]byte, error) {
+	sc := newScene(field.KoalaBear4, 5, 3, batch)
+	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	sc.fri.LogBlowup, sc.fri.NumQueries, sc.fri.LogFinalPolyLen, sc.fri.MaxLogArity = 1, 1, 4, 1
+	if !batch { // a trace of zeros satisfies this circuit too
+		sc.protocol.Kind, sc.table = system.Uni, air.NewBuilder(sc.x.Base, "equal", 3, 0)
+		sc.table.NewPeriodic()
+		sc.table.AssertEqual(sc.table.Main(0), sc.table.Main(1))
+	}
+	o := sc.order(t)
+	return func(a shard.Accelerator) ([]byte, error) {
+		traces, err := o.Traces.Read(o.Key.Sys, o.Statement.LogHeights, cpu.For)
+		must(t, err)
+		return o.Key.ProveWithSeed(o.Statement, traces, o.Seed, stark.Options{Device: cpu, Plan: shard.Plan{LogCrown: 5}, Accelerator: a})
+	}
+}
+
+// lossesFrom is the environment variable that gives a child process of lossesGate its first trial.
+const lossesFrom = "RPP_TEST_LOSSES_FROM"
+
+// lossesGate loses each transfer and each launch of two hiding proofs in turn. Every trial must give the CPU's bytes or
+// no proof. Child processes run the trials, because a kernel that has lost its constants can crash the stand-in.
+func lossesGate(t *testing.T) {
+	if first, err := strconv.Atoi(os.Getenv(lossesFrom)); err == nil {
+		runLosses(t, first)
+		return
+	}
+	outcomes, trial := map[string]int{}, regexp.MustCompile(`(?m)^trial (\d+)\n(same|refused)?`)
+	for next := 0; ; {
+		c := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run="+t.Name())
+		c.Env = append(os.Environ(), fmt.Sprint(lossesFrom, "=", next))
+		out, err := c.CombinedOutput()
+		crashed := false
+		for _, m := range trial.FindAllSubmatch(out, -1) {
+			number, _ := strconv.Atoi(string(m[1]))
+			next, crashed = number+1, len(m[2]) == 0
+			outcomes[string(m[2])]++
+		}
+		if err == nil {
+			break
+		}
+		if !crashed || !bytes.Contains(out, []byte("signal arrived during cgo execution")) {
+			t.Fatalf("%v\n%s", err, trial.ReplaceAll(out, nil))
+		}
+	}
+	fmt.Printf("gpu-losses same=%d refused=%d crashed=%d\n", outcomes["same"], outcomes["refused"], outcomes[""])
+	if outcomes["same"] == 0 || outcomes["refused"] <= outcomes[""] {
+		t.Error("the trials have tested too little")
+	}
+}
+
+// runLosses runs the trials from the given number on. At a smaller scale, it runs a sample of them.
+func runLosses(t *testing.T, first int) {
+	d, number := open(t), 0
+	sound := d.driver
+	for _, batch := range []bool{false, true} {
+		prove, counted := lossyProver(t, batch), &lossy{Driver: sound}
+		want, err := prove(nil)
+		must(t, err)
+		d.Trim()
+		d.Usage()
+		d.driver = counted
+		if got, err := prove(d); !bytes.Equal(got, want) {
+			t.Fatalf("without a loss, the proof differs from that of the CPU: %v", err)
+		}
+		wantOnGPU(t, d, "no loss")
+		for _, kind := range []loss{dropped, damaged, fatal} {
+			for target := 1; target <= counted.count; target++ {
+				if number++; number < first || number%testenv.Scale(t) != 0 || kind != dropped && target > counted.lastDownload {
+					continue
+				}
+				fmt.Println("trial", number)
+				d.driver = &lossy{Driver: sound, loss: kind, target: target}
+				switch got, err := prove(d); {
+				case bytes.Equal(got, want):
+					fmt.Println("same")
+				case got == nil && errors.Is(err, shard.ErrWrong):
+					fmt.Println("refused")
+				default:
+					t.Fatalf("batch %t, operation %d of %d %s: %d other bytes, %v", batch, target, counted.count, kind, len(got), err)
+				}
+				d.driver = sound
+				must(t, sound.Wait()) // a stand-in that has failed for good would leave all further trials to the CPU
+			}
+		}
+	}
+}
