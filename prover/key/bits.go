@@ -7,8 +7,18 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Analyse gives the bits that proofs of a system attain at the given heights.
+// Analyse gives the bits that proofs of a system attain at the given heights. The report's
+// Warning is the system's HashWarning.
 func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
+	r, err := bounds(s, logHeights)
+	r.Warning = HashWarning(s)
+	return r, err
+}
+
+// usualLogArity covers every arity that a cluster accepts.
+const usualLogArity = 8
+
+func bounds(s *system.System, logHeights []int) (soundness.Report, error) {
 	p := soundness.Params{
 		ExtensionBits: soundness.ExtensionBits(s.Ext.Base.Modulus(), s.Ext.D, soundness.Exact),
 		LogBlowup:     s.FRI.LogBlowup, NumQueries: s.FRI.NumQueries, QueryPoWBits: s.FRI.QueryPoWBits,
@@ -21,8 +31,9 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 		if p.LogBlowup == 0 { // every word is a codeword, so every bound is 0
 			return soundness.Report{Params: p, Johnson: soundness.Bound{Regime: soundness.Johnson}, Conjectured: soundness.Bound{Regime: soundness.Conjectured}}, nil
 		}
-		// No fold is wider than the tallest table. Further queries would only add bits.
-		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)+s.LogMasking()))
+		// A usual arity counts in full, as in Plonky3. A larger arity can stand for "no limit", but no
+		// fold is wider than the extended domain. Further queries would only add bits.
+		p.MaxLogArity = min(p.MaxLogArity, max(usualLogArity, slices.Max(logHeights)+s.LogMasking()+p.LogBlowup))
 		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)
 	}
 	return soundness.AnalyseWith(p, shape(s, logHeights), g)
@@ -36,10 +47,8 @@ func shape(s *system.System, logHeights []int) soundness.Shape {
 	for i := range s.Circuit.Tables {
 		t, l := &s.Circuit.Tables[i], &s.Layout.Tables[i]
 		count := len(t.Constraints)
-		degree := t.BaseDegree(t.Degrees(s.Circuit.Field))
-		if t.Packed { // the prover may choose any quotient that the chunks hold
-			degree = max(degree, 1<<l.LogChunks)
-		}
+		// The prover may choose any quotient that the chunks hold.
+		degree := max(t.BaseDegree(t.Degrees(s.Circuit.Field)), 1<<l.LogChunks)
 		if l.Width() > 0 {
 			count += len(l.Columns) + 3
 			sh.MessageWidth = max(sh.MessageWidth, s.Layout.MaxWidth)

@@ -21,11 +21,15 @@ type Report struct {
 	Johnson        Bound // at the m that is best for the whole
 	Conjectured    Bound
 
-	// UpstreamReport is the figure that Plonky3's proven_security_report gives: the better
+	// UpstreamReport is the figure that proven_security_report of Plonky3 0.7 gives: the better
 	// of unique decoding and of Johnson at the m that is best for commit and query alone.
 	UpstreamReport Bound
 
 	Grinding Grinding
+
+	// Warning is empty unless the hash function is weakened. The bounds assume a secure hash
+	// function, so show the warning wherever you show them.
+	Warning string
 }
 
 // Proven is the better of the two proven bounds: the figure to state, and the one that
@@ -66,7 +70,9 @@ func (b Bound) lowDegreeTestBits() float64 { return min(b.bits[Commit], b.bits[Q
 
 func (in *instance) uniqueDecoding() Bound {
 	agreement := (1 + in.rhoPlus) / 2
-	if agreement >= 1 { // the opened values alone fill the domain: the regime is empty
+	// The regime is empty if the opened values alone fill the domain. Like Plonky3, this package
+	// also claims nothing for a single row, whose code contains only constants.
+	if agreement >= 1 || in.s.LogHeight == 0 {
 		return void(UniqueDecoding)
 	}
 	return Bound{Regime: UniqueDecoding, bits: [sourceCount]float64{
@@ -94,7 +100,8 @@ func (in *instance) johnson(m int) Bound {
 }
 
 // conjectured: correlated agreement up to capacity with a list of one, and queries that
-// agree with a random word's density ρ + η (ePrint 2025/2010, §1.5).
+// agree with a random word's density ρ + η (ePrint 2025/2010, §1.5). The conjecture does not
+// remove the exceptional batching challenges, so that term is the term of unique decoding.
 func (in *instance) conjectured() Bound {
 	eta := in.rho * (math.Log2E + float64(in.p.LogBlowup)) / in.b
 	return Bound{Regime: Conjectured, bits: [sourceCount]float64{
@@ -102,7 +109,7 @@ func (in *instance) conjectured() Bound {
 		DEEP:   in.deep(0),
 		Commit: in.commitUnique(),
 		Query:  in.query(in.rho + eta),
-		Batch:  none,
+		Batch:  in.batch(in.logN),
 		LogUp:  in.logUp(),
 		Digest: in.p.DigestBits,
 	}}.floorAtZero()

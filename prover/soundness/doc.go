@@ -29,12 +29,14 @@
 //   - Johnson: α = √ρ(1 + 1/(2m)) and L = (m + ½)/√ρ, for an integer m ≥ 3. Each m gives a separate
 //     proven bound. A larger m increases the query term and decreases the algebraic terms. Analyse
 //     chooses the m that maximises the minimum over all terms.
-//   - Conjectured: the random-words conjecture (ePrint 2025/2010, §1.5). It has no accepted term
-//     for batching, and no decision depends on this figure.
+//   - Conjectured: the random-words conjecture (ePrint 2025/2010, §1.5). Only the query term
+//     differs from unique decoding. A cluster's default floor for users' circuits uses this figure.
 //
 // The report of Plonky3 0.7 chooses m for the low-degree test alone, and then adds the batching term for
 // that m, which loses 3 to 7 bits. Report includes that figure (UpstreamReport) for comparison with
-// Plonky3. The floor applies to Proven.
+// Plonky3. The floor applies to Proven. No bound exceeds the same bound of p3-security 0.8, which
+// TestBitsNeverExceedPlonky3 in prover/key checks. That crate uses a tighter proximity gap (ePrint
+// 2026/2056), so its Johnson bound can be several bits higher.
 //
 // # Hiding
 //

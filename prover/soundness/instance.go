@@ -1,6 +1,9 @@
 package soundness
 
-import "math"
+import (
+	"math"
+	"math/bits"
+)
 
 // instance holds the quantities that the terms of all regimes are made of, under the
 // names of the papers (doc.go).
@@ -39,9 +42,13 @@ func (in *instance) ali(logList float64) float64 {
 
 // deep: the identity between constraints and quotient has degree at most d(k+o−1) + k−1,
 // and holds falsely at no more out-of-domain points than that, for each codeword.
+// Plonky3 commits to the quotient in a power of two of chunks. With c chunks, the quotient's
+// side of the identity can have the degree (c+1)k + o−1, which may be the larger degree.
 func (in *instance) deep(logList float64) float64 {
-	degree := float64(in.s.Degree)*(in.k+float64(in.s.OpeningPoints)-1) + in.k - 1
-	return in.b - logList - math.Log2(max(degree, 1)) + float64(in.g.OODBits)
+	d, o := float64(in.s.Degree), float64(in.s.OpeningPoints)
+	chunks := max(d, math.Ldexp(1, bits.Len(uint(max(in.s.Degree, 2)-2))))
+	degree := max(d*(in.k+o-1)+in.k-1, (chunks+1)*in.k+o-1)
+	return in.b - logList - math.Log2(degree) + float64(in.g.OODBits)
 }
 
 // query: every query must hit the agreement set, whose density is agreement.
@@ -103,6 +110,8 @@ func (in *instance) agreementJohnson(m int) float64 {
 	return in.sqrtRho * (1 + 1/(2*float64(m)))
 }
 
-// folds: a table of one row, or of as many as the final polynomial has coefficients, is
-// sent as it is.
-func (in *instance) folds() bool { return in.s.LogHeight > in.p.LogFinalPolyLen }
+// folds reports whether the bounds include a folding round. A table of one row is not folded,
+// but Plonky3 counts a round whenever the extended domain is large enough for it.
+func (in *instance) folds() bool {
+	return in.s.LogHeight > in.p.LogFinalPolyLen || in.n >= in.arity
+}

@@ -35,7 +35,7 @@ func (g Grinding) check() error {
 type Shape struct {
 	LogHeight     int // of the tallest table; one more if the proof hides
 	Constraints   int // of one table, those of its lookups included
-	Degree        int // of a constraint
+	Degree        int // of a constraint, and at least the quotient chunks if hiding or a degree hint adds chunks
 	OpeningPoints int // out-of-domain points of one column: 2 when the next row is read
 
 	// Functions counts the (column, point) pairs that one power series combines: a column

@@ -82,8 +82,8 @@ func TestAbsentSources(t *testing.T) {
 	s.Interactions, s.MessageWidth = 0, 0
 	absent("no lookups", s, LogUp)
 	absent("one row", Shape{LogHeight: 0, Constraints: 1, Degree: 1, OpeningPoints: 1, Functions: 1}, Commit)
-	if _, ok := analyse(t, p, tableShape(18, 1200)).Conjectured.Term(Batch); ok {
-		t.Error("the conjectured regime has a term for batching")
+	if _, ok := analyse(t, p, tableShape(18, 1200)).Conjectured.Term(Batch); !ok {
+		t.Error("the conjectured regime has no term for batching")
 	}
 }
 

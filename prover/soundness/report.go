@@ -28,7 +28,7 @@ func (r Report) bounds() []namedBound {
 }
 
 // Lines are the report for people: the claim, then a table of regimes with all terms. A
-// dash stands for a term that does not exist. The layout is stable.
+// dash stands for a term that does not exist. A warning comes last. The layout is stable.
 func (r Report) Lines() []string {
 	p := r.Proven()
 	lines := []string{
@@ -56,6 +56,9 @@ func (r Report) Lines() []string {
 		}
 		lines = append(lines, row)
 	}
+	if r.Warning != "" {
+		lines = append(lines, "Warning: "+r.Warning)
+	}
 	return lines
 }
 
@@ -63,9 +66,12 @@ func (r Report) Lines() []string {
 func (r Report) String() string { return strings.Join(r.Lines(), "\n") + "\n" }
 
 // MarshalJSON gives the same figures under the names of the regimes, and under "proven"
-// the bound that the floor is compared with.
+// the bound that the floor is compared with. The key "warning" is present only with a Warning.
 func (r Report) MarshalJSON() ([]byte, error) {
-	out := map[string]Bound{"proven": r.Proven()}
+	out := map[string]any{"proven": r.Proven()}
+	if r.Warning != "" {
+		out["warning"] = r.Warning
+	}
 	for _, n := range r.bounds() {
 		out[n.key] = n.bound
 	}

@@ -13,7 +13,7 @@ func TestReportString(t *testing.T) {
   unique decoding    82.38     -  query     145.03  134.99  132.19   82.38  124.77  129.49  123.00
   Johnson           105.39    10  batch     140.64  130.60  112.81  105.52  105.39  129.49  123.00
   upstream report   101.31    18  batch     139.82  129.79  108.73  108.36  101.31  129.49  123.00
-  conjectured       123.00     -  digest    145.03  134.99  132.19  201.08       -  129.49  123.00
+  conjectured       123.00     -  digest    145.03  134.99  132.19  201.08  124.77  129.49  123.00
 `
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -62,7 +62,7 @@ func TestReportJSON(t *testing.T) {
 	if p.Regime != "Johnson" || p.M != 10 || p.Binding != "batch" || !near(p.Bits, 105.4, 0.06) || len(p.Terms) != 7 {
 		t.Errorf("proven: %+v", p)
 	}
-	if c := got["conjectured"]; c.Bits != 123 || c.Binding != "digest" || len(c.Terms) != 6 {
+	if c := got["conjectured"]; c.Bits != 123 || c.Binding != "digest" || len(c.Terms) != 7 {
 		t.Errorf("conjectured: %+v", c)
 	}
 	for _, key := range []string{"unique_decoding", "johnson", "upstream_report"} {

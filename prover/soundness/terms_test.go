@@ -22,7 +22,7 @@ func TestTermsOfASmallTable(t *testing.T) {
 		{r.Johnson, []Term{{ALI, 95.33007500}, {DEEP, 92.68621881}, {Commit, 87.64967063}, {Query, 10.30074999},
 			{Batch, 81.91340940}, {LogUp, logUp}, {Digest, 60}}},
 		{r.Conjectured, []Term{{ALI, 98}, {DEEP, 95.35614381}, {Commit, 99.32757465}, {Query, 16.65182887},
-			{LogUp, logUp}, {Digest, 60}}},
+			{Batch, 93.67807190}, {LogUp, logUp}, {Digest, 60}}},
 	} {
 		got := c.bound.Terms()
 		if len(got) != len(c.want) {
