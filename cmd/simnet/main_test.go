@@ -283,3 +283,13 @@ func TestOperation(t *testing.T) {
 		t.Errorf("%s", b)
 	}
 }
+
+func TestSummaryDoesNotOverwriteScenario(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("s.json", []byte(`{"name": "s", "consensus": {"runs": 1, "summary_path": "s.json"}}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if code, _, errs := simnet("run", "s.json", "--artifacts-dir", "."); code != 2 || !strings.Contains(errs, "s.json (the scenario)") {
+		t.Errorf("exit code %d: %s", code, errs)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/simnet/internal/harness"
 	"rpp-node/cmd/simnet/internal/scenario"
@@ -52,6 +53,10 @@ func (c *runCmd) Run(e *env) error {
 	notes := terminal.NewNotes(e.err)
 	r := &harness.Run{
 		Scenario: s, Artifacts: artifacts, Data: c.Data, API: c.API, Device: openDevice, Revision: revision(), Lacking: lacking, Say: notes.Say,
+	}
+	files := overwrite.Files{Inputs: overwrite.List("the scenario", c.File, c.Scenario), Outputs: r.Outputs()}
+	if err := files.Check(); err != nil {
+		return usageError{err}
 	}
 	ctx, stop := interruptible()
 	defer stop()

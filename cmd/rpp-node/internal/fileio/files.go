@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/plaintext"
 )
@@ -176,7 +177,7 @@ func put(name string, mode fs.FileMode, write func(io.Writer) error) error {
 		return open(name, 0, write)
 	}
 	there := err == nil
-	if name, err = behindLinks(name); err != nil {
+	if name, err = overwrite.BehindLinks(name); err != nil {
 		return err
 	}
 	err = replace(name, mode, write)
@@ -235,24 +236,6 @@ func Descriptor(name string) (fd int, ok bool) {
 	return 0, false
 }
 
-// linksMax is how many symbolic links may lead to each other, as for the kernel.
-const linksMax = 40
-
-// behindLinks follows the symbolic links at a path, to a file that need not be there.
-func behindLinks(name string) (string, error) {
-	for range linksMax {
-		to, err := os.Readlink(name)
-		if err != nil {
-			return name, nil // no link, or nothing at all
-		}
-		if !filepath.IsAbs(to) {
-			to = name[:strings.LastIndexByte(name, '/')+1] + to // not cleaned: .. may follow a link
-		}
-		name = to
-	}
-	return "", syscall.ELOOP
-}
-
 // CheckOutput checks that a file can be written, so that a command can fail before it does minutes
 // of work.
 func CheckOutput(name string) error {
@@ -263,7 +246,7 @@ func CheckOutput(name string) error {
 	if err == nil && info.IsDir() {
 		return exit.UsageError(fmt.Errorf("%s: is a directory, not a file", name))
 	}
-	if name, err = behindLinks(name); err == nil {
+	if name, err = overwrite.BehindLinks(name); err == nil {
 		_, err = os.Stat(filepath.Dir(name))
 	}
 	if err != nil {

@@ -18,6 +18,7 @@ const referenceIntroduction = `# Command reference
 
 Each command prints its section with the flag --help.
 [Errors](errors.md) explains the exit codes and the error codes.
+An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
 `
 
 // sharedFlagCommands is how many commands must have a flag for it to be listed under "Shared flags".

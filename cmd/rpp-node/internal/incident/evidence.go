@@ -19,6 +19,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -62,6 +63,19 @@ func (c *evidenceCollectCmd) Run(e *cli.Env) error {
 		}
 		return pack(e, to, m, c.Out, c.JSON)
 	})
+}
+
+// DeclareFiles adds the extra files. A bundle may replace an earlier archive among them, which it then contains.
+func (c *evidenceCollectCmd) DeclareFiles(f *overwrite.Files) {
+	const role, gzipMagic = "<path>", "\x1f\x8b"
+	for _, path := range c.Paths {
+		if path, err := cli.ExpandHome(path); err == nil { // Run reports the error.
+			f.Inputs = append(f.Inputs, overwrite.File{Role: role, Path: path, Tree: true})
+		}
+	}
+	f.MayReplace = func(out, in overwrite.File) bool {
+		return in.Role == role && bytes.HasPrefix(out.Head(), []byte(gzipMagic))
+	}
 }
 
 // pack signs and writes a bundle.

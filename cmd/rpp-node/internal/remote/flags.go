@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/transport"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -51,6 +53,23 @@ func (f *Flags) DataDir() string {
 		return f.Data
 	}
 	return DefaultDataDir()
+}
+
+// VotingKeysDir returns the directory of the selected identity's voting keys.
+func (f *Flags) VotingKeysDir() string { return filepath.Join(f.IdentityDir(), "validator") }
+
+// IdentityFiles lists the files of the identity and of the node, which no output may overwrite. Other
+// files in their directories, such as an earlier backup, are the user's files.
+func (f *Flags) IdentityFiles() (files []overwrite.File) {
+	paths := []string{f.VotingKeysDir(), datadir.RootFile(f.DataDir())}
+	for _, d := range []datadir.Dir{datadir.Dir(f.IdentityDir()), datadir.Dir(f.DataDir())} {
+		paths = append(paths, d.Identity(), d.MembershipFile(), d.PeersFile(), d.GossipKeysFile(), d.StoreKeyFile())
+	}
+	node := datadir.Dir(f.DataDir())
+	for _, path := range append(paths, node.Raft(), node.Data()) {
+		files = append(files, overwrite.File{Role: "--as or --data", Path: path, Tree: true})
+	}
+	return files
 }
 
 // Open returns a client for the cluster. The caller must close it.

@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"syscall"
 
 	"connectrpc.com/connect"
@@ -35,7 +34,7 @@ type vrfCmd struct {
 
 // votekeys are the caller's keys, beside the identity that registers them.
 func votekeys(f *remote.Flags) votekey.Dir {
-	return votekey.Dir{Path: filepath.Join(f.IdentityDir(), "validator"), Disk: identity.OS}
+	return votekey.Dir{Path: f.VotingKeysDir(), Disk: identity.OS}
 }
 
 // holdFolder keeps other processes out of a folder that it makes if need be. The lock ends with

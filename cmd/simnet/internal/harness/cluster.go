@@ -69,7 +69,7 @@ func (r *Run) found(ctx context.Context) (_ *cluster, err error) {
 	if err != nil {
 		return nil, err
 	}
-	logFile, err := os.Create(filepath.Join(r.Artifacts, "node.log"))
+	logFile, err := os.Create(filepath.Join(r.Artifacts, logName))
 	if err != nil {
 		os.RemoveAll(dir)
 		return nil, err

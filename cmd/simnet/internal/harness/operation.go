@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,8 +44,8 @@ func (r *Run) operation(ctx context.Context) (*summary.Operation, error) {
 	}
 	o := &operating{load: l, summary: &summary.Operation{
 		Kind: summary.KindOperation, Name: r.Scenario.Name, Validators: r.Scenario.Consensus.Validators, Seed: r.Scenario.Consensus.Seed,
-		SummaryPath: or(r.Scenario.Consensus.SummaryPath, filepath.Join("summaries", r.Scenario.Slug()+".json")),
-		CSVPath:     or(r.Scenario.Consensus.CSVPath, filepath.Join("summaries", r.Scenario.Slug()+".csv")),
+		SummaryPath: r.summaryName(),
+		CSVPath:     r.tableName(),
 		Failures:    []string{}, Environment: r.environment(l, began),
 	}}
 	err = o.run(ctx)

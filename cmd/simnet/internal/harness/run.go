@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/simnet/internal/attack"
 	"rpp-node/cmd/simnet/internal/quorum"
 	"rpp-node/cmd/simnet/internal/scenario"
@@ -244,8 +245,8 @@ func (r *Run) blank(l *load, began time.Time) *summary.Consensus {
 	s := &summary.Consensus{
 		Kind: summary.KindConsensus, Name: r.Scenario.Name, Validators: c.Validators, WitnessCommitments: c.WitnessCommitments,
 		SecurityBits: c.SecurityBits, UseGPU: c.UseGPU, Seed: c.Seed, Failures: []string{},
-		SummaryPath: or(c.SummaryPath, filepath.Join("summaries", r.Scenario.Slug()+".json")),
-		CSVPath:     or(c.CSVPath, filepath.Join("summaries", r.Scenario.Slug()+".csv")),
+		SummaryPath: r.summaryName(),
+		CSVPath:     r.tableName(),
 		Environment: r.environment(l, began),
 	}
 	if c.Tamper.VRF {
@@ -284,6 +285,25 @@ func (r *Run) write(s any, path, table string, runs []summary.Run) error {
 		return err
 	}
 	return r.put(path, b)
+}
+
+const logName = "node.log"
+
+func (r *Run) summaryName() string {
+	return or(r.Scenario.Consensus.SummaryPath, filepath.Join("summaries", r.Scenario.Slug()+".json"))
+}
+
+func (r *Run) tableName() string {
+	return or(r.Scenario.Consensus.CSVPath, filepath.Join("summaries", r.Scenario.Slug()+".csv"))
+}
+
+// Outputs lists the files that the run writes.
+func (r *Run) Outputs() []overwrite.File {
+	return []overwrite.File{
+		{Role: "the log", Path: r.path(logName)},
+		{Role: "consensus.summary_path", Path: r.path(r.summaryName())},
+		{Role: "consensus.csv_path", Path: r.path(r.tableName())},
+	}
 }
 
 // path is where a file of the run lies.
