@@ -39,6 +39,7 @@ const scriptPatience = 12 * time.Minute
 //	setenv VARIABLE FILE [RE]    set a variable to what a file (or stdout) holds, or to RE's group in it
 //	mode OCTAL FILE              FILE has these permissions
 //	hiding NAME [KEY=NUMBER]...  write NAME.circuit, NAME.statement and NAME.traces of a hiding circuit
+//	weaken FILE OUT              copy a definition, and remove one round from the Poseidon2 of its tree nodes
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	runScripts(t, filepath.Join("testdata", "script"), scriptParams())
@@ -86,7 +87,7 @@ func scriptParams() testscript.Params {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exit": scriptExit, "json": scriptJSON, "edit": scriptEdit, "flip": scriptFlip, "unwrap": scriptUnwrap,
 			"run": scriptRun, "until": scriptUntil, "signal": scriptSignal, "outlive": scriptOutlive, "ports": scriptPorts, "setenv": scriptToEnv, "mode": scriptMode,
-			"hiding": scriptHiding,
+			"hiding": scriptHiding, "weaken": scriptWeaken,
 		},
 	}
 }

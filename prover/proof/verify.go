@@ -47,6 +47,9 @@ type Verifier struct {
 	// have no later version are not affected.
 	// Set it to 2 unless you must accept stored version 1 proofs.
 	MinVersion uint32
+	// MemoryLimit is the most bytes that VerifyCircuit may use to extend the preprocessed values of a
+	// definition. Zero means the default, 4 GiB.
+	MemoryLimit int64
 
 	keys derive.Keeper
 }
@@ -69,6 +72,9 @@ func (v *Verifier) Verify(file []byte, chain uint64) (*Proof, error) {
 
 func (v *Verifier) verify(file []byte, chain uint64) (*Proof, error) {
 	f, err := container.Decode(file)
+	if err == nil && f.IsRegistered() {
+		err = fmt.Errorf("%w: the file is a proof of the user's circuit %x; verify it with VerifyCircuit", circuit.ErrUnknown, f.Fingerprint)
+	}
 	if err == nil {
 		err = bundle.Alone(bundle.Of(f))
 	}
@@ -111,13 +117,6 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if p.Statement, err = variant.Values(f.Publics); err != nil {
 		return nil, err
 	}
-	base := field.ByName(f.Field)
-	for _, table := range f.Publics {
-		values := make([]uint32, len(table))
-		for i, x := range table {
-			values[i] = base.Uint(x)
-		}
-		p.Publics = append(p.Publics, values)
-	}
+	p.Publics = canonical(field.ByName(f.Field), f.Publics...)
 	return p, nil
 }

@@ -7,6 +7,7 @@
 //     witness stays with its caller. The client and the leader both call them.
 //   - Load makes the key with which a device proves.
 //   - Verify decides whether a proof file is what a spec asks for.
+//   - A Claim verifies a proof against a relying party's own definition and statement.
 //
 // A definition, a statement and traces are untrusted. The limits bound the memory and the time that
 // they can take from a voter or a device. No error contains the value of a trace's cell.

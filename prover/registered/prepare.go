@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -13,6 +14,7 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -22,9 +24,12 @@ import (
 type Job struct {
 	Statement *verifier.Statement
 	// Cost counts all the work in Cells, scaled so that a cell takes about as long as a trace cell
-	// of a built-in family. Its Bits are the proven ones.
+	// of a built-in family. Its Bits are the proven ones. They are 0 if Poseidon2 is weakened, because
+	// a cluster records the figure without the definition, and compares it with the operator's floor.
 	Cost            proving.Cost
 	ConjecturedBits float64
+	// Soundness has the terms of the bounds, which assume a secure hash.
+	Soundness soundness.Report
 	// FrugalBytes is the least memory in which a device makes the proof, which takes longer then. It
 	// does not exceed Cost.PeakBytes.
 	FrugalBytes int64
@@ -84,7 +89,24 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	}
 	normal, frugal := plannedBytes(s, in)
 	cost := proving.Cost{Cells: driver.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
-	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
+	if report.Warning != "" {
+		cost.Bits = 0
+	}
+	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
+}
+
+// SecurityWarning returns the warning for the bits that a cluster has recorded for a job, or an empty
+// string. It needs no definition: only a weakened Poseidon2, or tables of at most two rows, leave a
+// job with conjectured bits but without proven bits.
+func SecurityWarning(proven, conjectured float64, logHeights []int) string {
+	if proven > 0 || conjectured == 0 {
+		return ""
+	}
+	cause := "The circuit's Poseidon2 is weakened by fewer rounds or degenerate constants"
+	if !slices.ContainsFunc(logHeights, func(h int) bool { return h > 1 }) {
+		cause = "The tables are too short, or the circuit's Poseidon2 is weakened"
+	}
+	return cause + ", so no bits are proven, and the conjectured bits may not hold. 'rpp-node circuits inspect' shows the details."
 }
 
 // outline is what the cost of a job depends on.

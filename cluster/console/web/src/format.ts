@@ -64,4 +64,4 @@ export function typicalDuration(jobs: Job[]): string {
 }
 
 /** Bits of security are never rounded up. */
-export const bits = (job: Job) => `${Math.floor(job.provenBits)} proven, ${Math.floor(job.conjecturedBits)} conjectured`;
+export const bits = (job: Job) => `${Math.floor(job.provenBits)} proven, ${Math.floor(job.conjecturedBits)} conjectured${job.securityWarning ? " (may be insecure)" : ""}`;

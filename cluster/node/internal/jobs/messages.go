@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -25,6 +26,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		m.Spec = jobspec.Message(s)
 		_, version := keys.Shown(j.VariantID)
 		jobspec.Describe(m.Spec, version)
+		m.SecurityWarning = registered.SecurityWarning(j.ProvenBits, j.ConjecturedBits, s.LogHeights)
 	}
 	bits := js.Catalog.Of(j).Security()
 	m.ProvenBits, m.ConjecturedBits = bits.Proven, bits.Conjectured

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"fmt"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -10,6 +11,7 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 )
@@ -44,7 +46,8 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 		spec:    s, witness: req.Witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
 		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
 	}
-	return o, checkRegisteredFloors(o.security, policy)
+	o.belowFloor = checkRegisteredFloors(&job, policy)
+	return o, nil
 }
 
 func prepareRegistered(sys *system.System, req *rppv1.SubmitRequest) (*spec.Spec, registered.Job, error) {
@@ -65,15 +68,25 @@ func (js *Service) mayUse(tenant string, fingerprint fsm.Digest) (policy fsm.Cir
 	return policy, refusal
 }
 
-func checkRegisteredFloors(s verify.Security, policy fsm.CircuitPolicy) error {
-	kind, bits, floor := "conjectured", s.Conjectured, policy.ConjecturedBits
+func checkRegisteredFloors(job *registered.Job, policy fsm.CircuitPolicy) error {
+	kind, bits, floor, bound := "conjectured", job.ConjecturedBits, policy.ConjecturedBits, job.Soundness.Conjectured
 	if bits >= float64(floor) {
-		kind, bits, floor = "proven", s.Proven, policy.ProvenBits
+		kind, bits, floor, bound = "proven", job.Cost.Bits, policy.ProvenBits, job.Soundness.Proven()
 	}
 	if bits >= float64(floor) {
 		return nil
 	}
-	err := fault.New(fault.CodeFloor, "the job has %.2f %s bits of security, but the cluster's floor for registered circuits is %d", bits, kind, floor)
-	err.Remedy = "use more queries, a larger blow-up or more grinding, or ask the operator to lower the floor for registered circuits"
+	err := fault.New(fault.CodeFloor, "the job has %s %s bits of security, but the cluster's floor for registered circuits is %d", soundness.FormatBits(bits), kind, floor)
+	switch source := bound.Binding().Source; {
+	case job.Soundness.Warning != "" && kind == "proven":
+		err.Remedy = "replace the weakened Poseidon2 with Plonky3's default rounds and constants, or "
+	case source == soundness.Digest: // no parameter raises this term
+		err.Remedy = ""
+	case source == soundness.Query || bound.Regime == soundness.Johnson:
+		err.Remedy = "use more queries, a larger blow-up or more grinding, or "
+	default:
+		err.Remedy = fmt.Sprintf("the %s term sets the limit, so more queries do not help; use an extension field of higher degree or smaller tables, or ", source)
+	}
+	err.Remedy += "ask the operator to lower the floor for registered circuits"
 	return err
 }

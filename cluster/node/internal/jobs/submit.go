@@ -65,6 +65,9 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	} else if job != nil {
 		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job), Existing: true}, nil
 	}
+	if o.belowFloor != nil {
+		return nil, o.belowFloor
+	}
 	result, err := js.accept(ctx, caller, req, id, o)
 	if err != nil {
 		return nil, err
@@ -122,6 +125,9 @@ type order struct {
 	cost         proving.Cost
 	class        scheduler.Class
 	security     verify.Security // recorded only for a registered circuit
+	// belowFloor refuses a new job of a registered circuit. A repeated submission still finds its job, which may
+	// have been accepted under a lower floor, or by a leader whose release computes more bits.
+	belowFloor error
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a

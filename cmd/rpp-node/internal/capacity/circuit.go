@@ -23,6 +23,7 @@ type Circuit struct {
 	TraceBytes      int64   `json:"trace_bytes"`
 	ProvenBits      float64 `json:"proven_bits"`
 	ConjecturedBits float64 `json:"conjectured_bits"`
+	SecurityWarning string  `json:"security_warning,omitempty"`
 	JobsPerSecond   float64 `json:"jobs_per_second"`
 	Attached        bool    `json:"attached"`
 	// Link is the speed of the connection from a caller to a worker, or 0 if it is not known.

@@ -85,6 +85,9 @@ func ownCircuit(c *capacity.Circuit) Section {
 		s.row("feed", millis(c.Feed))
 	}
 	s.row("security", fmt.Sprintf("%d bits proven, %d conjectured", int(c.ProvenBits), int(c.ConjecturedBits)))
+	if c.SecurityWarning != "" {
+		s.Text = append(s.Text, "Warning: "+c.SecurityWarning)
+	}
 	return s
 }
 

@@ -17,10 +17,15 @@ import (
 
 // fitsMachine refuses work that needs more memory than the machine or its container has.
 func fitsMachine(need int64) error {
-	if err := proving.CheckMemory(need, host.TotalMemory()); err != nil {
+	return explainMachineMemory(proving.CheckMemory(need, host.TotalMemory()))
+}
+
+// explainMachineMemory adds the remedy to a *proving.MemoryError whose limit is the machine's memory.
+func explainMachineMemory(err error) error {
+	if _, ok := errors.AsType[*proving.MemoryError](err); ok {
 		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", err)
 	}
-	return nil
+	return err
 }
 
 // describeProtocol names the kind of proof that a user's circuit has.

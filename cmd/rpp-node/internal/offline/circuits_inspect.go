@@ -8,12 +8,15 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/estimate"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
 	"rpp-node/prover/key"
-	"rpp-node/prover/poseidon2"
+	"rpp-node/prover/proof"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -22,7 +25,7 @@ import (
 // circuitsInspectCmd describes a user's own circuit.
 type circuitsInspectCmd struct {
 	Circuit   string `arg:"" help:"Circuit definition file, such as the file that the Rust crate writes when RPP_DUMP is set." type:"path"`
-	Statement string `help:"Statement file that gives the heights of the tables. Default: the heights come from --log-rows." type:"path" xor:"heights"`
+	Statement string `help:"Statement file to show, which also gives the heights of the tables. Default: the heights come from --log-rows." type:"path" xor:"heights"`
 	LogRows   *int   `name:"log-rows" placeholder:"16" help:"Without --statement: base-2 logarithm of the number of rows in every table that has no preprocessed columns. Default: 16." xor:"heights"`
 	Threads   int    `help:"Number of threads for which to estimate time and memory. Default: 0, which means all CPU cores." default:"0"`
 	JSON      bool   `help:"Print the result as JSON."`
@@ -46,6 +49,7 @@ type Outline struct {
 	Hash         string           `json:"hash"`
 	Challenger   string           `json:"challenger"`
 	OwnConstants bool             `json:"own_round_constants"`
+	HashWarning  string           `json:"hash_warning,omitempty"`
 	FRI          map[string]int   `json:"fri"`
 	PoWBits      map[string]int   `json:"pow_bits"`
 	Hiding       *hidingResult    `json:"hiding,omitempty"`
@@ -55,6 +59,9 @@ type Outline struct {
 // inspection is what the command prints.
 type inspection struct {
 	Outline
+	*proof.CircuitStatement // absent without --statement
+
+	Fingerprint   string           `json:"fingerprint,omitempty"` // absent if it cannot be computed
 	Soundness     soundness.Report `json:"soundness"`
 	Device        string           `json:"device"`
 	Threads       int              `json:"threads"`
@@ -114,10 +121,27 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	} else {
 		r.ExpectedMS = float64(took.Microseconds()) / 1000
 	}
+	if r.Fingerprint, err = fingerprintOf(s, dev); err != nil {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The fingerprint cannot be computed: %v.", err))
+	}
+	if c.Statement != "" {
+		r.CircuitStatement = new(proof.DescribeStatement(s, st))
+	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, r)
 	}
 	return r.print(e, s)
+}
+
+// fingerprintOf computes the preprocessed commitment if the definition lacks it, because the
+// fingerprint covers that commitment.
+func fingerprintOf(s *system.System, dev device.Device) (string, error) {
+	if s.HasPreprocessed() && s.PrepCap == nil {
+		if err := registered.CommitValues(s, dev, host.AvailableMemory()); err != nil {
+			return "", err
+		}
+	}
+	return fmt.Sprintf("%x", definition.Fingerprint(s)), nil
 }
 
 // statement reads the statement, or makes one with only the heights that --log-rows and the
@@ -156,7 +180,7 @@ func OutlineOf(s *system.System) *Outline {
 	p, f := s.Custom, s.FRI
 	r := &Outline{
 		Format: p.Format.String(), Kind: p.Kind.String(), Field: s.Ext.Base.Name(), Degree: s.Ext.D,
-		Hash: s.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.Permutations != nil,
+		Hash: s.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.Permutations != nil, HashWarning: key.HashWarning(s),
 		FRI: map[string]int{
 			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
@@ -195,21 +219,12 @@ func inspectTable(s *system.System, table int) inspectedTable {
 
 // inspectionWarnings lists what the security bits do not show.
 func inspectionWarnings(s *system.System, heights []int) []string {
-	warnings := hidingWarnings(s)
+	warnings := securityWarnings(s)
 	if slices.ContainsFunc(s.Circuit.Tables, func(t air.Table) bool { return t.Periodic > 0 }) {
 		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
 	}
 	if errors.Is(s.CheckHeights(heights), system.ErrHeights) {
 		warnings = append(warnings, "A table has fewer committed rows than the Merkle cap has digests, so nothing binds its rows. 'rpp-node verify' refuses such proofs. Lower the cap height.")
-	}
-	if p := s.Custom.Permutations; p != nil {
-		all := p.All()
-		if slices.ContainsFunc(all[:], func(own *poseidon2.Perm) bool {
-			standard := poseidon2.New(own.Field(), own.Width())
-			return own.PartialRounds() < standard.PartialRounds() || own.FullRoundsHalf() < standard.FullRoundsHalf()
-		}) {
-			warnings = append(warnings, "A Poseidon2 permutation has fewer rounds than Plonky3's default. The security bits assume a secure hash.")
-		}
 	}
 	if s.HasPreprocessed() && !definition.HasValues(s) {
 		warnings = append(warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")

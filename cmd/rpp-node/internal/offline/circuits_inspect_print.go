@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"time"
@@ -47,6 +48,10 @@ func (r *Outline) Print(w io.Writer, s *system.System) error {
 func (r *inspection) print(e *cli.Env, s *system.System) error {
 	if err := r.Outline.Print(e.Out, s); err != nil {
 		return err
+	}
+	fmt.Fprintf(e.Out, "\nFingerprint: %s\n", cmp.Or(r.Fingerprint, "unknown"))
+	if r.CircuitStatement != nil {
+		printCircuitStatement(e.Out, s, r.CircuitStatement)
 	}
 	fmt.Fprintf(e.Out, "\nSecurity: %s\n", r.Soundness.Lines()[0])
 	if r.ExpectedMS > 0 {

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"rpp-node/prover/key"
 	"rpp-node/prover/system"
 )
 
@@ -62,9 +63,18 @@ func hidingWarnings(s *system.System) []string {
 	return []string{trees + " do not hide, because their salt is 0, so the proof may reveal information about the witness. Use salts of 4 to 8 elements."}
 }
 
-// WarnUnsalted prints a warning if a circuit is meant to hide, but has Merkle trees without salts.
-func WarnUnsalted(w io.Writer, s *system.System) {
-	for _, warning := range hidingWarnings(s) {
+// securityWarnings reports a weakened Poseidon2, and the missing salts of a hiding circuit.
+func securityWarnings(s *system.System) []string {
+	warnings := hidingWarnings(s)
+	if warning := key.HashWarning(s); warning != "" {
+		warnings = append(warnings, warning)
+	}
+	return warnings
+}
+
+// WarnInsecure prints a warning if a circuit's Poseidon2 is weakened, or if a hiding circuit lacks salts.
+func WarnInsecure(w io.Writer, s *system.System) {
+	for _, warning := range securityWarnings(s) {
 		fmt.Fprintf(w, "warning: %s\n", warning)
 	}
 }

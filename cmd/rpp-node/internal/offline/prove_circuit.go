@@ -74,6 +74,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if err != nil {
 		return err
 	}
+	WarnInsecure(e.Err, s)
 	report, err := key.Analyse(s, st.LogHeights)
 	if err == nil && c.Floor != nil {
 		err = soundness.CheckFloor(report, *c.Floor)
@@ -85,7 +86,6 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if err != nil {
 		return err
 	}
-	WarnUnsalted(e.Err, s)
 	if name := e.CircuitGPU(ctx); name != "" && e.GPU == nil && !c.Frugal { // the environment has named it
 		if e.GPU, err = gpus.Open(name, host.AvailableMemory); err != nil {
 			return fmt.Errorf("%s: %w", cli.GPUVariable, err)

@@ -56,7 +56,7 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 	return &capacity.Circuit{
 		Key: strings.Join([]string{sp.Family, sp.Field, sp.Hash}, "/"), LogHeights: sp.LogHeights,
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
-		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits,
+		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
 		Attached: f.Attach || s.Hides() || job.WitnessBytes > registered.MaxWitnessBytes, Link: f.Link.bitsPerSecond,
 	}, nil
 }

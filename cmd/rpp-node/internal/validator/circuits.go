@@ -165,6 +165,7 @@ func (c *circuitsShowCmd) Run(e *cli.Env) error {
 			return err
 		}
 		fmt.Fprintln(e.Out)
+		offline.WarnInsecure(e.Err, s)
 		return outline.Print(e.Out, s)
 	})
 }

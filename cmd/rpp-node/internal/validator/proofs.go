@@ -146,6 +146,9 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if bits := security(j); bits != "" {
 		t.Row("  security", bits)
 	}
+	if j.SecurityWarning != "" {
+		t.Row("  warning", j.SecurityWarning)
+	}
 	if !isNode(j) || s.Variant == spec.Import {
 		t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
 	}

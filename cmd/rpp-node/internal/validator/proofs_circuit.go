@@ -17,6 +17,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
+	"rpp-node/prover/plaintext"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 )
@@ -41,7 +42,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	defer free()
-	offline.WarnUnsalted(e.Err, r.Circuit.System())
+	offline.WarnInsecure(e.Err, r.Circuit.System())
 	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery = c.Name, c.Tenant, c.Key, c.delivery()
 	c.circuit = r.Circuit
 	notes := terminal.NewNotes(e.Err)
@@ -107,10 +108,14 @@ func security(j *rppv1.Job) string {
 	return fmt.Sprintf("%s bits proven, %s conjectured", soundness.FormatBits(j.ProvenBits), soundness.FormatBits(j.ConjecturedBits))
 }
 
-// ownSecurity ends a line about a job of a registered circuit, whose security no profile fixes.
+// ownSecurity ends a line about a job of a registered circuit, whose security no profile fixes. A warning
+// follows on its own line.
 func ownSecurity(j *rppv1.Job) string {
 	if !isRegistered(j) {
 		return ""
+	}
+	if j.SecurityWarning != "" {
+		return ", " + security(j) + "\nWarning: " + plaintext.Screen(j.SecurityWarning, output.MaxMessageBytes)
 	}
 	return ", " + security(j)
 }
@@ -122,6 +127,8 @@ func shortSecurity(j *rppv1.Job) string {
 		return ""
 	case isNode(j):
 		return fmt.Sprint(int(j.ProvenBits))
+	case j.SecurityWarning != "":
+		return fmt.Sprintf("%d/%d (may be insecure)", int(j.ProvenBits), int(j.ConjecturedBits))
 	}
 	return fmt.Sprintf("%d/%d", int(j.ProvenBits), int(j.ConjecturedBits))
 }

@@ -36,6 +36,10 @@ type proofsVerifyCmd struct {
 	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N. The cluster's own minimum always applies too. Default: only the cluster's minimum."`
 	offline.ItemsFlags
 
+	Circuit   string   `help:"Definition file of your own circuit. The proof is then verified on this machine, with the checks and the output of 'rpp-node verify --circuit'." placeholder:"FILE" type:"path"`
+	Statement string   `help:"With --circuit: your own copy of the statement file." placeholder:"FILE" type:"path"`
+	Floor     *float64 `name:"security-floor" placeholder:"100" help:"With --circuit: minimum proven bits of security. Default: 100."`
+
 	keys derive.Keeper
 }
 
@@ -48,6 +52,13 @@ func (c *proofsVerifyCmd) Help() string {
 }
 
 func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
+	if c.Circuit != "" {
+		local := offline.VerifyCmd{Proof: c.Proof, Circuit: c.Circuit, Statement: c.Statement, Floor: c.Floor, JSON: c.JSON}
+		return local.Run(e, line)
+	}
+	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "security-floor"); err != nil {
+		return err
+	}
 	in, err := fileio.Open(c.Proof)
 	if err != nil {
 		return err

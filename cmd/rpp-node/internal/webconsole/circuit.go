@@ -34,6 +34,9 @@ func formatOutline(s *system.System) *consolev1.Outline {
 	if o.OwnConstants {
 		hash += " with custom round constants"
 	}
+	if o.HashWarning != "" {
+		hash += ". " + o.HashWarning
+	}
 	if h := o.Hiding; h != nil {
 		hiding = fmt.Sprintf("%d random codewords, salts of %d elements (%d in FRI's trees)", h.RandomCodewords, h.Salt, h.FRISalt)
 		for _, warning := range h.Warnings {

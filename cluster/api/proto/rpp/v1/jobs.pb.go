@@ -623,9 +623,11 @@ type Job struct {
 	Feed *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
 	// For a job with an invalid witness: the place that the reason names. It is absent if no single row fails, if the
 	// worker or the leader runs version 0.3.0 or older, or if the leader has changed since the job ended.
-	Violation     *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Violation *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
+	// Set if the bits of a registered circuit's job may not hold, as with a weakened Poseidon2. proven_bits is then 0.
+	SecurityWarning string `protobuf:"bytes,23,opt,name=security_warning,json=securityWarning,proto3" json:"security_warning,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
@@ -810,6 +812,13 @@ func (x *Job) GetViolation() *Violation {
 		return x.Violation
 	}
 	return nil
+}
+
+func (x *Job) GetSecurityWarning() string {
+	if x != nil {
+		return x.SecurityWarning
+	}
+	return ""
 }
 
 // Violation is the first place at which traces break their circuit. It contains no cell's value.
@@ -2461,7 +2470,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\tstatement\x18\f \x01(\fR\tstatement\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xdd\x05\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x88\x06\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2489,7 +2498,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"provenBits\x12)\n" +
 	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\x12 \n" +
 	"\x04feed\x18\x15 \x01(\v2\f.rpp.v1.FeedR\x04feed\x12/\n" +
-	"\tviolation\x18\x16 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\"\x85\x01\n" +
+	"\tviolation\x18\x16 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\x12)\n" +
+	"\x10security_warning\x18\x17 \x01(\tR\x0fsecurityWarning\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +

@@ -51,9 +51,9 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           node ? ["Merkle hash", job.spec?.hash] : ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
           ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],
-          ["Bits", registered ? bits(job) : ""],
+          ["Bits", registered ? bits(job) : ""], ["Warning", job.securityWarning],
         ]} />
-        {statement.answer && (
+        {statement.answer && !job.securityWarning && (
           <p>
             The proof has at least <b>{Math.floor(statement.answer.provenBits)} bits</b> of proven security: an attempt to prove a false statement succeeds with a probability of at most 1 in
             2<sup>{Math.floor(statement.answer.provenBits)}</sup>. {registered ? "The page of the circuit says whether the proof hides its witness." : "The proof does not hide its witness."}

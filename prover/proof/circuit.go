@@ -1,0 +1,73 @@
+package proof
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/soundness"
+)
+
+const defaultMemoryLimit = 4 << 30
+
+// CircuitProof describes a verified proof of a user's own circuit.
+type CircuitProof struct {
+	// Fingerprint identifies the definition, including its parameters and its preprocessed commitment.
+	Fingerprint [32]byte
+	CircuitStatement
+	// Bits is the proven security level of the proof, and ConjecturedBits is the conjectured level.
+	Bits, ConjecturedBits float64
+	// Warning is empty unless the definition weakens Poseidon2. The bits may not hold in that case.
+	Warning string
+}
+
+// VerifyCircuit verifies a proof of a user's own circuit with the default settings. See [Verifier.VerifyCircuit].
+func VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
+	return standard.VerifyCircuit(file, definitionFile, statementFile)
+}
+
+// VerifyCircuit checks that file, which is a cluster's proof file or a bare Plonky3 proof, proves the
+// statement about the defined circuit. It makes the same checks as 'rpp-node verify --circuit'. Every
+// error wraps [ErrRejected].
+//
+// Take neither the definition nor the statement from the prover, or from the proof file. The
+// statement includes the periodic columns, and a prover that chooses them can switch constraints off.
+//
+// If the definition contains preprocessed values, every call computes their commitment.
+func (v *Verifier) VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
+	p, err := v.verifyCircuit(file, definitionFile, statementFile)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrRejected, err)
+	}
+	return p, nil
+}
+
+func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
+	o := registered.ClaimOptions{
+		ProofName: "the file", DefinitionName: "the definition", StatementName: "the given statement",
+		Device: device.NewCPU(runtime.GOMAXPROCS(0)), MemoryLimit: cmp.Or(v.MemoryLimit, defaultMemoryLimit),
+	}
+	s, err := definition.Decode(definitionFile)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", o.DefinitionName, err)
+	}
+	st, err := definition.DecodeStatement(statementFile, s)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", o.StatementName, err)
+	}
+	claim, err := registered.NewClaim(s, st, cmp.Or(v.Floor, soundness.DefaultFloor))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := claim.Verify(file, o); err != nil {
+		return nil, err
+	}
+	r := &claim.Soundness
+	return &CircuitProof{
+		Fingerprint: definition.Fingerprint(s), CircuitStatement: DescribeStatement(s, st),
+		Bits: r.Proven().Bits(), ConjecturedBits: r.Conjectured.Bits(), Warning: r.Warning,
+	}, nil
+}
