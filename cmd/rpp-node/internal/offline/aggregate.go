@@ -7,6 +7,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -28,6 +29,16 @@ type AggregateCmd struct {
 	Upstream string `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
 	Threads  int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	JSON     bool   `help:"Print the result as JSON."`
+}
+
+// DeclareFiles lets an unsealed aggregate replace an aggregate that it extends. It cannot replace a proof or a
+// bundle, because it does not contain their statements.
+func (c *AggregateCmd) DeclareFiles(f *overwrite.Files) {
+	f.Inputs = append(f.Inputs, overwrite.List("<file>", c.Files...)...)
+	if c.Upstream != "" {
+		f.Outputs = append(f.Outputs, overwrite.List("--upstream-out", c.Upstream+".circuit.json", c.Upstream+".instance.json")...)
+	}
+	f.MayReplace = func(out, _ overwrite.File) bool { return out.Role == "--out" && !c.Seal && aggregate.Is(out.Head()) }
 }
 
 func (c *AggregateCmd) Help() string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -29,6 +30,12 @@ type circuitsSampleCmd struct {
 
 // maxSampleLogRows is the tallest table whose extension fits the sample's field.
 const maxSampleLogRows = 22
+
+// DeclareFiles lists the three files that the name stands for.
+func (c *circuitsSampleCmd) DeclareFiles(f *overwrite.Files) {
+	files := CircuitFilesAt(c.Name)
+	f.Inputs, f.Outputs = nil, overwrite.List("<name>", files.Circuit, files.Statement, files.Traces)
+}
 
 func (c *circuitsSampleCmd) Help() string {
 	return "The sample circuit computes a Fibonacci sequence. Its public values are the first and the last number. Use it to try " +

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -93,6 +94,12 @@ func (r *interopResult) print(e *cli.Env, asJSON bool) error {
 type interopProveCmd struct {
 	interopFiles `embed:""`
 	Force        bool `help:"Prove even if the traces violate a constraint. Verifiers will reject the proof."`
+}
+
+// DeclareFiles makes the proof an output. Its tag is shared with 'interop verify', which reads it.
+func (c *interopProveCmd) DeclareFiles(f *overwrite.Files) {
+	f.Inputs = []overwrite.File{{Role: "<circuit>", Path: c.Circuit}, {Role: "<instance>", Path: c.Instance}}
+	f.Outputs = overwrite.List("<proof>", c.Proof)
 }
 
 func (c *interopProveCmd) Help() string {

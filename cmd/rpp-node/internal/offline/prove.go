@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -51,6 +52,13 @@ type ProveCmd struct {
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
 	Traces    string `help:"With --circuit: the traces file, which contains the values of the circuit's tables." type:"path"`
 	SeedFile  string `name:"seed-file" help:"With a hiding --circuit: a file with the seed of the masks, as 32 raw bytes or 64 hexadecimal digits. The same seed and inputs give the same proof. The seed must be random, and as secret as the witness. Default: a new seed from the operating system for each proof." type:"path"`
+}
+
+// DeclareFiles adds the instance file of --upstream-out.
+func (c *ProveCmd) DeclareFiles(f *overwrite.Files) {
+	if c.Upstream != "" {
+		f.Outputs = append(f.Outputs, overwrite.List("--upstream-out", c.Upstream+".instance.json")...)
+	}
 }
 
 func (c *ProveCmd) Help() string {
