@@ -109,6 +109,15 @@ func treeOf(k treeKey) []twiddle {
 	return t.nodes
 }
 
+// ReleaseConstants leaves the cached constants of all transforms to the garbage collector. Later
+// transforms compute them again.
+func ReleaseConstants() {
+	trees.Lock()
+	defer trees.Unlock()
+	clear(trees.kept)
+	trees.bytes = 0
+}
+
 func (k treeKey) bytes() int { return 8 << k.log }
 
 // ConstantBytes is the memory that the Go heap keeps after transforms of 2^log points on

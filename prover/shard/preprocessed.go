@@ -2,6 +2,7 @@ package shard
 
 import (
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
@@ -14,6 +15,10 @@ import (
 type Preprocessed struct {
 	LDE  []matrix.Matrix // by matrix of the commitment; whole, bit-reversed
 	Tree *tree.Tree
+	// Open is nil unless the key is compact. A matrix that is cut may then end after the quotient domain,
+	// Tree has only the top levels, and the participant must be alone, with one shard or in frugal mode. Open returns
+	// the rows at the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
+	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
 }
 
 // Preprocess extends the preprocessed columns of s and builds the tree over them; nil if
@@ -48,4 +53,17 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	dev.Extend(f, list)
 	p.Tree = dev.Tree(s.Suite(), nil, leaves, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	return p
+}
+
+// lacksRows reports whether the key omits rows of a preprocessed matrix whose LDE has the given log height.
+func (j *Job) lacksRows(log int) bool {
+	if j.Prep == nil || j.Prep.Open == nil {
+		return false
+	}
+	for i, m := range j.Round(system.Preprocessed).Mats {
+		if j.LDELog(&m) == log && j.Prep.LDE[i].Height() < 1<<log {
+			return true
+		}
+	}
+	return false
 }

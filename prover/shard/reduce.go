@@ -98,7 +98,7 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, from := 1<<(h-b), shard*len(word)
-	if len(word) < n || n < 2 || !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
+	if len(word) < n || n < 2 || !j.lacksRows(h) && !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
 		return false
 	}
 	source, ok := p.direct[h]
@@ -115,8 +115,8 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
 	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
-	memory.Shed()      // the transform's buffers, before the trees of folding need more
-	if p.part.Frugal { // its claims are its own, and other rows would cost it a transform
+	memory.Shed()                        // the transform's buffers, before the trees of folding need more
+	if p.part.Frugal || j.lacksRows(h) { // its claims are its own, and other rows would cost it a transform
 		return true
 	}
 	// The claims may be another's, and false, and a result must not depend on how it is made. Claims

@@ -53,8 +53,8 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	if shard == whole {
 		return all
 	}
-	h := all.Height() >> j.Plan.LogShards
-	return all.Rows(shard*h, (shard+1)*h)
+	h := 1 << j.LDELog(&j.Round(k).Mats[mat]) >> j.Plan.LogShards
+	return all.Rows(shard*h, min((shard+1)*h, all.Height())) // a compact key has only the first rows
 }
 
 // values are what the matrices of a commitment extend, and whether that is the last use of them

@@ -12,7 +12,6 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
@@ -47,9 +46,10 @@ func (c *conductor[T]) release() {
 
 // cutTree is a tree whose lower levels may lie with the shards.
 type cutTree struct {
-	logMax int
-	cut    bool       // into shards, below the crown
-	crown  *tree.Tree // levels from the crown's width, or all of them
+	logMax  int
+	cut     bool       // into shards, below the crown
+	compact bool       // the tree of a compact key, which opens the rows and nodes itself
+	crown   *tree.Tree // levels from the crown's width, or all of them
 }
 
 // cap is a copy: the tree's buffer is given back before the proof is done with it.
@@ -73,7 +73,7 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 	p.Main = c.trees[system.Main].cap()
 	s.Begin(c.t, j.LogHeights, p.Main, j.Publics)
 	if j.Prep != nil {
-		c.trees[system.Preprocessed] = &cutTree{logMax: ntt.Log(j.Prep.Tree.Width()), crown: j.Prep.Tree}
+		c.trees[system.Preprocessed] = &cutTree{logMax: j.LogLeaves(shard.TreeID{Round: system.Preprocessed}), compact: j.Prep.Open != nil, crown: j.Prep.Tree}
 	}
 	p.Terminals = make([]*T, len(j.LogHeights))
 	if s.Circuit.HasLookups() {

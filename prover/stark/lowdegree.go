@@ -253,7 +253,7 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 			in.Rows[q] = make([][]field.Elem, len(round.Mats))
 			for m := range round.Mats {
 				mat := &round.Mats[m]
-				if ct.cut && j.Sharded(mat) {
+				if ct.compact || ct.cut && j.Sharded(mat) {
 					in.Rows[q][m] = rows[i][m]
 				} else {
 					in.Rows[q][m] = slices.Clone(c.own.Whole(round.Kind, m).Row(i >> (ct.logMax - j.LDELog(mat))))
@@ -329,6 +329,10 @@ func (c *conductor[T]) openTree(q *treeQuery[T]) (map[int][][]field.Elem, []merk
 	results, err := c.runStep(ct.cut, &q.step)
 	if err != nil {
 		return nil, nil, err
+	}
+	if ct.compact {
+		rows, siblings := j.Prep.Open(c.dev, q.step.Rows, q.nodes)
+		return rows, siblings, nil
 	}
 	var siblings []merkle.Digest
 	crown := ct.crown.Digests(q.inCrown)

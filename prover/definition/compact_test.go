@@ -1,0 +1,63 @@
+package definition_test
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/field"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
+)
+
+func TestCompactKeysMakeTheSameProofs(t *testing.T) {
+	for seed, checked := uint64(0), 0; checked < 30; seed++ {
+		f := drawAmong(t, seed, 8, checked%2 == 1, field.KoalaBear4, field.KoalaBear5, field.BabyBear4)
+		if checkCompactKey(t, f, seed) {
+			checked++
+		}
+	}
+}
+
+// checkCompactKey compares a compact key with the ordinary key, and reports whether the compact key omits any rows.
+func checkCompactKey(t *testing.T, f files, seed uint64) bool {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+	}
+	ordinary, st := f.open(t)
+	s, err := definition.Decode(f.circuit)
+	check(err)
+	plan := driver.KeyPlan{Sys: s}
+	for _, log := range st.LogHeights {
+		plan.Compact = append(plan.Compact, log >= 2)
+	}
+	if plan.Memory(1).Querying == 0 || slices.Min(st.LogHeights)+s.LogCosets() <= s.Protocol().FoldCapHeight {
+		return false
+	}
+	dev := device.NewCPU(1 + int(seed%3))
+	key := driver.NewCompactKey(plan, dev)
+	defer key.Release()
+	if s.PrepCap = ordinary.Sys.PrepCap; !slices.Equal(key.Prep.Tree.Top(), s.PrepCap) {
+		t.Fatalf("seed %d: the commitment differs", seed)
+	}
+	if !bytes.Equal(definition.EncodeValues(key.WithValues(dev)), definition.EncodeValues(ordinary.Sys)) {
+		t.Errorf("seed %d: the restored values differ", seed)
+	}
+	want, err := f.prove(t, whole())
+	check(err)
+	for _, frugal := range []bool{false, true} {
+		traces, err := readTraces(f.traces, s, st)
+		check(err)
+		got, err := (&proving.Custom{Key: key.Key}).ProveWithSeed(st, traces, &[32]byte{1}, stark.Options{Device: dev, Frugal: frugal})
+		if check(err); !bytes.Equal(got, want) {
+			t.Errorf("seed %d: the proof differs (frugal mode: %t)", seed, frugal)
+		}
+	}
+	return true
+}

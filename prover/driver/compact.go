@@ -1,0 +1,188 @@
+package driver
+
+import (
+	"slices"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// CompactKey is a proving key that stores the preprocessed LDE only on the quotient domain. Of the other
+// rows, a proof needs only those that its queries open, and recomputes them with a pruned NTT. The key serves
+// proofs on one CPU, in normal or frugal mode, and is safe for concurrent use.
+type CompactKey struct {
+	*stark.Key
+	tables   []keyTable
+	subtrees []*tree.Tree // by coset; Prep.Tree has the levels above them
+}
+
+// logGroup is the number of levels at the bottom of a subtree that package tree may omit. They are hashed
+// again from the group of 2^logGroup leaves around each query.
+const logGroup = 2
+
+// NewCompactKey commits to the preprocessed values of a system that package definition has read, one coset at
+// a time. It removes the values that no proof needs from the system. The caller compares Prep.Tree.Top
+// with the system's commitment, and calls Release after the last proof.
+func NewCompactKey(p KeyPlan, dev device.Device) *CompactKey {
+	s, f, b := p.Sys, p.Sys.Ext.Base, p.Sys.FRI.LogBlowup
+	k := &CompactKey{tables: p.tables(), subtrees: make([]*tree.Tree, 1<<b)}
+	k.Key = &stark.Key{Sys: s, Programs: shard.NewPrograms(s), Prep: &shard.Preprocessed{Open: k.open}}
+	steps, logMax := make([]device.Extension, len(k.tables)), 0
+	for m, t := range k.tables {
+		k.Prep.LDE = append(k.Prep.LDE, p.takeValues(t))
+		steps[m] = device.Extension{Values: k.Prep.LDE[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
+		logMax = max(logMax, t.logLDE)
+	}
+	capWidth := 1 << merkle.LogCap(s.FRI.CapHeight, logMax)
+	topWidth := max(1, capWidth>>b)
+	tops := make([]merkle.Digest, topWidth<<b)
+	// Each coset is computed from the previous coset. An omitted coset borrows the place of coset 0, which comes last.
+	for coset := 1<<b - 1; coset >= 0; coset-- {
+		var leaves []matrix.Matrix
+		for m, t := range k.tables {
+			place := coset << t.logHeight
+			if place >= 1<<t.logStored {
+				place = 0
+			}
+			steps[m].Rows = k.Prep.LDE[m].Rows(place, place+1<<t.logHeight)
+			steps[m].Shift = f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, b))))
+			leaves = k.appendSalted(leaves, t, steps[m].Rows, coset<<t.logHeight)
+		}
+		dev.Extend(f, steps)
+		k.subtrees[coset] = dev.Tree(s.Suite(), nil, leaves, topWidth)
+		copy(tops[coset*topWidth:], k.subtrees[coset].Top())
+		for m, step := range steps {
+			steps[m] = device.Extension{Values: step.Rows, Order: ntt.Reversed, From: step.Shift}
+		}
+	}
+	k.Prep.Tree = dev.Tree(s.Suite(), tops, nil, capWidth)
+	return k
+}
+
+// takeValues returns the matrix for a table's stored rows, with the table's values at its start.
+func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
+	table := &p.Sys.Circuit.Tables[t.index]
+	values := matrix.Matrix{Width: t.width, Values: table.Prep}
+	if t.dropsValues {
+		table.Prep = nil
+	}
+	if p.reusesValues(t) {
+		return values
+	}
+	stored, logMasking := matrix.New(1<<t.logStored, t.width), p.Sys.LogMasking()
+	for r := range values.Height() {
+		copy(stored.Row(r<<logMasking), values.Row(r))
+	}
+	return stored
+}
+
+// appendSalted appends rows of a table's LDE, which begin at row first, and their salts if there are any.
+func (k *CompactKey) appendSalted(leaves []matrix.Matrix, t keyTable, rows matrix.Matrix, first int) []matrix.Matrix {
+	leaves = append(leaves, rows)
+	if salt := k.Sys.Hiding().Salt; salt > 0 {
+		leaves = append(leaves, matrix.Matrix{Width: salt, Values: k.Sys.PrepSalts[t.index]}.Rows(first, first+rows.Height()))
+	}
+	return leaves
+}
+
+// open implements shard.Preprocessed.Open.
+func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest) {
+	b := k.Sys.FRI.LogBlowup
+	logMax := ntt.Log(k.subtrees[0].Width()) + b
+	opened := map[int][][]field.Elem{}
+	groups := make([][]matrix.Matrix, len(leaves))
+	for m, t := range k.tables {
+		shorter := logMax - t.logLDE
+		n := max(1, 1<<logGroup>>shorter) // the table's rows in a group
+		var wanted []int
+		for _, leaf := range leaves {
+			for i := range n {
+				wanted = append(wanted, (leaf>>shorter)&^(n-1)+i)
+			}
+		}
+		slices.Sort(wanted)
+		wanted = slices.Compact(wanted)
+		rows := k.rows(dev, m, wanted)
+		for q, leaf := range leaves {
+			at, _ := slices.BinarySearch(wanted, leaf>>shorter)
+			opened[leaf] = append(opened[leaf], slices.Clone(rows.Row(at)))
+			if first := at &^ (n - 1); n > 1 {
+				groups[q] = k.appendSalted(groups[q], t, rows.Rows(first, first+n), wanted[first])
+			}
+		}
+	}
+	suite, bottoms := k.Sys.Suite(), map[int]*tree.Tree{}
+	for q, leaf := range leaves {
+		bottoms[leaf>>logGroup] = tree.Build(suite, tree.Sequential, nil, groups[q], 2)
+	}
+	digests := make([]merkle.Digest, len(nodes))
+	for i, n := range nodes {
+		switch inGroup, inCoset := n.Width>>(logMax-logGroup), n.Width>>b; {
+		case n.Width <= k.Prep.Tree.Width():
+			digests[i] = k.Prep.Tree.At(n.Width, n.Index)
+		case inGroup > 1:
+			digests[i] = bottoms[n.Index/inGroup].At(inGroup, n.Index%inGroup)
+		default:
+			digests[i] = k.subtrees[n.Index/inCoset].At(inCoset, n.Index%inCoset)
+		}
+	}
+	return opened, digests
+}
+
+// rows returns the wanted rows of a matrix of the commitment. Their numbers ascend.
+func (k *CompactKey) rows(dev device.Device, mat int, wanted []int) matrix.Matrix {
+	f, t, stored := k.Sys.Ext.Base, k.tables[mat], k.Prep.LDE[mat]
+	rows := matrix.New(len(wanted), t.width)
+	known, _ := slices.BinarySearch(wanted, stored.Height())
+	for i, row := range wanted[:known] {
+		copy(rows.Row(i), stored.Row(row))
+	}
+	each := func(n int, body func(from, to int)) {
+		workers := min(dev.Workers(), t.queryWorkers())
+		dev.For(workers, func(from, to int) { body(from*n/workers, to*n/workers) })
+	}
+	ntt.ExtendRows(f, each, rows.Values[known*t.width:], wanted[known:], stored.Rows(0, 1<<t.logHeight).Values,
+		t.width, t.logHeight, k.Sys.FRI.LogBlowup, ntt.Reversed, f.Generator(), f.Generator())
+	return rows
+}
+
+// WithValues returns a copy of the key's system that has all its preprocessed values again.
+func (k *CompactKey) WithValues(dev device.Device) *system.System {
+	s, circuit, f := *k.Sys, *k.Sys.Circuit, k.Sys.Ext.Base
+	s.Circuit, circuit.Tables = &circuit, slices.Clone(circuit.Tables)
+	for m, t := range k.tables {
+		if !t.dropsValues {
+			continue
+		}
+		values := matrix.New(1<<t.logHeight, t.width)
+		dev.Extend(f, []device.Extension{{
+			Rows: values, Values: k.Prep.LDE[m].Rows(0, values.Height()), Order: ntt.Reversed, From: f.Generator(), Shift: f.One(),
+		}})
+		// In bit-reversed order, the zero rows of a hiding circuit are the second half.
+		log, spare := t.logHeight-s.LogMasking(), make([]field.Elem, t.width)
+		for r := range 1 << log {
+			if other := field.ReverseBits(r, log); r < other {
+				copy(spare, values.Row(r))
+				copy(values.Row(r), values.Row(other))
+				copy(values.Row(other), spare)
+			}
+		}
+		circuit.Tables[t.index].Prep = values.Rows(0, 1<<log).Values
+	}
+	return &s
+}
+
+// Release gives back what the key holds outside the Go heap. The key must not be used again.
+func (k *CompactKey) Release() {
+	k.Key.Release()
+	for _, t := range k.subtrees {
+		t.Release()
+	}
+}

@@ -1,0 +1,124 @@
+package driver
+
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// KeyPlan says how much of the preprocessed LDE a proving key stores, and predicts the key's memory.
+type KeyPlan struct {
+	Sys *system.System
+	// Compact marks the tables whose LDE is stored only on the quotient domain. It is nil for an ordinary key.
+	Compact []bool
+}
+
+// panelsPerWorker limits the workers that recompute the queried rows of a table, so that their buffers
+// take at most half the size of its values.
+const panelsPerWorker = 4
+
+// PlanKey plans a CompactKey if that omits at least so many bytes of the LDE, and otherwise an ordinary key.
+func PlanKey(s *system.System, leastOmittedBytes int64) KeyPlan {
+	const leastLogHeight = 10 // each coset has its own subtree, which must be worth its overhead
+	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{s, make([]bool, len(s.Circuit.Tables))}
+	var omitted int64
+	for _, t := range ordinary.tables() {
+		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= leastLogHeight &&
+			t.logLDE > shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
+	}
+	for _, t := range compact.tables() {
+		omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
+	}
+	if omitted < max(1, leastOmittedBytes) {
+		return ordinary
+	}
+	return compact
+}
+
+// keyTable is the shape of one table's preprocessed columns in a key.
+type keyTable struct {
+	index, width int
+	// These count the rows of one coset (with the zero rows of a hiding circuit), the stored rows, and all rows.
+	logHeight, logStored, logLDE int
+	dropsValues                  bool // a proof needs the values themselves only for lookups
+}
+
+func (t keyTable) bytes(logRows int) int64 { return field.WordBytes * int64(t.width) << logRows }
+func (t keyTable) partial() bool           { return t.logStored < t.logLDE }
+func (t keyTable) queryWorkers() int       { return max(1, ntt.Panels(t.width)/panelsPerWorker) }
+
+// tables lists the tables that have preprocessed columns, in the order of the commitment.
+func (p KeyPlan) tables() (list []keyTable) {
+	s := p.Sys
+	for i := range s.Circuit.Tables {
+		table, layout := &s.Circuit.Tables[i], &s.Layout.Tables[i]
+		if table.PrepWidth == 0 {
+			continue
+		}
+		log := ntt.Log(table.PrepHeight())
+		t := keyTable{index: i, width: table.PrepWidth, logHeight: log + s.LogMasking(), logLDE: log + s.LogCosets()}
+		t.logStored = t.logLDE
+		if p.Compact != nil && p.Compact[i] {
+			t.logStored = min(max(log+layout.LogChunks, t.logHeight), t.logLDE)
+			t.dropsValues = layout.Width() == 0
+		}
+		list = append(list, t)
+	}
+	return list
+}
+
+// reusesValues reports whether the table's stored rows take the place of its values.
+func (p KeyPlan) reusesValues(t keyTable) bool {
+	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
+}
+
+// KeyMemory is the predicted memory of a key's preprocessed columns, in bytes.
+type KeyMemory struct {
+	Heap, Tree int64 // what the key holds in the Go heap, and outside it
+	Building   int64 // further memory while the key is built
+	Querying   int64 // further memory in each proof
+	Dropped    int64 // the values that CompactKey.WithValues restores
+	// InFootprint is the part of Shape.Footprint that stands for the key. Parallel proofs need it only once.
+	InFootprint int64
+}
+
+// Memory predicts the memory of the key, for a device with so many workers.
+func (p KeyPlan) Memory(workers int) (m KeyMemory) {
+	s, b := p.Sys, p.Sys.FRI.LogBlowup
+	if !s.HasPreprocessed() {
+		return m
+	}
+	var scratch, panelScratch, constants int64
+	logMax := 0
+	for _, t := range p.tables() {
+		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
+		m.Heap += t.bytes(t.logStored) + salts
+		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5 // with the footprint's allowance for garbage
+		if t.dropsValues {
+			m.Dropped += t.bytes(t.logHeight)
+		} else {
+			m.Heap += values
+		}
+		if t.dropsValues && !p.reusesValues(t) {
+			m.Building += values
+		} else if p.Compact == nil && s.Hides() {
+			m.Building += t.bytes(t.logHeight)
+		}
+		if t.partial() {
+			m.Querying = max(m.Querying, int64(ntt.ScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
+		}
+		scratch += int64(ntt.ScratchBytes(t.width, t.logHeight, b, workers))
+		panelScratch = max(panelScratch, int64(ntt.ScratchBytes(t.width, t.logHeight, b, 1)))
+		constants += ntt.ConstantBytes(t.logHeight) + ntt.ConstantBytes(t.logLDE)
+		logMax = max(logMax, t.logLDE)
+	}
+	m.Building += min(scratch, int64(workers)*panelScratch) + min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax))
+	m.Tree = tree.KeptBytes(1 << logMax)
+	m.InFootprint += m.Tree
+	if p.Compact != nil {
+		m.Tree = tree.KeptBytes(1<<(logMax-b)) << b
+	}
+	return m
+}
