@@ -11,9 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxrssBytes is the unit in which Linux reports the peak resident size of a process.
-const maxrssBytes = 1024
-
 // attributes has a process in a group of its own, which dies with the thread that started
 // it; Go's threads live as long as the program.
 func attributes() *syscall.SysProcAttr {

@@ -13,9 +13,6 @@ import (
 
 var errLinux = errors.New("child: limiting a device's memory or cores needs Linux; run workers there, or try a cluster with 'rpp-node dev'")
 
-// maxrssBytes is the unit in which macOS reports the peak resident size of a process.
-const maxrssBytes = 1
-
 func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 func limit(_ int, o Options) (*cgroup, error) {

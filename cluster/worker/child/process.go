@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker/device"
+	"rpp-node/cluster/worker/rusage"
 )
 
 // process is one process of a device. One task at a time uses it.
@@ -205,10 +206,7 @@ func (p *process) usage() device.Usage {
 	}
 	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reported, 0)}
 	if r, ok := p.state.SysUsage().(*syscall.Rusage); ok {
-		u.PeakBytes = uint64(PeakBytes(r))
+		u.PeakBytes = uint64(rusage.PeakBytes(r))
 	}
 	return u
 }
-
-// PeakBytes returns the peak resident size of a process, whose unit in r depends on the system.
-func PeakBytes(r *syscall.Rusage) int64 { return int64(r.Maxrss) * maxrssBytes }

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/worker/child"
+	"rpp-node/cluster/worker/rusage"
 	"rpp-node/cmd/rpp-node/internal/host"
 )
 
@@ -42,7 +42,7 @@ func (c *contender) run(cell benchCell) (*benchRun, error) {
 	r.Seconds = took.Seconds()
 	r.CPUSeconds = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
 	if u, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-		if peak := child.PeakBytes(u); peak > host.PeakMemory() {
+		if peak := rusage.PeakBytes(u); peak > host.PeakMemory() {
 			r.PeakBytes = peak
 		}
 	}

@@ -10,9 +10,33 @@ import (
 
 // AvailableMemory returns how many more bytes this process can use at the moment, before the
 // machine swaps or its container reaches a limit. It returns 0 if the system does not say.
-func AvailableMemory() int64 { return availableMemory("/") }
+func AvailableMemory() int64 { return systemAvailable() }
 
-// availableMemory is AvailableMemory for the system files below a directory.
+// UsableMemory is AvailableMemory plus the memory that this process already holds, or 0 if the system does not say.
+func UsableMemory() int64 {
+	// Other threads allocate and free memory meanwhile. The smaller size errs on the safe side.
+	before, available, after := heldMemory(), AvailableMemory(), heldMemory()
+	if available == 0 {
+		return 0
+	}
+	return available + min(before, after)
+}
+
+// availablePages is AvailableMemory for the sysctl counters of macOS. Besides the free pages, the kernel can take
+// cached files and purgeable memory without compressing or swapping.
+func availablePages(sysctl func(name string) (uint32, error), pageBytes int) int64 {
+	var pages int64
+	for _, name := range []string{"vm.page_free_count", "vm.page_pageable_external_count", "vm.page_purgeable_count"} {
+		n, err := sysctl(name)
+		if err != nil {
+			return 0
+		}
+		pages += int64(n)
+	}
+	return max(pages*int64(pageBytes), 1)
+}
+
+// availableMemory is AvailableMemory for the system files of Linux below a directory.
 func availableMemory(files string) int64 {
 	least := int64(math.MaxInt64)
 	if kib, ok := readCounters(filepath.Join(files, "proc/meminfo"))["MemAvailable:"]; ok {

@@ -1,6 +1,9 @@
 package host
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 func TestAvailableMemory(t *testing.T) {
 	const meminfo = "MemTotal:       9000 kB\nMemFree:        1000 kB\nMemAvailable:   5000 kB\n"
@@ -24,5 +27,22 @@ func TestAvailableMemory(t *testing.T) {
 		if got := availableMemory(writeFiles(t, c.files)); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
+	}
+}
+
+func TestAvailableMemoryOnMacOS(t *testing.T) {
+	counters := map[string]uint32{"vm.page_free_count": 1 << 20, "vm.page_pageable_external_count": 20, "vm.page_purgeable_count": 3}
+	sysctl := func(name string) (uint32, error) {
+		if n, ok := counters[name]; ok {
+			return n, nil
+		}
+		return 0, os.ErrNotExist
+	}
+	if got, want := availablePages(sysctl, 16<<10), int64(16<<30+23*16<<10); got != want {
+		t.Errorf("%d bytes are available, want %d", got, want)
+	}
+	delete(counters, "vm.page_pageable_external_count")
+	if got := availablePages(sysctl, 16<<10); got != 0 {
+		t.Errorf("%d bytes are available without the size of the file cache, want 0 for unknown", got)
 	}
 }

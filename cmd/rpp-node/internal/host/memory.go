@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"syscall"
+
+	"rpp-node/cluster/worker/rusage"
 )
 
 // ResourceUsage is the CPU time and the peak resident size of the process so far.
@@ -14,7 +16,7 @@ func ResourceUsage() (cpu float64, peak int64) {
 		return 0, 0
 	}
 	seconds := func(t syscall.Timeval) float64 { return float64(t.Sec) + float64(t.Usec)/1e6 }
-	return seconds(u.Utime) + seconds(u.Stime), int64(u.Maxrss) * maxrssBytes
+	return seconds(u.Utime) + seconds(u.Stime), rusage.PeakBytes(&u)
 }
 
 // ResetPeakMemory resets this process's peak resident size to its current size. A child process

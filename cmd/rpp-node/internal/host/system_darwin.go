@@ -2,6 +2,7 @@ package host
 
 import (
 	"os"
+	"runtime"
 
 	"golang.org/x/sys/unix"
 )
@@ -12,13 +13,19 @@ const (
 	SetTermios = unix.TIOCSETA
 )
 
-// maxrssBytes is the unit of the peak resident size that getrusage reports.
-const maxrssBytes = 1
-
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
 	size, err := unix.SysctlUint64("hw.memsize")
 	return int64(size), err
+}
+
+func systemAvailable() int64 { return availablePages(unix.SysctlUint32, os.Getpagesize()) }
+
+// heldMemory returns the memory of the Go runtime, which on macOS includes the prover's buffers.
+func heldMemory() int64 {
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.Sys - stats.HeapReleased)
 }
 
 // OpenProgram opens the file from which the running program was started.

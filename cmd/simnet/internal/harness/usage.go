@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/worker/rusage"
 	"rpp-node/cmd/simnet/internal/summary"
 )
 
@@ -19,7 +20,7 @@ func usage(wall time.Duration) (u summary.Usage) {
 			return summary.Usage{}
 		}
 		cpu += time.Duration(r.Utime.Nano() + r.Stime.Nano())
-		u.MaxRSSBytes += r.Maxrss << 10
+		u.MaxRSSBytes += rusage.PeakBytes(&r)
 	}
 	u.WallSecs, u.CPUSecs = wall.Seconds(), cpu.Seconds()
 	u.AvgCPUPercent = 100 * cpu.Seconds() / wall.Seconds()
