@@ -173,7 +173,8 @@ gate-upgrade: ## upgrade a cluster of each release node by node under load, down
 
 gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicted, and that limits are enforced
 	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate \
-		node-memory ./cluster/worker/child TestNodeMemoryGate
+		node-memory ./cluster/worker/child TestNodeMemoryGate \
+		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate
 
 gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, and voters must agree
 	@.ci/gate $@ sim ./cluster/test/sim TestSeeds

@@ -43,7 +43,7 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	// A terminal or a service manager sends these signals to the parent too. The parent decides whether its proofs go on.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM)
 	server := pipe.Server{
-		MemoryBytes: host.TotalMemory(), LimitBytes: pipeMemoryLimit(e), Available: host.AvailableMemory,
+		MemoryBytes: host.TotalMemory(), LimitBytes: pipeMemoryLimit(e), Available: host.UsableMemory,
 		Code: func(err error) string {
 			code, _ := exit.Classify(err)
 			return code

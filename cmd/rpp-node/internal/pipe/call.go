@@ -10,7 +10,6 @@ import (
 	"os"
 	"runtime"
 
-	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/crash"
@@ -18,7 +17,6 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -33,7 +31,8 @@ type call struct {
 	traces  *os.File
 
 	dev    *device.CPU
-	shared bool // a table is a mapping of the traces file
+	claim  *claim // on the budget; nil if the call has none
+	shared bool   // a table is a mapping of the traces file
 	large  bool
 }
 
@@ -87,20 +86,12 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 // proveOrCheck serves a request on this machine.
 func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
-	key, done, err := c.key(q.body)
+	r, err := c.reserve(q, q.action != actionCheck && c.usable())
 	if err != nil {
 		return nil, err
 	}
-	defer done()
-	st, err := definition.DecodeStatement(q.statement, key.Sys)
-	if err != nil {
-		return nil, err
-	}
-	mode, err := c.chooseMode(key.Sys, st, q.action != actionCheck && c.usable())
-	if err != nil {
-		return nil, err
-	}
-	tidy, err := c.admit(mode.Footprint)
+	key, st, mode := r.key, r.statement, r.Choice
+	tidy, err := c.admit(r)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +100,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	if q.action == actionCheck {
-		return nil, key.Diagnose(st, traces, c.watchClient().Err)
+		return nil, key.checker(c.dev).Diagnose(st, traces, c.watchClient().Err)
 	}
 	c.notify(mode.Notice)
 	client := c.watchClient()
@@ -143,50 +134,6 @@ const stageSetUp stark.Stage = "set-up"
 // report tells the client that a stage begins.
 func (c *call) report(stage stark.Stage) {
 	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
-}
-
-// key returns the proving key of a definition, and the function that ends its use. If the cache lacks
-// the key, it receives the preprocessed values and commits to them.
-func (c *call) key(body []byte) (key *proving.Custom, done func(), err error) {
-	digest := blake3.Sum256(body)
-	if found, done := c.keys.find(digest); done != nil {
-		return found, done, nil
-	}
-	s, err := c.receiveDefinition(body, func(s *system.System) error { return c.fits(proving.KeyBytes(s)) })
-	if err == nil {
-		key, err = proving.NewCustom(s, c.dev)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	return key, c.keys.add(digest, key, definitionBytes(body, s)+proving.KeyBytes(s)), nil
-}
-
-// receiveDefinition decodes a body. If admit accepts the circuit, it asks the client for the preprocessed values.
-func (c *call) receiveDefinition(body []byte, admit func(*system.System) error) (*system.System, error) {
-	s, err := definition.DecodeBody(body)
-	if err == nil {
-		err = admit(s)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if s.HasPreprocessed() {
-		if s.PrepCap == nil { // the cache could not tell these values from others
-			return nil, fmt.Errorf("%w: the definition lacks its preprocessed commitment", errProtocol)
-		}
-		if err := writeFrame(c.socket, frameNeedValues, nil); err != nil {
-			return nil, err
-		}
-		size, err := readHeader(c.socket, frameValues, definition.MaxValuesBytes)
-		if err != nil {
-			return nil, err
-		}
-		if err := definition.ReadValues(c.socket, size, s); err != nil {
-			return nil, err
-		}
-	}
-	return s, nil
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.

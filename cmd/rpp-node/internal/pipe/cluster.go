@@ -32,7 +32,6 @@ type Cluster struct {
 	down      error
 	downUntil time.Time
 
-	circuits cache[*caller.Circuit] // a circuit is needed again if the cluster has dropped its registration
 	attached attachments
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"connectrpc.com/connect"
-	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -43,7 +42,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err := c.Cluster.knownDown(); err != nil {
 		return nil, err
 	}
-	circuit, err := c.circuit(q.body)
+	circuit, err := c.circuit(q)
 	if err != nil {
 		return nil, err
 	}
@@ -81,21 +80,18 @@ func (c *call) submit(q *request) ([]byte, error) {
 }
 
 // circuit returns the circuit of a definition. If the cache lacks the circuit, it receives the preprocessed values.
-func (c *call) circuit(body []byte) (*caller.Circuit, error) {
-	digest := blake3.Sum256(body)
-	if found, done := c.Cluster.circuits.find(digest); done != nil {
-		done()
-		return found, nil
+// The circuit keeps these values, because the cluster may drop its registration.
+func (c *call) circuit(q *request) (*caller.Circuit, error) {
+	defer c.giveBack() // a call must not delay other calls while it waits for the cluster
+	plan := func(s *system.System) (demand, error) {
+		size := decodedBytes(q.body) + int64(len(q.body)) + definition.ValuesBytes(s)
+		return demand{key: size, building: size, modes: []int64{0}}, caller.CheckCircuit(s)
 	}
-	s, err := c.receiveDefinition(body, caller.CheckCircuit)
+	g, err := c.acquire(q, plan, func(s *system.System) (cachedKey, error) { return caller.CircuitOf(s) })
 	if err != nil {
 		return nil, err
 	}
-	circuit, err := caller.CircuitOf(s)
-	if err == nil {
-		c.Cluster.circuits.add(digest, circuit, definitionBytes(body, s)+int64(len(body)))()
-	}
-	return circuit, err
+	return g.key.(*caller.Circuit), nil
 }
 
 // hand submits a request. It calls free as soon as the traces and the seed are no longer needed, which for an

@@ -3,7 +3,6 @@ package pipe
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"runtime/debug"
 
 	"rpp-node/prover/definition"
@@ -23,6 +22,20 @@ const (
 	keptBytes  = 16 << 20
 )
 
+// compactBytes is the least saving for which a key is compact, which makes each proof slower.
+const compactBytes = 128 << 20
+
+// The crate prints each distinct notice once, so these notices contain no sizes.
+const (
+	frugalNotice = "the proof needs more memory than is available or than RPP_MEMORY_LIMIT allows, so it is made in frugal mode, which takes longer"
+	noRoomForGPU = "a proof on the GPU needs more main memory than is available or than RPP_MEMORY_LIMIT allows"
+)
+
+// limit is the most memory that the engine may ever use, or 0 if that is not known.
+func (s *Server) limit() int64 {
+	return min(cmp.Or(s.LimitBytes, s.MemoryBytes), cmp.Or(s.MemoryBytes, s.LimitBytes))
+}
+
 // fits refuses work that needs more memory than the machine has or the user allows.
 func (s *Server) fits(need int64) error {
 	if err := cmp.Or(proving.CheckMemory(need, s.LimitBytes), proving.CheckMemory(need, s.MemoryBytes)); err != nil {
@@ -31,44 +44,104 @@ func (s *Server) fits(need int64) error {
 	return nil
 }
 
-// chooseMode selects frugal mode for a proof that does not fit otherwise. A shortage of available
-// memory may pass, so it is no reason to refuse the proof.
-func (c *call) chooseMode(s *system.System, st *verifier.Statement, preferGPU bool) (driver.Choice, error) {
-	shape, want := driver.Shape{Sys: s, Statement: st, Workers: c.dev.Workers()}, driver.Mode{GPU: preferGPU}
-	mode := shape.Choose(want, c.LimitBytes, c.MemoryBytes)
-	// Asking for the available memory reads several files, which would slow a small proof down.
-	if !mode.Frugal && isLarge(mode.Footprint) {
-		info, err := c.traces.Stat()
-		if err != nil {
-			return mode, err
-		}
-		if available := c.Available(); available != 0 {
-			// The footprint includes the traces, whose memory the client has already taken.
-			mode = shape.Choose(want, c.LimitBytes, c.MemoryBytes, available+info.Size())
-		}
+// planKey chooses between an ordinary and a compact key.
+func (s *Server) planKey(sys *system.System) driver.KeyPlan {
+	if s.GPU != nil { // a GPU reads the whole LDE
+		return driver.KeyPlan{Sys: sys}
 	}
-	return mode, c.fits(mode.Footprint.Peak)
+	return driver.PlanKey(sys, min(compactBytes, cmp.Or(s.limit()/4, compactBytes)))
 }
 
-func isLarge(f stark.Footprint) bool {
-	for _, mapped := range f.Mapped {
-		if mapped > largeBytes {
-			return true
+// reservation is what a call needs for a proof or a check on this machine.
+type reservation struct {
+	driver.Choice
+	key       *provingKey
+	keyMemory driver.KeyMemory
+	statement *verifier.Statement
+}
+
+// reserve waits for the key and the memory of a proof or a check.
+func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
+	var modes []driver.Choice
+	plan := func(s *system.System) (d demand, err error) {
+		m := c.planKey(s).Memory(c.dev.Workers())
+		// The collector needs some room above the live heap.
+		d = demand{key: decodedBytes(q.body) + m.Heap + m.Heap/16 + m.Tree, keyMapped: m.Tree, building: m.Building}
+		if err := c.fits(m.Heap); err != nil {
+			return d, err
+		}
+		if r.statement, err = definition.DecodeStatement(q.statement, s); err != nil {
+			return d, err
+		}
+		further := m.Querying
+		if q.action == actionCheck {
+			further = m.Dropped
+		}
+		r.keyMemory, d.traces = m, sharedBytes(s, r.statement)
+		modes = possibleModes(driver.Shape{Sys: s, Statement: r.statement, Workers: c.dev.Workers()}, preferGPU)
+		for _, mode := range modes {
+			d.modes = append(d.modes, mode.Footprint.Peak-baseBytes-m.InFootprint+further)
+		}
+		return d, c.fits(baseBytes + d.key + max(d.building, d.modes[len(modes)-1]))
+	}
+	g, err := c.acquire(q, plan, func(s *system.System) (cachedKey, error) { return newProvingKey(c.planKey(s), c.dev) })
+	if err == nil {
+		r.key, r.Choice = g.key.(*provingKey), modes[g.mode]
+	}
+	return r, err
+}
+
+// possibleModes lists the modes of a proof. Each mode is slower than the previous mode, and needs less memory.
+func possibleModes(shape driver.Shape, preferGPU bool) []driver.Choice {
+	normal := shape.Choose(driver.Mode{GPU: preferGPU})
+	modes := []driver.Choice{normal}
+	if normal.GPU {
+		normal = shape.Choose(driver.Mode{})
+		normal.Notice = driver.OnCPU(noRoomForGPU)
+		modes = append(modes, normal)
+	}
+	if frugal := shape.Choose(driver.Mode{Frugal: true}); frugal.Footprint.Peak < normal.Footprint.Peak {
+		if frugal.Notice = frugalNotice; normal.Notice != "" {
+			frugal.Notice = normal.Notice + "; " + frugalNotice
+		}
+		modes = append(modes, frugal)
+	}
+	return modes
+}
+
+// sharedBytes is the size of the tables that readTraces maps instead of copying them.
+func sharedBytes(s *system.System, st *verifier.Statement) (total int64) {
+	for i, log := range st.LogHeights {
+		if words := s.Circuit.Tables[i].Width << log; buffersAreMapped && !memory.InHeap(words) {
+			total += memory.Size(words)
 		}
 	}
-	return false
+	return total
 }
 
 // admit prepares the process for a proof, and returns a function to be told when a stage begins.
-func (c *call) admit(f stark.Footprint) (tidy func(stark.Stage), err error) {
-	if c.large = isLarge(f); c.large {
-		return proving.Admit(f, c.LimitBytes)
+func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
+	var most int64
+	for _, mapped := range r.Footprint.Mapped {
+		most = max(most, mapped)
 	}
-	memory.Keep(keptBytes)
-	return func(stark.Stage) {}, nil
+	// The footprint includes the key's tree, which the ledger counts with the key.
+	announce := func(mapped int64) { c.budget.willMap(c.claim, max(0, mapped-r.keyMemory.Tree)+r.keyMemory.Querying) }
+	if c.large = most+r.keyMemory.Querying > largeBytes; !c.large {
+		memory.Keep(keptBytes)
+		announce(max(most, keptBytes))
+		return func(stark.Stage) {}, nil
+	}
+	slim, err := proving.Admit(r.Footprint, 0)
+	return func(stage stark.Stage) {
+		slim(stage)
+		if mapped, ok := r.Footprint.Mapped[stage]; ok {
+			announce(mapped)
+		}
+	}, err
 }
 
-// giveBack returns the memory of a finished call to the system.
+// giveBack returns the memory of a finished call to the system, and then to the budget.
 func (c *call) giveBack() {
 	if c.shared || c.large {
 		memory.Trim()
@@ -77,7 +150,8 @@ func (c *call) giveBack() {
 	if c.large {
 		debug.FreeOSMemory()
 	}
-	if c.large && c.LimitBytes != 0 {
-		debug.SetMemoryLimit(math.MaxInt64) // the proof limited the heap to what its last stage left
+	if c.claim != nil {
+		c.budget.leave(c.claim)
+		c.claim = nil
 	}
 }

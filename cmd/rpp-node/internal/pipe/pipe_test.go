@@ -2,6 +2,7 @@ package pipe
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -58,7 +59,7 @@ func startWith(t *testing.T, limit, available int64) *client {
 
 func serveWith(t *testing.T, server *Server) *client {
 	control, theirs := socketPair()
-	server.Code, server.MemoryBytes = func(error) string { return "E000-test" }, 256<<20
+	server.Code, server.MemoryBytes = func(error) string { return "E000-test" }, cmp.Or(server.MemoryBytes, 256<<20)
 	c := &client{t, control, server, make(chan error, 1), version1}
 	go func() {
 		defer theirs.Close()
@@ -85,18 +86,24 @@ func newJob(logRows, width int, constant uint64) *job {
 }
 
 func newJobWith(logRows, width int, constant uint64, logBlowup int, hiding system.Hiding) *job {
+	return newJobWithKey(logRows, width, 1, constant, logBlowup, hiding)
+}
+
+func newJobWithKey(logRows, width, prepWidth int, constant uint64, logBlowup int, hiding system.Hiding) *job {
 	f := field.BabyBear
 	j := &job{st: &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}, trace: matrix.New(1<<logRows, width)}
 	var prep []field.Elem
 	for r := range 1 << logRows {
-		prep = append(prep, f.FromUint(uint64(r)))
-		j.values = field.AppendWord(j.values, prep[r])
+		for c := range prepWidth {
+			prep = append(prep, f.FromUint(uint64(r*(c+1))))
+			j.values = field.AppendWord(j.values, prep[len(prep)-1])
+		}
 		for c := range width {
 			j.trace.Row(r)[c] = f.FromUint(uint64(r+c) + constant)
 		}
 	}
 	b := air.NewBuilder(f, "counters", width, 0)
-	b.SetPreprocessed(1, prep)
+	b.SetPreprocessed(prepWidth, prep)
 	b.AssertEqual(b.Main(0), b.Prep(0).AddConst(constant))
 	b.AssertEqual(b.Main(width-1), b.Main(0).AddConst(uint64(width-1)))
 	params := fri.Params{LogBlowup: logBlowup, MaxLogArity: 2, NumQueries: 8}
@@ -188,7 +195,7 @@ func TestValuesAreAskedForOnce(t *testing.T) {
 
 // More circuits than the cache holds are proved at once, some of them from mapped traces.
 func TestConcurrentCalls(t *testing.T) {
-	c := start(t)
+	c := serveWith(t, &Server{MemoryBytes: 64 << 30, Available: func() int64 { return 0 }})
 	var calls sync.WaitGroup
 	for i := range maxCached + 8 {
 		j := newJob(3, 2, uint64(i))
@@ -198,9 +205,10 @@ func TestConcurrentCalls(t *testing.T) {
 		calls.Go(func() { c.prove(j) })
 	}
 	calls.Wait()
-	c.server.keys.mu.Lock()
-	defer c.server.keys.mu.Unlock()
-	if n := len(c.server.keys.recent); n != maxCached {
+	c.awaitStates()
+	c.server.budget.mu.Lock()
+	defer c.server.budget.mu.Unlock()
+	if n := len(c.server.budget.ledger.keys); n != maxCached {
 		t.Errorf("the cache holds %d keys, want %d", n, maxCached)
 	}
 }
@@ -295,26 +303,4 @@ func FuzzRequest(f *testing.F) {
 			}
 		}
 	})
-}
-
-type releases int
-
-func (r *releases) Release() { *r++ }
-
-func TestCacheEviction(t *testing.T) {
-	var c cache[*releases]
-	var huge, others releases
-	done := c.add([32]byte{0}, &huge, 2*maxCachedBytes)
-	c.add([32]byte{1}, &others, maxCachedBytes-maxCached)()
-	for i := byte(2); i <= maxCached; i++ {
-		c.add([32]byte{i}, &others, 1)()
-	}
-	if huge != 0 || others != 0 {
-		t.Errorf("released: %d values in use, and %d values that fit", huge, others)
-	}
-	c.add([32]byte{maxCached + 1}, &huge, 2*maxCachedBytes)()
-	done()
-	if newest, _ := c.find([32]byte{maxCached + 1}); newest == nil || huge != 1 || others != maxCached {
-		t.Errorf("released: %d huge values and %d others, want all but the newest", huge, others)
-	}
 }

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
@@ -34,9 +33,10 @@ type Server struct {
 	Code func(error) string
 	// MemoryBytes is the memory of the machine or the container, or 0 if it is not known.
 	MemoryBytes int64
-	// LimitBytes is the memory that the user allows one proof, or 0 for no limit.
+	// LimitBytes is the memory that the user allows the engine, or 0 for no limit.
 	LimitBytes int64
-	// Available returns how much more memory the process can use at the moment, or 0 if that is not known.
+	// Available returns how much memory the process can use at the moment, including the memory that it
+	// holds, or 0 if that is not known.
 	Available func() int64
 	// Cluster proves the jobs that the client submits. If it is nil, nothing leaves this machine.
 	Cluster *Cluster
@@ -45,7 +45,7 @@ type Server struct {
 	// Orphaned reports whether the client's process has ended. It may be nil.
 	Orphaned func() bool
 
-	keys cache[*proving.Custom] // by the digest of the definition's body
+	budget *budget
 }
 
 // Serve accepts calls on the control socket until the client closes it or ends. Serve does not wait for
@@ -61,6 +61,7 @@ func (s *Server) Serve(control *os.File) error {
 	// about 10 MiB of garbage gather between collections.
 	ballast := make([]byte, ballastBytes)
 	defer runtime.KeepAlive(ballast)
+	s.budget = newBudget(s.limit(), s.Available)
 	memory.ReleaseProgram()
 	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version4)); err != nil {
 		return clientGone(err)

@@ -77,6 +77,9 @@ func TestFrugalModeIsChosenAndAnnounced(t *testing.T) {
 		if len(a.notices) != test.notices || test.notices == 1 && !strings.Contains(a.notices[0], "frugal mode") {
 			t.Errorf("%s: the notices are %q", test.name, a.notices)
 		}
+		if strings.ContainsAny(strings.Join(a.notices, ""), "0123456789") {
+			t.Errorf("%s: the crate would repeat a notice that contains sizes: %q", test.name, a.notices)
+		}
 		if first == nil {
 			first = a.payload
 		} else if !bytes.Equal(first, a.payload) {

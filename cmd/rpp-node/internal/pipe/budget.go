@@ -1,0 +1,144 @@
+package pipe
+
+import (
+	"cmp"
+	"math"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"sync"
+	"time"
+
+	"rpp-node/prover/memory"
+	"rpp-node/prover/ntt"
+)
+
+// tick is the pause after which the ledger decides again without an event.
+const tick = 500 * time.Millisecond
+
+// buffersAreMapped says whether package memory keeps its buffers outside the Go heap.
+const buffersAreMapped = runtime.GOOS == "linux"
+
+// userHeapLimit is the limit that GOMEMLIMIT has set.
+var userHeapLimit = sync.OnceValue(func() int64 { return debug.SetMemoryLimit(-1) })
+
+// budget connects the ledger to the calls, the clock and the memory of the process. It is safe for concurrent use.
+type budget struct {
+	available func() int64
+
+	mu        sync.Mutex // guards the following, and every claim
+	ledger    ledger
+	waiting   map[*claim]chan<- grant
+	room      int64
+	measured  time.Time // when room was measured
+	heapLimit int64
+	timer     *time.Timer
+}
+
+// newBudget returns a budget with a fixed limit, or without one if the limit is 0.
+func newBudget(limit int64, available func() int64) *budget {
+	return &budget{
+		available: available, ledger: ledger{limit: cmp.Or(limit, math.MaxInt64), expired: map[keyID]time.Time{}},
+		waiting: map[*claim]chan<- grant{}, heapLimit: math.MaxInt64,
+	}
+}
+
+// join begins a claim. The channel receives a grant when the call can prepare, and one more after each call of queue.
+func (b *budget) join(c *claim) <-chan grant {
+	grants := make(chan grant, 1)
+	b.update(func() {
+		b.ledger.join(c, time.Now())
+		b.waiting[c] = grants
+	})
+	return grants
+}
+
+// queue asks for admission. While it waits, the call holds heldBytes more than before.
+func (b *budget) queue(c *claim, d demand, heldBytes int64) {
+	b.update(func() {
+		c.bytes += heldBytes
+		b.ledger.queue(c, d)
+	})
+}
+
+// built hands a new key to the cache.
+func (b *budget) built(c *claim, key cachedKey) { b.update(func() { b.ledger.built(c, key) }) }
+
+// willMap announces how much memory a running call needs outside the Go heap from now on.
+func (b *budget) willMap(c *claim, bytes int64) {
+	if buffersAreMapped {
+		b.update(func() { c.mapped = bytes })
+	}
+}
+
+func (b *budget) leave(c *claim) {
+	b.update(func() {
+		b.ledger.leave(c, time.Now())
+		delete(b.waiting, c)
+	})
+}
+
+// update applies an event to the ledger and carries out the decisions that follow.
+func (b *budget) update(event func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	event()
+	d := b.ledger.decide(b.read())
+	for _, key := range d.evicted {
+		if key, ok := key.(*provingKey); ok {
+			key.release()
+		}
+	}
+	clear(d.evicted) // so that the collector can free the keys
+	if d.reclaim {
+		ntt.ReleaseConstants()
+		returnMemory()
+	}
+	b.limitHeap()
+	for c, g := range d.grants {
+		b.waiting[c] <- g
+	}
+	if b.timer == nil && !b.ledger.empty() {
+		b.timer = time.AfterFunc(tick, func() { b.update(func() { b.timer = nil }) })
+	}
+}
+
+// read measures the memory. Measuring the room reads several files, which would slow a series of small
+// proofs down, so these use a recent value.
+func (b *budget) read() reading {
+	r := reading{now: time.Now(), held: heapBytes()}
+	if r.now.Sub(b.measured) >= tick || b.ledger.wanted() > largeBytes {
+		b.room, b.measured = b.available(), r.now
+	}
+	if r.room = b.room; buffersAreMapped {
+		mapped, _ := memory.Mapped()
+		r.held += mapped
+	}
+	return r
+}
+
+// limitHeap makes the collector keep the garbage of running calls within the budget.
+func (b *budget) limitHeap() {
+	limit := b.ledger.heapLimit(b.room)
+	if limit == b.heapLimit {
+		return
+	}
+	debug.SetMemoryLimit(min(limit, userHeapLimit()-ballastBytes) + ballastBytes)
+	if limit < b.heapLimit && heapBytes() > limit { // the runtime would return the excess only gradually
+		debug.FreeOSMemory()
+	}
+	b.heapLimit = limit
+}
+
+// heapBytes is the memory that the Go runtime has not returned to the system.
+func heapBytes() int64 {
+	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(samples)
+	return int64(samples[0].Value.Uint64()-samples[1].Value.Uint64()) - ballastBytes
+}
+
+// returnMemory returns free buffers and garbage to the system.
+func returnMemory() {
+	memory.Trim()
+	debug.FreeOSMemory()
+}
