@@ -96,12 +96,12 @@ func (buses busCounts) add(m *message) {
 }
 
 // balance returns the first unbalanced message of the first bus that has one.
-func (buses busCounts) balance(f *field.Field) error {
+func (buses busCounts) balance(c *Circuit) error {
 	for _, key := range slices.Sorted(maps.Keys(buses)) {
 		b := buses[key]
 		if i := slices.IndexFunc(b.count, func(k field.Elem) bool { return k != 0 }); i >= 0 {
 			e := b.list[i]
-			e.Excess = f.Uint(b.count[i])
+			e.Excess, e.SharedName = c.Field.Uint(b.count[i]), c.sharesName(e.TableIndex)
 			return &e
 		}
 	}
@@ -153,5 +153,5 @@ func (c *Circuit) Locate(traces []matrix.Matrix, publics [][]field.Elem, periodi
 	if err != nil {
 		return err
 	}
-	return buses.balance(c.Field)
+	return buses.balance(c)
 }

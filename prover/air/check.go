@@ -17,11 +17,12 @@ type ConstraintError struct {
 	Table      string
 	Constraint int // place in the table's assertion order
 	Row        int
-	TableIndex int // place of the table in the circuit
+	TableIndex int  // place of the table in the circuit
+	SharedName bool // another table has the same name, so the text includes TableIndex
 }
 
 func (e *ConstraintError) Error() string {
-	return fmt.Sprintf("%v: table %q: constraint %d does not vanish on row %d", ErrWitness, e.Table, e.Constraint, e.Row)
+	return fmt.Sprintf("%v: %stable %q: constraint %d does not vanish on row %d", ErrWitness, indexNote(e.SharedName, e.TableIndex), e.Table, e.Constraint, e.Row)
 }
 
 // Unwrap makes errors.Is(err, ErrWitness) hold.
@@ -34,12 +35,13 @@ type BalanceError struct {
 	Excess     uint32 // sends minus receipts, modulo p
 	Table      string // where the message was first seen
 	Row        int
-	TableIndex int // place of that table in the circuit
+	TableIndex int  // place of that table in the circuit
+	SharedName bool // another table has the same name, so the text includes TableIndex
 }
 
 func (e *BalanceError) Error() string {
-	return fmt.Sprintf("%v: bus %q: message %v is sent %d times more often than it is received (mod p); it first occurs in table %q, row %d",
-		ErrWitness, e.Bus, e.Message, e.Excess, e.Table, e.Row)
+	return fmt.Sprintf("%v: %sbus %q: message %v is sent %d times more often than it is received (mod p); it first occurs in table %q, row %d",
+		ErrWitness, indexNote(e.SharedName, e.TableIndex), e.Bus, e.Message, e.Excess, e.Table, e.Row)
 }
 
 // Unwrap makes errors.Is(err, ErrWitness) hold.
@@ -59,7 +61,7 @@ func (c *Circuit) Check(traces []matrix.Matrix, publics [][]field.Elem) error {
 	if err := w.walk(true, buses.add); err != nil {
 		return err
 	}
-	return buses.balance(c.Field)
+	return buses.balance(c)
 }
 
 // CheckShape checks that traces and public values have the sizes that the circuit gives
@@ -74,13 +76,13 @@ func (c *Circuit) CheckShape(traces []matrix.Matrix, publics [][]field.Elem) err
 		h := traces[i].Height()
 		switch {
 		case traces[i].Width != t.Width || h*t.Width != len(traces[i].Values):
-			return fmt.Errorf("%w: table %q: trace width %d, want %d", ErrWitness, t.Name, traces[i].Width, t.Width)
+			return fmt.Errorf("%w: %s: trace width %d, want %d", ErrWitness, c.TableLabel(i), traces[i].Width, t.Width)
 		case h == 0 || h&(h-1) != 0 || h > 1<<limits.LogHeight:
-			return fmt.Errorf("%w: table %q: %d rows, want a power of two up to 2^%d", ErrWitness, t.Name, h, limits.LogHeight)
+			return fmt.Errorf("%w: %s: %d rows, want a power of two up to 2^%d", ErrWitness, c.TableLabel(i), h, limits.LogHeight)
 		case t.PrepWidth > 0 && h != t.PrepHeight():
-			return fmt.Errorf("%w: table %q: %d rows, but its preprocessed columns have %d", ErrWitness, t.Name, h, t.PrepHeight())
+			return fmt.Errorf("%w: %s: %d rows, but its preprocessed columns have %d", ErrWitness, c.TableLabel(i), h, t.PrepHeight())
 		case len(publics[i]) != t.Publics:
-			return fmt.Errorf("%w: table %q: %d public values, want %d", ErrWitness, t.Name, len(publics[i]), t.Publics)
+			return fmt.Errorf("%w: %s: %d public values, want %d", ErrWitness, c.TableLabel(i), len(publics[i]), t.Publics)
 		}
 	}
 	return nil
@@ -137,6 +139,7 @@ func (w *witness) walkTable(table int, constraints bool, visit func(*message)) e
 			}
 		})
 		if failed != nil {
+			failed.SharedName = w.sharesName(table)
 			return failed
 		}
 		w.eachMessage(table, m, from, n, visit)

@@ -31,11 +31,11 @@ func (c *Circuit) CheckPeriodic(p Periodic, rows func(table int) int) error {
 	for i := range c.Tables {
 		t := &c.Tables[i]
 		if len(p.Of(i)) != t.Periodic {
-			return fmt.Errorf("%w: table %q has %d periodic columns, but %d are given", ErrPeriodic, t.Name, t.Periodic, len(p.Of(i)))
+			return fmt.Errorf("%w: %s has %d periodic columns, but %d are given", ErrPeriodic, c.TableLabel(i), t.Periodic, len(p.Of(i)))
 		}
 		for k, column := range p.Of(i) {
 			if n := len(column); n == 0 || n&(n-1) != 0 || n > rows(i) {
-				return fmt.Errorf("%w: table %q: column %d has period %d, want a power of two up to the height, %d", ErrPeriodic, t.Name, k, n, rows(i))
+				return fmt.Errorf("%w: %s: column %d has period %d, want a power of two up to the height, %d", ErrPeriodic, c.TableLabel(i), k, n, rows(i))
 			}
 		}
 	}

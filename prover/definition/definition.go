@@ -137,8 +137,8 @@ func (r *reader) body(accept func(*air.Circuit) error) (*system.System, error) {
 	}
 	limits := air.PackedLimits()
 	c := &air.Circuit{Field: scheme.ext.Base}
-	for range r.count("the tables", limits.Tables, tableBytes) {
-		c.Tables = append(c.Tables, r.table(&limits))
+	for i := range r.count("the tables", limits.Tables, tableBytes) {
+		c.Tables = append(c.Tables, r.table(i, &limits))
 	}
 	commitment := r.bytes("the preprocessed commitment", MaxBodyBytes)
 	if r.err != nil {
@@ -162,7 +162,7 @@ func (r *reader) body(accept func(*air.Circuit) error) (*system.System, error) {
 	}
 	for i := range c.Tables {
 		if t := &c.Tables[i]; t.PrepLogHeight+s.LogExtension(i) > c.Field.TwoAdicity() {
-			return nil, fmt.Errorf("%w: table %q: its LDE has more than the 2^%d rows that %s allows", ErrTooLarge, t.Name, c.Field.TwoAdicity(), c.Field.Name())
+			return nil, fmt.Errorf("%w: %s: its LDE has more than the 2^%d rows that %s allows", ErrTooLarge, c.TableLabel(i), c.Field.TwoAdicity(), c.Field.Name())
 		}
 	}
 	if n := ValuesBytes(s); n > MaxValuesBytes {

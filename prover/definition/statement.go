@@ -51,7 +51,7 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 	for i := 0; i < len(s.Circuit.Tables) && r.err == nil; i++ {
 		st.LogHeights = append(st.LogHeights, r.number("the log height of a table", limits.LogHeight))
 		st.Publics = append(st.Publics, r.elems(f, "the public values", limits.Publics))
-		st.Periodic = append(st.Periodic, r.periodic(f, &s.Circuit.Tables[i], &limits))
+		st.Periodic = append(st.Periodic, r.periodic(s.Circuit, i, &limits))
 	}
 	st.Start.Sponge = r.elems(f, "the sponge state", poseidon2.MaxWidth)
 	st.Start.Input = append([]byte(nil), r.bytes("the challenger's input", MaxStatementBytes)...)
@@ -92,10 +92,11 @@ func (r *reader) tableCount(file string, s *system.System) {
 	}
 }
 
-func (r *reader) periodic(f *field.Field, t *air.Table, limits *air.Limits) (columns [][]field.Elem) {
+func (r *reader) periodic(c *air.Circuit, i int, limits *air.Limits) (columns [][]field.Elem) {
+	f, t := c.Field, &c.Tables[i]
 	n := r.count("the periodic columns", limits.Width, field.WordBytes)
 	if r.err == nil && n != t.Periodic {
-		r.fail(ErrMismatch, "table %q has %d periodic columns in the statement, but %d in the definition", t.Name, n, t.Periodic)
+		r.fail(ErrMismatch, "%s has %d periodic columns in the statement, but %d in the definition", c.TableLabel(i), n, t.Periodic)
 	}
 	for i := 0; i < n && r.err == nil; i++ {
 		columns = append(columns, r.elems(f, "a periodic column", 1<<limits.LogHeight))

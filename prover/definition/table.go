@@ -79,7 +79,7 @@ func (w *writer) lookup(l *air.Lookup) {
 }
 
 // table reads a table. air.Circuit.Validate checks that its parts fit together.
-func (r *reader) table(limits *air.Limits) air.Table {
+func (r *reader) table(index int, limits *air.Limits) air.Table {
 	t := air.Table{Name: r.name("the name of a table"), Packed: true, MaxDegree: air.NoDegreeHint}
 	t.Width = r.number("the main columns", limits.Width)
 	t.Publics = r.number("the public values", limits.Publics)
@@ -87,7 +87,7 @@ func (r *reader) table(limits *air.Limits) air.Table {
 	t.PrepWidth = r.number("the preprocessed columns", limits.Width)
 	t.PrepLogHeight = r.number("the log height of the preprocessed columns", limits.LogHeight)
 	if t.PrepWidth == 0 && t.PrepLogHeight != 0 {
-		r.fail(ErrFile, "table %q has a preprocessed height, but no preprocessed columns", t.Name)
+		r.fail(ErrFile, "table %d (%q) has a preprocessed height, but no preprocessed columns", index, t.Name)
 	}
 	flags := r.choice("the flags of a table", opensMainNext|opensPrepNext)
 	t.MainNext, t.PrepNext = flags&opensMainNext != 0, flags&opensPrepNext != 0

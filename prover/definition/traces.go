@@ -106,7 +106,7 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 			for _, trace := range traces {
 				trace.Put()
 			}
-			return nil, fmt.Errorf("table %q: %w", t.Name, err)
+			return nil, fmt.Errorf("%s: %w", s.Circuit.TableLabel(i), err)
 		}
 	}
 	return traces, nil
@@ -143,9 +143,9 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 		switch {
 		case r.err != nil:
 		case logHeight != uint32(h) || width != uint32(t.Width):
-			r.fail(ErrMismatch, "table %q has 2^%d rows of %d columns in the traces, but 2^%d of %d in the statement and the definition", t.Name, logHeight, width, h, t.Width)
+			r.fail(ErrMismatch, "%s has 2^%d rows of %d columns in the traces, but 2^%d of %d in the statement and the definition", s.Circuit.TableLabel(i), logHeight, width, h, t.Width)
 		case offset%field.WordBytes != 0 || offset < end || offset-end >= Alignment:
-			r.fail(ErrFile, "table %q has offset %d, want a multiple of 4 from %d to %d", t.Name, offset, end, end+Alignment-1)
+			r.fail(ErrFile, "%s has offset %d, want a multiple of 4 from %d to %d", s.Circuit.TableLabel(i), offset, end, end+Alignment-1)
 		}
 		offsets, end = append(offsets, int64(offset)), offset+uint64(field.WordBytes*t.Width)<<h
 	}

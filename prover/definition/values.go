@@ -73,7 +73,7 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 		return nil, err
 	}
 	if !reduced(s.Ext.Base, values) {
-		return nil, fmt.Errorf("%w: table %q: a preprocessed word is not below the modulus", ErrFile, s.Circuit.Tables[table].Name)
+		return nil, fmt.Errorf("%w: %s: a preprocessed word is not below the modulus", ErrFile, s.Circuit.TableLabel(table))
 	}
 	return values, nil
 }

@@ -105,7 +105,7 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 	s := c.Sys
 	err := s.Circuit.Locate(traces, st.Publics, st.Periodic, stop)
 	if unbalanced, ok := errors.AsType[*air.BalanceError](err); ok {
-		return &BusError{Bus: unbalanced.Bus, Table: unbalanced.Table, TableIndex: unbalanced.TableIndex, Row: unbalanced.Row}
+		return &BusError{Bus: unbalanced.Bus, Table: unbalanced.Table, TableIndex: unbalanced.TableIndex, Row: unbalanced.Row, SharedName: unbalanced.SharedName}
 	}
 	if err != nil {
 		return err
@@ -117,8 +117,8 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 			periods = append(periods, len(column))
 		}
 		if least := layout.LeastLogChunks(t, st.LogHeights[i], s.LogMasking(), periods); least > layout.LogChunks {
-			return fmt.Errorf("%w: table %q has %d quotient chunks, but its constraints need %d; raise or remove its degree hint",
-				ErrTooFewChunks, t.Name, 1<<layout.LogChunks, 1<<least)
+			return fmt.Errorf("%w: %s has %d quotient chunks, but its constraints need %d; raise or remove its degree hint",
+				ErrTooFewChunks, s.Circuit.TableLabel(i), 1<<layout.LogChunks, 1<<least)
 		}
 	}
 	return nil
@@ -134,10 +134,15 @@ type BusError struct {
 	Table      string // where the unbalanced message first occurs
 	TableIndex int
 	Row        int
+	SharedName bool // another table has the same name, so the text includes TableIndex
 }
 
 func (e *BusError) Error() string {
-	return fmt.Sprintf("%v: bus %q is not balanced: the message of table %q, row %d, is not received as often as it is sent", air.ErrWitness, e.Bus, e.Table, e.Row)
+	text := fmt.Sprintf("bus %q is not balanced: the message of table %q, row %d, is not received as often as it is sent", e.Bus, e.Table, e.Row)
+	if e.SharedName {
+		text = fmt.Sprintf("table %d of the batch: %s", e.TableIndex, text)
+	}
+	return fmt.Sprintf("%v: %s", air.ErrWitness, text)
 }
 
 // Unwrap makes errors.Is(err, air.ErrWitness) hold.

@@ -44,7 +44,7 @@ func (p *participant[T]) makeLookups() error {
 			table(k)
 		}
 		if errs[k] != nil {
-			return fmt.Errorf("%w: table %q", errs[k], s.Circuit.Tables[i].Name)
+			return fmt.Errorf("%w: %s", errs[k], s.Circuit.TableLabel(i))
 		}
 	}
 	return nil

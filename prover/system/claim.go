@@ -45,7 +45,7 @@ func (s Typed[T]) PointAt(zeta T, logHeights []int) (*ZetaPointOf[T], error) {
 	for i, h := range logHeights {
 		sel, ok := selectorsIn(x, s.Ext.Base, h, zeta)
 		if !ok {
-			return nil, fmt.Errorf("%w: table %q", ErrZeta, s.Circuit.Tables[i].Name)
+			return nil, fmt.Errorf("%w: %s", ErrZeta, s.Circuit.TableLabel(i))
 		}
 		p.selectors = append(p.selectors, sel)
 	}
@@ -59,7 +59,7 @@ func (s Typed[T]) CheckClaim(c *ClaimOf[T]) error {
 	x := s.Evaluator()
 	for i := range s.Circuit.Tables {
 		if !x.Vanishes(s.Defect(c, i)) {
-			return fmt.Errorf("%w: table %q", ErrConstraints, s.Circuit.Tables[i].Name)
+			return fmt.Errorf("%w: %s", ErrConstraints, s.Circuit.TableLabel(i))
 		}
 	}
 	var sum T

@@ -88,7 +88,7 @@ func (s *System) validateHiding() error {
 	for i := range s.Circuit.Tables {
 		// The masks of the chunks add up to zero, so a single chunk would have no mask.
 		if t := &s.Circuit.Tables[i]; t.LogChunks == 0 {
-			return fmt.Errorf("%w: table %q has one quotient chunk, but needs at least two", ErrHiding, t.Name)
+			return fmt.Errorf("%w: %s has one quotient chunk, but needs at least two", ErrHiding, s.Circuit.TableLabel(i))
 		}
 	}
 	return nil
@@ -108,12 +108,12 @@ type Salts [][]field.Elem
 
 // shortTableError refuses a table that has fewer rows than LeastHidingRows.
 type shortTableError struct {
-	table                string
+	table                string // from TableLabel
 	rows, least, queries int
 }
 
 func (e *shortTableError) Error() string {
-	return fmt.Sprintf("%v: table %q has %d rows, but %d queries need at least %d", ErrHiding, e.table, e.rows, e.queries, e.least)
+	return fmt.Sprintf("%v: %s has %d rows, but %d queries need at least %d", ErrHiding, e.table, e.rows, e.queries, e.least)
 }
 
 func (e *shortTableError) Unwrap() []error { return []error{ErrHiding, ErrHeights} }

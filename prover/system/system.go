@@ -59,8 +59,8 @@ func New(c *air.Circuit, x *field.Ext, hash merkle.Kind, p fri.Params, seed []fi
 	s := &System{Circuit: c, Ext: x, Hash: hash, FRI: p, Seed: seed, Layout: lookup.New(c)}
 	for i := range s.Layout.Tables {
 		if lc := s.Layout.Tables[i].LogChunks; lc > p.LogBlowup {
-			return nil, fmt.Errorf("%w: table %q needs 2^%d chunks, but fri.log_blowup is %d; lower the degree or raise the blow-up",
-				ErrQuotientDegree, c.Tables[i].Name, lc, p.LogBlowup)
+			return nil, fmt.Errorf("%w: %s needs 2^%d chunks, but fri.log_blowup is %d; lower the degree or raise the blow-up",
+				ErrQuotientDegree, c.TableLabel(i), lc, p.LogBlowup)
 		}
 	}
 	return s, nil
@@ -147,15 +147,15 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 		t, top := &s.Circuit.Tables[i], logDomain-s.LogExtension(i)
 		switch {
 		case h < 0 || h > top:
-			return fmt.Errorf("%w: table %q: 2^%d rows, but the limit is 2^%d", ErrHeights, t.Name, h, top)
+			return fmt.Errorf("%w: %s: 2^%d rows, but the limit is 2^%d", ErrHeights, s.Circuit.TableLabel(i), h, top)
 		case 1<<h < s.LeastHidingRows(i):
-			return &shortTableError{t.Name, 1 << h, s.LeastHidingRows(i), s.FRI.NumQueries}
+			return &shortTableError{s.Circuit.TableLabel(i), 1 << h, s.LeastHidingRows(i), s.FRI.NumQueries}
 		case h < least && (belowCap || s.Hides() && t.PrepWidth > 0):
-			return fmt.Errorf("%w: table %q: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, t.Name, h, least, s.FRI.CapHeight)
+			return fmt.Errorf("%w: %s: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, s.Circuit.TableLabel(i), h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
-			return fmt.Errorf("%w: table %q: 2^%d rows, but its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())
+			return fmt.Errorf("%w: %s: 2^%d rows, but its preprocessed columns have %d", ErrHeights, s.Circuit.TableLabel(i), h, t.PrepHeight())
 		case s.FRI.LogFinalPolyLen > 0 && h+s.LogMasking() <= s.FRI.LogFinalPolyLen:
-			return fmt.Errorf("%w: table %q: 2^%d rows, need more than the final polynomial's 2^%d coefficients", ErrHeights, t.Name, h, s.FRI.LogFinalPolyLen)
+			return fmt.Errorf("%w: %s: 2^%d rows, need more than the final polynomial's 2^%d coefficients", ErrHeights, s.Circuit.TableLabel(i), h, s.FRI.LogFinalPolyLen)
 		}
 	}
 	return s.Layout.CheckHeights(s.Circuit.Field, logHeights)
@@ -179,7 +179,7 @@ func (s *System) CheckPublics(publics [][]field.Elem) error {
 	}
 	for i, p := range publics {
 		if t := &s.Circuit.Tables[i]; len(p) != t.Publics {
-			return fmt.Errorf("%w: table %q: %d, want %d", ErrPublics, t.Name, len(p), t.Publics)
+			return fmt.Errorf("%w: %s: %d, want %d", ErrPublics, s.Circuit.TableLabel(i), len(p), t.Publics)
 		}
 	}
 	return nil

@@ -153,7 +153,7 @@ func (v *verification[T]) checkShape() error {
 	}
 	for i, h := range v.st.LogHeights {
 		if h += v.LogMasking(); p.DegreeBits[i] != uint64(h) {
-			return fmt.Errorf("%w: table %q: 2^%d rows, want 2^%d", ErrDegreeBits, v.Circuit.Tables[i].Name, p.DegreeBits[i], h)
+			return fmt.Errorf("%w: %s: 2^%d rows, want 2^%d", ErrDegreeBits, v.Circuit.TableLabel(i), p.DegreeBits[i], h)
 		}
 	}
 	if (p.Permutation != nil) != v.Circuit.HasLookups() || (p.Random != nil) != v.Hides() {
@@ -167,7 +167,7 @@ func (v *verification[T]) checkShape() error {
 	}
 	for i := range v.Circuit.Tables {
 		if err := v.checkOpened(i); err != nil {
-			return fmt.Errorf("%w (table %q)", err, v.Circuit.Tables[i].Name)
+			return fmt.Errorf("%w (%s)", err, v.Circuit.TableLabel(i))
 		}
 	}
 	return v.checkCodewords()

@@ -80,8 +80,8 @@ func failure(id uint64, u Usage, err error) *Failed {
 	return f
 }
 
-// violationOf returns the place that an error names, or nil. It omits the table's position, so that a
-// hiding job reveals no more than the text of the error.
+// violationOf returns the place that an error names, or nil. It reveals no more about a hiding job than the
+// text of the error.
 func violationOf(err error) *rppv1.Violation {
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
 		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Constraint: uint32(e.Constraint)}

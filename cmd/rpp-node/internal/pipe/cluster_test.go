@@ -23,10 +23,13 @@ func TestReasonOfAFailedJob(t *testing.T) {
 		&air.ConstraintError{Table: odd, TableIndex: 1, Constraint: 3, Row: 70}: {Table: odd, Constraint: 3, Row: 70},
 		&air.ConstraintError{Table: "twin", TableIndex: unknown, Row: 9}:        {Table: "twin", Row: 9},
 		&proving.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4}:     {Table: odd, Row: 4, Unbalanced: true, Bus: `"wire"`},
+
+		&air.ConstraintError{Table: "twin", TableIndex: 2, Row: 9, SharedName: true}: {Table: "twin", Row: 9},
+		&proving.BusError{Bus: "wire", Table: "twin", Row: 4, SharedName: true}:      {Table: "twin", Row: 4, Unbalanced: true, Bus: "wire"},
 	} {
 		stored := &rppv1.Job{Code: string(fault.CodeInvalidWitness), Reason: "on worker-1/0: " + want.Error()}
 		for _, job := range []*rppv1.Job{{Violation: v}, stored} {
-			if got := unsatisfied(jobspec.ViolationOf(job), tables); !reflect.DeepEqual(got, want) {
+			if got := unsatisfied(jobspec.ViolationOf(job), stored.Reason, tables); !reflect.DeepEqual(got, want) {
 				t.Errorf("got %#v, want %#v", got, want)
 			}
 		}

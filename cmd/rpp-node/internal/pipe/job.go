@@ -264,5 +264,5 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 			}
 		}
 	}
-	return unsatisfied(violation, tables)
+	return unsatisfied(violation, job.Reason, tables)
 }

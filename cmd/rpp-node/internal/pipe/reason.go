@@ -3,7 +3,9 @@ package pipe
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"unicode"
 	"unicode/utf8"
 
@@ -14,17 +16,25 @@ import (
 	"rpp-node/prover/proving"
 )
 
-// unsatisfied turns a job's violation into the error of local mode. The table's position is unknown
-// unless exactly one of the tables has the name in the violation.
-func unsatisfied(v *rppv1.Violation, tables []string) error {
-	position := slices.Index(tables, v.Table)
+// storedIndex matches the index that a job's reason gives, before any name, for a table with a shared name.
+var storedIndex = regexp.MustCompile(`^[^"]*: table (\d+) of the batch: `)
+
+// unsatisfied turns a job's violation and reason into the error of local mode. Workers of version 0.3.0
+// omit the index from the reason, so the index of a table with a shared name can be unknown.
+func unsatisfied(v *rppv1.Violation, reason string, tables []string) error {
+	position, shared := slices.Index(tables, v.Table), false
 	if position < 0 || slices.Contains(tables[position+1:], v.Table) {
 		position = unknown
 	}
-	if v.Unbalanced {
-		return &proving.BusError{Bus: v.Bus, Table: v.Table, TableIndex: position, Row: int(v.Row)}
+	if m := storedIndex.FindStringSubmatch(reason); m != nil {
+		if i, err := strconv.Atoi(m[1]); err == nil && i < len(tables) && tables[i] == v.Table {
+			position, shared = i, true
+		}
 	}
-	return &air.ConstraintError{Table: v.Table, TableIndex: position, Constraint: int(v.Constraint), Row: int(v.Row)}
+	if v.Unbalanced {
+		return &proving.BusError{Bus: v.Bus, Table: v.Table, TableIndex: position, Row: int(v.Row), SharedName: shared}
+	}
+	return &air.ConstraintError{Table: v.Table, TableIndex: position, Constraint: int(v.Constraint), Row: int(v.Row), SharedName: shared}
 }
 
 // classifyRemote returns the class, the message and the remedy of an error that concerns the cluster.
