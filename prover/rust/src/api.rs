@@ -97,7 +97,7 @@ macro_rules! declare {
             $(SC::Challenger: $challenger,)?
             A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
         {
-            let call = Uni { config, air, trace: &trace, public_values, preprocessed };
+            let call = Uni { config, air, trace: &trace, public_values, preprocessed, reading: Default::default() };
             match driver::offer(&call) {
                 Ok(proof) => {
                     release(trace.values);
@@ -153,7 +153,7 @@ macro_rules! declare {
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
         {
-            let call = Batch { config, instances, prover_data };
+            let call = Batch { config, instances, prover_data, reading: Default::default() };
             driver::offer(&call).map($success).unwrap_or_else(|fallback| {
                 let output = p3::batch_stark::prove_batch(config, instances, prover_data);
                 $finish(fallback, output, &|proof| call.verify(proof).is_ok())
@@ -285,7 +285,7 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
             {
-                let call = Uni { config, air, trace, public_values, preprocessed };
+                let call = Uni { config, air, trace, public_values, preprocessed, reading: Default::default() };
                 driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
@@ -319,7 +319,7 @@ macro_rules! declare {
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
             {
-                let call = Batch { config, instances, prover_data };
+                let call = Batch { config, instances, prover_data, reading: Default::default() };
                 driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
@@ -386,7 +386,7 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
             {
-                let call = Uni { config, air, trace, public_values, preprocessed };
+                let call = Uni { config, air, trace, public_values, preprocessed, reading: Default::default() };
                 let (key, public_values) = (call.verifier_key(), public_values.to_vec());
                 let verify = move |proof: &Proof<SC>| {
                     verify_with_preprocessed(config, air, proof, &public_values, key.as_ref())
@@ -416,7 +416,7 @@ macro_rules! declare {
                     + Clone
                     + 'a,
             {
-                let call = Batch { config, instances, prover_data };
+                let call = Batch { config, instances, prover_data, reading: Default::default() };
                 let (airs, public_values) = call.verifier_inputs();
                 let verify = move |proof: &BatchProof<SC>| {
                     verify_batch(config, &airs, proof, &public_values, &prover_data.common)

@@ -7,6 +7,7 @@ use serde::de::DeserializeOwned;
 
 use crate::Error;
 use crate::format::definition::{Circuit, Encoded, Outline, encode};
+use crate::reading::{Accuracy, Reading};
 
 /// The arguments of a call. The driver uses them as a trait object, so it is compiled only once.
 pub(crate) trait Call {
@@ -21,6 +22,9 @@ pub(crate) trait Call {
 
     /// Returns the salts of each preprocessed matrix. The Merkle trees must have salts.
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error>;
+
+    /// Returns the reading of the PCS that the other methods share.
+    fn reading(&self) -> &Reading;
 
     /// Returns the size of the current rayon pool, if Plonky3 was built to use one.
     fn pool_size(&self) -> Option<usize>;
@@ -39,6 +43,26 @@ pub(crate) trait Verified: Call {
 
 /// Upstream's verifier, together with the caller's configuration, AIRs and public values.
 pub(crate) type Verifier<'a, P> = dyn Fn(&P) -> Result<(), String> + 'a;
+
+/// Runs an attempt that ends with upstream's verifier. If the attempt fails and has used a stale
+/// reading of the PCS, it is repeated once.
+pub(crate) fn retry_if_stale<P>(
+    call: &dyn Call,
+    attempt: &mut dyn FnMut() -> Result<P, Error>,
+) -> Result<P, Error> {
+    let read = |accuracy| {
+        call.reading().require(accuracy);
+        // The attempt reports any error.
+        let _ = call.outline();
+        call.reading().latest()
+    };
+    let used = read(Accuracy::Verifiable);
+    match attempt() {
+        Err(error @ (Error::Unavailable { .. } | Error::Cancelled { .. })) => Err(error),
+        Err(_) if read(Accuracy::Exact) != used => attempt(),
+        result => result,
+    }
+}
 
 /// Returns the body of the definition and the statement.
 pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, Error> {
@@ -74,7 +98,9 @@ pub(crate) fn preprocessed_values(
 
     let parameters = &outline.parameters;
     if parameters.salt() > 0 {
-        let salts = call.preprocessed_salts()?;
+        // Upstream panics unless the parameters are those of the prover's data.
+        call.reading().require(Accuracy::Exact);
+        let salts = guarded(|| call.preprocessed_salts()).unwrap_or(Ok(Vec::new()))?;
         let expected = shapes.map(|(_, shape)| {
             let log_rows = parameters.log_blowup.saturating_add(shape.log_height + 1);
             (parameters.salt() as usize).checked_shl(log_rows)

@@ -3,27 +3,39 @@
 //! Plonky3 keeps FRI parameters, cap heights and round constants in private fields without
 //! accessors, so their `Debug` text is the only way to them. A misreading cannot give an invalid
 //! proof, because upstream's verifier checks every proof with the real configuration.
+//!
+//! Only the wanted numbers are kept, and no error quotes the text, which includes the generators.
 
-use std::fmt::{self, Write};
-use std::mem::ManuallyDrop;
+use std::fmt::{self, Debug, Write};
 
 use crate::Error;
 
 /// The numbers of the wanted fields, in the order of the text.
+#[derive(Default, PartialEq)]
 pub(crate) struct Fields(Vec<(&'static str, Vec<u32>)>);
 
 impl Fields {
     /// Collects the numbers that stand between the name of a wanted field and the next name.
-    pub(crate) fn read(text: fmt::Arguments<'_>, wanted: &[&'static str]) -> Self {
+    pub(crate) fn read(value: &dyn Debug, wanted: &[&'static str]) -> Self {
+        // If the value's own formatting fails, the caller notices that fields are missing.
+        Self::read_within(value, wanted, usize::MAX).unwrap_or_default()
+    }
+
+    /// Is like `read`, but gives up if more than `limit` numbers precede the first wanted field.
+    pub(crate) fn read_within(
+        value: &dyn Debug,
+        wanted: &[&'static str],
+        limit: usize,
+    ) -> Option<Self> {
         let mut reader = Reader {
             wanted,
+            limit,
             word: Vec::new(),
             keeping: false,
             kept: Vec::new(),
         };
-        // The reader never fails. A text that ends early lacks fields, which the caller notices.
-        let _ = write!(reader, "{text} ");
-        Self(reader.kept)
+        write!(reader, "{value:?} ").ok()?;
+        Some(Self(reader.kept))
     }
 
     /// Returns the numbers of a field that must occur `N` times.
@@ -56,6 +68,8 @@ fn unreadable(name: &str) -> Error {
 
 struct Reader<'a> {
     wanted: &'a [&'static str],
+    /// How many more numbers may precede the first wanted field.
+    limit: usize,
     /// The name or number that is being read. It can arrive in several pieces.
     word: Vec<u8>,
     keeping: bool,
@@ -85,40 +99,26 @@ impl Reader<'_> {
 
 impl Write for Reader<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
+        // Long lists arrive as numbers and separators in turn. Unwanted lists need no scan.
+        if !self.keeping && self.word.is_empty() {
+            match text.as_bytes() {
+                [b',', b' '] => return Ok(()),
+                [b'0'..=b'9', ..] => {
+                    let cost = usize::from(self.kept.is_empty());
+                    self.limit = self.limit.checked_sub(cost).ok_or(fmt::Error)?;
+                    return Ok(());
+                }
+                _ => {}
+            }
+        }
         for byte in text.bytes() {
             if byte.is_ascii_alphanumeric() || byte == b'_' {
-                // No name starts with a digit, so unwanted numbers need not be collected.
-                if self.keeping || !self.word.is_empty() || !byte.is_ascii_digit() {
-                    self.word.push(byte);
-                }
+                self.word.push(byte);
             } else if !self.word.is_empty() {
                 self.end_word(byte);
             }
         }
         Ok(())
-    }
-}
-
-/// Shows nothing of a value. Views are never dropped, so no code for that is compiled.
-#[repr(transparent)]
-pub(crate) struct Hidden<T>(ManuallyDrop<T>);
-
-impl<T> fmt::Debug for Hidden<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("..")
-    }
-}
-
-/// Shows a value, unless the format is the brief one, `{:.0?}`.
-#[repr(transparent)]
-pub(crate) struct Detail<T>(ManuallyDrop<T>);
-
-impl<T: fmt::Debug> fmt::Debug for Detail<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match f.precision() {
-            Some(0) => f.write_str(".."),
-            _ => T::fmt(&self.0, f),
-        }
     }
 }
 
@@ -131,8 +131,8 @@ mod tests {
     #[derive(Debug)]
     #[expect(dead_code, reason = "the fields are read through their text")]
     struct Sample {
-        cache: Hidden<[u32; 1]>,
-        rows: Detail<[[u32; 2]; 2]>,
+        cache: [u32; 0],
+        rows: [[u32; 2]; 2],
         marker: PhantomData<[u8; 32]>,
         skipped: u32,
         size: u64,
@@ -140,8 +140,8 @@ mod tests {
 
     fn sample(size: u64) -> Sample {
         Sample {
-            cache: Hidden(ManuallyDrop::new([9])),
-            rows: Detail(ManuallyDrop::new([[1, 20], [0, 4]])),
+            cache: [],
+            rows: [[1, 20], [0, 4]],
             marker: PhantomData,
             skipped: 5,
             size,
@@ -152,7 +152,7 @@ mod tests {
 
     #[test]
     fn wanted_fields_are_read() {
-        let fields = Fields::read(format_args!("{:?}", (sample(7), sample(1 << 40))), WANTED);
+        let fields = Fields::read(&(sample(7), sample(1 << 40)), WANTED);
         assert_eq!(fields.lists("rows"), Ok([&[1, 20, 0, 4][..]; 2]));
         assert_eq!(fields.lists("cache"), Ok([&[][..]; 2]));
         assert_eq!(fields.numbers("size"), Ok([7, u32::MAX]));
@@ -161,9 +161,9 @@ mod tests {
     }
 
     #[test]
-    fn the_brief_format_leaves_out_details() {
-        let fields = Fields::read(format_args!("{:.0?}", sample(7)), WANTED);
-        assert_eq!(fields.lists("rows"), Ok([&[][..]]));
-        assert_eq!(fields.number("size"), Ok(7));
+    fn only_numbers_before_the_first_wanted_field_count_for_the_limit() {
+        let read = |limit| Fields::read_within(&([8, 9], sample(7)), WANTED, limit);
+        assert!(read(1).is_none());
+        assert_eq!(read(2).unwrap().number("size"), Ok(7));
     }
 }

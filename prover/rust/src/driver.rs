@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
-use crate::call::{Call, Verified, Verifier, accept};
+use crate::call::{Call, Verified, Verifier, accept, retry_if_stale};
 use crate::dump::Dump;
 use crate::fallback::Fallback;
 use crate::limits::{Deadline, Limits};
 use crate::pending::{Pending, Source};
+use crate::reading::Accuracy;
 use crate::replay::Replay;
 use crate::settings::{self, FallbackMode};
 use crate::statistics::{Outcome, record};
@@ -73,6 +74,8 @@ pub(crate) fn submit<'a, P>(
 ) -> Result<Pending<'a, P>, Error> {
     let _span = tracing::info_span!("submit to rpp-node").entered();
     let deadline = &limits.begin();
+    // The proof is verified too late for a second attempt.
+    call.reading().require(Accuracy::Exact);
     let dump = Dump::write(call);
     let (outline, threads) = (call.outline()?, engine_threads(call));
     let source = match cluster {
@@ -93,11 +96,17 @@ fn prove<C: Verified>(
     deadline: &Deadline,
 ) -> Result<C::Proof, Error> {
     let _span = tracing::info_span!("prove with rpp-node").entered();
-    let bytes = unverified_proof(call, cluster, replay, deadline)?;
-    if let Some(dump) = dump.take() {
-        dump.add_proof(&bytes);
+    if cluster.is_some() {
+        // A stale reading would register a circuit that the caller does not have.
+        call.reading().require(Accuracy::Exact);
     }
-    let proof = accept(&bytes, &|proof| call.verify(proof))?;
+    let proof = retry_if_stale(call, &mut || {
+        let bytes = unverified_proof(call, cluster, replay, deadline)?;
+        if let Some(dump) = dump.take() {
+            dump.add_proof(&bytes);
+        }
+        accept(&bytes, &|proof| call.verify(proof))
+    })?;
     record(cluster.map_or(Outcome::Engine, |_| Outcome::Cluster));
     Ok(proof)
 }

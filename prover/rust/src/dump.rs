@@ -11,6 +11,7 @@ use crate::call::{Call, export, preprocessed_values};
 use crate::engine::check_file_size;
 use crate::format::as_bytes;
 use crate::format::traces::Traces;
+use crate::reading::Accuracy;
 use crate::{settings, warning};
 
 /// The files of one call.
@@ -46,6 +47,7 @@ impl Dump {
     }
 
     fn try_write(call: &dyn Call, directory: &Path) -> Result<Self, Box<dyn std::error::Error>> {
+        call.reading().require(Accuracy::Exact);
         let outline = call.outline()?;
         let encoded = export(call, &outline)?;
         let values = preprocessed_values(call, &outline)?;

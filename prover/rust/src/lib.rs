@@ -186,17 +186,19 @@ mod dump;
     path = "engine/absent.rs"
 )]
 mod engine;
+mod erased;
 mod error;
 mod fallback;
 mod format;
 mod limits;
 mod pending;
+mod reading;
 mod replay;
 mod settings;
 mod statistics;
 mod threshold;
 mod type_names;
-mod viewer;
+mod unsupported;
 mod warning;
 
 #[cfg(feature = "v07")]

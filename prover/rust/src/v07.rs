@@ -7,6 +7,8 @@
 mod api;
 #[path = "release/batch.rs"]
 mod batch;
+#[path = "release/bowers.rs"]
+mod bowers;
 #[path = "release/config.rs"]
 mod config;
 #[path = "release/expressions.rs"]

@@ -6,6 +6,8 @@
 mod api;
 #[path = "release/batch.rs"]
 mod batch;
+#[path = "release/bowers.rs"]
+mod bowers;
 #[path = "release/config.rs"]
 mod config;
 #[path = "release/expressions.rs"]
@@ -18,6 +20,8 @@ mod known;
 mod p3;
 #[path = "release/pcs.rs"]
 mod pcs;
+#[path = "release/salts.rs"]
+mod salts;
 #[path = "release/table.rs"]
 mod table;
 #[path = "release/uni.rs"]

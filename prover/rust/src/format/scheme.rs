@@ -48,7 +48,7 @@ pub(crate) enum Kind {
     Uni = 1,
 }
 
-/// The part of a configuration that takes about a microsecond to read.
+/// The part of a configuration that decides the cost of a proof.
 #[derive(Clone, Debug)]
 pub(crate) struct Parameters {
     pub format: u32,

@@ -8,6 +8,7 @@ use p3::field::PrimeField;
 use p3::lookup::folder::{ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups};
 
 use super::p3;
+use crate::format::scheme::Prime;
 
 crate::api::declare! {
     uni_output: Proof<SC>,
@@ -30,4 +31,10 @@ pub(super) fn outer_grinding<SC: StarkGenericConfig>(_: &SC) -> [usize; 2] {
 /// Reports whether the AIR asks the prover to bind cells to public values, which upstream refuses.
 pub(super) fn has_boundary_io<F>(_: &impl BaseAir<F>) -> bool {
     false
+}
+
+/// Reports at compile time whether a configuration can be over the given field. The bounds of this
+/// release do not reveal the modulus.
+pub(super) const fn may_have_field<SC: StarkGenericConfig>(_: Prime) -> bool {
+    size_of::<Val<SC>>() == size_of::<u32>()
 }

@@ -14,6 +14,7 @@ use serde::Serialize;
 
 use super::p3;
 use crate::fallback::Fallback;
+use crate::format::scheme::Prime;
 
 crate::api::declare! {
     uni_output: Result<Proof<SC>, ProvingError<PcsProverError<SC>>>,
@@ -69,4 +70,9 @@ pub(super) fn outer_grinding<SC: StarkGenericConfig>(config: &SC) -> [usize; 2] 
 /// Reports whether the AIR asks the prover to bind cells to public values, which upstream refuses.
 pub(super) fn has_boundary_io<F>(air: &impl BaseAir<F>) -> bool {
     !air.public_boundary_io().is_empty()
+}
+
+/// Reports at compile time whether a configuration can be over the given field.
+pub(super) const fn may_have_field<SC: StarkGenericConfig>(prime: Prime) -> bool {
+    <Val<SC> as PrimeField64>::ORDER_U64 == prime as u64
 }

@@ -12,15 +12,18 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::table::{Arguments, Constraints, encode_commitment};
 use super::{config, hiding, p3};
 use crate::Error;
-use crate::call::Call;
+use crate::call::{Call, guarded};
+use crate::erased::Erased;
 use crate::format::definition::{Circuit, Outline, Table};
 use crate::format::scheme::Kind;
+use crate::reading::Reading;
 
 /// The arguments of `prove_batch`.
 pub(super) struct Batch<'a, SC: StarkGenericConfig, A> {
     pub config: &'a SC,
     pub instances: &'a [StarkInstance<'a, SC, A>],
     pub prover_data: &'a ProverData<SC>,
+    pub reading: Reading,
 }
 
 impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
@@ -78,7 +81,7 @@ where
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
     fn outline(&self) -> Result<Outline<'_>, Error> {
-        let parameters = config::parameters(self.config, Kind::Batch)?;
+        let parameters = config::parameters(self.config, &self.reading, Kind::Batch)?;
         self.check_prover_data()?;
         let shapes = (0..self.instances.len()).map(|i| self.table(i).shape(&parameters));
         let shapes = shapes.collect::<Result<_, _>>()?;
@@ -87,10 +90,14 @@ where
 
     fn circuit(&self) -> Result<Circuit, Error> {
         let is_zk = self.config.is_zk();
-        let tables = (0..self.instances.len()).map(|i| export::<SC, A>(&self.table(i), is_zk));
+        let tables = (0..self.instances.len()).map(|i| {
+            guarded(|| export::<SC, A>(&self.table(i), is_zk)).map_err(|panic| {
+                Error::invalid(format!("table {i}: evaluating the AIR panicked: {panic}"))
+            })?
+        });
         let preprocessed = self.prover_data.common.preprocessed.as_ref();
         Ok(Circuit {
-            hashing: config::hashing(self.config)?,
+            hashing: config::hashing(self.config, &self.reading)?,
             tables: tables.collect::<Result<_, _>>()?,
             commitment: encode_commitment(preprocessed.map(|global| &global.commitment))?,
         })
@@ -101,8 +108,14 @@ where
     }
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
+        let parameters = self.outline()?.parameters;
+        let salts = |data| hiding::salts::<SC>(Erased::new(data), &parameters);
         let data = &self.prover_data.prover_only.preprocessed_prover_data;
-        data.as_ref().map_or(Ok(Vec::new()), hiding::salts)
+        data.as_ref().map_or(Ok(Vec::new()), salts)
+    }
+
+    fn reading(&self) -> &Reading {
+        &self.reading
     }
 
     fn pool_size(&self) -> Option<usize> {

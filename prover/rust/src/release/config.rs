@@ -1,26 +1,29 @@
-//! Reads the caller's configuration. Every call reads it anew, so nothing can be stale.
+//! Reads the caller's configuration.
 
 use std::any::{Any, TypeId};
 use std::fmt::Debug;
 use std::ops::Range;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use p3::baby_bear::{default_babybear_poseidon2_16, default_babybear_poseidon2_24};
 use p3::koala_bear::{default_koalabear_poseidon2_16, default_koalabear_poseidon2_24};
 use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
-use p3::uni_stark::{StarkGenericConfig, Val};
+use p3::uni_stark::StarkGenericConfig;
 
 use super::api::{FORMAT, outer_grinding};
-use super::known::{Known, Type, recognise};
+use super::known::{Known, recognise};
 use super::p3;
 use crate::debug_text::Fields;
+use crate::erased::Erased;
 use crate::format::scheme::{
     Challenger, Grinding, Hashing, Hiding, Kind, Parameters, Permutation, Prime, Suite, Transcript,
 };
 use crate::format::{as_bytes, saturate};
+use crate::reading::{Accuracy, Reading, Source};
 use crate::{Error, warning};
 
-const FRI_FIELDS: &[&str] = &[
+/// The fields of a PCS and of a challenger that a proof depends on.
+const FIELDS: &[&str] = &[
     "log_blowup",
     "log_final_poly_len",
     "max_log_arity",
@@ -29,9 +32,6 @@ const FRI_FIELDS: &[&str] = &[
     "commit_proof_of_work_bits",
     "query_proof_of_work_bits",
     "num_random_codewords",
-];
-
-const HASH_FIELDS: &[&str] = &[
     "cap_height",
     "initial",
     "internal_constants",
@@ -41,36 +41,29 @@ const HASH_FIELDS: &[&str] = &[
     "output_buffer",
 ];
 
-fn known<SC: StarkGenericConfig>() -> Result<Known, Error> {
-    recognise(
-        Type::of::<Val<SC>>(),
-        Type::of::<SC::Challenge>(),
-        Type::of::<SC::Pcs>(),
-        Type::of::<SC::Challenger>(),
-    )
-}
-
 /// Recognises a configuration and reads its numbers.
 pub(super) fn parameters<SC: StarkGenericConfig>(
     config: &SC,
+    reading: &Reading,
     kind: Kind,
 ) -> Result<Parameters, Error> {
-    let known = known::<SC>()?;
-    if config.is_zk() != usize::from(known.pcs.salt.is_some()) {
+    let known = recognise(config)?;
+    if config.is_zk() != usize::from(known.salt.is_some()) {
         return Err(Error::unsupported(
             "a configuration whose `is_zk` contradicts its PCS is not supported",
         ));
     }
-    let pcs = known.pcs.viewer.view(config.pcs());
-    read_parameters(&known, pcs, kind, outer_grinding(config))
+    read_parameters(&known, reading, kind, outer_grinding(config))
 }
 
 /// Reads the cap heights, the round constants and the start of the transcript.
-pub(super) fn hashing<SC: StarkGenericConfig>(config: &SC) -> Result<Hashing, Error> {
-    let known = known::<SC>()?;
+pub(super) fn hashing<SC: StarkGenericConfig>(
+    config: &SC,
+    reading: &Reading,
+) -> Result<Hashing, Error> {
+    let known = recognise(config)?;
     let challenger = config.initialise_challenger();
-    let pcs = known.pcs.viewer.view(config.pcs());
-    read_hashing(&known, pcs, known.challenger_viewer.view(&challenger))
+    read_hashing(&known, reading, Erased::new(&challenger))
 }
 
 /// Returns the size of the current rayon pool, if upstream's feature `parallel` is on.
@@ -80,15 +73,28 @@ pub(super) fn pool_size() -> Option<usize> {
     (!serial).then(current_num_threads)
 }
 
+fn read_pcs(known: &Known<'_>, reading: &Reading) -> Arc<Fields> {
+    reading.fields(&Source {
+        text: known.pcs_text,
+        place: known.pcs.place(),
+        wanted: FIELDS,
+        // The verifier of 0.7 accepts a proof with a lower arity or more grinding than its own.
+        // Later transcripts include FRI's parameters.
+        remembered: match FORMAT {
+            7 => Accuracy::Estimate,
+            _ => Accuracy::Verifiable,
+        },
+    })
+}
+
 fn read_parameters(
-    known: &Known,
-    pcs: &dyn Debug,
+    known: &Known<'_>,
+    reading: &Reading,
     kind: Kind,
     [lookup, out_of_domain]: [usize; 2],
 ) -> Result<Parameters, Error> {
-    let fields = Fields::read(format_args!("{pcs:.0?}"), FRI_FIELDS);
+    let fields = read_pcs(known, reading);
     let hiding = known
-        .pcs
         .salt
         .map(|salt| read_hiding(&fields, known.degree, salt));
     Ok(Parameters {
@@ -143,9 +149,14 @@ fn read_hiding(fields: &Fields, degree: u32, salt: u32) -> Result<Hiding, Error>
     })
 }
 
-fn read_hashing(known: &Known, pcs: &dyn Debug, challenger: &dyn Debug) -> Result<Hashing, Error> {
-    let fields = Fields::read(format_args!("{pcs:?} {challenger:?}"), HASH_FIELDS);
-    let cap_heights = fields.numbers("cap_height")?;
+fn read_hashing(
+    known: &Known<'_>,
+    reading: &Reading,
+    challenger: Erased<'_>,
+) -> Result<Hashing, Error> {
+    let pcs = read_pcs(known, reading);
+    let fields = Fields::read(&(known.show_challenger)(&challenger), FIELDS);
+    let cap_heights = pcs.numbers("cap_height")?;
     let ([input], [output]) = (
         fields.lists("input_buffer")?,
         fields.lists("output_buffer")?,
@@ -176,7 +187,8 @@ fn read_hashing(known: &Known, pcs: &dyn Debug, challenger: &dyn Debug) -> Resul
         output: bytes(output),
     };
 
-    let mut permutations = permutations::<5>(&fields, prime)?;
+    let mut permutations = read_permutations::<4>(&pcs, prime)?;
+    permutations.extend(read_permutations::<1>(&fields, prime)?);
     if are_default(known, &permutations) {
         permutations.clear();
     }
@@ -187,7 +199,10 @@ fn read_hashing(known: &Known, pcs: &dyn Debug, challenger: &dyn Debug) -> Resul
     })
 }
 
-fn permutations<const N: usize>(fields: &Fields, prime: Prime) -> Result<Vec<Permutation>, Error> {
+fn read_permutations<const N: usize>(
+    fields: &Fields,
+    prime: Prime,
+) -> Result<Vec<Permutation>, Error> {
     let initial = fields.lists::<N>("initial")?;
     let internal = fields.lists::<N>("internal_constants")?;
     let terminal = fields.lists::<N>("terminal")?;
@@ -200,10 +215,10 @@ fn permutations<const N: usize>(fields: &Fields, prime: Prime) -> Result<Vec<Per
 }
 
 /// Reports whether all five permutations have upstream's default constants.
-fn are_default(known: &Known, five: &[Permutation]) -> bool {
+fn are_default(known: &Known<'_>, five: &[Permutation]) -> bool {
     fn read(pair: &dyn Debug, prime: Prime) -> Vec<Permutation> {
-        let fields = Fields::read(format_args!("{pair:?}"), HASH_FIELDS);
-        permutations::<2>(&fields, prime).unwrap_or_default()
+        let fields = Fields::read(pair, FIELDS);
+        read_permutations::<2>(&fields, prime).unwrap_or_default()
     }
     static KOALA_BEAR: LazyLock<Vec<Permutation>> = LazyLock::new(|| {
         let pair = (
@@ -238,4 +253,69 @@ fn are_default(known: &Known, five: &[Permutation]) -> bool {
         narrow
     };
     five.iter().eq([leaves, narrow, leaves, narrow, transcript])
+}
+
+#[cfg(test)]
+mod tests {
+    use p3::challenger::DuplexChallenger;
+    use p3::commit::ExtensionMmcs;
+    use p3::dft::{
+        NaiveDft, Radix2Bowers, Radix2DFTSmallBatch, Radix2Dit, Radix2DitParallel,
+        TwoAdicSubgroupDft,
+    };
+    use p3::field::extension::BinomialExtensionField;
+    use p3::fri::{FriParameters, TwoAdicFriPcs};
+    use p3::koala_bear::KoalaBear as F;
+    use p3::merkle_tree::MerkleTreeMmcs;
+    use p3::monty_31::dft::RecursiveDft;
+    use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
+    use p3::uni_stark::StarkConfig;
+
+    use super::super::bowers;
+    use super::*;
+
+    /// Requires that a configuration with this DFT is read correctly, if it is read at all.
+    fn read_with<D: TwoAdicSubgroupDft<F> + Sync>(dft: D) -> Result<(), Error> {
+        type Challenge = BinomialExtensionField<F, 4>;
+        let narrow = default_koalabear_poseidon2_16;
+        let trees = |cap_height| {
+            let leaves = PaddingFreeSponge::<_, 24, 16, 8>::new(default_koalabear_poseidon2_24());
+            let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(narrow());
+            MerkleTreeMmcs::<F, F, _, _, 2, 8>::new(leaves, nodes, cap_height)
+        };
+        let mut fri =
+            FriParameters::new_testing(ExtensionMmcs::<F, Challenge, _>::new(trees(2)), 3);
+        (fri.log_blowup, fri.max_log_arity, fri.num_queries) = (4, 5, 6);
+        (fri.commit_proof_of_work_bits, fri.query_proof_of_work_bits) = (7, 8);
+        let pcs = TwoAdicFriPcs::<F, _, _, _>::new(dft, trees(1), fri);
+        let challenger = DuplexChallenger::<F, _, 16, 8>::new(narrow());
+        let config = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
+
+        let reading = Reading::default();
+        let read = parameters(&config, &reading, Kind::Uni)?;
+        let hashing = hashing(&config, &reading)?;
+        assert_eq!(hashing.cap_heights, [1, 2]);
+        assert_eq!((read.log_final_poly_len, read.log_blowup), (3, 4));
+        assert_eq!((read.max_log_arity, read.queries), (5, 6));
+        assert_eq!((read.grinding.fold, read.grinding.query), (7, 8));
+        assert_eq!(read.suite, Suite::Poseidon2);
+        assert!(hashing.permutations.is_empty(), "the constants differ");
+        Ok(())
+    }
+
+    #[test]
+    fn every_printable_dft_is_read() {
+        read_with(NaiveDft).unwrap();
+        read_with(Radix2Dit::default()).unwrap();
+        read_with(Radix2DitParallel::default()).unwrap();
+        read_with(Radix2DFTSmallBatch::new(16)).unwrap();
+        read_with(RecursiveDft::new(16)).unwrap();
+    }
+
+    #[test]
+    fn bowers_is_read_unless_layouts_are_randomised() {
+        let reason = "the DFT Radix2Bowers is not supported in a build that reorders struct fields";
+        let refusal = (!bowers::READABLE).then(|| Error::unsupported(reason));
+        assert_eq!(read_with(Radix2Bowers).err(), refusal);
+    }
 }

@@ -1,163 +1,122 @@
-//! The types of hiding FRI in Plonky3 0.8 and 0.9, and the salts in their prover's data.
+//! The types of hiding FRI in Plonky3 0.8 and 0.9.
 
-use std::any::TypeId;
-use std::cell::RefCell;
-use std::fmt::{self, Debug, Write};
+use std::fmt::Debug;
 use std::marker::PhantomData;
 
 use p3::baby_bear::BabyBear;
-use p3::field::TwoAdicField;
-use p3::fri::{HidingFriPcs, HidingFriPcsProverData};
+use p3::commit::{ExtensionMmcs, UnivariateStarkPcs};
+use p3::field::{Field, TwoAdicField};
+use p3::fri::HidingFriPcs;
 use p3::koala_bear::KoalaBear;
-use p3::matrix::dense::RowMajorMatrix;
-use p3::matrix::stack::HorizontalPair;
-use p3::merkle_tree::{MerkleTree, MerkleTreeHidingMmcs, MerkleTreeMmcs};
+use p3::merkle_tree::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
+use p3::uni_stark::StarkGenericConfig;
 use rand::rngs::{ChaCha8Rng, ChaCha12Rng, ChaCha20Rng, StdRng};
 
-use super::known::words;
-use super::p3;
-use super::pcs::{self, Found, Row, Scheme};
+use super::api::may_have_field;
+use super::pcs::{Candidates, Scheme};
+use super::{p3, salts};
 use crate::Error;
-use crate::debug_text::Hidden;
-use crate::viewer::{Viewer, widen};
+use crate::erased::Erased;
+use crate::format::scheme::{Parameters, Prime, Suite};
 
 /// Plain Merkle trees, and the hiding trees with the same hashes and the generator `R`.
-pub(super) trait Trees: pcs::Trees {
-    type Salted<R: 'static, const SALT: usize>: 'static;
-    type SaltedView<R: 'static>: Debug + 'static;
+pub(super) trait Trees: Debug + 'static {
+    type Salted<R: Debug + 'static, const SALT: usize>: Debug + 'static;
 }
 
 impl<P, PW, H, C, const DIGEST: usize> Trees for MerkleTreeMmcs<P, PW, H, C, 2, DIGEST>
 where
-    P: 'static,
-    PW: 'static,
+    P: Debug + 'static,
+    PW: Debug + 'static,
     H: Debug + 'static,
     C: Debug + 'static,
 {
-    type Salted<R: 'static, const SALT: usize> =
+    type Salted<R: Debug + 'static, const SALT: usize> =
         MerkleTreeHidingMmcs<P, PW, H, C, R, 2, DIGEST, SALT>;
-    type SaltedView<R: 'static> = MerkleTreeHidingMmcs<(), (), H, C, Hidden<R>, 2, DIGEST, 0>;
 }
 
-struct Hiding<R>(PhantomData<R>);
+/// Hiding FRI over the field `F`, the extension `E`, the trees `T` and the generator `R`.
+struct Hiding<F, E, T, R>(PhantomData<(F, E, T, R)>);
 
-impl<R: 'static> Scheme for Hiding<R> {
-    type Pcs<F: 'static, D: 'static, T: 'static, U: 'static> = HidingFriPcs<F, D, T, U, R>;
-    type View<D: Debug + 'static, T: Debug + 'static, U: Debug + 'static> =
-        HidingFriPcs<(), D, T, U, Hidden<R>>;
+impl<F: Field, E: Field, T: Debug + 'static, R: Debug + 'static> Scheme for Hiding<F, E, T, R> {
+    type Pcs<D: 'static> = HidingFriPcs<F, D, T, ExtensionMmcs<F, E, T>, R>;
+    type Printable<D: Debug + 'static> = Self::Pcs<D>;
 }
 
-/// Finds a hiding PCS over the field `F`, the extension `E` and the hashes of the trees `T`.
-pub(super) fn find<F: TwoAdicField, E: 'static, T: Trees>(id: TypeId) -> Option<Found> {
-    let generators = const {
-        &[
-            rows::<F, E, T, StdRng>(),
-            rows::<F, E, T, ChaCha20Rng>(),
-            rows::<F, E, T, ChaCha12Rng>(),
-            rows::<F, E, T, ChaCha8Rng>(),
-        ]
-    };
-    search(generators.as_flattened(), id)
+const fn hides<SC: StarkGenericConfig>() -> bool {
+    <SC::Pcs as UnivariateStarkPcs<SC::Challenge, SC::Challenger>>::ZK
 }
 
-fn search(rows: &[Row], id: TypeId) -> Option<Found> {
-    rows.iter().find_map(|row| row.find(id))
+/// Adds the hiding candidates over the field `F` with the hashes of the plain trees `T`.
+pub(super) const fn add_candidates<SC: StarkGenericConfig, F: TwoAdicField, T: Trees>(
+    list: &mut Candidates,
+    suite: Suite,
+) {
+    if hides::<SC>() {
+        add_generator::<F, SC::Challenge, T, StdRng>(list, suite);
+        add_generator::<F, SC::Challenge, T, ChaCha20Rng>(list, suite);
+        add_generator::<F, SC::Challenge, T, ChaCha12Rng>(list, suite);
+        add_generator::<F, SC::Challenge, T, ChaCha8Rng>(list, suite);
+    }
 }
 
-/// Lists the types with the generator `R` for each length of the salts.
-const fn rows<F: TwoAdicField, E: 'static, T: Trees, R: 'static>() -> [Row; 6] {
-    [
-        Row::of::<F, E, T, T::View, Hiding<R>>(Some(0)),
-        Row::of::<F, E, T::Salted<R, 4>, T::SaltedView<R>, Hiding<R>>(Some(4)),
-        Row::of::<F, E, T::Salted<R, 5>, T::SaltedView<R>, Hiding<R>>(Some(5)),
-        Row::of::<F, E, T::Salted<R, 6>, T::SaltedView<R>, Hiding<R>>(Some(6)),
-        Row::of::<F, E, T::Salted<R, 7>, T::SaltedView<R>, Hiding<R>>(Some(7)),
-        Row::of::<F, E, T::Salted<R, 8>, T::SaltedView<R>, Hiding<R>>(Some(8)),
-    ]
+const fn add_generator<F: TwoAdicField, E: Field, T: Trees, R: Debug + 'static>(
+    list: &mut Candidates,
+    suite: Suite,
+) {
+    macro_rules! add_salts {
+        ($($salt:literal)*) => {
+            $(list.add_scheme::<F, Hiding<F, E, T::Salted<R, $salt>, R>>(suite, Some($salt));)*
+        };
+    }
+    list.add_scheme::<F, Hiding<F, E, T, R>>(suite, Some(0));
+    add_salts!(4 5 6 7 8);
 }
 
 /// Returns the salts of each matrix in the prover's data of a commitment with hiding trees.
-///
-/// Only the data's `Debug` implementation reaches its private leaves. In the view, a leaf hands
-/// over its salts instead of printing itself, so reading them costs one copy.
-pub(super) fn salts<Data>(data: &Data) -> Result<Vec<Vec<u32>>, Error> {
-    let viewer = data_viewer(typeid::of::<Data>()).ok_or_else(|| {
-        Error::unsupported("this revision of Plonky3 keeps the preprocessed salts in another type")
-    })?;
-    // The error only says that the text was cut short, as intended.
-    let _ = write!(UntilDigests, "{:?}", viewer.view(data));
-    Ok(SALTS.take())
-}
-
-fn data_viewer(id: TypeId) -> Option<Viewer> {
-    fn of<F: Debug + 'static, W: Debug + 'static, const DIGEST: usize>() -> Viewer {
-        type Data<F, W, M, const DIGEST: usize> =
-            HidingFriPcsProverData<MerkleTree<F, W, M, 2, DIGEST>>;
-        let id = TypeId::of::<Data<F, W, Salted<F>, DIGEST>>();
-        // SAFETY: The view differs only by a `repr(transparent)` wrapper around the leaves.
-        unsafe { Viewer::new(id, widen::<Data<F, W, Leaf<F>, DIGEST>>) }
-    }
-    let viewers = [
-        of::<KoalaBear, KoalaBear, 8>(),
-        of::<KoalaBear, u64, 4>(),
-        of::<KoalaBear, u8, 32>(),
-        of::<BabyBear, BabyBear, 8>(),
-        of::<BabyBear, u64, 4>(),
-        of::<BabyBear, u8, 32>(),
-    ];
-    viewers.into_iter().find(|viewer| viewer.shows(id))
-}
-
-thread_local! {
-    /// The salts of the leaves that this thread is visiting.
-    static SALTS: RefCell<Vec<Vec<u32>>> = const { RefCell::new(Vec::new()) };
-}
-
-/// A committed matrix and its salts.
-type Salted<F> = HorizontalPair<RowMajorMatrix<F>, RowMajorMatrix<F>>;
-
-#[repr(transparent)]
-struct Leaf<F>(Salted<F>);
-
-impl<F> Debug for Leaf<F> {
-    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let salts = words(&self.0.right.values).map_err(|_| fmt::Error)?;
-        SALTS.with_borrow_mut(|found| found.push(salts.to_vec()));
-        Ok(())
-    }
-}
-
-/// Discards the text of a Merkle tree, and ends it before the digests, which follow the leaves.
-struct UntilDigests;
-
-impl Write for UntilDigests {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        match text {
-            "digest_layers" => Err(fmt::Error),
-            _ => Ok(()),
+pub(super) fn salts<SC: StarkGenericConfig>(
+    data: Erased<'_>,
+    parameters: &Parameters,
+) -> Result<Vec<Vec<u32>>, Error> {
+    // Only the function that the constant selects is compiled.
+    let read: Option<salts::Read> = const {
+        if !hides::<SC>() {
+            None
+        } else if may_have_field::<SC>(Prime::KoalaBear) {
+            Some(salts::read::<KoalaBear>)
+        } else {
+            Some(salts::read::<BabyBear>)
         }
-    }
+    };
+    read.and_then(|read| read(data, parameters)).ok_or_else(|| {
+        Error::unsupported("this revision of Plonky3 keeps the preprocessed salts in another type")
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use p3::baby_bear::default_babybear_poseidon2_16;
     use p3::challenger::DuplexChallenger;
-    use p3::commit::ExtensionMmcs;
+    use p3::commit::Pcs;
     use p3::dft::Radix2DitParallel;
-    use p3::field::Field;
+    use p3::field::PrimeCharacteristicRing;
     use p3::field::extension::BinomialExtensionField;
-    use p3::fri::FriParameters;
+    use p3::fri::{FriParameters, HidingFriPcsProverData};
+    use p3::matrix::dense::RowMajorMatrix;
+    use p3::matrix::stack::HorizontalPair;
+    use p3::merkle_tree::MerkleTree;
     use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
-    use p3::uni_stark::StarkConfig;
+    use p3::uni_stark::{StarkConfig, Val};
     use rand::{CryptoRng, SeedableRng};
 
     use super::super::config;
     use super::*;
+    use crate::debug_text::Fields;
     use crate::format::scheme::Kind;
+    use crate::reading::Reading;
 
-    /// Reads a configuration whose view differs from it in every argument that is not stored.
-    fn assert_read<R: CryptoRng + SeedableRng + Send + Sync, const SALT: usize>() {
+    fn assert_read<R: CryptoRng + SeedableRng + Send + Sync, const SALT: usize>()
+    -> impl StarkGenericConfig {
         type Packed = <BabyBear as Field>::Packing;
         type Challenge = BinomialExtensionField<BabyBear, 8>;
         let perm = default_babybear_poseidon2_16();
@@ -178,16 +137,18 @@ mod tests {
         let challenger = DuplexChallenger::<BabyBear, _, 16, 8>::new(perm);
         let config = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
 
-        let parameters = config::parameters(&config, Kind::Uni).unwrap();
+        let reading = Reading::default();
+        let parameters = config::parameters(&config, &reading, Kind::Uni).unwrap();
         assert_eq!((parameters.degree, parameters.queries), (8, 37));
         let hiding = parameters.hiding.unwrap();
         assert_eq!((hiding.random_codewords, hiding.salt), (11, SALT as u32));
-        let hashing = config::hashing(&config).unwrap();
+        let hashing = config::hashing(&config, &reading).unwrap();
         assert_eq!(hashing.cap_heights, [3, 2]);
         assert!(
             hashing.permutations.is_empty(),
             "the constants are the default ones"
         );
+        config
     }
 
     #[test]
@@ -197,5 +158,30 @@ mod tests {
         assert_read::<ChaCha8Rng, 6>();
         assert_read::<ChaCha12Rng, 7>();
         assert_read::<ChaCha20Rng, 8>();
+    }
+
+    #[test]
+    #[cfg_attr(miri, ignore = "hashing is too slow")]
+    fn the_salts_of_each_matrix_are_read() {
+        fn commit<SC: StarkGenericConfig>(config: &SC) -> Vec<Vec<u32>> {
+            let (pcs, reading) = (config.pcs(), Reading::default());
+            let matrices = [256, 128].map(|rows| {
+                let matrix = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
+                (pcs.natural_domain_for_degree(2 * rows), matrix)
+            });
+            let (_, data) = pcs.commit_preprocessing(matrices).unwrap();
+            let parameters = config::parameters(config, &reading, Kind::Uni).unwrap();
+            let salts = salts::<SC>(Erased::new(&data), &parameters).unwrap();
+            // The text of the data is a slow second way to the same values.
+            type Leaf = HorizontalPair<RowMajorMatrix<BabyBear>, RowMajorMatrix<BabyBear>>;
+            type Data = HidingFriPcsProverData<MerkleTree<BabyBear, BabyBear, Leaf, 2, 8>>;
+            let text = Erased::new(&data).downcast::<Data>().unwrap();
+            let fields = Fields::read(text, &["values"]);
+            let [_, first, _, second] = fields.lists("values").unwrap();
+            assert!(salts == [first, second].map(|list| Prime::BabyBear.montgomery(list)));
+            salts
+        }
+        let salts = commit(&assert_read::<StdRng, 5>());
+        assert_eq!((salts[0].len(), salts[1].len()), (5 << 11, 5 << 10));
     }
 }

@@ -1,6 +1,6 @@
 //! Recognises upstream's types by their identity, which needs no trait bound on the configuration.
 
-use std::any::{TypeId, type_name};
+use std::fmt::Debug;
 
 use p3::baby_bear::{BabyBear, Poseidon2BabyBear};
 use p3::challenger::{DuplexChallenger, HashChallenger, SerializingChallenger32};
@@ -12,13 +12,14 @@ use p3::merkle_tree::MerkleTreeMmcs;
 use p3::symmetric::{
     CompressionFunctionFromHasher, PaddingFreeSponge, SerializingHasher, TruncatedPermutation,
 };
+use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::api::FORMAT;
-use super::p3;
-use super::pcs::{Found, find};
+use super::api::{FORMAT, may_have_field};
+use super::pcs::Candidates;
+use super::{bowers, p3};
+use crate::erased::{Erased, Show, Type, show};
 use crate::format::scheme::{Challenger, Prime, Suite};
-use crate::viewer::{Viewer, check_layouts};
-use crate::{Error, type_names};
+use crate::{Error, unsupported};
 
 type KoalaBear4 = BinomialExtensionField<KoalaBear, 4>;
 type KoalaBear5 = QuinticTrinomialExtensionField<KoalaBear>;
@@ -46,125 +47,74 @@ type ByteTrees<F> = MerkleTreeMmcs<
     2,
     32,
 >;
-type KeccakChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
-
-/// A type that the caller chose.
-#[derive(Clone, Copy)]
-pub(super) struct Type {
-    /// The identity ignores lifetimes. That is harmless, because no known type has one.
-    id: TypeId,
-    name: &'static str,
-}
-
-impl Type {
-    pub(super) fn of<T>() -> Self {
-        Self {
-            id: typeid::of::<T>(),
-            name: type_name::<T>(),
-        }
-    }
-
-    fn is<T: 'static>(self) -> bool {
-        self.id == TypeId::of::<T>()
-    }
-
-    fn unsupported(self, role: &str) -> Error {
-        let name = type_names::short(self.name);
-        Error::unsupported(format!("the {role} {name} is not supported"))
-    }
-}
+pub(super) type KeccakChallenger<F> =
+    SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
 
 /// What the types of a configuration say about it.
-pub(super) struct Known {
+pub(super) struct Known<'a> {
     pub prime: Prime,
     pub degree: u32,
     pub suite: Suite,
+    /// The salt elements in each leaf, if the PCS hides. Plain Merkle trees have 0.
+    pub salt: Option<u32>,
+    pub pcs: Erased<'a>,
+    pub pcs_text: &'a dyn Debug,
     pub challenger: Challenger,
-    pub pcs: Found,
-    pub challenger_viewer: Viewer,
+    pub show_challenger: Show,
 }
 
-/// Finds a PCS among those over one field and extension.
-macro_rules! find_pcs {
-    ($pcs:expr, $f:ty, $extension:ty, $perm:ident) => {{
-        type Packed = <$f as Field>::Packing;
-        type Wide<P> = Poseidon2Trees<P, PaddingFreeSponge<$perm<24>, 24, 16, 8>, $perm<16>>;
-        type Narrow<P> = Poseidon2Trees<P, PaddingFreeSponge<$perm<16>, 16, 8, 8>, $perm<16>>;
-        type Lanes = KeccakTrees<[$f; VECTOR_LEN], [u64; VECTOR_LEN]>;
+/// Lists the supported types that the PCS of a configuration can be.
+const fn candidates<SC: StarkGenericConfig>() -> Candidates {
+    let mut list = Candidates::new::<SC::Pcs>();
+    macro_rules! add_field {
+        ($f:ident, $perm:ident) => {
+            if may_have_field::<SC>(Prime::$f) {
+                type Packed = <$f as Field>::Packing;
+                type Trees<P, Leaves> = Poseidon2Trees<P, Leaves, $perm<16>>;
+                type Wide = PaddingFreeSponge<$perm<24>, 24, 16, 8>;
+                type Narrow = PaddingFreeSponge<$perm<16>, 16, 8, 8>;
+                type Lanes = KeccakTrees<[$f; VECTOR_LEN], [u64; VECTOR_LEN]>;
 
-        let candidates: [(Suite, fn(TypeId) -> Option<Found>); 7] = [
-            (Suite::Poseidon2, find::<$f, $extension, Wide<Packed>>),
-            (Suite::Poseidon2, find::<$f, $extension, Wide<$f>>),
-            (
-                Suite::Poseidon2Width16,
-                find::<$f, $extension, Narrow<Packed>>,
-            ),
-            (Suite::Poseidon2Width16, find::<$f, $extension, Narrow<$f>>),
-            (Suite::Keccak, find::<$f, $extension, Lanes>),
-            (Suite::Keccak, find::<$f, $extension, KeccakTrees<$f, u64>>),
-            (Suite::KeccakBytes, find::<$f, $extension, ByteTrees<$f>>),
-        ];
-        candidates
-            .into_iter()
-            .find_map(|(suite, find)| Some((suite, find($pcs.id)?)))
-    }};
+                list.add_trees::<SC, $f, Trees<Packed, Wide>>(Suite::Poseidon2);
+                list.add_trees::<SC, $f, Trees<$f, Wide>>(Suite::Poseidon2);
+                list.add_trees::<SC, $f, Trees<Packed, Narrow>>(Suite::Poseidon2Width16);
+                list.add_trees::<SC, $f, Trees<$f, Narrow>>(Suite::Poseidon2Width16);
+                list.add_trees::<SC, $f, Lanes>(Suite::Keccak);
+                list.add_trees::<SC, $f, KeccakTrees<$f, u64>>(Suite::Keccak);
+                list.add_trees::<SC, $f, ByteTrees<$f>>(Suite::KeccakBytes);
+            }
+        };
+    }
+    add_field!(KoalaBear, Poseidon2KoalaBear);
+    add_field!(BabyBear, Poseidon2BabyBear);
+    list
 }
 
-/// Lists the challengers over one field.
-macro_rules! challengers {
-    ($f:ty, $perm:ident) => {
-        [
-            (
-                Challenger::Duplex24,
-                Viewer::of::<DuplexChallenger<$f, $perm<24>, 24, 16>>(),
-            ),
-            (
-                Challenger::Duplex16,
-                Viewer::of::<DuplexChallenger<$f, $perm<16>, 16, 8>>(),
-            ),
-            (Challenger::Keccak, Viewer::of::<KeccakChallenger<$f>>()),
-        ]
-    };
+/// Recognises the types of a configuration, or names the first part that is not supported.
+pub(super) fn recognise<SC: StarkGenericConfig>(config: &SC) -> Result<Known<'_>, Error> {
+    recognise_types(
+        Type::of::<Val<SC>>(),
+        Type::of::<SC::Challenge>(),
+        Type::of::<SC::Challenger>(),
+        Erased::new(config.pcs()),
+        const { &candidates::<SC>() },
+    )
 }
 
-/// Recognises the types of a configuration, or names the first one that is not supported.
-///
-/// This function is not generic, so the table of types is compiled once, with this crate.
-pub(super) fn recognise(
+fn recognise_types<'a>(
     field: Type,
     extension: Type,
-    pcs: Type,
     challenger: Type,
-) -> Result<Known, Error> {
-    check_layouts()?;
-    let prime = prime(field)?;
-    let (degree, found) = if extension.is::<KoalaBear4>() {
-        (4, find_pcs!(pcs, KoalaBear, KoalaBear4, Poseidon2KoalaBear))
-    } else if extension.is::<KoalaBear5>() {
-        (5, find_pcs!(pcs, KoalaBear, KoalaBear5, Poseidon2KoalaBear))
-    } else if extension.is::<KoalaBear8>() {
-        (8, find_pcs!(pcs, KoalaBear, KoalaBear8, Poseidon2KoalaBear))
-    } else if extension.is::<BabyBear4>() {
-        (4, find_pcs!(pcs, BabyBear, BabyBear4, Poseidon2BabyBear))
-    } else if extension.is::<BabyBear5>() {
-        (5, find_pcs!(pcs, BabyBear, BabyBear5, Poseidon2BabyBear))
-    } else if extension.is::<BabyBear8>() {
-        (8, find_pcs!(pcs, BabyBear, BabyBear8, Poseidon2BabyBear))
-    } else {
-        return Err(extension.unsupported("extension field"));
-    };
-    let (suite, pcs) =
-        found.ok_or_else(|| Error::unsupported(type_names::unsupported_pcs(pcs.name, FORMAT)))?;
-
-    let challengers = match prime {
-        Prime::KoalaBear => challengers!(KoalaBear, Poseidon2KoalaBear),
-        Prime::BabyBear => challengers!(BabyBear, Poseidon2BabyBear),
-    };
-    let (kind, challenger_viewer) = challengers
-        .into_iter()
-        .find(|(_, viewer)| viewer.shows(challenger.id))
-        .ok_or_else(|| challenger.unsupported("challenger"))?;
-    if suite.is_keccak() != (kind == Challenger::Keccak) {
+    pcs: Erased<'a>,
+    candidates: &Candidates,
+) -> Result<Known<'a>, Error> {
+    let (prime, degree) = (prime(field)?, degree(extension)?);
+    let (pcs_text, leaves) = candidates.find(&pcs).ok_or_else(|| {
+        Error::unsupported(unsupported::pcs(pcs.type_name(), FORMAT, bowers::READABLE))
+    })?;
+    let (challenger, show_challenger) = find_challenger(prime, challenger)
+        .ok_or_else(|| Error::unsupported(unsupported::challenger(challenger.name)))?;
+    if leaves.suite.is_keccak() != (challenger == Challenger::Keccak) {
         return Err(Error::unsupported(
             "a challenger and Merkle trees that mix Keccak and Poseidon2 are not supported",
         ));
@@ -172,11 +122,45 @@ pub(super) fn recognise(
     Ok(Known {
         prime,
         degree,
-        suite,
-        challenger: kind,
+        suite: leaves.suite,
+        salt: leaves.salt.map(u32::from),
         pcs,
-        challenger_viewer,
+        pcs_text,
+        challenger,
+        show_challenger,
     })
+}
+
+fn find_challenger(prime: Prime, given: Type) -> Option<(Challenger, Show)> {
+    fn of<T: Debug + 'static>(given: Type, kind: Challenger) -> Option<(Challenger, Show)> {
+        given.is::<T>().then_some((kind, show::<T>))
+    }
+    macro_rules! over {
+        ($f:ty, $perm:ident) => {{
+            type Wide = DuplexChallenger<$f, $perm<24>, 24, 16>;
+            type Narrow = DuplexChallenger<$f, $perm<16>, 16, 8>;
+            of::<Wide>(given, Challenger::Duplex24)
+                .or(of::<Narrow>(given, Challenger::Duplex16))
+                .or(of::<KeccakChallenger<$f>>(given, Challenger::Keccak))
+        }};
+    }
+    match prime {
+        Prime::KoalaBear => over!(KoalaBear, Poseidon2KoalaBear),
+        Prime::BabyBear => over!(BabyBear, Poseidon2BabyBear),
+    }
+}
+
+fn degree(extension: Type) -> Result<u32, Error> {
+    if extension.is::<KoalaBear4>() || extension.is::<BabyBear4>() {
+        Ok(4)
+    } else if extension.is::<KoalaBear5>() || extension.is::<BabyBear5>() {
+        Ok(5)
+    } else if extension.is::<KoalaBear8>() || extension.is::<BabyBear8>() {
+        Ok(8)
+    } else {
+        let reason = unsupported::part("extension field", extension.name);
+        Err(Error::unsupported(reason + " (only degrees 4, 5 and 8)"))
+    }
 }
 
 fn prime(field: Type) -> Result<Prime, Error> {
@@ -185,7 +169,7 @@ fn prime(field: Type) -> Result<Prime, Error> {
     } else if field.is::<BabyBear>() {
         Ok(Prime::BabyBear)
     } else {
-        Err(field.unsupported("field"))
+        Err(Error::unsupported(unsupported::part("field", field.name)))
     }
 }
 

@@ -1,122 +1,109 @@
-//! Finds a PCS among the supported types, and gives access to its `Debug` text.
+//! Selects, at compile time, the supported types of PCS that a caller's PCS can be.
 //!
-//! Thousands of types are supported, so each of them costs only its `TypeId`. The code that prints
-//! a PCS is compiled for far fewer *views*. A view is the same struct as the PCS, with two changes
-//! to its arguments:
-//!
-//! - Arguments that are stored get `repr(transparent)` wrappers, which leave out their text. A
-//!   DFT's caches take up to 100 MB and 0.4 s to print, and a generator's state is secret.
-//! - Arguments that are not stored become `()` or 0. These are the fields, the packings
-//!   and the length of the salts. [`Row::of`] checks at compile time that they take no room.
-//!
-//! The compiler lays out a struct from the layouts of its fields. Both changes keep those.
-//! `-Zrandomize-layout` is the exception, and no PCS is recognised under it.
+//! A PCS is read through the `Debug` implementation of its true type, and thousands of types are
+//! supported. Stable Rust cannot compare two types in a constant, but it can compare their sizes.
+//! A constant therefore lists the *candidates*: the types that have the field, the extension and the
+//! size of the caller's PCS. Code is generated only for them, and `TypeId` decides at run time.
 
-use std::any::TypeId;
 use std::fmt::Debug;
+use std::marker::PhantomData;
 
 use p3::commit::ExtensionMmcs;
 use p3::dft::{NaiveDft, Radix2Bowers, Radix2DFTSmallBatch, Radix2Dit, Radix2DitParallel};
-use p3::field::TwoAdicField;
+use p3::field::{Field, TwoAdicField};
 use p3::fri::TwoAdicFriPcs;
-use p3::merkle_tree::MerkleTreeMmcs;
 use p3::monty_31::dft::RecursiveDft;
+use p3::uni_stark::StarkGenericConfig;
 
-use super::{hiding, p3};
-use crate::debug_text::{Detail, Hidden};
-use crate::viewer::{Viewer, Widen, widen};
+use super::{bowers, hiding, p3};
+use crate::erased::{Erased, Show, show};
+use crate::format::scheme::Suite;
 
-/// A recognised PCS.
-#[derive(Clone, Copy)]
-pub(super) struct Found {
-    pub viewer: Viewer,
-    /// The salt elements in each leaf, if the PCS hides. Plain Merkle trees have 0.
-    pub salt: Option<u32>,
-}
-
-/// Finds a PCS over the field `F`, the extension `E` and the hashes of the plain trees `T`.
-pub(super) fn find<F: TwoAdicField, E: 'static, T: hiding::Trees>(id: TypeId) -> Option<Found> {
-    let plain = const { &Row::of::<F, E, T, T::View, Plain>(None) };
-    plain.find(id).or_else(|| hiding::find::<F, E, T>(id))
-}
-
-/// Upstream's plain binary Merkle trees.
-pub(super) trait Trees: 'static {
-    type View: Debug;
-}
-
-impl<P, PW, H, C, const DIGEST: usize> Trees for MerkleTreeMmcs<P, PW, H, C, 2, DIGEST>
-where
-    Self: 'static,
-    H: Debug,
-    C: Debug,
-{
-    type View = MerkleTreeMmcs<(), (), H, C, 2, DIGEST>;
-}
-
-/// One of upstream's PCS structs, which takes a field, a DFT, and the trees of inputs and of FRI.
+/// The types of PCS that differ only in their DFT.
 pub(super) trait Scheme {
-    type Pcs<F: 'static, D: 'static, T: 'static, U: 'static>: 'static;
-    /// The same struct, which shows no further argument.
-    type View<D: Debug + 'static, T: Debug + 'static, U: Debug + 'static>: Debug + 'static;
+    type Pcs<D: 'static>: 'static;
+    /// The same type as `Pcs`, for a DFT that implements `Debug`.
+    type Printable<D: Debug + 'static>: Debug + 'static;
 }
 
-struct Plain;
+/// FRI without hiding over the field `F`, the extension `E` and the trees `T`.
+struct Plain<F, E, T>(PhantomData<(F, E, T)>);
 
-impl Scheme for Plain {
-    type Pcs<F: 'static, D: 'static, T: 'static, U: 'static> = TwoAdicFriPcs<F, D, T, U>;
-    type View<D: Debug + 'static, T: Debug + 'static, U: Debug + 'static> =
-        TwoAdicFriPcs<(), D, T, U>;
+impl<F: Field, E: Field, T: Debug + 'static> Scheme for Plain<F, E, T> {
+    type Pcs<D: 'static> = TwoAdicFriPcs<F, D, T, ExtensionMmcs<F, E, T>>;
+    type Printable<D: Debug + 'static> = Self::Pcs<D>;
 }
 
-/// Returns the identity of one type. Rust 1.88 cannot compute it in a constant.
-type Identify = fn() -> TypeId;
-
-/// Six types of PCS that differ only in their DFT.
-pub(super) struct Row {
-    types: [(Identify, Widen); 6],
-    salt: Option<u32>,
+/// What the type of a PCS says about its Merkle trees.
+#[derive(Clone, Copy)]
+pub(super) struct Leaves {
+    pub suite: Suite,
+    /// The salt elements in each leaf, if the PCS hides. Plain Merkle trees have 0.
+    pub salt: Option<u8>,
 }
 
-impl Row {
-    /// Lists the types with the trees `T`, whose view is `V`.
-    pub(super) const fn of<
-        F: TwoAdicField,
-        E: 'static,
-        T: 'static,
-        V: Debug + 'static,
-        S: Scheme,
-    >(
-        salt: Option<u32>,
-    ) -> Self {
-        assert!(size_of::<T>() == size_of::<V>() && align_of::<T>() == align_of::<V>());
-        assert!(size_of::<ExtensionMmcs<F, E, T>>() == size_of::<T>());
-        assert!(size_of::<S::Pcs<F, (), T, T>>() == size_of::<S::View<(), V, V>>());
-        macro_rules! with {
-            ($($dft:ty),*) => {
-                [$((
-                    TypeId::of::<S::Pcs<F, $dft, T, ExtensionMmcs<F, E, T>>>,
-                    widen::<S::View<Hidden<$dft>, Detail<V>, Detail<ExtensionMmcs<(), (), V>>>>,
-                )),*]
-            };
+/// The supported types of PCS that have one size.
+pub(super) struct Candidates {
+    size: usize,
+    len: usize,
+    /// A list that outgrows this array is a compile error.
+    list: [Option<(Show, Leaves)>; 512],
+}
+
+impl Candidates {
+    /// Returns an empty list for the PCS `P`.
+    pub(super) const fn new<P>() -> Self {
+        Self {
+            size: size_of::<P>(),
+            len: 0,
+            list: [None; 512],
         }
-        let types: [(Identify, Widen); 6] = with!(
-            Radix2DitParallel<F>,
-            Radix2Dit<F>,
-            Radix2DFTSmallBatch<F>,
-            RecursiveDft<F>,
-            Radix2Bowers,
-            NaiveDft
-        );
-        Self { types, salt }
     }
 
-    pub(super) fn find(&self, id: TypeId) -> Option<Found> {
-        let &(_, widen) = self.types.iter().find(|(identify, _)| identify() == id)?;
-        Some(Found {
-            // SAFETY: `id` is that of the PCS whose view `widen` casts to.
-            viewer: unsafe { Viewer::new(id, widen) },
-            salt: self.salt,
-        })
+    /// Adds the candidates over the field `F` with the hashes of the plain trees `T`.
+    pub(super) const fn add_trees<SC, F, T>(&mut self, suite: Suite)
+    where
+        SC: StarkGenericConfig,
+        F: TwoAdicField,
+        T: hiding::Trees,
+    {
+        self.add_scheme::<F, Plain<F, SC::Challenge, T>>(suite, None);
+        hiding::add_candidates::<SC, F, T>(self, suite);
+    }
+
+    /// Adds the candidates of one scheme with each of upstream's DFTs.
+    pub(super) const fn add_scheme<F: TwoAdicField, S: Scheme>(
+        &mut self,
+        suite: Suite,
+        salt: Option<u8>,
+    ) {
+        let leaves = Leaves { suite, salt };
+        self.add::<S::Printable<Radix2DitParallel<F>>>(leaves);
+        self.add::<S::Printable<Radix2Dit<F>>>(leaves);
+        self.add::<S::Printable<Radix2DFTSmallBatch<F>>>(leaves);
+        self.add::<S::Printable<RecursiveDft<F>>>(leaves);
+        self.add::<S::Printable<NaiveDft>>(leaves);
+        if size_of::<S::Pcs<Radix2Bowers>>() == self.size
+            && let Some(show) = bowers::show::<S>()
+        {
+            self.push(show, leaves);
+        }
+    }
+
+    const fn add<P: Debug + 'static>(&mut self, leaves: Leaves) {
+        if size_of::<P>() == self.size {
+            self.push(show::<P>, leaves);
+        }
+    }
+
+    const fn push(&mut self, show: Show, leaves: Leaves) {
+        self.list[self.len] = Some((show, leaves));
+        self.len += 1;
+    }
+
+    /// Finds the type of a PCS, and gives access to its text.
+    pub(super) fn find<'a>(&self, pcs: &Erased<'a>) -> Option<(&'a dyn Debug, Leaves)> {
+        let mut candidates = self.list[..self.len].iter().flatten();
+        candidates.find_map(|&(show, leaves)| Some((show(pcs)?, leaves)))
     }
 }

@@ -109,6 +109,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
             return self.invalid("does not have as many constraints as its AIR declares");
         }
 
+        let locate = |error| self.locate(error);
         let mut walker = Walker::default();
         let Constraints {
             base,
@@ -117,13 +118,13 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
         } = &constraints;
         let mut ids = vec![0; order.total_constraints()];
         for (constraint, &position) in base.iter().zip(&order.base_indices) {
-            ids[position] = walker.base(constraint)?;
+            ids[position] = walker.base(constraint).map_err(locate)?;
         }
         for (constraint, &position) in extension.iter().zip(&order.ext_indices) {
-            ids[position] = walker.lifted(constraint)?;
+            ids[position] = walker.lifted(constraint).map_err(locate)?;
         }
         let lookups = self.lookups.iter().map(|lookup| walker.lookup(lookup));
-        let lookups = lookups.collect::<Result<_, _>>()?;
+        let lookups = lookups.collect::<Result<_, _>>().map_err(locate)?;
 
         let replay = Replay {
             layout: self.layout(),
@@ -153,6 +154,14 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
         let convert =
             |matrix: RowMajorMatrix<F>| Ok((matrix.width, words(&matrix.values)?.to_vec()));
         self.air.preprocessed_trace().map(convert).transpose()
+    }
+
+    /// Adds the table's index to an error about an expression or a lookup.
+    fn locate(&self, mut error: Error) -> Error {
+        if let Error::Unsupported { reason, .. } | Error::Invalid { reason, .. } = &mut error {
+            *reason = format!("table {}: {reason}", self.position);
+        }
+        error
     }
 
     fn invalid<T>(&self, problem: impl AsRef<str>) -> Result<T, Error> {

@@ -13,8 +13,10 @@ use super::table::{Arguments, Constraints, encode_commitment};
 use super::{config, hiding, p3};
 use crate::Error;
 use crate::call::Call;
+use crate::erased::Erased;
 use crate::format::definition::{Circuit, Outline};
 use crate::format::scheme::Kind;
+use crate::reading::Reading;
 
 /// The arguments of `prove_with_preprocessed`.
 pub(super) struct Uni<'a, SC: StarkGenericConfig, A> {
@@ -23,6 +25,7 @@ pub(super) struct Uni<'a, SC: StarkGenericConfig, A> {
     pub trace: &'a RowMajorMatrix<Val<SC>>,
     pub public_values: &'a [Val<SC>],
     pub preprocessed: Option<&'a PreprocessedProverData<SC>>,
+    pub reading: Reading,
 }
 
 impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
@@ -48,7 +51,7 @@ impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
 
 impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'_, SC, A> {
     fn outline(&self) -> Result<Outline<'_>, Error> {
-        let parameters = config::parameters(self.config, Kind::Uni)?;
+        let parameters = config::parameters(self.config, &self.reading, Kind::Uni)?;
         let shapes = vec![self.table().shape(&parameters)?];
         Ok(Outline { parameters, shapes })
     }
@@ -69,7 +72,7 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
             get_log_num_quotient_chunks::<Val<SC>, _>(air, layout, height, is_zk) + is_zk
         })?;
         Ok(Circuit {
-            hashing: config::hashing(self.config)?,
+            hashing: config::hashing(self.config, &self.reading)?,
             tables: vec![table],
             commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment))?,
         })
@@ -80,8 +83,14 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
     }
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
+        let parameters = self.outline()?.parameters;
+        let salts = |data| hiding::salts::<SC>(Erased::new(data), &parameters);
         let data = self.preprocessed.map(|data| &data.prover_data);
-        data.map_or(Ok(Vec::new()), hiding::salts)
+        data.map_or(Ok(Vec::new()), salts)
+    }
+
+    fn reading(&self) -> &Reading {
+        &self.reading
     }
 
     fn pool_size(&self) -> Option<usize> {

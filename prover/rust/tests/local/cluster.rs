@@ -15,15 +15,15 @@ use crate::hiding::{self, prove_hiding};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
 use crate::v08::circuits::{Counter, F, PLAIN, PREPROCESSED, Port, ROWS, config};
 
-fn rpp_node() -> Command {
+pub fn rpp_node() -> Command {
     Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()))
 }
 
 /// A running cluster, which stops when this value is dropped.
-struct Dev(Child);
+pub struct Dev(Child);
 
 impl Dev {
-    fn start(data: &Path) -> Self {
+    pub fn start(data: &Path) -> Self {
         let mut command = rpp_node();
         command.args(["dev", "--voters", "1", "--workers", "1", "--data"]);
         let mut dev = Self(command.arg(data).stdout(Stdio::piped()).spawn().unwrap());

@@ -14,7 +14,9 @@ mod isolation;
 mod lifetime;
 mod limits;
 mod memory;
+mod reading;
 mod secrecy;
+mod tables;
 mod variables;
 
 /// Declares the test circuits for one release of Plonky3.

@@ -1,0 +1,75 @@
+//! Downcasts a reference whose type has no `'static` bound, which `std::any::Any` would need.
+
+use std::any::{TypeId, type_name};
+use std::fmt::Debug;
+use std::marker::PhantomData;
+
+/// A type that the caller chose.
+#[derive(Clone, Copy)]
+pub(crate) struct Type {
+    /// The identity ignores lifetimes, so only types without lifetimes may be compared with it.
+    id: TypeId,
+    pub name: &'static str,
+}
+
+impl Type {
+    pub(crate) fn of<T>() -> Self {
+        Self {
+            id: typeid::of::<T>(),
+            name: type_name::<T>(),
+        }
+    }
+
+    pub(crate) fn is<T: 'static>(self) -> bool {
+        self.id == TypeId::of::<T>()
+    }
+}
+
+/// A shared reference and the type of its value.
+#[derive(Clone, Copy)]
+pub(crate) struct Erased<'a> {
+    of: Type,
+    pointer: *const (),
+    borrow: PhantomData<&'a ()>,
+}
+
+/// Gives access to the `Debug` text of a value if the value has one particular type.
+pub(crate) type Show = for<'a> fn(&Erased<'a>) -> Option<&'a dyn Debug>;
+
+impl<'a> Erased<'a> {
+    pub(crate) fn new<T>(value: &'a T) -> Self {
+        Self {
+            of: Type::of::<T>(),
+            pointer: std::ptr::from_ref(value).cast(),
+            borrow: PhantomData,
+        }
+    }
+
+    pub(crate) fn type_name(&self) -> &'static str {
+        self.of.name
+    }
+
+    /// Returns the type and the address. A later value can have the same place.
+    pub(crate) fn place(&self) -> (TypeId, usize) {
+        (self.of.id, self.pointer.addr())
+    }
+
+    /// Returns the reference if its value has the type `T`, which must have no lifetime argument.
+    pub(crate) fn downcast<T: 'static>(&self) -> Option<&'a T> {
+        if self.of.id != TypeId::of::<T>() {
+            return None;
+        }
+        // SAFETY: The pointer was made from a `&'a T`. The comparison ignores lifetimes, but no
+        // type that this crate recognises has a lifetime argument.
+        Some(unsafe { &*(self.pointer as *const T) })
+    }
+}
+
+/// The [`Show`] function of the type `T`.
+pub(crate) fn show<'a, T: Debug + 'static>(value: &Erased<'a>) -> Option<&'a dyn Debug> {
+    // `map` or `?` would compile more generic functions for each of many types.
+    match value.downcast::<T>() {
+        Some(value) => Some(value),
+        None => None,
+    }
+}

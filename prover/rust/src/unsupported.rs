@@ -1,0 +1,286 @@
+//! Names the one part of an unrecognised type that is not supported.
+//!
+//! These functions only choose a message. They follow the types that `release/known.rs`,
+//! `release/pcs.rs` and `release/hiding_08.rs` list.
+
+use crate::type_names::{brief, last_segment, split};
+
+/// The error is the message for the first part that is not supported.
+type Check = Result<(), String>;
+
+const DFTS: [&str; 6] = [
+    "NaiveDft",
+    "Radix2Bowers",
+    "Radix2DFTSmallBatch",
+    "Radix2Dit",
+    "Radix2DitParallel",
+    "RecursiveDft",
+];
+
+/// Says that a whole type is not supported in its role.
+pub(crate) fn part(role: &str, name: &str) -> String {
+    format!("the {role} {} is not supported", brief(name))
+}
+
+/// Explains why a PCS over a supported field and extension was not recognised.
+pub(crate) fn pcs(name: &str, format: u32, reads_bowers: bool) -> String {
+    let check = check_pcs(name, format, reads_bowers).err();
+    check.unwrap_or_else(|| "this combination of hashes and packings is not supported".into())
+}
+
+/// Explains why a challenger was not recognised.
+pub(crate) fn challenger(name: &str) -> String {
+    let check = check_challenger(name).err();
+    check.unwrap_or_else(|| part("challenger", name))
+}
+
+/// Splits the name of a type of Plonky3. Any other type has an empty head, whatever its name.
+fn upstream(name: &str) -> (&str, Vec<&str>) {
+    match split(name) {
+        (path, arguments) if path.starts_with("p3_") => (last_segment(path), arguments),
+        _ => ("", Vec::new()),
+    }
+}
+
+fn require(supported: bool, message: impl Into<String>) -> Check {
+    supported.then_some(()).ok_or_else(|| message.into())
+}
+
+fn check_pcs(name: &str, format: u32, reads_bowers: bool) -> Check {
+    let (head, arguments) = upstream(name);
+    let (dft, trees, fri_trees, generator) = match (head, &arguments[..]) {
+        ("HidingFriPcs", _) if format == 7 => {
+            return Err("hiding FRI is supported only with Plonky3 0.8 and later".into());
+        }
+        ("HidingFriPcs", &[_, dft, trees, fri_trees, rng]) => (dft, trees, fri_trees, Some(rng)),
+        ("TwoAdicFriPcs", &[_, dft, trees, fri_trees]) => (dft, trees, fri_trees, None),
+        _ => return Err(part("PCS", split(name).0)),
+    };
+    require(DFTS.contains(&upstream(dft).0), part("DFT", dft))?;
+    generator.map_or(Ok(()), check_generator)?;
+    check_trees(trees, generator)?;
+    let (head, arguments) = upstream(fri_trees);
+    require(
+        head == "ExtensionMmcs" && arguments.last() == Some(&trees),
+        "FRI's trees are not an ExtensionMmcs over the type of the traces' trees",
+    )?;
+    require(
+        reads_bowers || upstream(dft).0 != "Radix2Bowers",
+        "the DFT Radix2Bowers is not supported in a build that reorders struct fields",
+    )
+}
+
+fn check_generator(name: &str) -> Check {
+    // `rand` re-exports its ChaCha generators from the crate `chacha20`.
+    let supported = match last_segment(name) {
+        "StdRng" => name.starts_with("rand::"),
+        "ChaCha8Rng" | "ChaCha12Rng" | "ChaCha20Rng" => name.starts_with("chacha20::"),
+        _ => false,
+    };
+    let only = " (only StdRng and ChaCha of rand::rngs)";
+    require(supported, part("generator", name) + only)
+}
+
+fn check_trees(name: &str, generator: Option<&str>) -> Check {
+    let (head, arguments) = upstream(name);
+    let (leaves, nodes, arity) = match (head, &arguments[..]) {
+        ("MerkleTreeMmcs", &[_, _, leaves, nodes, arity, _]) => (leaves, nodes, arity),
+        ("MerkleTreeHidingMmcs", &[_, _, leaves, nodes, rng, arity, _, salt]) => {
+            require(
+                generator.is_some(),
+                "hiding Merkle trees are supported only with HidingFriPcs",
+            )?;
+            let name = brief(rng);
+            require(
+                generator == Some(rng),
+                format!("the trees' generator {name} differs in type from that of the PCS"),
+            )?;
+            require(
+                matches!(salt.parse(), Ok(4..=8)),
+                format!("salts of {salt} elements are not supported (only 4 to 8)"),
+            )?;
+            (leaves, nodes, arity)
+        }
+        _ => return Err(part("commitment scheme", name)),
+    };
+    require(
+        arity == "2",
+        format!("Merkle trees of arity {arity} are not supported"),
+    )?;
+    check_hash("leaf hash", leaves)?;
+    check_hash("node hash", nodes)
+}
+
+fn check_hash(role: &str, name: &str) -> Check {
+    let (head, arguments) = upstream(name);
+    match (head, &arguments[..]) {
+        ("Keccak256Hash", []) => Ok(()),
+        ("SerializingHasher", &[inner]) => check_hash(role, inner),
+        ("CompressionFunctionFromHasher", &[inner, ..]) => {
+            check_hash(role, inner)?;
+            require(inner.contains("Keccak"), part(role, name))
+        }
+        ("PaddingFreeSponge", &[perm, _, rate, digest]) if upstream(perm).0 == "KeccakF" => {
+            require(
+                digest == "4",
+                format!("Keccak digests of {digest} lanes are not supported (only 4)"),
+            )?;
+            check_rate(role, rate, "17")
+        }
+        ("PaddingFreeSponge", &[perm, width, rate, digest]) => {
+            check_sponge(role, perm, width, rate)?;
+            require(
+                digest == "8",
+                format!("Poseidon2 digests of {digest} elements are not supported (only 8)"),
+            )
+        }
+        ("TruncatedPermutation", &[perm, _, _, width]) => {
+            check_permutation(role, perm, width, &["16"])
+        }
+        _ => Err(part(role, name)),
+    }
+}
+
+fn check_sponge(role: &str, perm: &str, width: &str, rate: &str) -> Check {
+    check_permutation(role, perm, width, &["16", "24"])?;
+    check_rate(role, rate, if width == "16" { "8" } else { "16" })
+}
+
+fn check_permutation(role: &str, name: &str, width: &str, widths: &[&str]) -> Check {
+    require(
+        upstream(name).0 == "Poseidon2",
+        part(&format!("{role}'s permutation"), name),
+    )?;
+    let only = widths.join(" and ");
+    require(
+        widths.contains(&width),
+        format!("Poseidon2 of width {width} is not supported in the {role} (only {only})"),
+    )
+}
+
+fn check_rate(role: &str, rate: &str, only: &str) -> Check {
+    require(
+        rate == only,
+        format!("a rate of {rate} is not supported in the {role} (only {only} at this width)"),
+    )
+}
+
+fn check_challenger(name: &str) -> Check {
+    let (head, arguments) = upstream(name);
+    match (head, &arguments[..]) {
+        ("DuplexChallenger", &[_, perm, width, rate]) => {
+            check_sponge("challenger", perm, width, rate)
+        }
+        ("SerializingChallenger32", &[_, inner]) => check_challenger(inner),
+        ("HashChallenger", &[_, hash, _]) => require(
+            upstream(hash).0 == "Keccak256Hash",
+            part("challenger's hash", hash),
+        ),
+        _ => Err(part("challenger", name)),
+    }
+}
+
+#[cfg(all(test, feature = "v08"))]
+mod tests {
+    use std::any::type_name;
+
+    use p3_challenger_08::{DuplexChallenger, HashChallenger, SerializingChallenger32};
+    use p3_commit_08::ExtensionMmcs;
+    use p3_dft_08::NaiveDft;
+    use p3_fri_08::{HidingFriPcs, TwoAdicFriPcs};
+    use p3_keccak_08::KeccakF;
+    use p3_koala_bear_08::{KoalaBear as F, Poseidon2KoalaBear as Perm};
+    use p3_merkle_tree_08::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
+    use p3_symmetric_08::{
+        CryptographicHasher, PaddingFreeSponge as Sponge, SerializingHasher, TruncatedPermutation,
+    };
+    use rand::rngs::{ChaCha8Rng, StdRng};
+
+    use super::*;
+
+    #[derive(Clone)]
+    struct Own<T>(T);
+    struct ChaCha20Rng;
+
+    impl<H: CryptographicHasher<u8, [u8; 32]>> CryptographicHasher<u8, [u8; 32]> for Own<H> {
+        fn hash_iter<I: IntoIterator<Item = u8>>(&self, input: I) -> [u8; 32] {
+            self.0.hash_iter(input)
+        }
+    }
+
+    type Leaves = Sponge<Perm<16>, 16, 8, 8>;
+    type Nodes = TruncatedPermutation<Perm<16>, 2, 8, 16>;
+    type Trees<H, C = Nodes, const N: usize = 2> = MerkleTreeMmcs<F, F, H, C, N, 8>;
+    type Salted<H, const SALT: usize> = MerkleTreeHidingMmcs<F, F, H, Nodes, StdRng, 2, 8, SALT>;
+    type Plain<T, D = NaiveDft> = TwoAdicFriPcs<F, D, T, ExtensionMmcs<F, F, T>>;
+    type Hiding<T, R = StdRng> = HidingFriPcs<F, NaiveDft, T, ExtensionMmcs<F, F, T>, R>;
+
+    #[track_caller]
+    fn assert_reason<P>(reason: &str) {
+        assert_eq!(pcs(type_name::<P>(), 8, true), reason);
+    }
+
+    #[test]
+    fn the_unsupported_part_is_named() {
+        assert_reason::<Own<F>>("the PCS rpp_p3::Own is not supported");
+        assert_reason::<Plain<Trees<Leaves>, Own<NaiveDft>>>(
+            "the DFT rpp_p3::Own<NaiveDft> is not supported",
+        );
+        assert_reason::<Plain<Trees<Leaves, Nodes, 4>>>(
+            "Merkle trees of arity 4 are not supported",
+        );
+        assert_reason::<Plain<Trees<Own<Leaves>>>>(
+            "the leaf hash rpp_p3::Own<..> is not supported",
+        );
+        assert_reason::<Plain<Trees<Leaves, Own<Nodes>>>>(
+            "the node hash rpp_p3::Own<..> is not supported",
+        );
+        assert_reason::<Plain<Trees<Sponge<Perm<32>, 32, 16, 16>>>>(
+            "Poseidon2 of width 32 is not supported in the leaf hash (only 16 and 24)",
+        );
+        assert_reason::<TwoAdicFriPcs<F, NaiveDft, Trees<Leaves>, Trees<Leaves>>>(
+            "FRI's trees are not an ExtensionMmcs over the type of the traces' trees",
+        );
+        assert_eq!(
+            check_hash(
+                "leaf hash",
+                "p3_symmetric::SerializingHasher<p3_blake3::Blake3>"
+            ),
+            Err("the leaf hash Blake3 is not supported".into())
+        );
+    }
+
+    #[test]
+    fn the_unsupported_part_of_a_hiding_pcs_is_named() {
+        assert_eq!(
+            pcs(type_name::<Hiding<Trees<Leaves>>>(), 7, true),
+            "hiding FRI is supported only with Plonky3 0.8 and later"
+        );
+        assert_reason::<Hiding<Trees<Leaves>, ChaCha20Rng>>(
+            "the generator rpp_p3::ChaCha20Rng is not supported \
+             (only StdRng and ChaCha of rand::rngs)",
+        );
+        assert_reason::<Hiding<Salted<Leaves, 4>, ChaCha8Rng>>(
+            "the trees' generator rand::StdRng differs in type from that of the PCS",
+        );
+        assert_reason::<Hiding<Salted<Leaves, 3>>>(
+            "salts of 3 elements are not supported (only 4 to 8)",
+        );
+        assert_reason::<Hiding<Salted<SerializingHasher<Sponge<KeccakF, 25, 17, 8>>, 8>>>(
+            "Keccak digests of 8 lanes are not supported (only 4)",
+        );
+    }
+
+    #[test]
+    fn the_unsupported_part_of_a_challenger_is_named() {
+        type Bytes = HashChallenger<u8, Own<p3_keccak_08::Keccak256Hash>, 32>;
+        assert_eq!(
+            challenger(type_name::<SerializingChallenger32<F, Bytes>>()),
+            "the challenger's hash rpp_p3::Own<Keccak256Hash> is not supported"
+        );
+        assert_eq!(
+            challenger(type_name::<DuplexChallenger<F, Perm<24>, 24, 8>>()),
+            "a rate of 8 is not supported in the challenger (only 16 at this width)"
+        );
+    }
+}
