@@ -14,6 +14,7 @@ type Grant struct {
 	Fence     Fence
 	Lease     time.Duration
 	TimeLimit time.Duration
+	Predicted time.Duration // how long the part should take
 	// Alone: nothing else may be resident in the device meanwhile.
 	Alone bool
 	// First says that the job had no lease before, Waited how long ago it was accepted.

@@ -23,12 +23,15 @@ func checkAll(s *Scheduler) {
 		work[i] = map[int]uint64{}
 	}
 	tenants := map[string]int{}
-	leases, hedges := 0, 0
+	leases, hedges, parked := 0, 0, 0
 	for id, j := range s.jobs {
 		must(j.ID == id, "job %s lies under %s", j.ID, id)
 		tenants[j.Tenant]++
 		leases += len(j.leases)
-		if j.state.unproved() {
+		if j.parked {
+			parked++
+			must(j.state == JobQueued && !j.stranded.IsZero(), "job %s is parked and %s", id, j.state)
+		} else if j.state.unproved() {
 			work[j.Class][j.rate] += j.Cells
 		}
 		must(j.queued == (j.flowAt >= 0) && j.queued == (j.classAt >= 0), "job %s: queued %v, places %d %d", id, j.queued, j.flowAt, j.classAt)
@@ -39,7 +42,7 @@ func checkAll(s *Scheduler) {
 		}
 		must(!j.attached() || len(j.leases) <= 1 && len(j.helpers) == 0 && s.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
-		must(j.queued == (j.need() > 0 && !j.caller.absent), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
+		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
 		must(j.wanted == 1 || j.wanted == 2, "job %s wants %d", id, j.wanted)
 		must(len(j.leases) <= 2 && len(j.rejected) <= 2 && len(j.results) <= resultsMax && len(j.avoided) <= avoidedMax, "job %s has grown", id)
@@ -57,6 +60,7 @@ func checkAll(s *Scheduler) {
 			}
 		}
 	}
+	must(parked == s.parked, "%d parked jobs, counted %d", parked, s.parked)
 	must(hedges == s.hedges, "%d hedges, counted %d", hedges, s.hedges)
 	for name, t := range s.tenants {
 		must(t.jobs == tenants[name], "tenant %s has %d jobs, counted %d", name, t.jobs, tenants[name])

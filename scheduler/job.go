@@ -48,6 +48,11 @@ type job struct {
 	holders []holder
 	// stranded is since when no device can hold it; zero if one can.
 	stranded time.Time
+	parked   bool
+	// orphaned is since when a worker without a lease may be proving it; zero if none can be.
+	orphaned time.Time
+	// lostWorkers has an entry for each time that a worker vanished while it ran the job.
+	lostWorkers []WorkerID
 	// round are the results since the job was last queued anew, results the latest of all.
 	round, results []result
 	assembled      result
@@ -164,11 +169,19 @@ func (s JobState) unproved() bool { return s == JobQueued || s == JobLeased }
 
 // setState keeps the sum of unproved work.
 func (s *Scheduler) setState(j *job, state JobState) {
+	if state != JobQueued {
+		s.park(j, false)
+	}
 	if was, is := j.state.unproved(), state.unproved(); was != is {
-		s.account(j.Class, j.rate, j.Cells, is)
-		s.registered.account(j.RateKey, j.Tenant, workKey{j.Class, j.rate}, j.Cells, is)
+		s.accountJob(j, is)
 	}
 	j.state = state
+}
+
+// accountJob adds the job to the unproved work, or takes it away.
+func (s *Scheduler) accountJob(j *job, add bool) {
+	s.account(j.Class, j.rate, j.Cells, add)
+	s.registered.account(j.RateKey, j.Tenant, workKey{j.Class, j.rate}, j.Cells, add)
 }
 
 func (s *Scheduler) accepted(e JobAccepted) {
@@ -191,6 +204,9 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		key:    spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rate:   s.rates.index(spec.RateKey),
 		flowAt: -1, classAt: -1, caller: caller{heapAt: -1},
+	}
+	if asked == nil && s.now.Before(s.holdUntil) { // An earlier leader may have granted it.
+		j.orphaned = s.now
 	}
 	if j.attached() {
 		j.Shards = 1 // every participant of a split would need the whole witness

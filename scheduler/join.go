@@ -19,9 +19,9 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		w = &worker{id: e.Worker, cutOff: map[WorkerID]time.Time{}}
 		s.workers[e.Worker] = w
 	}
-	w.connected, w.level, w.seen, w.draining, w.reclaimAt = true, e.Level, s.now, e.Draining, time.Time{}
+	s.noteReachable()
+	w.connected, w.level, w.seen = true, e.Level, s.now
 	w.shares, w.outbound, w.identity, w.newcomer = e.Shares, e.OutboundOnly, e.Identity, e.Newcomer
-	s.rates.recount = true
 	s.offer(w, e)
 
 	kept := map[Fence]bool{}
@@ -33,11 +33,17 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	}
 	for _, d := range w.devices {
 		for i := len(d.queue) - 1; i >= 0; i-- {
-			if l := d.queue[i]; !kept[l.fence] {
-				s.lose(l, "the worker reconnected without the job")
+			const reason = "the worker reconnected without the job"
+			switch l := d.queue[i]; {
+			case kept[l.fence]:
+			case l.running && len(resident) == 0: // The worker has restarted.
+				s.vanished(l, reason)
+			default:
+				s.lose(l, reason)
 			}
 		}
 	}
+	w.draining, w.reclaimAt, s.rates.recount = e.Draining, time.Time{}, true // Until here, they told whether a restart was announced.
 	idle := true
 	for _, r := range resident {
 		if s.direct(w, r, kept) {
@@ -106,11 +112,14 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the lease is still valid")
 		return true
 	}
+	j, d := s.jobs[r.Job], s.byID[r.Device]
+	if j != nil {
+		j.reappeared(w)
+	}
 	if why := s.unwanted(w, r); why != "" {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
 		return false
 	}
-	j, d := s.jobs[r.Job], s.byID[r.Device]
 	l := s.attach(j, d, seat{helps: r.Helps, conducts: r.Conducts})
 	if l.split() {
 		j.splits = max(j.splits, 1)
@@ -125,9 +134,14 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if j.need() == 0 {
 		s.dequeue(j)
 	}
+	why := "no other device has the job"
+	if j.need() < 0 {
+		l.hedge, why = true, "this attempt began before the job's other attempt"
+		s.hedges++
+	}
 	j.decision = "adopted from " + string(d.id)
-	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: "no other device has the job"})
-	s.resume(l, r, "adopted, because no other device has the job")
+	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
+	s.resume(l, r, "adopted, because "+why)
 	return true
 }
 
@@ -161,7 +175,7 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "an attached job is never split"
 	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
 		return "the job does not need this helper"
-	case !r.Helps && j.need() <= 0:
+	case !r.Helps && j.need() <= 0 && !s.hasHeadStart(j, d, r):
 		return "the job is " + j.state.String() + " without this device"
 	case j.on(d):
 		return "the device already has the job"

@@ -106,13 +106,13 @@ func (s *Scheduler) lane(j *job) *lane {
 }
 
 // enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
-// absent stays out of the queue until the caller is seen.
+// absent stays out of the queue until the caller is seen, and a parked job until a device can hold it.
 func (s *Scheduler) enqueue(j *job, reason string) {
 	j.decision = reason
 	if len(j.leases) == 0 {
 		s.setState(j, JobQueued)
 	}
-	if j.queued {
+	if j.queued || j.parked {
 		return
 	}
 	if j.caller.absent {

@@ -18,10 +18,15 @@ type Scheduler struct {
 	adoptUntil time.Time
 	// surveyAt is when queued jobs are next compared with the devices.
 	surveyAt time.Time
+	// orphanDue is when the next job stops waiting for its earlier worker.
+	orphanDue time.Time
+	// reachable is when a worker last joined while no other worker was heard.
+	reachable time.Time
 
 	jobs    map[JobID]*job
 	tenants map[string]*tenant
 	classes [classCount]*class
+	parked  int // the number of parked jobs
 	// specs finds jobs by what SpecQuarantined names.
 	specs map[specKey][]*job
 
@@ -96,7 +101,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.expire()
 	s.handle(e)
 	s.checkCallers()
-	s.findStranded()
+	s.findStranded(e)
 	s.allot()
 	s.assign()
 	s.recall()

@@ -1,61 +1,120 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 )
 
-// With Config.DeviceWait, jobs are accepted before any worker has come, so that their number can
-// start a fleet. The workers that come may be too small or too old for a job, or none may come.
-// Such a job is stranded: its decision says why, and it fails after DeviceWait.
+// A queued job is stranded if no device can hold it: its worker has gone, or it was accepted before any worker came
+// (Config.DeviceWait). Its decision says why, and it fails after DeviceWait, unless that is zero.
+//
+// If there are devices, but all are too small or too old, the job is also parked. A parked job is neither in the queue
+// nor in the predicted wait, so it holds back no job that those devices can prove.
 
 // surveyEvery is the longest time between two surveys.
 const surveyEvery = 5 * time.Second
 
-// findStranded surveys the queue. That walks over all jobs, so it does not run in every step.
-func (s *Scheduler) findStranded() {
-	if s.config.DeviceWait == 0 || s.now.Before(s.surveyAt) {
+// findStranded surveys the queue. That walks over all jobs, so it runs only when it is due, or when the event may
+// have brought a device for a parked job.
+func (s *Scheduler) findStranded(e Event) {
+	due := !s.now.Before(s.surveyAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinUntil))
+	switch e.(type) {
+	case WorkerJoined, Drain, DeviceLifted, WorkerLifted:
+		due = due || s.parked > 0
+	}
+	if !due {
 		return
 	}
-	s.surveyAt = s.now.Add(min(s.config.DeviceWait, surveyEvery))
-	type demand struct {
-		memory uint64
-		level  uint32
+	s.surveyAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, surveyEvery), surveyEvery))
+	_, anyDevice := s.roomiest(0, 0)
+	affected, lacks := s.strandedJobs()
+	failed := 0
+	for _, j := range affected {
+		lack := lacks[j.demand()]
+		s.park(j, lack != "" && anyDevice && len(j.round) == 0 && len(j.helpers) == 0)
+		if lack == "" {
+			j.stranded = time.Time{}
+			s.enqueue(j, "waiting in the queue")
+			continue
+		}
+		s.enqueue(j, "waiting for a worker: "+lack)
+		j.stranded = cmp.Or(j.stranded, s.now)
+		if wait := s.config.DeviceWait; wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
+			failed++
+			s.fail(j, CodeNoDevice, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
+		}
 	}
-	lacks := map[demand]string{} // "" if a device holds it
-	var overdue []*job
-	for _, j := range s.jobs { // any order: overdue is sorted
+}
+
+// demand is what decides whether a device holds a job.
+type demand struct {
+	memory uint64
+	level  uint32
+}
+
+func (j *job) demand() demand { return demand{j.MemoryBytes, j.Level} }
+
+// strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says
+// why no device holds it; that text is empty if a device does.
+func (s *Scheduler) strandedJobs() (affected []*job, lacks map[demand]string) {
+	lacks = map[demand]string{}
+	for _, j := range s.jobs {
 		if j.state != JobQueued {
 			continue
 		}
-		need := demand{j.MemoryBytes, j.Level}
-		lack, known := lacks[need]
+		lack, known := lacks[j.demand()]
 		if !known {
-			if fits, _ := s.roomiest(need.memory, need.level); !fits {
-				lack = "waiting for a worker: " + s.lack(need.memory)
+			if !s.Holds(j.MemoryBytes, j.Level) {
+				lack = s.lack(j.MemoryBytes)
 			}
-			lacks[need] = lack
+			lacks[j.demand()] = lack
 		}
-		switch {
-		case lack == "" && !j.stranded.IsZero():
-			j.stranded, j.decision = time.Time{}, "waiting in the queue"
-		case lack == "":
-		case j.stranded.IsZero():
-			j.stranded, j.decision = s.now, lack
-		case s.now.Sub(j.stranded) >= s.config.DeviceWait:
-			overdue = append(overdue, j)
-		default:
-			j.decision = lack
+		if lack != "" || !j.stranded.IsZero() {
+			affected = append(affected, j)
 		}
 	}
-	slices.SortFunc(overdue, func(a, b *job) int {
+	slices.SortFunc(affected, func(a, b *job) int {
 		if a.before(b) {
 			return -1
 		}
 		return 1
 	})
-	for _, j := range overdue[:min(len(overdue), overdueMax)] {
-		s.fail(j, CodeNoDevice, fmt.Sprintf("the job has waited %s for a worker: %s", s.config.DeviceWait, s.lack(j.MemoryBytes)))
+	return affected, lacks
+}
+
+// park sets whether a queued job is parked. The caller queues a job that is no longer parked.
+func (s *Scheduler) park(j *job, parked bool) {
+	if j.parked == parked {
+		return
 	}
+	j.parked = parked
+	s.accountJob(j, !parked)
+	if parked {
+		s.parked++
+		s.dequeue(j)
+	} else {
+		s.parked--
+	}
+}
+
+// viewParked adds the parked jobs to a view.
+func (s *Scheduler) viewParked(v *View) {
+	if s.parked == 0 {
+		return
+	}
+	var oldest *job
+	for _, j := range s.jobs {
+		if !j.parked {
+			continue
+		}
+		if !j.caller.absent {
+			v.Classes[j.Class].Queued++
+		}
+		if oldest == nil || j.before(oldest) {
+			oldest = j
+		}
+	}
+	v.Stranded, v.StrandedReason = s.parked, s.lack(oldest.MemoryBytes)
 }

@@ -23,6 +23,11 @@ type View struct {
 	OldestUnproven time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
 	WaitingWork time.Duration
+	// BusyWorkers counts the workers that hold a part and are not draining.
+	BusyWorkers int
+	// Stranded counts the queued jobs that none of the existing devices can hold. StrandedReason says what the oldest lacks.
+	Stranded       int
+	StrandedReason string
 	// Backlog predicts how long the devices need for all unproved work.
 	Backlog   time.Duration
 	Decisions []Decision // newest first
@@ -135,7 +140,7 @@ func (s *Scheduler) View() View {
 			oldest = j.Accepted
 		}
 	}
-	v.OldestUnproven, v.WaitingWork = s.now.Sub(oldest), s.waitingWork()
+	v.OldestUnproven, v.WaitingWork, v.BusyWorkers = s.now.Sub(oldest), s.waitingWork(), s.busyWorkers()
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
 		v.Classes = append(v.Classes, ClassView{
@@ -143,6 +148,7 @@ func (s *Scheduler) View() View {
 			Admission: s.verdict(Ask{Class: Class(i), Cells: 1}),
 		})
 	}
+	s.viewParked(&v)
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))
 		if d.unfed() != nil {

@@ -1,6 +1,9 @@
 package scheduler
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // waitingWork predicts how long one average worker would need for the queued jobs. An autoscaler
 // divides it by the number of workers. Running jobs do not count, because another worker would not
@@ -22,4 +25,15 @@ func (s *Scheduler) waitingWork() time.Duration {
 		return 0
 	}
 	return scale(float64(total) * float64(max(len(working), 1)))
+}
+
+// busyWorkers counts the workers that an autoscaler must keep. A draining worker is already being removed.
+func (s *Scheduler) busyWorkers() int {
+	n := 0
+	for _, w := range s.workers { // a sum: any order
+		if !w.draining && slices.ContainsFunc(w.devices, func(d *device) bool { return len(d.queue) > 0 }) {
+			n++
+		}
+	}
+	return n
 }

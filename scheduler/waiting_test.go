@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -29,15 +30,31 @@ func TestWaitingWorkFallsWhenWorkersJoin(t *testing.T) {
 	}
 }
 
+func TestStrandedJobIsShownButIsNoBacklog(t *testing.T) {
+	s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
+	s.Step(start, joinOf("w", 1))
+	large := jobNumber(0)
+	large.MemoryBytes = 1 << 40
+	s.Step(now, JobAccepted{Job: large})
+	if v := s.View(); v.Stranded != 1 || !strings.Contains(v.StrandedReason, "1048576 MiB") || v.Backlog != 0 || v.Classes[large.Class].Queued != 1 {
+		t.Errorf("the view is %+v", v)
+	}
+	s.Step(now, JobCancelled{large.ID})
+	if checkAll(s); s.View().Stranded != 0 {
+		t.Error("the cancelled job is still stranded")
+	}
+}
+
 func TestRunningJobIsNoWaitingWork(t *testing.T) {
 	c := DefaultConfig()
 	c.HoldOff = 0
 	s := New(c, 1, start)
 	s.Step(start, joinOf("w", 1))
+	s.Step(start, joinOf("idle", 1))
 	long := jobNumber(0)
 	long.Cells *= 600
 	s.Step(start, JobAccepted{Job: long})
-	if v := s.View(); v.Leased != 1 || v.WaitingWork != 0 {
-		t.Errorf("%d jobs run, and the waiting work is %v", v.Leased, v.WaitingWork)
+	if v := s.View(); v.Leased != 1 || v.WaitingWork != 0 || v.BusyWorkers != 1 {
+		t.Errorf("%d jobs run on %d workers, and the waiting work is %v", v.Leased, v.BusyWorkers, v.WaitingWork)
 	}
 }

@@ -1,0 +1,71 @@
+package scheduler
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// Each of seven workers starts the job, and then vanishes in one way. Only deaths without notice fail the job.
+func TestJobThatKillsWorkers(t *testing.T) {
+	silence := func(*lease) Event { return Tick{} }
+	for _, c := range []struct {
+		name      string
+		announced bool
+		after     time.Duration
+		then      func(*lease) Event
+		failsAt   int
+	}{
+		{"killed", false, time.Minute, silence, 5},
+		{"restarted within the lease", false, time.Second, func(*lease) Event { return joinOf("w", 1) }, 5},
+		{"reclaimed", true, time.Minute, silence, 0},
+		{"restarted by its operator", true, time.Second, func(*lease) Event { return joinOf("w", 1) }, 0},
+		{"cut off", false, time.Minute, func(l *lease) Event {
+			e := joinOf("w", 1)
+			e.Resident = []Resident{{Job: l.job.ID, Fence: l.fence, Device: l.device.id, Started: true}}
+			return e
+		}, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, now, failedAt := New(DefaultConfig(), 1, start), start.Add(time.Minute), 0
+			s.Step(now, JobAccepted{Job: jobNumber(0)})
+			j := s.jobs[jobNumber(0).ID]
+			for round := 1; round <= 7 && failedAt == 0; round++ {
+				if len(j.leases) == 0 {
+					s.Step(now, joinOf("w", 1))
+				}
+				l := j.leases[0]
+				s.Step(now, Heartbeat{Worker: "w", Draining: c.announced, Devices: []DeviceState{{Device: l.device.id, Running: l.fence}}})
+				s.Step(now, WorkerLost{Worker: "w"})
+				now = now.Add(c.after)
+				for _, a := range s.Step(now, c.then(l)) {
+					if f, ok := a.(Fail); ok && f.Code == CodeAttempts {
+						failedAt = round
+					}
+				}
+				checkAll(s)
+			}
+			if failedAt != c.failsAt {
+				t.Errorf("the job failed in round %d, want %d: %s", failedAt, c.failsAt, j.decision)
+			}
+		})
+	}
+}
+
+func TestInnocentJobSurvivesBesideAJobThatKillsWorkers(t *testing.T) {
+	s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
+	s.Step(now, JobAccepted{Job: jobNumber(0)})
+	s.Step(now, JobAccepted{Job: jobNumber(1)})
+	killer, innocent := s.jobs[jobNumber(0).ID], s.jobs[jobNumber(1).ID]
+	for round := range 6 {
+		w := WorkerID(fmt.Sprint("w", round))
+		if s.Step(now, joinOf(w, 2)); len(killer.leases) > 0 {
+			s.Step(now, WorkerLost{Worker: w})
+			now = now.Add(time.Minute)
+		}
+		checkAll(s)
+	}
+	if killer.state != JobEnded || innocent.state != JobLeased {
+		t.Errorf("the killer is %s, and the innocent job is %s: %s", killer.state, innocent.state, innocent.decision)
+	}
+}
