@@ -17,7 +17,7 @@
 //
 //	session    one that opens sessions and receives; while a session is open, one that
 //	           sends messages and one that sends heartbeats
-//	leases     one that abandons parts whose lease has expired
+//	leases     one that abandons waiting parts whose lease has expired
 //	devices    one for each running task, and one for each that announces the next task to its device;
 //	           two more for each device watch whether it is stuck, and whether its GPU is set aside
 //	fetches    one for each part that is waiting for its witness or key, and one more while an

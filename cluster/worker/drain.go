@@ -2,22 +2,36 @@ package worker
 
 import (
 	"context"
+	"errors"
 	"time"
+
+	"rpp-node/cluster/internal/workerstate"
 )
 
+var errNoLeader = errors.New("no leader has taken the devices' proofs")
+
 // Drain has the worker take no more parts. Parts that wait are handed back; Drain returns
-// when those that run have been reported and the reports taken, or with ctx's error.
+// when those that run have been reported and the reports taken, or with ctx's error. ctx may allow an hour for a
+// long proof, but the wait for a leader afterwards is short, because the whole cluster may be shutting down.
 func (w *Worker) Drain(ctx context.Context) error {
 	w.update(w.books.Drain)
+	var noLeader <-chan time.Time
 	for {
 		w.mu.Lock()
-		left, changed := len(w.books.Parts()), w.changed
+		drained, awaitsLeader, changed := w.books.Drained(), w.books.AwaitsLeader(), w.changed
 		w.mu.Unlock()
-		if left == 0 {
+		switch {
+		case drained:
 			return nil
+		case !awaitsLeader:
+			noLeader = nil
+		case noLeader == nil:
+			noLeader = time.After(workerstate.ReportWait)
 		}
 		select {
 		case <-changed:
+		case <-noLeader:
+			return errNoLeader
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -125,8 +125,8 @@ func TestRenewedFencesMayCross(t *testing.T) {
 	})
 }
 
-// A worker that hears nothing stops within a lease of its last renewal, and looks for
-// another leader.
+// A worker that hears nothing abandons its waiting parts within a lease of its last renewal, and looks for
+// another leader. The running part continues until a leader decides about it.
 func TestCutOff(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Hour
@@ -137,22 +137,13 @@ func TestCutOff(t *testing.T) {
 		if _, killed := r.dev.count(); killed != 0 {
 			t.Fatal("given up though renewed")
 		}
-		start := time.Now()
 		c.set(func() { c.mute = true })
 		r.net.cut(true)
-		for {
-			if _, killed := r.dev.count(); killed == 1 {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-			synctest.Wait()
-		}
-		if took := time.Since(start); took > lease+10*time.Millisecond {
-			t.Errorf("computing went on for %s, a lease is %s", took, lease)
-		}
+		time.Sleep(lease)
+		synctest.Wait()
 		r.locked(func() {
-			if len(r.books.Parts()) != 0 {
-				t.Error("a part without a lease is in the books")
+			if parts := r.books.Parts(); len(parts) != 1 || parts[0] != r.books.Devices[0].Busy() {
+				t.Errorf("%d parts are in the books, want only the running part", len(parts))
 			}
 		})
 		time.Sleep(lease)
@@ -161,9 +152,16 @@ func TestCutOff(t *testing.T) {
 		default:
 			t.Error("the silent session is still open")
 		}
+		time.Sleep(time.Minute)
 		r.net.cut(false)
-		if _, h := r.accept(); len(h.Resident) != 0 {
-			t.Errorf("resident %v", h.Resident)
+		next, h := r.accept()
+		if _, killed := r.dev.count(); killed != 0 || len(h.Resident) != 1 || !h.Resident[0].Started {
+			t.Errorf("%d parts were stopped, and %v are resident", killed, h.Resident)
+		}
+		r.welcome(next)
+		synctest.Wait()
+		if _, killed := r.dev.count(); killed != 1 {
+			t.Error("the part continues although the next leader does not want it")
 		}
 	})
 }

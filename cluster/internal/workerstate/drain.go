@@ -23,7 +23,18 @@ func (b *Books) handBack(p *Part, why string) {
 	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.state != waiting, "reason", why)
 	b.giveUp(p)
 	b.send(dropped(p.fence, p.state != waiting))
+	if p.state != waiting && b.session != nil { // Only a heartbeat that omits a running part ends its lease.
+		b.session.returned, b.beatNow = append(b.session.returned, p.fence), true
+	}
 }
+
+// Drained tells whether the worker can exit: it has no part, and the leader knows that.
+func (b *Books) Drained() bool {
+	return len(b.parts) == 0 && (b.session == nil || len(b.session.returned) == 0)
+}
+
+// AwaitsLeader tells whether nothing is left to prove, and there is no leader that could take the reports.
+func (b *Books) AwaitsLeader() bool { return b.session == nil && len(b.parts) == len(b.reports) }
 
 // Reclaim says that the machine will be gone at that time (a spot instance's notice). The
 // worker drains; parts that will not be proved in time are handed back at once, others
@@ -36,12 +47,17 @@ func (b *Books) Reclaim(at time.Time) {
 		if p == nil || p.given {
 			continue
 		}
-		rate := d.Rates[p.Spec.Family]
-		if rate <= 0 {
-			continue
-		}
-		if end := p.began.Add(time.Duration(float64(p.cells) / rate * float64(time.Second))); end.After(at.Add(-ReclaimMargin)) {
+		if p.began.Add(p.duration()).After(at.Add(-ReclaimMargin)) {
 			b.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}
+}
+
+// duration predicts how long a part runs, or is zero if that is unknown. The worker knows neither the cost of a user's
+// circuit nor its own share of a split proof, so the leader's prediction comes first. An older leader sends none.
+func (p *Part) duration() time.Duration {
+	if rate := p.Device.rates()[p.Spec.Family]; p.predicted == 0 && rate > 0 {
+		return time.Duration(float64(p.cells) / rate * float64(time.Second))
+	}
+	return p.predicted
 }

@@ -34,6 +34,7 @@ func (b *Books) renewed(m *internalv1.Renewal) {
 	if !ok {
 		return // from an earlier session, or far too late
 	}
+	b.session.returned = slices.DeleteFunc(b.session.returned, func(f Fence) bool { return !slices.Contains(a.fences, f) })
 	lease := leaseOr(m.LeaseMs, b.session.Lease)
 	listed := map[Fence]bool{}
 	for _, f := range m.Fences {
@@ -73,40 +74,37 @@ func (b *Books) taken(f Fence) {
 // Deadline is when the next part must be given up: Expire is due then.
 func (b *Books) Deadline() (next time.Time, some bool) {
 	for _, p := range b.parts {
-		if p.state == finished {
-			continue
-		}
-		if d := b.until(p); !some || d.Before(next) {
-			next, some = d, true
+		if at, ends := b.until(p); ends && (!some || at.Before(next)) {
+			next, some = at, true
 		}
 	}
 	return next, some
 }
 
-// until is when a part must be given up, for its lease or for a reclaim.
-func (b *Books) until(p *Part) time.Time {
-	if b.reclaim.IsZero() || p.deadline.Before(b.reclaim.Add(-ReclaimMargin)) {
-		return p.deadline
+// outlivesLease tells whether a part continues while no leader answers. Its progress or its attached witness would be
+// expensive to replace, so the next leader decides about it. Its time limit still applies.
+func (p *Part) outlivesLease() bool { return p.state == running || p.feed == fed }
+
+// until is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
+func (b *Books) until(p *Part) (at time.Time, ends bool) {
+	at = b.reclaim.Add(-ReclaimMargin)
+	if !p.outlivesLease() && (b.reclaim.IsZero() || p.deadline.Before(at)) {
+		return p.deadline, p.state != finished
 	}
-	return b.reclaim.Add(-ReclaimMargin)
+	return at, p.state != finished && !b.reclaim.IsZero()
 }
 
 // Expire gives up every part whose time is over.
 func (b *Books) Expire() {
 	now := b.cfg.Now()
-	var over []*Part
-	for _, p := range b.parts {
-		if p.state != finished && !now.Before(b.until(p)) {
-			over = append(over, p)
-		}
-	}
-	slices.SortFunc(over, func(p, q *Part) int { return p.fence.Compare(q.fence) })
-	for _, p := range over {
-		if now.Before(p.deadline) {
+	for _, p := range b.Parts() {
+		switch at, ends := b.until(p); {
+		case !ends || now.Before(at):
+		case p.outlivesLease() || now.Before(p.deadline):
 			b.handBack(p, "the machine is being reclaimed")
-			continue
+		default:
+			b.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
+			b.giveUp(p)
 		}
-		b.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
-		b.giveUp(p)
 	}
 }

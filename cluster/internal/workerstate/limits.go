@@ -35,6 +35,8 @@ const (
 	cardPauseMin     = 30 * time.Second
 	cardPauseMax     = 15 * time.Minute
 	cardTrustedAfter = 30 * time.Minute
+	// ReportWait is how long a draining worker that has finished its parts waits for a leader.
+	ReportWait = time.Minute
 	// ReclaimMargin is how long before a reclaim a running part is handed back.
 	ReclaimMargin = 2 * time.Second
 )

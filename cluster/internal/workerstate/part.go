@@ -29,7 +29,8 @@ type Part struct {
 	Attached  *Attachment      // nil unless a caller feeds the witness
 
 	cells     uint64
-	peakBytes int64 // predicted
+	predicted time.Duration // by the leader
+	peakBytes int64         // predicted
 	feed      feedState
 	epoch     uint64 // of the job's keys; 0 if the leader does not say
 	fence     Fence

@@ -23,7 +23,9 @@ type Session struct {
 
 	began time.Time
 	known []*Part // that Hello names
-	books atomic.Pointer[snapshot]
+	// returned lists the running parts that were handed back, until the leader has answered a heartbeat without them.
+	returned []Fence
+	books    atomic.Pointer[snapshot]
 
 	mu    sync.Mutex // guards the rest
 	beats uint64

@@ -122,22 +122,30 @@ func partitionMinority(r *rig) {
 	}
 }
 
-// partitionWorker cuts workers off while they prove: they stop when their lease ends.
+// partitionWorker cuts workers off while they prove: they start nothing after their leases have expired.
 func partitionWorker(r *rig) {
 	r.startSize(8, 512)
 	for range r.rounds(5) {
 		p := r.busy()
 		r.isolate(p)
 		time.Sleep(lease + time.Second)
-		s, err := p.status()
-		if err != nil {
-			r.t.Errorf("%s: %v", p.name, err)
-		}
-		for _, d := range s.Node.Devices {
-			if d.Running != "" {
-				r.tally.count(&r.tally.wrong)
-				r.t.Errorf("%s computes %s without a lease", p.name, d.Running)
+		last := map[string]string{} // what each device ran when the leases had expired
+		if err := r.await("the end of the isolated worker's last proof", 20*time.Second, func() bool {
+			s, err := p.status()
+			if err != nil {
+				r.fatal("%s: %v", p.name, err)
 			}
+			idle := true
+			for _, d := range s.Node.Devices {
+				if job, known := last[d.Name]; known && d.Running != "" && d.Running != job {
+					r.tally.count(&r.tally.wrong)
+					r.t.Errorf("%s has started %s without a lease", p.name, d.Running)
+				}
+				last[d.Name], idle = d.Running, idle && d.Running == ""
+			}
+			return idle
+		}); err != nil {
+			r.t.Error(err)
 		}
 		r.lab.Heal()
 		time.Sleep(time.Second)

@@ -59,6 +59,7 @@ func (w *worker) run(p *workerstate.Part) {
 		return
 	}
 	if p.Crew == nil {
+		w.w.spec(p.Job).starts++
 		w.plan(p, w.compute(p))
 		return
 	}

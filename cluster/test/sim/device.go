@@ -37,6 +37,7 @@ type spec struct {
 	circuit       *circuit // nil for a built-in family
 	children      []*spec  // of a node
 	unliftable    bool     // a node refuses its proof, although the voters accept it
+	starts        int      // how often a device has begun the whole proof
 }
 
 const family = "pruning"

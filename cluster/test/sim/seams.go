@@ -37,6 +37,9 @@ type Seams struct {
 	Attached bool
 	// Aggregates, without Circuits, adds tenants who aggregate their jobs and keep histories.
 	Aggregates bool
+
+	// scenario replaces the random faults and jobs.
+	scenario func(*world)
 }
 
 func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {

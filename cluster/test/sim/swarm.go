@@ -78,8 +78,13 @@ func (w *world) populate() {
 	}
 	w.client = place(&node{}, voters+workers, "clients")
 	w.client.start()
-	w.drawTrouble()
-	w.drawJobs()
+	w.byID = map[fsm.JobID]*spec{}
+	if w.seams.scenario != nil {
+		w.seams.scenario(w)
+	} else {
+		w.drawTrouble()
+		w.drawJobs()
+	}
 	if !w.seams.Basic {
 		w.drawFleet()
 	}
@@ -236,7 +241,6 @@ func (w *world) drawTrouble() {
 // drawJobs draws what clients will ask for: specs, and requests for them over time.
 func (w *world) drawJobs() {
 	r := w.rng
-	w.byID = map[fsm.JobID]*spec{}
 	w.swarm.jobsCount = 3 + r.IntN(16)
 	kinds := []kind{good, good, good, good, good, good, invalid, crashes, greedy, hangs}
 	poison := w.chance(0.5)

@@ -2,13 +2,13 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
@@ -34,17 +34,32 @@ func (s *signals) stop() {
 	signal.Stop(s.reclaim)
 }
 
+// runningNode is the part of node.Node that signals control.
+type runningNode interface {
+	Name() string
+	Fault() error
+	Faulted() <-chan struct{}
+	Reclaim(at time.Time)
+	Drain(ctx context.Context) error
+}
+
 // await waits until the node is to end: nil when it was told to and has drained, its fault
 // if it cannot go on.
-func (s *signals) await(e *cli.Env, n *node.Node, f *runFlags) error {
+func (s *signals) await(e *cli.Env, n runningNode, f *runFlags) error {
+	notices, limit := s.reclaim, f.Drain
+	reclaim := func() {
+		fmt.Fprintf(e.Err, "%s: the machine will be reclaimed in %s: handing back the jobs that cannot finish by then\n", n.Name(), f.Notice)
+		n.Reclaim(time.Now().Add(f.Notice))
+		notices = nil // A repeated signal does not extend the notice.
+	}
 	select {
 	case <-n.Faulted():
 		return fmt.Errorf("the node cannot continue: %w", n.Fault())
 	case <-s.end:
 		fmt.Fprintf(e.Err, "%s: draining; send the signal again to exit immediately\n", n.Name())
-	case <-s.reclaim:
-		fmt.Fprintf(e.Err, "%s: the machine will be reclaimed in %s: handing back the jobs that cannot finish by then\n", n.Name(), f.Notice)
-		n.Reclaim(time.Now().Add(f.Notice))
+	case <-notices:
+		reclaim()
+		limit = f.Notice
 	}
 	// From here on the node may hang: on a device, on the disk, in its farewell to others.
 	go func() {
@@ -52,10 +67,22 @@ func (s *signals) await(e *cli.Env, n *node.Node, f *runFlags) error {
 		fmt.Fprintf(e.Err, "%s: exiting immediately\n", n.Name())
 		e.Exit(exit.Runtime)
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), f.Drain)
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	if n.Drain(ctx) != nil {
-		fmt.Fprintf(e.Err, "%s: the devices did not finish within %s; other devices will repeat their work\n", n.Name(), f.Drain)
+	drained := make(chan error)
+	go func() { drained <- n.Drain(ctx) }()
+	for {
+		select {
+		case <-notices:
+			reclaim()
+		case err := <-drained:
+			if errors.Is(err, context.DeadlineExceeded) {
+				err = fmt.Errorf("the devices did not finish within %s", limit)
+			}
+			if err != nil {
+				fmt.Fprintf(e.Err, "%s: %v; other devices will repeat their work\n", n.Name(), err)
+			}
+			return nil
+		}
 	}
-	return nil
 }

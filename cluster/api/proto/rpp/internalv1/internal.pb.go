@@ -3718,7 +3718,9 @@ type Grant struct {
 	// For a job of a registered circuit: the predicted peak memory, including the witness.
 	PeakBytes uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	// For a node of an aggregation: the digests of its children's released proofs, in the order of the spec; at most 2.
-	ChildProofs   [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
+	ChildProofs [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
+	// How long the leader expects the part to run; 0 from an older leader.
+	PredictedMs   int64 `protobuf:"varint,20,opt,name=predicted_ms,json=predictedMs,proto3" json:"predicted_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3884,6 +3886,13 @@ func (x *Grant) GetChildProofs() [][]byte {
 		return x.ChildProofs
 	}
 	return nil
+}
+
+func (x *Grant) GetPredictedMs() int64 {
+	if x != nil {
+		return x.PredictedMs
+	}
+	return 0
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -4487,7 +4496,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xd2\x04\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xf5\x04\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4509,7 +4518,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\afeeders\x18\x11 \x03(\fR\afeeders\x12\x1d\n" +
 	"\n" +
 	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\x12!\n" +
-	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\"a\n" +
+	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\x12!\n" +
+	"\fpredicted_ms\x18\x14 \x01(\x03R\vpredictedMs\"a\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +

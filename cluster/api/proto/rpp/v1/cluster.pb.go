@@ -951,9 +951,13 @@ type Queue struct {
 	Classes          []*ClassQueue          `protobuf:"bytes,9,rep,name=classes,proto3" json:"classes,omitempty"`
 	// Submissions that this leader has refused since its process started. Refusals that are the
 	// tenant's own mistake, such as an invalid witness or an exceeded quota, are not counted.
-	Refused       uint64 `protobuf:"varint,10,opt,name=refused,proto3" json:"refused,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Refused uint64 `protobuf:"varint,10,opt,name=refused,proto3" json:"refused,omitempty"`
+	// The waiting jobs that none of the existing devices can hold.
+	Stranded uint32 `protobuf:"varint,11,opt,name=stranded,proto3" json:"stranded,omitempty"`
+	// What the oldest stranded job lacks.
+	StrandedReason string `protobuf:"bytes,12,opt,name=stranded_reason,json=strandedReason,proto3" json:"stranded_reason,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Queue) Reset() {
@@ -1054,6 +1058,20 @@ func (x *Queue) GetRefused() uint64 {
 		return x.Refused
 	}
 	return 0
+}
+
+func (x *Queue) GetStranded() uint32 {
+	if x != nil {
+		return x.Stranded
+	}
+	return 0
+}
+
+func (x *Queue) GetStrandedReason() string {
+	if x != nil {
+		return x.StrandedReason
+	}
+	return ""
 }
 
 type ClassQueue struct {
@@ -4209,7 +4227,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10FinaliseResponse\x12\x1f\n" +
 	"\vlog_version\x18\x01 \x01(\rR\n" +
 	"logVersion\x12\x16\n" +
-	"\x06former\x18\x02 \x01(\rR\x06former\"\xb9\x02\n" +
+	"\x06former\x18\x02 \x01(\rR\x06former\"\xfe\x02\n" +
 	"\x05Queue\x12\x18\n" +
 	"\awaiting\x18\x01 \x01(\rR\awaiting\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x1c\n" +
@@ -4221,7 +4239,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06steals\x18\b \x01(\x04R\x06steals\x12,\n" +
 	"\aclasses\x18\t \x03(\v2\x12.rpp.v1.ClassQueueR\aclasses\x12\x18\n" +
 	"\arefused\x18\n" +
-	" \x01(\x04R\arefused\"\x9c\x01\n" +
+	" \x01(\x04R\arefused\x12\x1a\n" +
+	"\bstranded\x18\v \x01(\rR\bstranded\x12'\n" +
+	"\x0fstranded_reason\x18\f \x01(\tR\x0estrandedReason\"\x9c\x01\n" +
 	"\n" +
 	"ClassQueue\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\tR\x05class\x12\x18\n" +

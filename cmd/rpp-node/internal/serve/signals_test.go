@@ -1,0 +1,48 @@
+package serve
+
+import (
+	"context"
+	"io"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+)
+
+// busyNode is a node whose proof never finishes.
+type busyNode struct{ reclaimAt time.Time }
+
+func (*busyNode) Name() string                    { return "w" }
+func (*busyNode) Fault() error                    { return nil }
+func (*busyNode) Faulted() <-chan struct{}        { return nil }
+func (n *busyNode) Reclaim(at time.Time)          { n.reclaimAt = at }
+func (*busyNode) Drain(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+
+func TestReclaimNoticeSetsTheTimeForDraining(t *testing.T) {
+	for _, c := range []struct {
+		name           string
+		stoppedFirst   bool
+		wait, goneFrom time.Duration
+	}{
+		{"a repeated notice", false, 2 * time.Minute, 2 * time.Minute},
+		{"a notice during a drain", true, time.Minute, 2*time.Minute + time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &signals{end: make(chan os.Signal, 1), reclaim: make(chan os.Signal, 1)}
+			defer close(s.end)
+			if c.stoppedFirst {
+				s.end <- os.Interrupt
+			} else {
+				s.reclaim <- reclaimSignals["USR1"]
+			}
+			time.AfterFunc(time.Second, func() { s.reclaim <- reclaimSignals["USR1"] })
+			n, start := new(busyNode), time.Now()
+			err := s.await(&cli.Env{Err: io.Discard, Exit: func(int) {}}, n, &runFlags{Drain: time.Minute, Notice: 2 * time.Minute})
+			if err != nil || time.Since(start) != c.wait || n.reclaimAt.Sub(start) != c.goneFrom {
+				t.Errorf("%s: waited %s, and the machine is reclaimed after %s: %v", c.name, time.Since(start), n.reclaimAt.Sub(start), err)
+			}
+		})
+	}
+}
