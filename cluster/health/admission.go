@@ -50,6 +50,9 @@ func (a *assessment) admission() {
 	default: // There is no word from the scheduler, which refuses all jobs when it has no device.
 		a.add(Unhealthy, NoDevice, "", "no device takes work: %s", whyNoDevice(s))
 	}
+	if n := s.Queue.GetStranded(); n > 0 {
+		a.add(Degraded, JobsStranded, "", "no device can prove %d of the accepted jobs: %s", n, s.Queue.StrandedReason)
+	}
 	a.fullVoters()
 	for _, family := range s.Frozen {
 		a.add(partial, FamilyFrozen, family, "%s is frozen by an incident: its jobs are refused", family).Since = s.FrozenSinceMs[family]

@@ -14,6 +14,7 @@ const (
 	NoLeader         Cause = "no-leader"
 	NoMajority       Cause = "no-majority"
 	NoDevice         Cause = "no-device"
+	JobsStranded     Cause = "jobs-stranded"
 	FamilyFrozen     Cause = "family-frozen"
 	Overloaded       Cause = "overloaded"
 	RecentRefusals   Cause = "refusals"
@@ -47,6 +48,7 @@ var remedies = map[Cause]string{
 	NoMajority: "start the voters that are down; accepted jobs are not lost in the meantime. If all their disks are lost, " +
 		"see 'rpp-node recover --help'",
 	NoDevice:         "start a worker, undo a drain with 'rpp-node cluster drain NODE --undo', or lift a quarantine with 'rpp-node cluster quarantine lift'",
+	JobsStranded:     "start a worker that can prove these jobs, or cancel them; 'rpp-node validator proofs get ID' shows what a waiting job lacks",
 	FamilyFrozen:     "see the reason with 'rpp-node incident list'; when the incident is resolved, run 'rpp-node incident lift ID'",
 	Overloaded:       "add workers, or have tenants submit fewer jobs; 'rpp-node capacity report' shows the load",
 	RecentRefusals:   "read the leader's log",

@@ -37,7 +37,7 @@ type queue struct {
 	wait            *prometheus.HistogramVec
 	jobs, events    *prometheus.CounterVec
 	receipts        *prometheus.CounterVec
-	sessions        prometheus.Gauge
+	sessions, busy  prometheus.Gauge
 	absent, unfed   prometheus.Gauge
 }
 
@@ -56,6 +56,7 @@ func (m *Metrics) newQueue() queue {
 		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
 		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
 		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
+		busy:     m.gauge("rpp_cluster_busy_workers", "Number of workers that have a job and are not shutting down. An autoscaler must keep at least this many."),
 		absent:   m.gauge("rpp_cluster_caller_absent_jobs", "Number of attached jobs that get no lease because their caller is absent."),
 		unfed:    m.gauge("rpp_cluster_unfed_leases", "Number of leases of attached jobs whose traces have not reached the worker yet."),
 	}
@@ -84,6 +85,9 @@ func (m *Metrics) SetRunning(jobs, leases int, oldest time.Duration) {
 
 // SetWaitingWork says how long one average worker would need for the jobs that wait.
 func (m *Metrics) SetWaitingWork(work time.Duration) { m.queue.work.Set(work.Seconds()) }
+
+// SetBusyWorkers says how many workers have a job.
+func (m *Metrics) SetBusyWorkers(count int) { m.queue.busy.Set(float64(count)) }
 
 // SetAttached says how many attached jobs wait for their caller, and how many leases wait for their traces.
 func (m *Metrics) SetAttached(absent, unfed int) {
@@ -167,6 +171,7 @@ func (m *Metrics) LeadsNot() {
 	m.members.coverage.Reset()
 	m.SetRunning(0, 0, 0)
 	m.SetWaitingWork(0)
+	m.SetBusyWorkers(0)
 	m.SetAttached(0, 0)
 	m.SetSessions(0)
 	for _, c := range classes {

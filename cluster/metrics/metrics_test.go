@@ -63,6 +63,7 @@ func touch(m *Metrics) {
 	m.SetRaft(3, 20, 19, true)
 	m.SetWaiting("consensus", 4)
 	m.SetRunning(5, 6, 7*time.Second)
+	m.SetBusyWorkers(3)
 	m.SetWaitingWork(42 * time.Second)
 	m.SetSessions(8)
 	m.SetAttached(2, 3)
@@ -186,6 +187,7 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_oldest_unproven_seconds{}`:                                                                      7,
 		`rpp_cluster_caller_absent_jobs{}`:                                                                           2,
 		`rpp_cluster_unfed_leases{}`:                                                                                 3,
+		`rpp_cluster_busy_workers{}`:                                                                                 3,
 		`rpp_cluster_waiting_work_seconds{}`:                                                                         42,
 		`rpp_cluster_worker_sessions{}`:                                                                              8,
 		`rpp_cluster_queue_wait_seconds{class="consensus"}`:                                                          1,
@@ -228,7 +230,7 @@ func TestLeadsNot(t *testing.T) {
 	all := gathered(t, m)
 	for _, series := range []string{
 		"rpp_cluster_oldest_unproven_seconds{}", "rpp_cluster_leases{}", "rpp_cluster_running_jobs{}", "rpp_cluster_worker_sessions{}",
-		`rpp_cluster_queue_jobs{class="consensus"}`, "rpp_cluster_waiting_work_seconds{}",
+		`rpp_cluster_queue_jobs{class="consensus"}`, "rpp_cluster_waiting_work_seconds{}", "rpp_cluster_busy_workers{}",
 	} {
 		if got, ok := value(all, series); !ok || got != 0 {
 			t.Errorf("%s = %v (found %v), want 0", series, got, ok)

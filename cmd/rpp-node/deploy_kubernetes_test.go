@@ -81,7 +81,7 @@ func TestManifestsSurviveOperation(t *testing.T) {
 	}
 }
 
-// The adapter's query asks for at most one worker for each waiting job.
+// The adapter's query asks for the busy workers, and at most one more for each waiting job. An older leader reports no busy workers.
 func TestAutoscalingQuery(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
 		testenv.SkipMissing(t, "promtool is not installed")
@@ -93,13 +93,16 @@ func TestAutoscalingQuery(t *testing.T) {
 tests:
   - interval: 1m
     input_series:
-      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp",instance="leader"}', values: 40 600 0}
-      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp",instance="other"}', values: 0 0 0}
-      - {series: 'rpp_cluster_queue_jobs{job="rpp",class="state"}', values: 100 1 0}
+      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp",instance="leader"}', values: 40 600 0 869 0}
+      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp",instance="other"}', values: 0 0 0 0 0}
+      - {series: 'rpp_cluster_queue_jobs{job="rpp",class="state"}', values: 100 1 0 1 0}
+      - {series: 'rpp_cluster_busy_workers{job="rpp",instance="leader"}', values: _ _ _ 3 3}
     promql_expr_test:
       - {expr: '%[1]s', eval_time: 0m, exp_samples: [{value: 40}]}
       - {expr: '%[1]s', eval_time: 1m, exp_samples: [{value: %[2]s}]}
       - {expr: '%[1]s', eval_time: 2m, exp_samples: [{value: 0}]}
+      - {expr: '(%[1]s) / %[2]s', eval_time: 3m, exp_samples: [{value: 4}]}
+      - {expr: '(%[1]s) / %[2]s', eval_time: 4m, exp_samples: [{value: 3}]}
 `, query, target)
 	if err := os.WriteFile(test, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

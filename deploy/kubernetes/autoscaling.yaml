@@ -1,4 +1,4 @@
-# Adds workers until each has at most five seconds of waiting work. The cluster refuses jobs that
+# Keeps the busy workers, and adds a worker for every five seconds of waiting work. The cluster refuses jobs that
 # would wait for 30 seconds (queue_wait), so the target must stay well below that. The folder
 # monitoring has the Prometheus and the adapter that supply the metric.
 apiVersion: autoscaling/v2

@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: {app: rpp-worker}
     spec:
-      terminationGracePeriodSeconds: 90 # lets the devices finish their running proofs
+      terminationGracePeriodSeconds: 3690 # exceeds --drain-timeout; an idle worker exits at once
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -49,7 +49,7 @@ spec:
         - name: node
           image: rpp-node
           imagePullPolicy: IfNotPresent
-          command: [rpp-container, worker]
+          command: [rpp-container, worker, --drain-timeout=61m] # covers devices.circuit_time_limit
           env:
             - {name: RPP_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: RPP_TOKEN_FILE, value: /tokens/worker}

@@ -1,6 +1,7 @@
 # Only the leader reports waiting work; the other nodes report 0. The result is limited to five
 # seconds, the autoscaler's target, for each waiting job: one long job needs only one worker.
+# Each busy worker adds five seconds, so that the autoscaler keeps it.
 externalRules:
   - seriesQuery: rpp_cluster_waiting_work_seconds{job="rpp"}
-    metricsQuery: clamp_max(max(rpp_cluster_waiting_work_seconds{job="rpp"}), 5 * scalar(sum(rpp_cluster_queue_jobs{job="rpp"})))
+    metricsQuery: clamp_max(max(rpp_cluster_waiting_work_seconds{job="rpp"}), 5 * scalar(sum(rpp_cluster_queue_jobs{job="rpp"}))) + 5 * (max(rpp_cluster_busy_workers{job="rpp"}) or vector(0))
     resources: {namespaced: false}

@@ -113,6 +113,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	}
 	m.SetRunning(v.Leased, v.Leased, v.OldestUnproven)
 	m.SetWaitingWork(v.WaitingWork)
+	m.SetBusyWorkers(v.BusyWorkers)
 	m.SetAttached(v.CallerAbsent, v.Unfed)
 	m.SetSessions(len(v.Workers))
 	for _, c := range v.Classes {
