@@ -104,6 +104,16 @@ func (s *State) PoolSize(pool string) (count int) {
 	return count
 }
 
+// Restricted reports whether a member is drained or quarantined, or has a quarantined device.
+func (s *State) Restricted(id NodeID) bool {
+	for _, q := range s.quarantine { // any order
+		if q.Node == id && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
+			return true
+		}
+	}
+	return s.members[id] != nil && s.members[id].Draining
+}
+
 // RetireWorkers removes pool workers that are gone. It ignores IDs of other members, and IDs
 // of no member.
 type RetireWorkers struct {

@@ -2,6 +2,8 @@ package health
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -23,6 +25,7 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 	a := assessment{status: s}
 	a.quorum()
 	a.admission()
+	a.pools()
 	for _, m := range s.Members {
 		a.member(m)
 	}
@@ -68,6 +71,14 @@ func (a *assessment) quorum() {
 	}
 	if voters > 0 && alive <= voters/2 {
 		a.add(Unhealthy, NoMajority, "", "%d of %d voters are alive: no majority", alive, voters)
+	}
+}
+
+// pools warns of the pools that will soon be unable to replace their workers.
+func (a *assessment) pools() {
+	for _, pool := range slices.Sorted(maps.Keys(a.status.ExpiringPoolsMs)) {
+		at := time.UnixMilli(a.status.ExpiringPoolsMs[pool]).UTC().Format(time.RFC3339)
+		a.add(Degraded, PoolToken, pool, "the token of pool %s expires at %s, after which no worker can join the pool", pool, at)
 	}
 }
 

@@ -18,6 +18,7 @@ const (
 	FamilyFrozen     Cause = "family-frozen"
 	Overloaded       Cause = "overloaded"
 	RecentRefusals   Cause = "refusals"
+	PoolToken        Cause = "pool-token"
 	NodeDown         Cause = "node-down"
 	NodeDrained      Cause = "node-drained"
 	NodeQuarantine   Cause = "node-quarantined"
@@ -52,6 +53,7 @@ var remedies = map[Cause]string{
 	FamilyFrozen:     "see the reason with 'rpp-node incident list'; when the incident is resolved, run 'rpp-node incident lift ID'",
 	Overloaded:       "add workers, or have tenants submit fewer jobs; 'rpp-node capacity report' shows the load",
 	RecentRefusals:   "read the leader's log",
+	PoolToken:        "run 'rpp-node cluster token create worker --pool NAME --limit N --ttl DURATION', and give the new token to the pool's machines",
 	NodeDown:         "start NAME again, or repair its network",
 	NodeDrained:      "to give it work again, run 'rpp-node cluster drain NAME --undo'",
 	NodeQuarantine:   "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift node NAME'",

@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// The entry point of the image founds a cluster once, joins with a pool token, brings a removed
-// worker back, and passes signals on.
+// The entry point of the image founds a cluster once, joins with a pool token, brings a retired
+// worker back, keeps a removed worker out, and passes signals on.
 func TestContainerEntryPoint(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS != "linux" {
@@ -48,17 +48,22 @@ mv token tokens/w
 await 'grep -q "runs: API" w.log'
 cp w/identity/node.key first.key
 
-rpp-node cluster remove w --data a
-await '[ "$(grep -c "runs: API" w.log)" = 2 ]'
-if cmp -s first.key w/identity/node.key; then echo 'the worker kept its key'; exit 1; fi
 kill $worker
 wait $worker
 grep 'w: draining' w.log
 
 await 'rpp-node cluster members --data a > members && ! grep -q "^w " members'
 pod w w $worker_port worker --threads 1 --memory 1GiB
+worker=$!
 await 'rpp-node cluster members --data a | grep "^w .* alive"'
 grep 'joins again with a fresh data directory' w.log
+if cmp -s first.key w/identity/node.key; then echo 'the worker kept its key'; exit 1; fi
+
+stays_out() { await "! kill -0 $1 2> /dev/null"; grep 'rpp-node: C106-revoked' w.log; }
+rpp-node cluster remove w --data a
+stays_out $worker
+pod w w $worker_port worker --threads 1 --memory 1GiB
+stays_out $!
 
 token auditor
 POD=prometheus RPP_DATA=auditor RPP_TOKEN=$(cat token) "$entry" join-auditor

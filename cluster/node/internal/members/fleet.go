@@ -18,7 +18,8 @@ func (mgr *Manager) WatchFleet(ctx context.Context) {
 			workers := mgr.View.Workers()
 			mgr.observeFleet(workers)
 			mgr.recordDepartures(ctx, workers)
-			if err := mgr.retire(ctx, mgr.fleet.Due(time.Duration(mgr.Self.Config.Limits.PoolTimeout))); err != nil {
+			due := mgr.fleet.Due(time.Duration(mgr.Self.Config.Limits.PoolTimeout))
+			if err := mgr.retire(ctx, slices.DeleteFunc(due, mgr.restricted)); err != nil {
 				mgr.Self.Log.Debug("failed to remove pool workers that are gone", "error", err)
 			}
 			mgr.forgetFormerMembers()
@@ -94,6 +95,13 @@ func (mgr *Manager) Gone(m *fsm.Member) bool {
 	return m.Role == fsm.RoleWorker && mgr.fleet.Presence(m.ID).Gone()
 }
 
+// restricted reports whether a pool worker must stay a member while it is gone. Retiring it would delete its drain or
+// its quarantine.
+func (mgr *Manager) restricted(id fsm.NodeID) (yes bool) {
+	mgr.Machine.View(func(s *fsm.State) { yes = s.Restricted(id) })
+	return yes
+}
+
 // retire removes pool workers from the cluster.
 func (mgr *Manager) retire(ctx context.Context, workers []fsm.NodeID) error {
 	for batch := range slices.Chunk(workers, fsm.MaxRetired) {
@@ -120,8 +128,9 @@ func (mgr *Manager) retire(ctx context.Context, workers []fsm.NodeID) error {
 }
 
 // evict removes a worker that is gone, because a joining node needs its name or its membership slot.
+// A restricted pool worker is revoked, so that it cannot join again without its restriction.
 func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error {
-	if m.Pool != "" {
+	if m.Pool != "" && !mgr.restricted(m.ID) {
 		return mgr.retire(ctx, []fsm.NodeID{m.ID})
 	}
 	if _, err := mgr.Commit.ProposeAs(ctx, mgr.Self.Name, &fsm.RemoveMember{NodeID: m.ID}); err != nil {

@@ -18,6 +18,9 @@ const placePause = time.Second
 // makePlace rejects a newcomer that cannot become a member, before its token is spent. If a worker that is gone
 // holds the name, the address or the membership slot that the newcomer needs, the newcomer gets it.
 func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
+	if err := adm.checkPoolName(c); err != nil {
+		return err
+	}
 	if err := adm.freeSeat(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
 		return err
 	}
@@ -60,9 +63,8 @@ func (adm *Admission) heldBy(m *fsm.Member, refusal *fault.Error) error {
 	return refusal
 }
 
-func (adm *Admission) freeName(ctx context.Context, c *newcomer) error {
-	var holder *fsm.Member
-	var member bool
+// nameHolder returns the other member that has the newcomer's name, if any, and whether the newcomer is already a member.
+func (adm *Admission) nameHolder(c *newcomer) (holder *fsm.Member, member bool) {
 	adm.Machine.View(func(s *fsm.State) {
 		_, member = s.Member(c.id)
 		for _, m := range s.Members() {
@@ -71,6 +73,24 @@ func (adm *Admission) freeName(ctx context.Context, c *newcomer) error {
 			}
 		}
 	})
+	return holder, member
+}
+
+// checkPoolName refuses a name that a pool token cannot take, even if its holder is gone.
+func (adm *Admission) checkPoolName(c *newcomer) error {
+	switch holder, _ := adm.nameHolder(c); {
+	case c.token.Pool == "" || holder == nil:
+	case holder.Pool != c.token.Pool:
+		return nameTaken(c.Name)
+	case adm.Manager.restricted(holder.ID):
+		return fault.New(fault.CodeField, "name: %q belongs to a drained or quarantined worker; undo the drain, lift the quarantine, or run "+
+			"'rpp-node cluster remove %s'", c.Name, c.Name)
+	}
+	return nil
+}
+
+func (adm *Admission) freeName(ctx context.Context, c *newcomer) error {
+	holder, member := adm.nameHolder(c)
 	switch {
 	case holder == nil:
 		return nil
@@ -100,7 +120,7 @@ func (adm *Admission) freeAddress(ctx context.Context, c *newcomer) error {
 
 // freeSeat frees a membership slot if the newcomer's pool or the cluster is full. In a full pool, it removes all
 // workers that are gone. In a full cluster, it removes the worker that has been gone longest, preferring pool
-// workers.
+// workers. A pool token removes only workers of its pool.
 func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
 	var member, poolFull, clusterFull, workersOnly bool
 	adm.Machine.View(func(s *fsm.State) {
@@ -116,7 +136,7 @@ func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
 	ids := adm.Manager.fleet.Gone()
 	adm.Machine.View(func(s *fsm.State) {
 		for _, id := range ids {
-			if m, ok := s.Member(id); ok && (!poolFull || m.Pool == c.token.Pool) {
+			if m, ok := s.Member(id); ok && (c.token.Pool == "" || m.Pool == c.token.Pool) {
 				gone = append(gone, m)
 			}
 		}
@@ -128,6 +148,9 @@ func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
 		ids = ids[:0]
 		for _, m := range gone {
 			ids = append(ids, m.ID)
+		}
+		if ids = slices.DeleteFunc(ids, adm.Manager.restricted); len(ids) == 0 {
+			return adm.Manager.evict(ctx, gone[0], "its pool reached its limit")
 		}
 		return adm.Manager.retire(ctx, ids)
 	case len(gone) == 0 || workersOnly && c.token.Role != fsm.RoleWorker:

@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"slices"
+	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -122,4 +123,26 @@ func frozenFamilies(resp *rppv1.StatusResponse, s *fsm.State) {
 			resp.Frozen, resp.FrozenSinceMs[f.Name] = append(resp.Frozen, f.Name), f.FrozenMS
 		}
 	}
+}
+
+// tokenWarningMax is the longest time before a pool token's expiry during which health warns of it.
+const tokenWarningMax = 14 * 24 * time.Hour
+
+// expiringPools returns the pools with workers whose last token is in the final tenth of its life, each with
+// that token's expiry in Unix milliseconds.
+func expiringPools(s *fsm.State, now time.Time) map[string]int64 {
+	last := map[string]fsm.Token{}
+	for _, k := range s.Tokens() {
+		if k.Pool != "" && k.ExpiresMS > last[k.Pool].ExpiresMS {
+			last[k.Pool] = k
+		}
+	}
+	expiring := map[string]int64{}
+	for pool, k := range last {
+		left := k.ExpiresMS - now.UnixMilli()
+		if left > 0 && left < min((k.ExpiresMS-k.CreatedMS)/10, tokenWarningMax.Milliseconds()) && s.PoolSize(pool) > 0 {
+			expiring[pool] = k.ExpiresMS
+		}
+	}
+	return expiring
 }

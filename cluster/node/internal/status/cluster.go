@@ -135,6 +135,7 @@ func (cl *Cluster) replicated(resp *rppv1.StatusResponse) {
 			})
 		}
 		frozenFamilies(resp, s)
+		resp.ExpiringPoolsMs = expiringPools(s, cl.Self.Now())
 		c := s.Counters()
 		resp.Queue = &rppv1.Queue{
 			Waiting: uint32(c.Live), Released: c.Totals.Released, Failed: c.Totals.Failed + c.Totals.Quarantined, Cancelled: c.Totals.Cancelled,

@@ -104,8 +104,10 @@ type StatusResponse struct {
 	History *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
 	// Superseded circuit versions below this version are refused. A value below 2 refuses nothing.
 	MinCircuitVersion uint32 `protobuf:"varint,24,opt,name=min_circuit_version,json=minCircuitVersion,proto3" json:"min_circuit_version,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The pools whose last token expires soon, each with that token's expiry.
+	ExpiringPoolsMs map[string]int64 `protobuf:"bytes,25,rep,name=expiring_pools_ms,json=expiringPoolsMs,proto3" json:"expiring_pools_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -304,6 +306,13 @@ func (x *StatusResponse) GetMinCircuitVersion() uint32 {
 		return x.MinCircuitVersion
 	}
 	return 0
+}
+
+func (x *StatusResponse) GetExpiringPoolsMs() map[string]int64 {
+	if x != nil {
+		return x.ExpiringPoolsMs
+	}
+	return nil
 }
 
 // HealthFinding is one problem, or one note, of a health assessment.
@@ -4157,7 +4166,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"?\n" +
 	"\rStatusRequest\x12.\n" +
-	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xce\a\n" +
+	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xeb\b\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -4184,8 +4193,12 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0ffrozen_since_ms\x18\x15 \x03(\v2).rpp.v1.StatusResponse.FrozenSinceMsEntryR\rfrozenSinceMs\x12/\n" +
 	"\tadmission\x18\x16 \x01(\v2\x11.rpp.v1.AdmissionR\tadmission\x12)\n" +
 	"\ahistory\x18\x17 \x01(\v2\x0f.rpp.v1.HistoryR\ahistory\x12.\n" +
-	"\x13min_circuit_version\x18\x18 \x01(\rR\x11minCircuitVersion\x1a@\n" +
+	"\x13min_circuit_version\x18\x18 \x01(\rR\x11minCircuitVersion\x12W\n" +
+	"\x11expiring_pools_ms\x18\x19 \x03(\v2+.rpp.v1.StatusResponse.ExpiringPoolsMsEntryR\x0fexpiringPoolsMs\x1a@\n" +
 	"\x12FrozenSinceMsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aB\n" +
+	"\x14ExpiringPoolsMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xa0\x01\n" +
 	"\rHealthFinding\x12\x14\n" +
@@ -4529,7 +4542,7 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
@@ -4595,97 +4608,99 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*ListValidatorsResponse)(nil),     // 61: rpp.v1.ListValidatorsResponse
 	(*ValidatorKeys)(nil),              // 62: rpp.v1.ValidatorKeys
 	nil,                                // 63: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 64: rpp.v1.Device.RatesEntry
-	nil,                                // 65: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 66: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 67: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 68: rpp.v1.Capacity
-	(*History)(nil),                    // 69: rpp.v1.History
-	(*Machine)(nil),                    // 70: rpp.v1.Machine
+	nil,                                // 64: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	nil,                                // 65: rpp.v1.Device.RatesEntry
+	nil,                                // 66: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 67: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 68: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 69: rpp.v1.Capacity
+	(*History)(nil),                    // 70: rpp.v1.History
+	(*Machine)(nil),                    // 71: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	67, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	68, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
 	16, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
 	13, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
 	15, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
 	53, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	68, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	69, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
 	2,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
 	63, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
 	3,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	69, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
-	4,  // 10: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
-	4,  // 11: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	14, // 12: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	17, // 13: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	70, // 14: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	2,  // 15: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	64, // 16: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	65, // 17: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	16, // 18: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	24, // 19: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	45, // 20: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	53, // 21: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	53, // 22: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	52, // 23: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	66, // 24: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	62, // 25: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	62, // 26: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 27: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	18, // 28: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	20, // 29: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	22, // 30: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	25, // 31: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	27, // 32: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	29, // 33: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	31, // 34: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	33, // 35: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	35, // 36: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	37, // 37: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	39, // 38: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
-	41, // 39: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	43, // 40: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	46, // 41: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	11, // 42: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	9,  // 43: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	5,  // 44: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	7,  // 45: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	48, // 46: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	50, // 47: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	54, // 48: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	56, // 49: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	58, // 50: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	60, // 51: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 52: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	19, // 53: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	21, // 54: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	23, // 55: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	26, // 56: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	28, // 57: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	30, // 58: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	32, // 59: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	34, // 60: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	36, // 61: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	38, // 62: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	40, // 63: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
-	42, // 64: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	44, // 65: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	47, // 66: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	12, // 67: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	10, // 68: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	6,  // 69: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	8,  // 70: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	49, // 71: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	51, // 72: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	55, // 73: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	57, // 74: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	59, // 75: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	61, // 76: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	52, // [52:77] is the sub-list for method output_type
-	27, // [27:52] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	70, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	64, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	4,  // 11: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	4,  // 12: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	14, // 13: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	17, // 14: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	71, // 15: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	2,  // 16: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	65, // 17: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	66, // 18: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	16, // 19: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	24, // 20: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	45, // 21: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	53, // 22: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	53, // 23: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	52, // 24: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	67, // 25: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	62, // 26: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	62, // 27: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 28: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	18, // 29: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	20, // 30: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	22, // 31: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	25, // 32: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	27, // 33: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	29, // 34: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	31, // 35: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	33, // 36: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	35, // 37: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	37, // 38: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	39, // 39: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	41, // 40: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	43, // 41: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	46, // 42: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	11, // 43: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	9,  // 44: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	5,  // 45: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	7,  // 46: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	48, // 47: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	50, // 48: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	54, // 49: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	56, // 50: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	58, // 51: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	60, // 52: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 53: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	19, // 54: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	21, // 55: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	23, // 56: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	26, // 57: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	28, // 58: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	30, // 59: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	32, // 60: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	34, // 61: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	36, // 62: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	38, // 63: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	40, // 64: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	42, // 65: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	44, // 66: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	47, // 67: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	12, // 68: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	10, // 69: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	6,  // 70: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	8,  // 71: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	49, // 72: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	51, // 73: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	55, // 74: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	57, // 75: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	59, // 76: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	61, // 77: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	53, // [53:78] is the sub-list for method output_type
+	28, // [28:53] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -4701,7 +4716,7 @@ func file_rpp_v1_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   67,
+			NumMessages:   68,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
