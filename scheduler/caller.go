@@ -52,7 +52,7 @@ func (s *Scheduler) callerSeen(id JobID) {
 	}
 	j.caller.absent, j.caller.seen = false, s.now
 	s.checkCallerAt(j, s.now.Add(s.config.callerWait()/4))
-	if !j.queued && j.need() > 0 {
+	if !j.queued && !j.parked && j.need() > 0 {
 		s.enqueue(j, "queued as "+kind(j.RateKey, j.Class))
 	}
 }
@@ -85,5 +85,5 @@ func (j *job) needsCaller() bool {
 
 // waitsForCaller tells whether the job is held up by its caller, and not by the cluster.
 func (j *job) waitsForCaller() bool {
-	return j.attached() && j.needsCaller() && !j.queued
+	return j.attached() && j.needsCaller() && !j.queued && (!j.parked || j.caller.absent)
 }

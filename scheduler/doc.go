@@ -50,8 +50,8 @@
 //   - An attached job is granted only while its caller is present. It is never split, hedged, stolen or
 //     given to the reference.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs). Only View iterates over all jobs, and, if
-//     Config.DeviceWait is set, a scan every few seconds.
+//   - A step costs O(devices + log jobs). Only View, a survey every few seconds, and events that add
+//     devices iterate over all jobs.
 //   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes,
 //     and only the voters release proofs.
 package scheduler

@@ -127,6 +127,8 @@ type WorkerJoined struct {
 	// member when this term began, so that no earlier leader can have granted it anything.
 	Identity [32]byte
 	Newcomer bool
+	// Process changes when the worker restarts. It is always zero for an older release.
+	Process uint64
 
 	Build    string
 	Level    uint32 // of its release: jobs of a higher one pass it over

@@ -52,7 +52,7 @@ type job struct {
 	// orphaned is since when a worker without a lease may be proving it; zero if none can be.
 	orphaned time.Time
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job.
-	lostWorkers []WorkerID
+	lostWorkers []workerProcess
 	// round are the results since the job was last queued anew, results the latest of all.
 	round, results []result
 	assembled      result

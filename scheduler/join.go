@@ -20,6 +20,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		s.workers[e.Worker] = w
 	}
 	s.noteReachable()
+	s.reappeared(workerProcess{w.id, e.Process})
 	w.connected, w.level, w.seen = true, e.Level, s.now
 	w.shares, w.outbound, w.identity, w.newcomer = e.Shares, e.OutboundOnly, e.Identity, e.Newcomer
 	s.offer(w, e)
@@ -36,14 +37,15 @@ func (s *Scheduler) joined(e WorkerJoined) {
 			const reason = "the worker reconnected without the job"
 			switch l := d.queue[i]; {
 			case kept[l.fence]:
-			case l.running && len(resident) == 0: // The worker has restarted.
+			case e.Process != w.process:
 				s.vanished(l, reason)
 			default:
 				s.lose(l, reason)
 			}
 		}
 	}
-	w.draining, w.reclaimAt, s.rates.recount = e.Draining, time.Time{}, true // Until here, they told whether a restart was announced.
+	w.process, w.draining, w.reclaimAt = e.Process, e.Draining, time.Time{} // The loop above needs those of the last session.
+	s.rates.recount = true
 	idle := true
 	for _, r := range resident {
 		if s.direct(w, r, kept) {
@@ -112,14 +114,11 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the lease is still valid")
 		return true
 	}
-	j, d := s.jobs[r.Job], s.byID[r.Device]
-	if j != nil {
-		j.reappeared(w)
-	}
 	if why := s.unwanted(w, r); why != "" {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
 		return false
 	}
+	j, d := s.jobs[r.Job], s.byID[r.Device]
 	l := s.attach(j, d, seat{helps: r.Helps, conducts: r.Conducts})
 	if l.split() {
 		j.splits = max(j.splits, 1)
@@ -134,6 +133,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if j.need() == 0 {
 		s.dequeue(j)
 	}
+	s.again(j, "a second device must repeat the proof") // A parked job was not in the queue.
 	why := "no other device has the job"
 	if j.need() < 0 {
 		l.hedge, why = true, "this attempt began before the job's other attempt"

@@ -33,6 +33,7 @@ type class struct {
 type tenant struct {
 	name           string
 	jobs, reserved int
+	parkedNodes    int // of aggregations
 	lanes          [classCount]*lane
 }
 

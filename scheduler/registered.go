@@ -61,7 +61,7 @@ func (s *Scheduler) backlogFor(tenant string, c Class) time.Duration {
 		for rate, cells := range s.work[i] {
 			k := workKey{Class(i), rate}
 			others := s.registered.all[k] - s.registered.byTenant[tenantWorkKey{tenant, k}]
-			total = min(total+s.drainTime(cells-others, rate), durationMax)
+			total = min(total+s.drainTime(cells-others-s.parkedAhead(tenant, k), rate), durationMax)
 		}
 	}
 	return total

@@ -74,7 +74,6 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		config: c, term: term, now: now,
 		holdUntil:    now.Add(c.HoldOff),
 		joinUntil:    now.Add(max(c.HoldOff, c.JoinGrace)),
-		adoptUntil:   now.Add(max(c.HoldOff, c.JoinGrace, c.Lease)),
 		jobs:         map[JobID]*job{},
 		tenants:      map[string]*tenant{},
 		specs:        map[specKey][]*job{},

@@ -19,12 +19,13 @@ const (
 func (s *Scheduler) vanished(l *lease, reason string) {
 	j, d, w := l.job, l.device, l.device.worker
 	announced := w.drained || w.draining || !w.reclaimAt.IsZero()
-	counts := l.begun && !l.over && !l.revoking && !l.helps && !l.finished && !announced && !j.sampling()
+	ran := l.running || l.begun && l.start.Before(s.now) // The next part seems to begin when the running part expires.
+	counts := ran && !l.over && !l.revoking && !l.helps && !l.finished && !announced && !j.sampling()
 	s.lose(l, reason)
 	if !counts {
 		return
 	}
-	j.lostWorkers = append(j.lostWorkers, w.id)
+	j.lostWorkers = append(j.lostWorkers, workerProcess{w.id, w.process})
 	switch lost := len(j.lostWorkers); {
 	case lost >= max(s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0:
 		s.fail(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, w.id))
@@ -34,10 +35,19 @@ func (s *Scheduler) vanished(l *lease, reason string) {
 	}
 }
 
-// reappeared takes back the latest count of a worker that still has the job, because that worker has not died.
-func (j *job) reappeared(w *worker) {
-	if at := slices.Index(j.lostWorkers, w.id); at >= 0 {
-		j.lostWorkers = slices.Delete(j.lostWorkers, at, at+1)
+// workerProcess identifies a worker from its start to its exit.
+type workerProcess struct {
+	worker WorkerID
+	number uint64
+}
+
+// reappeared takes back the counts of a process that reconnects, because that process was only cut off.
+func (s *Scheduler) reappeared(p workerProcess) {
+	if s.counters.Expiries == 0 { // Nothing is counted yet. This saves a new leader a walk for each worker.
+		return
+	}
+	for _, j := range s.jobs { // any order
+		j.lostWorkers = slices.DeleteFunc(j.lostWorkers, func(lost workerProcess) bool { return lost == p })
 	}
 }
 
@@ -53,9 +63,12 @@ func (j *job) meetsSuspect(w *worker) bool {
 func (s *Scheduler) long(j *job, d *device) bool { return d.run(j) > s.config.Lease }
 
 // noteReachable is called before a worker joins. If the leader hears no other worker, it may have been cut off itself,
-// so the others get their time to reconnect from now on.
+// so the others get their time to reconnect from now on. The time for adoption likewise begins with the first worker.
 func (s *Scheduler) noteReachable() {
 	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.seen) <= s.config.SilentAfter }) {
+		if s.reachable.IsZero() {
+			s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
+		}
 		s.reachable = s.now
 	}
 }

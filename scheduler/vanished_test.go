@@ -8,21 +8,28 @@ import (
 
 // Each of seven workers starts the job, and then vanishes in one way. Only deaths without notice fail the job.
 func TestJobThatKillsWorkers(t *testing.T) {
-	silence := func(*lease) Event { return Tick{} }
+	var processes uint64
+	restart := func() Event {
+		e := joinOf("w", 1)
+		processes++
+		e.Process = processes
+		return e
+	}
+	silence := func() Event { return Tick{} }
 	for _, c := range []struct {
 		name      string
 		announced bool
 		after     time.Duration
-		then      func(*lease) Event
+		then      func() Event
 		failsAt   int
 	}{
 		{"killed", false, time.Minute, silence, 5},
-		{"restarted within the lease", false, time.Second, func(*lease) Event { return joinOf("w", 1) }, 5},
+		{"restarted within the lease", false, time.Second, restart, 5},
 		{"reclaimed", true, time.Minute, silence, 0},
-		{"restarted by its operator", true, time.Second, func(*lease) Event { return joinOf("w", 1) }, 0},
-		{"cut off", false, time.Minute, func(l *lease) Event {
+		{"restarted by its operator", true, time.Second, restart, 0},
+		{"cut off", false, time.Minute, func() Event {
 			e := joinOf("w", 1)
-			e.Resident = []Resident{{Job: l.job.ID, Fence: l.fence, Device: l.device.id, Started: true}}
+			e.Process = processes
 			return e
 		}, 0},
 	} {
@@ -32,13 +39,13 @@ func TestJobThatKillsWorkers(t *testing.T) {
 			j := s.jobs[jobNumber(0).ID]
 			for round := 1; round <= 7 && failedAt == 0; round++ {
 				if len(j.leases) == 0 {
-					s.Step(now, joinOf("w", 1))
+					s.Step(now, restart())
 				}
 				l := j.leases[0]
 				s.Step(now, Heartbeat{Worker: "w", Draining: c.announced, Devices: []DeviceState{{Device: l.device.id, Running: l.fence}}})
 				s.Step(now, WorkerLost{Worker: "w"})
 				now = now.Add(c.after)
-				for _, a := range s.Step(now, c.then(l)) {
+				for _, a := range s.Step(now, c.then()) {
 					if f, ok := a.(Fail); ok && f.Code == CodeAttempts {
 						failedAt = round
 					}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// waitingWork predicts how long one average worker would need for the queued jobs. An autoscaler
-// divides it by the number of workers. Running jobs do not count, because another worker would not
+// waitingWork predicts how long one average worker would need for the queued jobs. Running and parked
+// jobs do not count, because another worker would not
 // take them over. Without any worker, the prediction uses the default rate.
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
@@ -17,7 +17,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued && !j.caller.absent {
+		if j.state == JobQueued && !j.caller.absent && !j.parked {
 			total = min(total+s.nominal(j), durationMax)
 		}
 	}
@@ -27,11 +27,13 @@ func (s *Scheduler) waitingWork() time.Duration {
 	return scale(float64(total) * float64(max(len(working), 1)))
 }
 
-// busyWorkers counts the workers that an autoscaler must keep. A draining worker is already being removed.
+// busyWorkers counts the workers that an autoscaler must keep. A draining worker is already being removed, and
+// a helper got its part only because it was idle.
 func (s *Scheduler) busyWorkers() int {
 	n := 0
+	needed := func(l *lease) bool { return !l.over && !l.helps }
 	for _, w := range s.workers { // a sum: any order
-		if !w.draining && slices.ContainsFunc(w.devices, func(d *device) bool { return len(d.queue) > 0 }) {
+		if !w.draining && slices.ContainsFunc(w.devices, func(d *device) bool { return slices.ContainsFunc(d.queue, needed) }) {
 			n++
 		}
 	}

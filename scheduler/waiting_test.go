@@ -45,6 +45,18 @@ func TestStrandedJobIsShownButIsNoBacklog(t *testing.T) {
 	}
 }
 
+func TestStrandedAggregationDoesNotLockItsTenantOut(t *testing.T) {
+	s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
+	s.Step(start, joinOf("w", 1))
+	node := jobNumber(0)
+	node.RateKey, node.Level = "aggregate/lift", LevelAggregates
+	s.Step(now, JobAccepted{Job: node})
+	s.Step(now, WorkAhead{Tenant: node.Tenant, RateKey: node.RateKey, Class: node.Class, Cells: 1000 * node.Cells})
+	if v := s.Admit(now, Ask{Tenant: node.Tenant, RateKey: "k", Class: classCount - 1}); !v.OK {
+		t.Errorf("refused: %s", v.Reason)
+	}
+}
+
 func TestRunningJobIsNoWaitingWork(t *testing.T) {
 	c := DefaultConfig()
 	c.HoldOff = 0

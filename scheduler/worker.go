@@ -6,6 +6,7 @@ import "time"
 type worker struct {
 	id        WorkerID
 	identity  [32]byte
+	process   uint64
 	newcomer  bool
 	level     uint32
 	shares    bool

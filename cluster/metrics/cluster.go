@@ -50,7 +50,7 @@ func (m *Metrics) newQueue() queue {
 		running:  m.gauge("rpp_cluster_running_jobs", "Number of jobs that are assigned to a device."),
 		leases:   m.gauge("rpp_cluster_leases", "Number of active leases."),
 		oldest:   m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
-		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs. To autoscale, divide it by the number of workers."),
+		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs, except stranded jobs. To autoscale, add workers for it to rpp_cluster_busy_workers."),
 		wait:     m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
 		jobs:     m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome.", "state"),
 		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),

@@ -64,6 +64,8 @@ func TestManifestsSurviveOperation(t *testing.T) {
 		{"voters.yaml", "spec.podManagementPolicy", "Parallel"},
 		{"voters.yaml", pod + "containers.node.env.RPP_ADVERTISE.value", "$(POD).rpp-voter." + namespace + ".svc.cluster.local"},
 		{"workers.yaml", "spec.replicas", ""},
+		{"workers.yaml", pod + "containers.node.command.2", "--drain-timeout=61m"},
+		{"../kubernetes-gpu/workers.yaml", pod + "containers.node.command.2", "--drain-timeout=61m"},
 		{"workers.yaml", pod + "containers.node.ports.api.containerPort", "7400"},
 		{"workers.yaml", pod + "containers.node.env.RPP_TOKEN_FILE.value", "/tokens/worker"},
 		{"workers.yaml", pod + "containers.node.volumeMounts.joiner", ""},

@@ -13,7 +13,7 @@ spec:
         - {key: nvidia.com/gpu, operator: Exists, effect: NoSchedule}
       containers:
         - name: node
-          command: [rpp-container, worker, --device, "cuda:0"]
+          command: [rpp-container, worker, --drain-timeout=61m, --device, "cuda:0"]
           env:
             - {name: NVIDIA_DRIVER_CAPABILITIES, value: "compute,utility"}
             - {name: CUDA_CACHE_PATH, value: /tmp/cuda} # the root file system is read-only

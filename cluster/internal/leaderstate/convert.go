@@ -75,7 +75,7 @@ var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 
 // joined reads a worker's Hello. The devices' names must be the worker's own.
 func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
-	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, Shares: h.Shares}
+	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, Shares: h.Shares, Process: h.Process}
 	resident := slices.Concat(h.Resident, h.Helping)
 	if len(h.Devices) > maxDevices || len(resident) > maxResident {
 		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, but the limits are %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)

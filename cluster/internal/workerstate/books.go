@@ -32,6 +32,7 @@ type Books struct {
 	Devices []*Device // as in Config
 
 	cfg     Config
+	opened  time.Time       // tells this process from earlier processes of the worker
 	parts   map[Fence]*Part // waiting, running or finished
 	reports []*Part         // finished, oldest first
 	session *Session        // that is open, once it is welcome
@@ -78,6 +79,7 @@ func New(cfg Config) (*Books, error) {
 		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, AsideRates: map[string]float64{}})
 	}
 	b.groupSlots()
+	b.opened = cfg.Now()
 	return b, nil
 }
 

@@ -60,7 +60,7 @@ func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
 	h := &internalv1.Hello{
 		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
-		Draining: b.drain, Shares: b.cfg.Shares,
+		Draining: b.drain, Shares: b.cfg.Shares, Process: uint64(b.opened.UnixNano()),
 	}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, d.offer())

@@ -18,6 +18,10 @@ func TestLongProofSurvivesOutages(t *testing.T) {
 		"cut-off": func(w *world, v *voter) {
 			w.client.after(time.Minute, w.net.sever([]*node{v.node}, w.nodes()[len(w.voters):], true))
 		},
+		"cut-off-and-restarted": func(w *world, v *voter) {
+			w.client.after(time.Minute, w.net.sever([]*node{v.node}, w.nodes()[len(w.voters):], true))
+			restart(w, v, time.Second)
+		},
 		"upgraded": func(w *world, v *voter) {
 			w.client.after(time.Duration(v.index)*20*time.Second, func() { restart(w, v, 15*time.Second) })
 		},

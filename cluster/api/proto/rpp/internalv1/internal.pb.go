@@ -2434,7 +2434,9 @@ type Hello struct {
 	// The worker understands Fragment and FragmentAck.
 	Fragments bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
 	// The root of the set whose nodes of aggregations the worker can prove. Empty from an older worker.
-	AggregateSet  []byte `protobuf:"bytes,10,opt,name=aggregate_set,json=aggregateSet,proto3" json:"aggregate_set,omitempty"`
+	AggregateSet []byte `protobuf:"bytes,10,opt,name=aggregate_set,json=aggregateSet,proto3" json:"aggregate_set,omitempty"`
+	// Changes when the worker restarts; 0 from an older worker.
+	Process       uint64 `protobuf:"varint,11,opt,name=process,proto3" json:"process,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2537,6 +2539,13 @@ func (x *Hello) GetAggregateSet() []byte {
 		return x.AggregateSet
 	}
 	return nil
+}
+
+func (x *Hello) GetProcess() uint64 {
+	if x != nil {
+		return x.Process
+	}
+	return 0
 }
 
 type DeviceOffer struct {
@@ -4369,7 +4378,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xfb\x02\n" +
+	"\vFragmentAck\"\x95\x03\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -4381,7 +4390,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
 	"\tfragments\x18\t \x01(\bR\tfragments\x12#\n" +
 	"\raggregate_set\x18\n" +
-	" \x01(\fR\faggregateSet\"\xe4\x03\n" +
+	" \x01(\fR\faggregateSet\x12\x18\n" +
+	"\aprocess\x18\v \x01(\x04R\aprocess\"\xe4\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
