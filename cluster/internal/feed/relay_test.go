@@ -7,7 +7,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"log/slog"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -40,14 +42,15 @@ type world struct {
 	blob           []byte
 
 	mu       sync.Mutex
-	seen     []byte   // all that the relay has read, after its own TLS
-	received [][]byte // by the worker
+	seen     map[net.Conn][]byte // all that the relay has read, after its own TLS
+	received [][]byte            // by the worker
 }
 
 func newWorld(t *testing.T) *world {
 	t.Parallel()
 	w := &world{t: t, ca: must(identity.NewRoot("alpha", time.Now, rand.Reader)), relay: NewRelay(), blob: noise(chunkBytes + 100)}
 	w.trust = identity.NewVerifier(identity.Trust{Cluster: "alpha", Roots: []*x509.Certificate{w.ca.Root()}, Now: time.Now})
+	w.seen = map[net.Conn][]byte{}
 	t.Cleanup(w.tasks.Wait)
 	w.worker, w.feeder = w.member(identity.Worker, ""), w.member(identity.Validator, "acme")
 	w.target = Target{Job: [32]byte{1}, Fence: Fence{2, 3}, Worker: w.worker.id}
@@ -127,7 +130,7 @@ func (c tapped) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
-	c.w.seen = append(c.w.seen, b[:n]...)
+	c.w.seen[c.Conn] = append(c.w.seen[c.Conn], b[:n]...)
 	return n, err
 }
 
@@ -135,14 +138,15 @@ func (c tapped) Read(b []byte) (int, error) {
 func (w *world) leaked() (count int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.seen) < len(w.blob) || len(w.received) != 1 || !bytes.Equal(w.received[0], w.blob) {
-		w.t.Fatalf("the relay saw %d bytes, and the worker got %d feeds; want the whole blob once", len(w.seen), len(w.received))
+	seen := slices.Concat(slices.Collect(maps.Values(w.seen))...)
+	if len(seen) < len(w.blob) || len(w.received) != 1 || !bytes.Equal(w.received[0], w.blob) {
+		w.t.Fatalf("the relay saw %d bytes, and the worker got %d feeds; want the whole blob once", len(seen), len(w.received))
 	}
 	blocks := map[[16]byte]bool{}
 	for b := w.blob; len(b) >= 16; b = b[16:] {
 		blocks[[16]byte(b)] = true
 	}
-	for b := w.seen; len(b) >= 16; b = b[1:] {
+	for b := seen; len(b) >= 16; b = b[1:] {
 		if blocks[[16]byte(b)] {
 			count++
 		}
