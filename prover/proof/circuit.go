@@ -36,7 +36,8 @@ func VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, e
 // Take neither the definition nor the statement from the prover, or from the proof file. The
 // statement includes the periodic columns, and a prover that chooses them can switch constraints off.
 //
-// If the definition contains preprocessed values, every call computes their commitment.
+// If the definition contains preprocessed values, every call computes their commitment. A negative Floor
+// accepts any security level, like --security-floor 0.
 func (v *Verifier) VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
 	p, err := v.verifyCircuit(file, definitionFile, statementFile)
 	if err != nil {
@@ -58,7 +59,7 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (*C
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.StatementName, err)
 	}
-	claim, err := registered.NewClaim(s, st, cmp.Or(v.Floor, soundness.DefaultFloor))
+	claim, err := registered.NewClaim(s, st, max(cmp.Or(v.Floor, soundness.DefaultFloor), 0))
 	if err != nil {
 		return nil, err
 	}

@@ -64,6 +64,9 @@ func TestVerifyCircuit(t *testing.T) {
 	rejects(&v, "the given statement: ", file, circuit, nil)
 	rejects(&v, "", nil, circuit, statement)
 	rejects(new(Verifier), "security floor of 100", file, circuit, statement)
+	if _, err := (&Verifier{Floor: -1}).VerifyCircuit(file, circuit, statement); err != nil {
+		t.Errorf("without a floor: %v", err)
+	}
 
 	if _, err := Verify(file, 0); !errors.Is(err, ErrRejected) || !strings.Contains(err.Error(), "VerifyCircuit") {
 		t.Errorf("Verify: %v", err)
