@@ -83,6 +83,9 @@ func (f File) includes(path string) bool {
 	if !f.Tree || !input.IsDir() {
 		return os.SameFile(input, written)
 	}
+	if written.Size() == 0 { // The shell or mktemp may just have created it for the output.
+		return false
+	}
 	target, _ := BehindLinks(path) // Stat has followed the same links.
 	return isBelow(path, input) || isBelow(target, input)
 }

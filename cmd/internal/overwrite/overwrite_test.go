@@ -10,9 +10,9 @@ func TestCheck(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	err := errors.Join(
-		os.MkdirAll("d/e", 0o700), os.WriteFile("a", nil, 0o600), os.WriteFile("d/a", nil, 0o600), os.WriteFile("d/e/a", nil, 0o600),
+		os.MkdirAll("d/e", 0o700), os.WriteFile("a", nil, 0o600), os.WriteFile("d/a", []byte{1}, 0o600), os.WriteFile("d/e/a", []byte{1}, 0o600),
 		os.Link("a", "hard"), os.Symlink("a", "soft"), os.Symlink("d/e", "deep"), os.Symlink("d/a", "inward"),
-		os.Symlink("new", "dangling"), os.Symlink("loop", "loop"),
+		os.Symlink("new", "dangling"), os.Symlink("loop", "loop"), os.WriteFile("d/empty", nil, 0o600),
 	)
 	if err != nil {
 		t.Fatal(err)
@@ -36,6 +36,7 @@ func TestCheck(t *testing.T) {
 		{"d", "deep/a", true, false},
 		{"d", "inward", true, false},
 		{"d", "d/new", false, false},
+		{"d", "d/empty", false, false},
 		{"d", "a", false, false},
 		{"a", "loop", false, false},
 		{os.DevNull, os.DevNull, false, false},
