@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests a real GPU for at most about fifteen minutes, and writes a report that you can send to us:
+# Tests a real GPU for at most about twenty minutes, and writes a report that you can send to us:
 #   scripts/try_gpu.sh [cuda:0]     builds the programs, runs the checks, and writes ./gpu-report.txt
 #   scripts/try_gpu.sh pack DIR     only builds the folder DIR, for a machine without Go
 #   DIR/try_gpu.sh [cuda:0]         runs the checks on that machine
@@ -84,7 +84,7 @@ fi
 step 20 cards ./rpp-node gpu list --json
 step 10 driver nvidia-smi --format=csv \
   --query-gpu=name,uuid,pci.bus_id,driver_version,memory.total,memory.used,clocks.max.sm,pcie.link.gen.max,pcie.link.width.current,ecc.mode.current
-step 90 answers ./rpp-node gpu check "$gpu"
+step 180 answers ./rpp-node gpu check "$gpu"
 if [[ " ${failed[*]} " = *' answers '* ]]; then
   skip others 'the GPU has not given the known answers'
 else
@@ -97,7 +97,7 @@ else
   if systemd-run --no-ask-password --quiet --wait --collect true 2> /dev/null && service=$(mktemp -d /var/lib/rpp-try-gpu.XXXXXX); then
     chmod 755 "$service" && install -m 755 rpp-node "$service"
     mapfile -t settings < <(sandbox)
-    step 100 systemd systemd-run --quiet --wait --pipe --collect --property=DynamicUser=yes --property=RuntimeMaxSec=90 \
+    step 190 systemd systemd-run --quiet --wait --pipe --collect --property=DynamicUser=yes --property=RuntimeMaxSec=180 \
       "${settings[@]}" "$service/rpp-node" gpu check "$gpu"
   else
     skip systemd 'it needs root and a running systemd'
@@ -107,8 +107,8 @@ else
     step 60 "rows-$log_rows" ./rpp-node bench --device "$gpu" --log-rows "$log_rows" --json
   done
   step 60 cpu ./rpp-node bench families "${proof[@]}" --runs $runs
-  step 90 memcheck compute-sanitizer --error-exitcode 1 ./rpp-node gpu check "$gpu"
-  step 90 racecheck compute-sanitizer --tool racecheck --error-exitcode 1 ./rpp-node gpu check "$gpu"
+  step 180 memcheck compute-sanitizer --error-exitcode 1 ./rpp-node gpu check "$gpu"
+  step 180 racecheck compute-sanitizer --tool racecheck --error-exitcode 1 ./rpp-node gpu check "$gpu"
   step 60 profile nsys profile --stats=true -o "$work/profile" ./rpp-node bench families --device "$gpu" "${proof[@]}" --runs 2
 fi
 echo "try_gpu failed=${#failed[@]}${failed[*]:+: ${failed[*]};} skipped=${#skipped[@]}${skipped[*]:+: ${skipped[*]}}" | say

@@ -25,14 +25,30 @@ func Open(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	return d, err
 }
 
-// OpenChecked is Open, but runs the known-answer test at once instead of in the first proof, and refuses a GPU that
-// gives a wrong answer. After another failure, such as a lack of memory, each proof repeats the test or uses the CPU.
+// CheckEarly runs a field's known-answer test at once instead of in the first proof, and reports only a wrong answer.
+// After another failure, such as a lack of memory, each proof repeats the test or uses the CPU.
+func CheckEarly(d *gpu.Device, f *field.Field) error {
+	if err := d.CheckOnce(f); errors.Is(err, shard.ErrWrong) {
+		return err
+	}
+	return nil
+}
+
+// CheckFields calls a GPU's Check or CheckOnce for every field, and stops at the first failure.
+func CheckFields(check func(*field.Field) error) error {
+	if err := check(field.KoalaBear); err != nil {
+		return err
+	}
+	return check(field.BabyBear)
+}
+
+// OpenChecked is Open, followed by CheckEarly for the field of the built-in families.
 func OpenChecked(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	d, err := Open(name, hostAvailable)
 	if err != nil {
 		return nil, err
 	}
-	if err := d.CheckOnce(field.KoalaBear); errors.Is(err, shard.ErrWrong) {
+	if err := CheckEarly(d, field.KoalaBear); err != nil {
 		_ = d.Close() // the wrong answer is the error to report
 		return nil, err
 	}
@@ -40,7 +56,8 @@ func OpenChecked(name string, hostAvailable func() int64) (*gpu.Device, error) {
 }
 
 // Serve is device.Serve on standard input and output, with the GPU of that name if there is one. A GPU
-// gives known answers first. slots is the number of processes that share it.
+// takes the known-answer tests of all fields first, so that they use none of a job's time, and so that the retest of
+// a GPU that was set aside includes them. slots is the number of processes that share it.
 func Serve(name string, slots int, hostAvailable func() int64, o device.Options) error {
 	if name != "" {
 		d, err := Open(name, hostAvailable)
@@ -49,7 +66,7 @@ func Serve(name string, slots int, hostAvailable func() int64, o device.Options)
 			if slots > 1 {
 				d.Share(slots, device.StandardTurn(gpu.TurnPatienceMillis*time.Millisecond).Take)
 			}
-			err = d.CheckOnce(field.KoalaBear)
+			err = CheckFields(d.CheckOnce)
 		}
 		if o.GPU = (served{d}); err != nil {
 			o.GPU = broken{name, err}

@@ -7,7 +7,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 )
 
@@ -79,7 +78,7 @@ func (c *gpuCheckCmd) Run(e *cli.Env) error {
 	if !c.JSON {
 		fmt.Fprintf(e.Err, "checking %s; the first check compiles the GPU kernels, which may take a minute\n", d.Name)
 	}
-	if err := d.Check(field.KoalaBear); err != nil {
+	if err := gpus.CheckFields(d.Check); err != nil {
 		return err
 	}
 	if c.JSON {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -18,6 +19,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/memory"
@@ -190,6 +192,11 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 		return err
 	}
 	WarnSuperseded(e.Err, c.Witness, in.Variant.Version, in.Variant.Weakness, remedyOfWitness)
+	if e.GPU != nil { // before the stopwatch starts
+		if err := gpus.CheckEarly(e.GPU, field.KoalaBear); err != nil {
+			return err
+		}
+	}
 	var others Participants
 	defer others.Stop()
 	if err := others.Start(c.Participants-1, in.Variant, c.Profile, c.Hash, c.ChainID, dev); err != nil {

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/gpu"
@@ -95,6 +96,11 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	mode, err := c.chooseMode(e, s, st, dev.Workers())
 	if err != nil {
 		return err
+	}
+	if mode.GPU && capability.GPU.Check(s) == nil { // before the stopwatch starts
+		if err := gpus.CheckEarly(e.GPU, s.Ext.Base); err != nil {
+			return err
+		}
 	}
 	watch := NewStages(e.Err, "circuit")
 	if watch.log = e.Log; c.JSON {
