@@ -22,11 +22,10 @@ func (own *Identity) confirm(known func() bool) bool {
 	if known() {
 		return true
 	}
-	ok, shared := own.refreshView()
-	if ok && shared && !known() { // That refresh may have begun before the member joined.
-		ok, _ = own.refreshView()
+	if ok, shared := own.refreshView(); ok && shared && !known() { // That refresh may have begun before the member joined.
+		own.refreshView()
 	}
-	return ok && known()
+	return known() // The view also learns of members while a refresh fails.
 }
 
 // refreshView refreshes the view, or shares the result of a refresh that is running. A refresh dials

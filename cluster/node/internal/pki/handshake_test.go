@@ -96,3 +96,20 @@ func TestMembersThatJoinDuringARefreshShareTheNextRefresh(t *testing.T) {
 		}
 	})
 }
+
+func TestMemberThatBecomesKnownDuringAFailedRefreshIsAccepted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		own := &Identity{Tasks: lifecycle.NewGroup(t.Context())}
+		var known atomic.Bool
+		own.RefreshWith(func(context.Context) bool {
+			time.Sleep(100 * time.Millisecond)
+			known.Store(true)
+			return false
+		})
+		go own.refreshView()
+		synctest.Wait()
+		if !own.confirm(known.Load) {
+			t.Error("the member was refused")
+		}
+	})
+}
