@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -105,8 +106,8 @@ func openPebble(dir string, o *pebble.Options) (pdb *pebble.DB, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			cause, ok := r.(error)
-			if !ok {
-				cause = fmt.Errorf("%v", r)
+			if _, bug := r.(runtime.Error); bug || !ok {
+				cause = panicError(r)
 			}
 			pdb, err = nil, fmt.Errorf("%w while opening: %w", ErrFailed, cause)
 		}
@@ -249,7 +250,20 @@ func (db *DB) guard(call func() error) error {
 func (db *DB) recovered() {
 	if r := recover(); r != nil {
 		db.faults.abandon()
-		db.gate.freeze(FaultInternal, fmt.Errorf("panic: %v", r))
+		db.gate.freeze(FaultInternal, panicError(r))
+	}
+}
+
+// panicError describes a panic by its type and location, because its value may contain stored data.
+// The deferred function that recovered the panic must call it directly.
+func panicError(value any) error {
+	var callers [16]uintptr
+	const skip = 3 // Callers, this function and the deferred function
+	frames := runtime.CallersFrames(callers[:runtime.Callers(skip, callers[:])])
+	for {
+		if f, more := frames.Next(); !more || !strings.HasPrefix(f.Function, "runtime.") {
+			return fmt.Errorf("panic: a value of type %T in %s, line %d", value, f.Function, f.Line)
+		}
 	}
 }
 

@@ -240,7 +240,10 @@ func TestPanicInCommit(t *testing.T) {
 	db := open(t, testOptions(vfs.NewMem()))
 	err := db.guard(func() error { panic("not reached") })
 	if !errors.Is(err, ErrFailed) {
-		t.Errorf("guard: %v", err)
+		t.Fatalf("guard: %v", err)
+	}
+	if text := err.Error(); strings.Contains(text, "not reached") || !strings.Contains(text, "TestPanicInCommit.func1") {
+		t.Errorf("want the panic's location without its value, got %q", text)
 	}
 	if err := db.Close(); !errors.Is(err, ErrFailed) {
 		t.Errorf("Close: %v", err)

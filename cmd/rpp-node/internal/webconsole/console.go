@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -73,7 +75,10 @@ func (c *ConsoleCmd) serve(ctx context.Context, e *cli.Env) (address string, end
 		to.Close()
 		return "", nil, exit.StartUpError(err)
 	}
-	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10}
+	server := &http.Server{
+		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10,
+		ErrorLog: crash.ServerLog(slog.New(slog.NewTextHandler(e.Err, nil)), slog.LevelError),
+	}
 	server.Handler = (&viewer{Caller: to, flags: c.Flags}).handler().Private(ctx, c.Idle, func(path string) {
 		if next := "http://" + l.Addr().String() + path; address == "" {
 			address = next
