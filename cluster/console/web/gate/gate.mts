@@ -107,6 +107,7 @@ await figure(acme).getByText("released").waitFor();
 assert.deepEqual(await acme.locator(".tree a").allTextContents(), ["join of inputs 1 to 2", "lift of input 1", "input 1", "lift of input 2", "input 2"]);
 assert.match(await acme.locator(".entry").first().innerText(), /worker-\d\s+[\d.]+ m?s$/);
 assert.match(run("verify", await download(acme, "download aggregate")), /^verified an aggregate of 2 proofs/);
+await sees(acme, /0 of 2 leaves shown/);
 await inspect(acme, "aggregation", ".entry");
 await go(acme, "join of inputs 1 to 2");
 await sees(acme, /bits of proven security/);

@@ -28,6 +28,7 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
   ), [whole.answer]);
   const [failed, setFailed] = useState<Problem>();
   if (!a) return <Trouble problem={problem} />;
+  const file = `${text.slice(0, 12)}.aggregate`;
   return (
     <>
       <Facts large of={[
@@ -39,13 +40,19 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
       <Trouble problem={failed ?? problem ?? whole.problem ?? (a.code ? { code: a.code, message: a.reason, remedy: a.remedy } : undefined)} />
       {a.held && <p class="trouble wide">The aggregation is paused: {visible(a.held)}</p>}
       <div class="row wide">
-        {released && <Download live={live} primary label="Verify and download aggregate" name="Console/Proof" id={a.root} file={`${text.slice(0, 12)}.aggregate`} failed={setFailed} />}
+        {released && <Download live={live} primary label="Verify and download aggregate" name="Console/Proof" id={a.root} file={file} failed={setFailed} />}
         {unfinished(a.state) && (
           <Act live={live} label="Cancel aggregation" name="Aggregate/Cancel" request={{ id, tenant: a.tenant }}
             command={["validator", "aggregations", "cancel", text]}
             effect="This cancels the aggregation and its unfinished nodes, but not its inputs. If the same request is repeated, it continues from the finished nodes." />
         )}
       </div>
+      {released && (
+        <p class="wide">
+          0 of {a.leaves} leaves shown. Verifying an aggregate does not show the public values of its leaves. Check them with your items files:{" "}
+          <code>rpp-node verify {file} --chain-id {live.status.chainId} --items PATH --all-items</code>
+        </p>
+      )}
       {diagram}
       <Card title="Request and result" wide>
         <Facts of={[
