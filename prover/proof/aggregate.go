@@ -17,6 +17,9 @@ func VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
 // states. The caller must still check that the chains of its record start where they should, and must
 // check the leaves' other public values, which [aggregate.Verified.AllLeaves] returns.
 // [aggregate.Verified.Leaves] says which of them are unseen. Every error wraps [ErrRejected].
+//
+// MinVersion applies to every circuit that the aggregate's set allows. To judge only the circuits of
+// its leaves, leave MinVersion at 0 and call [aggregate.Leaves.CheckMinVersion].
 func (v *Verifier) VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
 	a, err := aggregate.SetOf(chain).Verify(file)
 	if err == nil {

@@ -2,7 +2,6 @@ package offline
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -113,7 +112,7 @@ func (c *AggregateCmd) write(e *cli.Env, job *aggregateJob, f *aggregate.File, f
 	// The items come first, because the aggregate may replace the input that is needed to repeat the command.
 	items, err := aggregate.EncodeItems(job.inputs)
 	if err == nil {
-		err = c.WriteItems(e.Err, items, slices.ContainsFunc(job.files, aggregate.Is))
+		err = c.WriteItems(e.Err, items)
 	}
 	if err == nil {
 		err = fileio.Write(c.Out, file)

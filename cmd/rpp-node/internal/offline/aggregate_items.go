@@ -2,6 +2,7 @@ package offline
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -115,25 +116,53 @@ func (f ItemsOutFlags) PrepareItems() error {
 	return nil
 }
 
-// WriteItems writes an items file to the places that the flags name. extends says that an input is an earlier
-// aggregate, whose own items file is still needed.
-func (f ItemsOutFlags) WriteItems(warnings io.Writer, items []byte, extends bool) (err error) {
+// WriteItems writes an items file to the places that the flags name.
+func (f ItemsOutFlags) WriteItems(warnings io.Writer, items []byte) error {
 	if f.ItemsDir != "" {
-		err = fileio.Write(filepath.Join(f.ItemsDir, aggregate.ItemsFileName(items)), items)
-	} else if extends && holdsOtherItems(f.ItemsOut, items) {
-		_ = output.Line(warnings, 0, "warning: replacing %s with a file that lacks the leaves of earlier steps; use --items-dir to keep the items of every step", f.ItemsOut)
+		if err := fileio.Write(filepath.Join(f.ItemsDir, aggregate.ItemsFileName(items)), items); err != nil {
+			return err
+		}
 	}
-	if err == nil && f.ItemsOut != "" {
-		err = fileio.Write(f.ItemsOut, items)
+	if f.ItemsOut == "" {
+		return nil
 	}
-	return err
+	if old := existingItems(f.ItemsOut); old != nil && !bytes.Equal(old, items) {
+		if err := f.saveReplaced(warnings, old); err != nil {
+			return fmt.Errorf("--items-out: cannot save the earlier contents of %s: %w", f.ItemsOut, err)
+		}
+	}
+	return fileio.Write(f.ItemsOut, items)
 }
 
-// holdsOtherItems reports whether writing the items would replace other contents.
-func holdsOtherItems(name string, items []byte) bool {
-	if info, err := os.Stat(name); name == "-" || err != nil || !info.Mode().IsRegular() {
-		return false
+// saveReplaced copies the items that --items-out is about to replace, because they may be the only record of their leaves.
+func (f ItemsOutFlags) saveReplaced(warnings io.Writer, old []byte) error {
+	name := aggregate.ItemsFileName(old)
+	if name == filepath.Base(f.ItemsOut) {
+		return exit.UsageError(errors.New("the copy would have the same name; choose another file"))
 	}
-	old, err := fileio.Read(name, aggregate.MaxItemsBytes)
-	return err == nil && len(old) > 0 && !bytes.Equal(old, items)
+	if f.ItemsDir != "" && bytes.Equal(existingItems(filepath.Join(f.ItemsDir, name)), old) {
+		return nil
+	}
+	saved := filepath.Join(filepath.Dir(f.ItemsOut), name)
+	if err := fileio.Write(saved, old); err != nil {
+		return err
+	}
+	_ = output.Line(warnings, 0, "warning: replacing %s and saving its earlier contents as %s; use --items-dir to keep the items of every step together", f.ItemsOut, saved)
+	return nil
+}
+
+// existingItems returns the contents of an items file in UTF-8, or nil if the path is not such a file.
+func existingItems(path string) []byte {
+	if info, err := os.Stat(path); path == "-" || err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	text, err := fileio.Read(path, aggregate.MaxItemsBytes)
+	if err == nil {
+		text, err = plaintext.UTF8(text)
+	}
+	var file struct{ Items []struct{} }
+	if err != nil || json.Unmarshal(text, &file) != nil || len(file.Items) == 0 {
+		return nil
+	}
+	return text
 }

@@ -92,6 +92,11 @@ func countProofs(count uint32) string {
 // Proofs says in words how many proofs the aggregate covers.
 func (r *AggregateResult) Proofs() string { return countProofs(r.Count) }
 
+// CheckMinVersion refuses an aggregate that may have a leaf of a superseded circuit version below the minimum.
+func (r *AggregateResult) CheckMinVersion(minimum uint32) error {
+	return r.leaves.CheckMinVersion(minimum)
+}
+
 // Warn prints the warnings about the aggregate and its items.
 func (r *AggregateResult) Warn(w io.Writer) {
 	if r.Weakness != "" {

@@ -29,7 +29,7 @@ func (c *VerifyCmd) verifyAggregate(e *cli.Env, ctx *kong.Context, in *fileio.In
 	if floor := SecurityFloor(c.Floor, ""); !(r.Bits >= floor) {
 		return fmt.Errorf("%w: %s: the aggregate has %.2f proven bits, but the minimum is %g (--security-floor)", exit.ErrRejected, c.Proof, r.Bits, floor)
 	}
-	if err := r.leaves.CheckMinVersion(c.MinVersion); err != nil {
+	if err := r.CheckMinVersion(c.MinVersion); err != nil {
 		return fmt.Errorf("%w: %s: %w", exit.ErrRejected, c.Proof, err)
 	}
 	r.Warn(e.Err)

@@ -3,7 +3,6 @@ package validator
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -81,8 +80,7 @@ func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregatio
 	}
 	items, err := aggregate.EncodeJobItems(accepted.Inputs)
 	if err == nil {
-		extends := slices.ContainsFunc(accepted.Inputs, func(in aggregate.JobInput) bool { return in.Spec.IsAggregate() })
-		err = r.itemsOut.WriteItems(r.env.Err, items, extends)
+		err = r.itemsOut.WriteItems(r.env.Err, items)
 	}
 	if err != nil {
 		return fmt.Errorf("aggregation %x continues, but its items were not written; run the command again: %w", accepted.Aggregation.Id, err)

@@ -107,7 +107,7 @@ func (c *historiesFetchCmd) Help() string {
 	return "The aggregate is verified before it is written, and the command prints what it states. Compare its roots and its leaves with " +
 		"your own records. With --seal, the cluster proves one more step, and the history itself stays unsealed.\n\nExamples:\n" +
 		"  rpp-node validator histories fetch main --items items --all-items -o main.aggregate --as me\n" +
-		"  rpp-node validator histories fetch main --seal --hash keccak -o small.aggregate --as me"
+		"  rpp-node validator histories fetch main --seal --hash keccak --items items --all-items -o small.aggregate --as me"
 }
 
 func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {

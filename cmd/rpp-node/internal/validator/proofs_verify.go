@@ -108,7 +108,11 @@ func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 
 // ask has the node verify one proof file.
 func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byte, child bool) (*rppv1.VerifyResponse, error) {
-	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child}))
+	req := &rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child}
+	if len(c.Items) > 0 { // Only the items show the leaves' versions, so printAggregate checks the minimum.
+		req.MinVersion = 0
+	}
+	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, err
 	}
@@ -172,6 +176,10 @@ func (c *proofsVerifyCmd) printAggregate(e *cli.Env, r *rppv1.VerifyResponse, fi
 	stated, err := offline.DescribeAggregate(v, len(file), r.VerifyMs, c.ItemsFlags)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.Proof, err)
+	}
+	if err := stated.CheckMinVersion(c.MinVersion); err != nil {
+		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
+		return c.print(e, r)
 	}
 	stated.Warn(e.Err)
 	if c.JSON {
