@@ -97,7 +97,7 @@ type Log struct {
 // Advanced holds timeouts and intervals.
 type Advanced struct {
 	Election  Duration `toml:"raft_election_timeout" comment:"Raft's election and heartbeat timeout. It determines how quickly a failed leader is replaced."`
-	Lease     Duration `toml:"lease" comment:"How long a device may continue to compute without contact with the leader."`
+	Lease     Duration `toml:"lease" comment:"How long the leader waits for a silent worker before it queues that worker's jobs again."`
 	Heartbeat Duration `toml:"heartbeat" comment:"Interval between a worker's heartbeats."`
 }
 
