@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
@@ -88,6 +89,8 @@ func testOptions(t *testing.T, voters, workers int) Options {
 			return testDevice(ctx, "reference", "RPP_KERNELS=portable")
 		},
 		Progress: func(what string) { t.Log(what) },
+		// With the default timeout, the voters of a loaded machine hold one election after another.
+		Adapt: func(_ string, c *config.Config) { c.Advanced.Election = config.Duration(time.Second) },
 	}
 }
 
