@@ -95,6 +95,11 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if q.deferred {
+		if err := c.askForTraces(); err != nil {
+			return nil, err
+		}
+	}
 	traces, err := c.readTraces(key.Sys, st)
 	if err != nil {
 		return nil, err
@@ -104,9 +109,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	}
 	c.notify(mode.Notice)
 	client := c.watchClient()
-	prove := func(card shard.Accelerator) ([]byte, error) {
+	prove := func(card shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		return key.ProveChecked(st, traces, q.seed, stark.Options{
-			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: client.Err,
+			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: beforeStep,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
 					c.report(stage)
@@ -116,9 +121,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		})
 	}
 	if mode.GPU {
-		return c.onGPU(client, prove)
+		return c.onGPU(client, mode.Footprint.Peak, prove)
 	}
-	return prove(nil)
+	return prove(nil, client.Err)
 }
 
 // notify sends the user a message, unless it is empty or the client's protocol has no notices.
@@ -134,6 +139,15 @@ const stageSetUp stark.Stage = "set-up"
 // report tells the client that a stage begins.
 func (c *call) report(stage stark.Stage) {
 	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
+}
+
+// askForTraces waits until the client has filled the shared memory.
+func (c *call) askForTraces() error {
+	if err := writeFrame(c.socket, frameNeedTraces, nil); err != nil {
+		return err
+	}
+	_, err := readHeader(c.socket, frameTraces, 0)
+	return err
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.

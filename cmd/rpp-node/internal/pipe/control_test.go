@@ -2,6 +2,7 @@ package pipe
 
 import (
 	"bytes"
+	"encoding/binary"
 	"io"
 	"sync/atomic"
 	"testing"
@@ -9,15 +10,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// requestOfVersion4 returns a request without a seed and without a job's ID.
-func requestOfVersion4(j *job, action uint32) []byte {
-	return appendString(withSeed(j.request(action), ""), "")
+// requestOfVersion4 returns a request without a job's ID.
+func requestOfVersion4(j *job, action, deferred uint32) []byte {
+	return binary.LittleEndian.AppendUint32(appendString(withSeed(j.request(action), seedA), ""), deferred)
 }
 
 func TestHeartbeatsContinueWhileACallWaits(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
 	c.version = version4
-	waiting := c.open(j, requestOfVersion4(j, actionProve)) // it never gets its preprocessed values
+	waiting := c.open(j, requestOfVersion4(j, actionProve, 0)) // it never gets its preprocessed values
 	defer waiting.Close()
 	beats := make([]byte, 2)
 	if must(io.ReadFull(c.control, beats)); string(beats) != "\x00\x00" {
@@ -28,7 +29,7 @@ func TestHeartbeatsContinueWhileACallWaits(t *testing.T) {
 func TestEarlierVersionsGetNoHeartbeats(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
 	c.version = version3
-	c.proveWith(j, requestOfVersion4(j, actionProve))
+	c.proveWith(j, appendString(proveRequest(j), ""))
 	must(0, c.control.CloseWrite())
 	if rest := must(io.ReadAll(c.control)); len(rest) != 0 {
 		t.Errorf("the greeting is followed by %q", rest)
@@ -38,7 +39,7 @@ func TestEarlierVersionsGetNoHeartbeats(t *testing.T) {
 func TestEngineWithoutIdentitySubmitsNothing(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
 	c.version = version4
-	if a := c.call(j, requestOfVersion4(j, actionSubmit)); a.last != frameError || class(a.payload[0]) != classInvalid {
+	if a := c.call(j, requestOfVersion4(j, actionSubmit, 0)); a.last != frameError || class(a.payload[0]) != classInvalid {
 		t.Errorf("frame %d, %q", a.last, a.payload)
 	}
 }

@@ -22,14 +22,16 @@ const (
 	frameError
 	frameNotice
 	frameJob
+	frameNeedTraces
+	frameTraces
 )
 
 const (
 	headerBytes = 12
 	seedBytes   = 32
 	jobBytes    = 32
-	// maxRequestBytes bounds a request: its six numbers, the seed, the job's ID, the definition's body and the statement.
-	maxRequestBytes = 24 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
+	// maxRequestBytes bounds a request: its seven numbers, the seed, the job's ID, the definition's body and the statement.
+	maxRequestBytes = 28 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -75,6 +77,7 @@ type request struct {
 	body, statement []byte
 	seed            *[seedBytes]byte // of the masks; nil if the request has none
 	job             []byte           // the ID of the job to collect
+	deferred        bool             // the client fills the shared memory only when the engine asks for the traces
 }
 
 func readRequest(r io.Reader, version byte) (*request, error) {
@@ -111,6 +114,12 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		}
 		end := 4 + int(binary.LittleEndian.Uint32(b))
 		*part, b = b[4:end], b[end:]
+	}
+	if version >= version4 {
+		if len(b) < 4 || binary.LittleEndian.Uint32(b) > 1 || b[0] == 1 && q.action > actionCheck {
+			return nil, malformed
+		}
+		q.deferred, b = b[0] == 1, b[4:]
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

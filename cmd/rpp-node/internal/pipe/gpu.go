@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"rpp-node/cluster/crash"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/shard"
@@ -23,23 +25,70 @@ type Card interface {
 
 // GPU lets the calls of an engine use a card, one call at a time.
 type GPU struct {
-	open     func() (Card, error)
-	turn     chan Card             // holds the card while no call uses it; the card is nil until it is open
-	unusable atomic.Pointer[error] // why calls prove on the CPU, or nil
+	startOpening func()
+	settled      chan struct{}         // closed when calls need no longer wait for the card to open
+	turn         chan Card             // holds the card while no call uses it; the card is nil until it is open
+	unusable     atomic.Pointer[error] // why calls prove on the CPU, or nil
+	hung         context.Context       // ends when the card hangs in a proof
+	giveUp       context.CancelCauseFunc
 }
 
 // NewGPU returns a GPU that the first call opens, because a driver may take longer than a client waits for the
 // engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
 func NewGPU(open func() (Card, error)) *GPU {
-	g := &GPU{open: open, turn: make(chan Card, 1)}
+	g := &GPU{settled: make(chan struct{}), turn: make(chan Card, 1)}
+	g.startOpening = sync.OnceFunc(func() { go g.openCard(open) })
+	g.hung, g.giveUp = context.WithCancelCause(context.Background())
 	g.turn <- nil
 	return g
 }
 
-// closePatience is the time in which a running call must end, and the card must be wiped and closed.
-const closePatience = 3 * time.Second
+const (
+	// openPatience is how long calls wait for the card to open. They then use the CPU until it is open.
+	openPatience = 10 * time.Second
+	// One step of a proof may take stepPatience, plus a second for each bytesPerSecond of the proof's memory.
+	// That leaves time to compile kernels, and for the CPU to take over from a card that has failed.
+	stepPatience   = 2 * time.Minute
+	bytesPerSecond = 16 << 20
+	// closePatience is the time in which a running call must end, and the card must be wiped and closed.
+	closePatience = 3 * time.Second
+)
 
-var errGPUHangs = errors.New("the GPU does not respond")
+var (
+	errGPUHangs = errors.New("the GPU does not respond; test it with 'rpp-node gpu check', or unset RPP_GPU")
+	errSlowOpen = fmt.Errorf("the GPU has not opened within %v", openPatience)
+)
+
+func (g *GPU) openCard(open func() (Card, error)) {
+	card, result := <-g.turn, make(chan error, 1)
+	go func() {
+		defer func() {
+			if cause := recover(); cause != nil {
+				result <- fmt.Errorf("opening the GPU failed: %s", crash.Redact(cause))
+			}
+		}()
+		opened, err := open()
+		if err == nil {
+			card = opened
+		}
+		result <- err
+	}()
+	var err error
+	select {
+	case err = <-result:
+		defer close(g.settled)
+	case <-time.After(openPatience):
+		g.unusable.Store(&errSlowOpen)
+		close(g.settled)
+		err = <-result
+	}
+	if err != nil {
+		g.unusable.Store(&err)
+	} else {
+		g.unusable.Store(nil)
+	}
+	g.turn <- card
+}
 
 // Close waits until no call uses the card, and closes it. It gives up on a card that hangs, so that the engine can exit.
 func (g *GPU) Close() error {
@@ -70,30 +119,61 @@ func (c *call) usable() bool {
 	return reason == nil
 }
 
+// takeCard waits for the call's turn. It returns nil if the card is unusable, or if the client has gone.
+func (c *call) takeCard(client context.Context) Card {
+	c.GPU.startOpening()
+	select {
+	case <-c.GPU.settled:
+	case <-client.Done():
+		return nil
+	}
+	if !c.usable() {
+		return nil
+	}
+	select {
+	case card := <-c.GPU.turn:
+		if c.usable() { // the card may have failed another call while this call waited
+			return card
+		}
+		c.GPU.turn <- card
+	case <-client.Done():
+	}
+	return nil
+}
+
+// watch ends the engine if a step exceeds its time, because nothing else interrupts a call into the driver.
+// After the client has gone, a quarter of that time applies. Counting ticks omits the time of a suspension.
+func (g *GPU) watch(client context.Context, proofBytes int64, secondsInStep *atomic.Int64, done <-chan struct{}) {
+	most, secondsAbandoned := int64(stepPatience/time.Second)+proofBytes/bytesPerSecond, int64(0)
+	everySecond(done, func() {
+		if client.Err() != nil {
+			secondsAbandoned++
+		}
+		if secondsInStep.Add(1) > most || secondsAbandoned > most/4 {
+			g.giveUp(errGPUHangs)
+		}
+	})
+}
+
 // onGPU waits for the card, and proves with it. The card is wiped afterwards, because the next call may
 // never come. A card that has computed a wrong result is not chosen again.
-func (c *call) onGPU(client context.Context, prove func(shard.Accelerator) ([]byte, error)) ([]byte, error) {
-	var card Card
-	select {
-	case card = <-c.GPU.turn:
-	case <-client.Done():
-		return prove(nil) // it ends before its first step, and gives the traces back
+func (c *call) onGPU(client context.Context, proofBytes int64, prove func(card shard.Accelerator, beforeStep func() error) ([]byte, error)) ([]byte, error) {
+	card := c.takeCard(client)
+	if card == nil {
+		return prove(nil, client.Err) // without a client, it ends before its first step and gives the traces back
 	}
-	endTurn := sync.OnceFunc(func() { c.GPU.turn <- card })
-	defer endTurn()
-	if card == nil && c.GPU.unusable.Load() == nil {
-		if opened, err := c.GPU.open(); err != nil {
-			c.GPU.unusable.Store(&err)
-		} else {
-			card = opened
-		}
-	}
-	if !c.usable() { // also if the card has failed another call while this call waited
-		endTurn()
-		return prove(nil)
-	}
+	var secondsInStep atomic.Int64
+	done := make(chan struct{})
+	go c.GPU.watch(client, proofBytes, &secondsInStep, done)
+	defer func() {
+		close(done)
+		c.GPU.turn <- card
+	}()
 	defer card.Wipe()
-	proof, err := prove(card)
+	proof, err := prove(card, func() error {
+		secondsInStep.Store(0)
+		return client.Err()
+	})
 	if errors.Is(err, shard.ErrWrong) {
 		c.GPU.unusable.Store(&err)
 	}

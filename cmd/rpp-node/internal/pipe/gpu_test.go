@@ -1,12 +1,14 @@
 package pipe
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -138,4 +140,59 @@ func TestCloseGivesUpOnAHungGPU(t *testing.T) {
 		}
 		g.turn <- card
 	})
+}
+
+func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &call{Server: &Server{GPU: NewGPU(func() (Card, error) {
+			time.Sleep(time.Hour)
+			return &fakeCard{}, nil
+		})}}
+		began := time.Now()
+		for range 2 {
+			if card := c.takeCard(t.Context()); card != nil || time.Since(began) != openPatience {
+				t.Errorf("the call has the card %v after %v", card, time.Since(began))
+			}
+		}
+		if time.Sleep(time.Hour); c.takeCard(t.Context()) == nil {
+			t.Error("the open card is not used")
+		}
+	})
+}
+
+func TestOnlyAHungProofGivesTheGPUUp(t *testing.T) {
+	for name, test := range map[string]struct {
+		step, clientStays time.Duration
+		bytes             int64
+		hung              bool
+	}{
+		"many slow steps":    {time.Minute, time.Hour, 0, false},
+		"a hung step":        {3 * time.Minute, time.Hour, 0, true},
+		"a large proof":      {3 * time.Minute, time.Hour, 4 << 30, false},
+		"cancelled":          {20 * time.Second, time.Second, 0, false},
+		"cancelled and hung": {time.Minute, time.Second, 0, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := &call{Server: &Server{GPU: NewGPU(new(fakeCard).open)}}
+			client, cancel := context.WithTimeout(t.Context(), test.clientStays)
+			defer cancel()
+			must(c.onGPU(client, test.bytes, func(_ shard.Accelerator, beforeStep func() error) ([]byte, error) {
+				for i := 0; i < 10 && beforeStep() == nil; i++ {
+					time.Sleep(test.step)
+				}
+				return nil, nil
+			}))
+			if time.Sleep(time.Hour); (c.GPU.hung.Err() != nil) != test.hung {
+				t.Errorf("%s: the GPU's failure is %v", name, context.Cause(c.GPU.hung))
+			}
+		})
+	}
+}
+
+func TestHungGPUEndsTheEngine(t *testing.T) {
+	c := startOnGPU(t, NewGPU(nil))
+	c.server.GPU.giveUp(errGPUHangs)
+	if err := <-c.ended; !errors.Is(err, errGPUHangs) {
+		t.Errorf("%v, want %v", err, errGPUHangs)
+	}
 }

@@ -13,6 +13,9 @@ import (
 	"rpp-node/prover/system"
 )
 
+// startSerial starts an engine that has so little memory that it runs one call at a time.
+func startSerial(t *testing.T) *client { return startWith(t, 0, 1) }
+
 // awaitStates waits until the engine's calls have the given states.
 func (c *client) awaitStates(states ...claimState) {
 	c.t.Helper()
@@ -63,7 +66,7 @@ func TestKeyOutlivesItsCancelledCall(t *testing.T) {
 }
 
 func TestWaitingCallsCanBeCancelled(t *testing.T) {
-	c, j := startWith(t, 64*mib, 0), newJob(4, 3, 0)
+	c, j := startSerial(t), newJob(4, 3, 0)
 	first := c.stall(j)
 	c.awaitStates(running)
 	forMemory := c.stall(newJob(4, 3, 1))
@@ -78,7 +81,7 @@ func TestWaitingCallsCanBeCancelled(t *testing.T) {
 
 // A rayon thread can make another call while it computes the values for its first call.
 func TestNestedCallsDoNotDeadlock(t *testing.T) {
-	c, j := startWith(t, 64*mib, 0), newJob(4, 3, 0)
+	c, j := startSerial(t), newJob(4, 3, 0)
 	outer := c.open(j, j.request(actionProve))
 	defer outer.Close()
 	awaitFrame(outer, frameNeedValues)

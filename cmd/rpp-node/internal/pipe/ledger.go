@@ -12,12 +12,15 @@ const (
 	baseBytes = 12 << 20
 	// maxCached bounds the number of keys, unless calls need more.
 	maxCached = 128
-	// A key of at most smallKeyBytes is not worth freeing early.
-	smallKeyBytes = 128 << 10
+	// An idle engine keeps small keys until maxLifetime, up to smallKeysBytes in all.
+	smallKeysBytes = 8 << 20
+	// Evicting a key of at most tinyKeyBytes is not worth a collection, and neither are minorGarbageBytes.
+	tinyKeyBytes      = 128 << 10
+	minorGarbageBytes = 8 << 20
 
 	// idleLifetime is how long an engine without calls keeps its keys and buffers. A key that was needed again
 	// after it expired is kept for twice that pause, so that a program with regular pauses builds it only twice.
-	idleLifetime = 4 * time.Second
+	idleLifetime = 15 * time.Second
 	// maxLifetime is how long an unused key is kept at most, even by a busy engine.
 	maxLifetime = 5 * time.Minute
 
@@ -43,7 +46,8 @@ type ledger struct {
 
 	expired   map[keyID]time.Time // the last use of the keys that have expired recently
 	lastLeave time.Time
-	untidy    bool // calls may have left garbage and buffers behind
+	untidy    bool  // calls may have left garbage and buffers behind
+	garbage   int64 // the most memory that was seen to belong to no key or call, since it was last reclaimed
 }
 
 // keyID identifies a proving key, or the circuit that is submitted to a cluster.
@@ -158,6 +162,9 @@ func (l *ledger) decide(r reading) decisions {
 	if l.untidy && l.idleTime(r.now) >= idleLifetime {
 		l.untidy, d.reclaim = false, true
 	}
+	if d.reclaim {
+		l.garbage = 0
+	}
 	return d
 }
 
@@ -203,6 +210,8 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 	if !alone && excess > totalBytes(spare) {
 		return false
 	}
+	// A running call may not yet hold all that it has reserved, so an earlier measurement can show more garbage.
+	l.garbage = max(l.garbage, r.held-(l.used()-baseBytes))
 	for ; excess > 0 && len(spare) > 0; spare = spare[1:] {
 		excess -= spare[0].bytes
 		l.evict(spare[0], d)
@@ -215,8 +224,7 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 		l.keys, c.builds = append(l.keys, key), true
 	}
 	c.state, c.reserved, d.grants[c] = running, work, grant{true, key.value, mode}
-	// In the worst case, all that the engine holds was left behind by earlier calls.
-	d.reclaim = d.reclaim || r.held+l.used() > capacity
+	d.reclaim = d.reclaim || l.garbage > minorGarbageBytes && l.used()+l.garbage > capacity
 	return true
 }
 
@@ -224,9 +232,15 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 // the newest of them share a third of the machine's room.
 func (l *ledger) shrinkCache(r reading, d *decisions) {
 	spare, _ := l.unusedKeys()
+	lasting, left := make([]bool, len(spare)), int64(smallKeysBytes)
+	for i, e := range slices.Backward(spare) {
+		if e.bytes <= left {
+			lasting[i], left = true, left-e.bytes
+		}
+	}
 	for i, e := range spare {
 		switch {
-		case r.now.Sub(e.lastUse) >= maxLifetime, e.bytes > smallKeyBytes && l.idleTime(r.now) >= e.lifetime:
+		case r.now.Sub(e.lastUse) >= maxLifetime, !lasting[i] && l.idleTime(r.now) >= e.lifetime:
 			maps.DeleteFunc(l.expired, func(_ keyID, lastUse time.Time) bool { return r.now.Sub(lastUse) >= maxLifetime })
 			l.expired[e.id] = e.lastUse
 			l.evict(e, d)
@@ -238,7 +252,7 @@ func (l *ledger) shrinkCache(r reading, d *decisions) {
 
 func (l *ledger) evict(e *entry, d *decisions) {
 	l.keys, d.evicted = without(l.keys, e), append(d.evicted, e.value)
-	d.reclaim = d.reclaim || e.bytes > smallKeyBytes
+	d.reclaim = d.reclaim || e.bytes > tinyKeyBytes
 }
 
 // heapLimit is the memory that the buffers of keys and running calls leave for the Go heap. It is math.MaxInt64
@@ -248,14 +262,15 @@ func (l *ledger) heapLimit(room int64) int64 {
 	if len(l.claims) == 0 || used < capacity/4 {
 		return math.MaxInt64
 	}
-	heap := max(capacity, used) - baseBytes
+	var mapped int64
 	for _, c := range l.claims {
-		heap -= c.mapped
+		mapped += c.mapped
 	}
 	for _, e := range l.keys {
-		heap -= e.mapped
+		mapped += e.mapped
 	}
-	return max(heap, 0)
+	// Free buffers fill the mapped memory up to keptBytes.
+	return max(capacity-max(mapped, keptBytes), used-mapped, baseBytes) - baseBytes
 }
 
 // capacity is the memory that the engine may use, if it takes over traces of the given size.

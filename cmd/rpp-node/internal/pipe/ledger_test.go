@@ -136,6 +136,39 @@ func TestGarbageIsReclaimedOnlyWhenNeeded(t *testing.T) {
 	}
 }
 
+func TestKeysAndRunningCallsAreNotGarbage(t *testing.T) {
+	r := newLedgerRig(100)
+	r.start(0, 40, 25)
+	r.held = 65 * mib
+	r.start(0, 40, 25)
+	if r.want(t, running, running); r.reclaims != 0 {
+		t.Errorf("memory was reclaimed %d times", r.reclaims)
+	}
+}
+
+func TestUnusedReservationDoesNotHideGarbage(t *testing.T) {
+	r := newLedgerRig(100)
+	r.held = 30 * mib
+	for want := range 2 {
+		if r.start(0, 1, 45); r.reclaims != want {
+			t.Errorf("memory was reclaimed %d times, want %d", r.reclaims, want)
+		}
+	}
+}
+
+func TestKeysOutlastPauses(t *testing.T) {
+	r := newLedgerRig(100)
+	for i, size := range []int64{3, 3, 3, 50} {
+		r.end(r.start(byte(i), size, 1))
+	}
+	if r.pass(14 * time.Second); len(r.keys) != 4 {
+		t.Errorf("%d keys outlast a short pause, want all", len(r.keys))
+	}
+	if r.pass(4 * time.Minute); totalBytes(r.keys) != 6*mib || r.find(keyID{}) != nil {
+		t.Errorf("%d keys outlast a long pause, want the two newest small keys", len(r.keys))
+	}
+}
+
 func TestAnotherCallSuppliesTheKey(t *testing.T) {
 	r := newLedgerRig(100)
 	cancelled, _, nested, _ := r.arrive(0, 10, 1), r.arrive(0, 10, 1), r.arrive(0, 10, 1), r.arrive(0, 10, 1)

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/ntt"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -67,7 +68,7 @@ func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
 		m := c.planKey(s).Memory(c.dev.Workers())
 		// The collector needs some room above the live heap.
 		d = demand{key: decodedBytes(q.body) + m.Heap + m.Heap/16 + m.Tree, keyMapped: m.Tree, building: m.Building}
-		if err := c.fits(m.Heap); err != nil {
+		if err := c.fits(min(m.Heap, proving.KeyBytes(s))); err != nil {
 			return d, err
 		}
 		if r.statement, err = definition.DecodeStatement(q.statement, s); err != nil {
@@ -77,12 +78,19 @@ func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
 		if q.action == actionCheck {
 			further = m.Dropped
 		}
-		r.keyMemory, d.traces = m, sharedBytes(s, r.statement)
-		modes = possibleModes(driver.Shape{Sys: s, Statement: r.statement, Workers: c.dev.Workers()}, preferGPU)
-		for _, mode := range modes {
-			d.modes = append(d.modes, mode.Footprint.Peak-baseBytes-m.InFootprint+further)
+		mapped, copied := traceBytes(s, r.statement)
+		if r.keyMemory = m; !q.deferred {
+			d.traces = mapped + copied
 		}
-		return d, c.fits(baseBytes + d.key + max(d.building, d.modes[len(modes)-1]))
+		shape := driver.Shape{Sys: s, Statement: r.statement, Workers: c.dev.Workers()}
+		modes = possibleModes(shape, preferGPU)
+		for _, mode := range modes {
+			d.modes = append(d.modes, workingBytes(shape, mode, m)+copied+further)
+		}
+		// The reservation has margins, and is larger for a check. Neither is a reason to refuse a call whose
+		// footprint fits: that call runs alone. A compact key can make a proof fit although its footprint does not.
+		peak := modes[len(modes)-1].Footprint.Peak
+		return d, c.fits(min(peak, d.key+max(baseBytes+d.building, peak-m.InFootprint+m.Querying)))
 	}
 	g, err := c.acquire(q, plan, func(s *system.System) (cachedKey, error) { return newProvingKey(c.planKey(s), c.dev) })
 	if err == nil {
@@ -109,14 +117,36 @@ func possibleModes(shape driver.Shape, preferGPU bool) []driver.Choice {
 	return modes
 }
 
-// sharedBytes is the size of the tables that readTraces maps instead of copying them.
-func sharedBytes(s *system.System, st *verifier.Statement) (total int64) {
-	for i, log := range st.LogHeights {
-		if words := s.Circuit.Tables[i].Width << log; buffersAreMapped && !memory.InHeap(words) {
-			total += memory.Size(words)
+// workingBytes is the memory of a proof, without the process and the key.
+func workingBytes(shape driver.Shape, mode driver.Choice, key driver.KeyMemory) int64 {
+	f := mode.Footprint
+	working := f.Peak - baseBytes - key.InFootprint
+	if f.Stage != stark.StagePrepare || mode.GPU {
+		return working
+	}
+	// The peak of a small proof is the loading of the program, which the engine has already done.
+	// The sum of the proof's parts is then a closer bound.
+	const callBytes = 2 << 20
+	heap := f.Heap
+	for _, round := range shape.Sys.Rounds(shape.Statement.LogHeights) {
+		for _, m := range round.Mats {
+			heap += ntt.ConstantBytes(m.LogHeight) + ntt.ConstantBytes(m.LogHeight+shape.Sys.FRI.LogBlowup)
 		}
 	}
-	return total
+	return min(working, callBytes+f.Buffers+heap+heap/5)
+}
+
+// traceBytes returns the sizes of the tables that readTraces maps, and of the tables that it copies.
+// A footprint counts each table once, but a copied table also stays in the shared memory.
+func traceBytes(s *system.System, st *verifier.Statement) (mapped, copied int64) {
+	for i, log := range st.LogHeights {
+		if words := s.Circuit.Tables[i].Width << log; buffersAreMapped && !memory.InHeap(words) {
+			mapped += memory.Size(words)
+		} else {
+			copied += memory.Size(words)
+		}
+	}
+	return mapped, copied
 }
 
 // admit prepares the process for a proof, and returns a function to be told when a stage begins.
@@ -129,7 +159,7 @@ func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
 	announce := func(mapped int64) { c.budget.willMap(c.claim, max(0, mapped-r.keyMemory.Tree)+r.keyMemory.Querying) }
 	if c.large = most+r.keyMemory.Querying > largeBytes; !c.large {
 		memory.Keep(keptBytes)
-		announce(max(most, keptBytes))
+		announce(most)
 		return func(stark.Stage) {}, nil
 	}
 	slim, err := proving.Admit(r.Footprint, 0)

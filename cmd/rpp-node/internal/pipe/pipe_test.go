@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -35,7 +36,11 @@ func must[T any](v T, err error) T {
 }
 
 func socketPair() (ours *net.UnixConn, theirs *os.File) {
+	syscall.ForkLock.RLock() // the engine of a parallel test must not inherit the sockets
 	fds := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))
+	unix.CloseOnExec(fds[0])
+	unix.CloseOnExec(fds[1])
+	syscall.ForkLock.RUnlock()
 	file := os.NewFile(uintptr(fds[0]), "ours")
 	defer file.Close()
 	return must(unixConn(file)), os.NewFile(uintptr(fds[1]), "theirs")
@@ -48,6 +53,8 @@ type client struct {
 	server  *Server
 	ended   chan error
 	version byte
+	// newMemory, if set, creates the shared memory of a call.
+	newMemory func() *os.File
 }
 
 func start(t *testing.T) *client { return startWith(t, 0, 0) }
@@ -60,7 +67,7 @@ func startWith(t *testing.T, limit, available int64) *client {
 func serveWith(t *testing.T, server *Server) *client {
 	control, theirs := socketPair()
 	server.Code, server.MemoryBytes = func(error) string { return "E000-test" }, cmp.Or(server.MemoryBytes, 256<<20)
-	c := &client{t, control, server, make(chan error, 1), version1}
+	c := &client{t, control, server, make(chan error, 1), version1, nil}
 	go func() {
 		defer theirs.Close()
 		c.ended <- c.server.Serve(theirs)
@@ -120,17 +127,38 @@ func (j *job) request(action uint32) []byte {
 	return appendString(appendString(b, string(definition.EncodeBody(j.sys))), string(definition.EncodeStatement(j.st)))
 }
 
-// open begins a call with the job's trace at an aligned offset, so that a large one is mapped.
-func (c *client) open(j *job, request []byte) *net.UnixConn {
+// fill writes the job's trace at an aligned offset, so that a large one is mapped.
+func (j *job) fill(shared *os.File) {
 	var packed bytes.Buffer
 	must(0, definition.WriteTraces(&packed, []matrix.Matrix{j.trace}))
 	const header = 28
 	head, rows := packed.Bytes()[:header], packed.Bytes()[header:]
 	binary.LittleEndian.PutUint64(head[header-8:], definition.Alignment)
-	shared := must(os.CreateTemp(c.t.TempDir(), "traces"))
-	defer shared.Close()
 	must(shared.Write(head))
 	must(shared.WriteAt(rows, definition.Alignment))
+}
+
+// share returns the shared memory for a request. It is filled unless the request defers its traces.
+func (c *client) share(j *job, request []byte) (shared *os.File) {
+	if c.newMemory != nil {
+		shared = c.newMemory()
+	} else {
+		shared = must(os.CreateTemp(c.t.TempDir(), "traces"))
+	}
+	if q, err := decodeRequest(request, c.version); err != nil || !q.deferred {
+		j.fill(shared)
+	}
+	return shared
+}
+
+// open begins a call.
+func (c *client) open(j *job, request []byte) *net.UnixConn {
+	shared := c.share(j, request)
+	defer shared.Close()
+	return c.openWith(shared, request)
+}
+
+func (c *client) openWith(shared *os.File, request []byte) *net.UnixConn {
 	socket, theirs := socketPair()
 	defer theirs.Close()
 	if _, _, err := c.control.WriteMsgUnix([]byte{c.version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
@@ -150,7 +178,9 @@ type answer struct {
 }
 
 func (c *client) call(j *job, request []byte) (a answer) {
-	socket := c.open(j, request)
+	shared := c.share(j, request)
+	defer shared.Close()
+	socket := c.openWith(shared, request)
 	defer socket.Close()
 	for a.last != frameProof && a.last != frameError {
 		var header [headerBytes]byte
@@ -162,6 +192,9 @@ func (c *client) call(j *job, request []byte) (a answer) {
 			a.stages = append(a.stages, string(a.payload))
 		case frameNotice:
 			a.notices = append(a.notices, string(a.payload))
+		case frameNeedTraces:
+			j.fill(shared)
+			must(0, writeFrame(socket, frameTraces, nil))
 		case frameNeedValues:
 			a.neededValues = true
 			must(0, writeFrame(socket, frameValues, j.values))

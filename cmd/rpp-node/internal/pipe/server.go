@@ -1,6 +1,8 @@
 package pipe
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -14,7 +16,7 @@ import (
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
-// the jobs of a cluster, and version 4 adds heartbeats.
+// the jobs of a cluster, and version 4 adds heartbeats and deferred traces.
 const (
 	version1 = 1
 	version2 = 2
@@ -48,8 +50,8 @@ type Server struct {
 	budget *budget
 }
 
-// Serve accepts calls on the control socket until the client closes it or ends. Serve does not wait for
-// running calls, because the process is expected to exit.
+// Serve accepts calls on the control socket until the client closes it or ends, or until the GPU hangs.
+// Serve does not wait for running calls, because the process is expected to exit.
 func (s *Server) Serve(control *os.File) error {
 	conn, err := unixConn(control)
 	if err != nil {
@@ -71,11 +73,17 @@ func (s *Server) Serve(control *os.File) error {
 	if s.Orphaned != nil {
 		go s.closeWhenOrphaned(conn, done)
 	}
+	hung := context.Background()
+	if s.GPU != nil {
+		hung = s.GPU.hung
+	}
+	stop := context.AfterFunc(hung, func() { _ = conn.Close() }) // it fails only if the socket is closed already
+	defer stop()
 	startHeartbeats := sync.OnceFunc(func() { go sendHeartbeats(conn, done) })
 	for {
 		version, fds, err := receiveCall(conn)
 		if err != nil {
-			return clientGone(err)
+			return cmp.Or(context.Cause(hung), clientGone(err))
 		}
 		if version >= version4 {
 			startHeartbeats()

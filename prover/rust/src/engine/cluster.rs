@@ -4,7 +4,8 @@ use std::os::fd::OwnedFd;
 use std::path::Path;
 
 use super::exchange::{self, Action, Failure, Request};
-use super::{fresh_seed, running, transfer};
+use super::transfer::{Memory, Transfer};
+use super::{fresh_seed, running};
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
@@ -70,7 +71,7 @@ pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Resu
         deadline,
     };
     let traces = Traces::new(&[]);
-    let (memory, ()) = transfer::copy_during(&traces, 1, || Ok(()))?;
+    let memory = Transfer::new(&traces, 1)?.copy()?;
     ask(Some(identity), &request, memory, &|| Ok(Vec::new()))
 }
 
@@ -85,7 +86,8 @@ fn ask_about(
 ) -> Result<Vec<u8>, Error> {
     running(identity, deadline)?;
     let traces = Traces::new(&outline.shapes);
-    let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
+    let (memory, encoded) =
+        Transfer::new(&traces, threads)?.copy_during(|| export(call, outline))?;
     let hiding = outline.parameters.hiding;
     let seed = hiding.map(|_| fresh_seed()).transpose()?;
     let request = Request {
@@ -113,14 +115,14 @@ fn ask(
     let answer = exchange::run(
         &*running(identity, request.deadline)?,
         request,
-        memory,
+        Memory::Filled(memory),
         values,
     );
     match (answer, spare) {
         (Err(Failure::Unheard(_)), Ok(memory)) => exchange::run(
             &*running(identity, request.deadline)?,
             request,
-            memory,
+            Memory::Filled(memory),
             values,
         ),
         (answer, _) => answer,

@@ -2,7 +2,7 @@
 
 use std::io::{self, Read, Write};
 use std::net::Shutdown;
-use std::os::fd::{AsFd, OwnedFd};
+use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::net::UnixStream;
 use std::time::{Duration, Instant};
 
@@ -25,11 +25,11 @@ pub(super) struct Connection<'a> {
 }
 
 impl<'a> Connection<'a> {
-    /// Opens a call. From then on, the engine decides when the memory is freed.
+    /// Opens a call.
     pub(super) fn open(
         engine: &'a Engine,
         deadline: &'a Deadline,
-        memory: OwnedFd,
+        memory: BorrowedFd<'_>,
     ) -> io::Result<Self> {
         let (stream, theirs) = socket::pair()?;
         let mut connection = Self {
@@ -38,7 +38,7 @@ impl<'a> Connection<'a> {
             stream,
             in_transit: None,
         };
-        connection.retry(|_| engine.open(theirs.as_fd(), memory.as_fd()))?;
+        connection.retry(|_| engine.open(theirs.as_fd(), memory))?;
         connection.in_transit = Some((theirs, Stopwatch::default()));
         Ok(connection)
     }
@@ -96,8 +96,8 @@ mod tests {
     #[test]
     fn the_passed_socket_is_kept_until_the_engine_answers() {
         let ((engine, _control), deadline) = (Engine::without_process(4), Deadline::unlimited());
-        let memory = std::fs::File::open("/dev/null").unwrap().into();
-        let mut connection = Connection::open(&engine, &deadline, memory).unwrap();
+        let memory = std::fs::File::open("/dev/null").unwrap();
+        let mut connection = Connection::open(&engine, &deadline, memory.as_fd()).unwrap();
         connection.write_all(b"request").unwrap();
         let (theirs, _) = connection.in_transit.as_mut().unwrap();
         theirs.write_all(b"answer").unwrap();

@@ -1,10 +1,11 @@
 //! The frames of one call.
 
 use std::io::{self, ErrorKind, Read, Write};
-use std::os::fd::OwnedFd;
+use std::os::fd::AsFd;
 
 use super::connection::Connection;
 use super::process::Engine;
+use super::transfer::{Memory, Transfer};
 use crate::format::definition::Encoded;
 use crate::format::{Put, as_bytes};
 use crate::limits::Deadline;
@@ -19,6 +20,11 @@ const PROOF: u32 = 5;
 const ERROR: u32 = 6;
 const NOTICE: u32 = 7;
 const JOB: u32 = 8;
+const NEED_TRACES: u32 = 9;
+const TRACES: u32 = 10;
+
+/// From this version of the protocol on, a request can defer the copy of its traces.
+pub(super) const DEFERRAL_VERSION: u8 = 4;
 
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
@@ -43,7 +49,7 @@ pub(super) struct Request<'a> {
 }
 
 impl Request<'_> {
-    fn encode(&self, version: u8) -> Result<Vec<u8>, Error> {
+    fn encode(&self, version: u8, memory: &Memory<'_>) -> Result<Vec<u8>, Error> {
         let mut frame = Vec::new();
         frame.word(self.action as u32);
         frame.size(self.threads);
@@ -62,6 +68,9 @@ impl Request<'_> {
         if version >= 3 {
             frame.bytes(self.job.map_or(&[], |job| job));
         }
+        if version >= DEFERRAL_VERSION {
+            frame.word(u32::from(matches!(memory, Memory::Deferred(_))));
+        }
         Ok(frame)
     }
 }
@@ -76,12 +85,16 @@ pub(super) enum Failure {
 pub(super) fn run(
     engine: &Engine,
     request: &Request<'_>,
-    memory: OwnedFd,
+    memory: Memory<'_>,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
     let deadline = request.deadline;
-    let request = request.encode(engine.version()).map_err(Failure::Other)?;
-    let opened = Connection::open(engine, deadline, memory);
+    let request = request
+        .encode(engine.version(), &memory)
+        .map_err(Failure::Other)?;
+    let opened = Connection::open(engine, deadline, memory.as_fd());
+    // Filled memory is closed here, so that the engine decides when it is freed.
+    let mut deferred = memory.into_deferred();
     deadline.check().map_err(Failure::Other)?;
     let mut stream = opened.map_err(|error| {
         Failure::Unheard(Error::engine(format!(
@@ -109,6 +122,11 @@ pub(super) fn run(
                 let tables = values().map_err(Failure::Other)?;
                 let parts: Vec<_> = tables.iter().map(|rows| as_bytes(rows)).collect();
                 send_frame(&mut stream, VALUES, &parts);
+            }
+            NEED_TRACES => {
+                let transfer = deferred.take().ok_or_else(malformed);
+                transfer.and_then(Transfer::copy).map_err(Failure::Other)?;
+                send_frame(&mut stream, TRACES, &[]);
             }
             STAGE => {
                 // The previous span must end first, or it would become the parent of this one.

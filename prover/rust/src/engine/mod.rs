@@ -15,10 +15,13 @@ mod stopwatch;
 mod supervisor;
 mod transfer;
 
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+
 pub(crate) use cluster::{collect, prove_in_cluster, submit};
 use exchange::{Action, Failure, Request};
 pub(crate) use host::{check_file_size, disable_core_dumps, unpin_thread};
 pub(crate) use supervisor::{running, stop};
+use transfer::{Memory, Transfer};
 
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
@@ -26,6 +29,37 @@ use crate::format::definition::Outline;
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
 use crate::replay::Replay;
+
+/// Small traces are not worth a round trip, and a descriptor for as long as their call waits.
+const SMALL_TRACES_BYTES: usize = 128 << 10;
+
+static CALLS_IN_FLIGHT: AtomicUsize = AtomicUsize::new(0);
+
+/// Counts a local call until it is dropped.
+struct InFlight;
+
+impl InFlight {
+    fn begin() -> Self {
+        CALLS_IN_FLIGHT.fetch_add(1, SeqCst);
+        Self
+    }
+
+    /// Reports whether the traces are copied only after the engine has reserved their memory.
+    ///
+    /// A call that is alone saves time by copying during its export. The engine sees that copy in
+    /// the available memory, but could not keep it within a fixed limit.
+    fn defers(&self, engine: &process::Engine, traces: &Traces<'_>) -> bool {
+        engine.version() >= exchange::DEFERRAL_VERSION
+            && traces.len() > SMALL_TRACES_BYTES
+            && (CALLS_IN_FLIGHT.load(SeqCst) > 1 || std::env::var_os("RPP_MEMORY_LIMIT").is_some())
+    }
+}
+
+impl Drop for InFlight {
+    fn drop(&mut self) {
+        CALLS_IN_FLIGHT.fetch_sub(1, SeqCst);
+    }
+}
 
 /// Returns the engine's proof, which is not yet verified.
 pub(crate) fn prove(
@@ -35,16 +69,23 @@ pub(crate) fn prove(
     replay: Option<&Replay>,
     deadline: &Deadline,
 ) -> Result<Vec<u8>, Error> {
+    let in_flight = InFlight::begin();
     let first = running(None, deadline)?;
     let traces = Traces::new(&outline.shapes);
-    let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
+    let transfer = Transfer::new(&traces, threads)?;
+    let (memory, encoded) = if in_flight.defers(&first, &traces) {
+        (Memory::Deferred(transfer), export(call, outline)?)
+    } else {
+        let (memory, encoded) = transfer.copy_during(|| export(call, outline))?;
+        (Memory::Filled(memory), encoded)
+    };
     let seed = match (replay, outline.parameters.hiding) {
         (Some(replay), hiding) => hiding.and(Some(replay.0)),
         (None, Some(_)) => Some(fresh_seed()?),
         (None, None) => None,
     };
     let values = || preprocessed_values(call, outline);
-    let ask = |engine: &process::Engine, action, memory| {
+    let ask = |engine: &process::Engine, action, memory: Memory<'_>| {
         let request = Request {
             action,
             threads,
@@ -58,7 +99,12 @@ pub(crate) fn prove(
     // The engine overwrites the shared memory, so every further request needs a new copy.
     let ask_again = |action| {
         let engine = running(None, deadline)?;
-        let (memory, ()) = transfer::copy_during(&traces, threads, || Ok(()))?;
+        let transfer = Transfer::new(&traces, threads)?;
+        let memory = if in_flight.defers(&engine, &traces) {
+            Memory::Deferred(transfer)
+        } else {
+            Memory::Filled(transfer.copy()?)
+        };
         ask(&engine, action, memory)
             .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)
     };

@@ -1,7 +1,7 @@
 //! Copies the traces into shared memory on several threads.
 
 use std::io;
-use std::os::fd::OwnedFd;
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
@@ -15,52 +15,103 @@ const WINDOW: usize = 4 << 20;
 /// More threads than this only compete for the memory bus.
 const MAX_THREADS: usize = 8;
 
-/// Copies the traces while this thread does other work, and returns the memory and that result.
-///
-/// The work stays on this thread, so it needs neither `Send` nor `Sync`. The copying threads are
-/// not rayon's: waiting for those could make this thread run another job of the caller's pool.
-pub(super) fn copy_during<T>(
-    traces: &Traces<'_>,
+/// The shared memory of one request.
+pub(super) enum Memory<'a> {
+    Filled(OwnedFd),
+    Deferred(Transfer<'a>),
+}
+
+impl<'a> Memory<'a> {
+    pub(super) fn into_deferred(self) -> Option<Transfer<'a>> {
+        match self {
+            Self::Filled(_) => None,
+            Self::Deferred(transfer) => Some(transfer),
+        }
+    }
+}
+
+impl AsFd for Memory<'_> {
+    fn as_fd(&self) -> BorrowedFd<'_> {
+        match self {
+            Self::Filled(memory) => memory.as_fd(),
+            Self::Deferred(transfer) => transfer.memory.as_fd(),
+        }
+    }
+}
+
+/// A copy that has not begun. Its shared memory has the final size, but no pages yet.
+pub(super) struct Transfer<'a> {
+    memory: SharedMemory,
+    traces: &'a Traces<'a>,
     threads: usize,
-    work: impl FnOnce() -> Result<T, Error>,
-) -> Result<(OwnedFd, T), Error> {
-    let len = traces.len();
-    let refused = |error: io::Error| {
-        Error::too_large(format!(
-            "{len} bytes of shared memory cannot be allocated: {error}"
-        ))
-    };
-    let memory = SharedMemory::new(len).map_err(refused)?;
+}
 
-    let windows = len.div_ceil(WINDOW);
-    let next = AtomicUsize::new(0);
-    let failure = OnceLock::new();
-    let cancel = || next.store(windows, Relaxed);
-    let copy = || {
-        let claims = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
-        for window in claims.take_while(|&window| window < windows) {
-            let range = window * WINDOW..len.min((window + 1) * WINDOW);
-            if let Err(error) = memory.fill(range, traces) {
-                let _ = failure.set(error);
-                cancel();
+fn refused(len: usize, error: &io::Error) -> Error {
+    Error::too_large(format!(
+        "{len} bytes of shared memory cannot be allocated: {error}"
+    ))
+}
+
+impl<'a> Transfer<'a> {
+    pub(super) fn new(traces: &'a Traces<'a>, threads: usize) -> Result<Self, Error> {
+        let len = traces.len();
+        let memory = SharedMemory::new(len).map_err(|error| refused(len, &error))?;
+        Ok(Self {
+            memory,
+            traces,
+            threads,
+        })
+    }
+
+    pub(super) fn copy(self) -> Result<OwnedFd, Error> {
+        self.copy_during(|| Ok(())).map(|(memory, ())| memory)
+    }
+
+    /// Copies the traces while this thread does other work, and returns the memory and that result.
+    ///
+    /// The work stays on this thread, so it needs neither `Send` nor `Sync`. The copying threads are
+    /// not rayon's: waiting for those could make this thread run another job of the caller's pool.
+    /// That job could make a call that waits forever for the memory that this call has reserved.
+    pub(super) fn copy_during<T>(
+        self,
+        work: impl FnOnce() -> Result<T, Error>,
+    ) -> Result<(OwnedFd, T), Error> {
+        let Self {
+            memory,
+            traces,
+            threads,
+        } = self;
+        let len = traces.len();
+        let windows = len.div_ceil(WINDOW);
+        let next = AtomicUsize::new(0);
+        let failure = OnceLock::new();
+        let cancel = || next.store(windows, Relaxed);
+        let copy = || {
+            let claims = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
+            for window in claims.take_while(|&window| window < windows) {
+                let range = window * WINDOW..len.min((window + 1) * WINDOW);
+                if let Err(error) = memory.fill(range, traces) {
+                    let _ = failure.set(error);
+                    cancel();
+                }
             }
-        }
-    };
+        };
 
-    let mut span = None;
-    let result = std::thread::scope(|scope| {
-        for _ in 1..threads.min(MAX_THREADS).min(windows) {
-            // If a thread cannot be started, the others do its share.
-            let _ = std::thread::Builder::new().spawn_scoped(scope, copy);
+        let mut span = None;
+        let result = std::thread::scope(|scope| {
+            for _ in 1..threads.min(MAX_THREADS).min(windows) {
+                // If a thread cannot be started, the others do its share.
+                let _ = std::thread::Builder::new().spawn_scoped(scope, copy);
+            }
+            let result = work().inspect_err(|_| cancel());
+            span = Some(tracing::info_span!("copy", bytes = len).entered());
+            copy();
+            result
+        })?;
+        match failure.into_inner() {
+            Some(error) => Err(refused(len, &error)),
+            None => Ok((memory.into(), result)),
         }
-        let result = work().inspect_err(|_| cancel());
-        span = Some(tracing::info_span!("copy", bytes = len).entered());
-        copy();
-        result
-    })?;
-    match failure.into_inner() {
-        Some(error) => Err(refused(error)),
-        None => Ok((memory.into(), result)),
     }
 }
 
@@ -89,7 +140,7 @@ mod tests {
             expected[offset..][..bytes.len()].copy_from_slice(bytes);
         }
         for threads in [1, 3] {
-            let (memory, ()) = copy_during(&traces, threads, || Ok(())).unwrap();
+            let memory = Transfer::new(&traces, threads).unwrap().copy().unwrap();
             let mut copied = Vec::new();
             File::from(memory).read_to_end(&mut copied).unwrap();
             assert!(copied == expected);

@@ -1,5 +1,7 @@
 //! Time limits, cancellation, stopping the engine, and an engine that does not answer.
 
+use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::sync::LazyLock;
 use std::thread;
 use std::time::Duration;
@@ -7,7 +9,7 @@ use std::time::Duration;
 use p3_field_08::PrimeCharacteristicRing;
 use p3_uni_stark_08::verify;
 use rpp_p3::v08::Prover;
-use rpp_p3::{Cancellation, stop_engine};
+use rpp_p3::{Cancellation, Error, stop_engine};
 use rustix::process::Signal;
 
 use crate::isolation::{
@@ -44,6 +46,44 @@ fn a_silent_engine_is_replaced() {
             assert_ne!(engine(), silent);
             assert_outcomes([5, 0, 0]);
         });
+}
+
+/// Counts the shared memory files of this process that have a size but no pages.
+fn unfilled_memories() -> usize {
+    numbered("/proc/self/fd")
+        .map(|fd| format!("/proc/self/fd/{fd}"))
+        .filter(|path| {
+            fs::read_link(path).is_ok_and(|name| name.to_string_lossy().contains("memfd:"))
+        })
+        .filter(|path| fs::metadata(path).is_ok_and(|file| file.len() > 0 && file.blocks() == 0))
+        .count()
+}
+
+#[test]
+fn waiting_calls_do_not_copy_their_traces() {
+    Isolated::new().warns(&[], || {
+        let prover = Prover::local().unwrap();
+        let prove = |start| {
+            prover
+                .prove(&config(), &PLAIN, Counter::trace_with(1 << 15), &[start])
+                .err()
+        };
+        suspend_engine();
+        thread::scope(|scope| {
+            let calls = [F::ZERO, F::ZERO, F::ONE].map(|start| scope.spawn(move || prove(start)));
+            // The first call may have been alone.
+            eventually(|| unfilled_memories() >= 2);
+            signal(engine(), Signal::CONT);
+            let errors = calls.map(|call| call.join().unwrap());
+            assert!(
+                matches!(
+                    errors,
+                    [None, None, Some(Error::Unsatisfied { row: Some(0), .. })]
+                ),
+                "{errors:?}"
+            );
+        });
+    });
 }
 
 #[test]
