@@ -348,7 +348,9 @@ func TestThroughputGate(t *testing.T) {
 	jobs, idle := testenv.Scaled(t, 200), testenv.Scaled(t, 60)
 	provers := []*prover{startProver(t, 0), startProver(t, 1)}
 	locally(t, provers, witnesses(t, seedsFrom(1_000_000, 4))) // warm
-	c, err := Start(ctx, testOptions(t, 3, 2))
+	o := testOptions(t, 3, 2)
+	o.Adapt = nil // The voters' CPU time is measured with the default timeouts.
+	c, err := Start(ctx, o)
 	if err != nil {
 		t.Fatal(err)
 	}
