@@ -58,7 +58,9 @@ pub(crate) fn retry_if_stale<P>(
     };
     let used = read(Accuracy::Verifiable);
     match attempt() {
-        Err(error @ (Error::Unavailable { .. } | Error::Cancelled { .. })) => Err(error),
+        Err(
+            error @ (Error::Unavailable { .. } | Error::Cancelled { .. } | Error::TimedOut { .. }),
+        ) => Err(error),
         Err(_) if read(Accuracy::Exact) != used => attempt(),
         result => result,
     }

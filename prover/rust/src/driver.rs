@@ -22,7 +22,7 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
         return Err(Fallback::disabled(dump));
     }
     let (mode, cluster) = (settings::fallback_mode(), settings::identity());
-    if mode == FallbackMode::On && cluster.is_none() && is_small(call) {
+    if mode == FallbackMode::On && cluster.is_none() && is_small(call, call.hides()) {
         return Err(Fallback::small(dump, call.hides()));
     }
     let mut result = prove(call, &mut dump, cluster.as_deref(), None, &deadline);
@@ -129,9 +129,17 @@ fn engine_threads(call: &dyn Call) -> usize {
 }
 
 /// An unsupported call is never small, so that users learn of it from their first small test.
-fn is_small(call: &dyn Call) -> bool {
-    call.outline().is_ok_and(|outline| {
-        let build = threshold::Build::current(call.pool_size().unwrap_or(1), engine_threads(call));
-        threshold::upstream_is_faster(&outline, &build)
-    })
+fn is_small(call: &dyn Call, hides: bool) -> bool {
+    let build = threshold::Build::current(call.pool_size().unwrap_or(1), engine_threads(call));
+    let small = || {
+        call.outline()
+            .is_ok_and(|outline| threshold::upstream_is_faster(&outline, &build))
+    };
+    let estimate = small();
+    if estimate && hides {
+        // A stale reading must not decide which generator makes the masks.
+        call.reading().require(Accuracy::Exact);
+        return small();
+    }
+    estimate
 }

@@ -7,7 +7,9 @@
 use std::any::TypeId;
 use std::cell::{Cell, RefCell};
 use std::fmt::Debug;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::process;
+use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use crate::debug_text::Fields;
 
@@ -15,6 +17,9 @@ use crate::debug_text::Fields;
 const QUICK_NUMBERS: usize = 1 << 13;
 
 const MAX_ENTRIES: usize = 64;
+
+/// A remembered reading is renewed after this many uses, so that a stale estimate does not last.
+const MAX_USES: u32 = 64;
 
 /// How far a reading can be trusted, in ascending order.
 #[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
@@ -42,6 +47,7 @@ struct Entry {
     place: (TypeId, usize),
     fields: Arc<Fields>,
     accuracy: Accuracy,
+    uses: u32,
 }
 
 /// The reading of one call.
@@ -73,9 +79,14 @@ impl Reading {
     }
 }
 
-fn slow_readings() -> MutexGuard<'static, Vec<Entry>> {
+/// Returns `None` in a forked child if a thread of its parent may have held the lock.
+fn slow_readings() -> Option<MutexGuard<'static, Vec<Entry>>> {
     static ENTRIES: Mutex<Vec<Entry>> = Mutex::new(Vec::new());
-    ENTRIES.lock().unwrap_or_else(PoisonError::into_inner)
+    static FIRST_USER: AtomicU32 = AtomicU32::new(0);
+    match FIRST_USER.compare_exchange(0, process::id(), SeqCst, SeqCst) {
+        Err(first) if first != process::id() => ENTRIES.try_lock().ok(),
+        _ => ENTRIES.lock().ok(),
+    }
 }
 
 fn read(source: &Source<'_>, needed: Accuracy) -> Entry {
@@ -84,13 +95,21 @@ fn read(source: &Source<'_>, needed: Accuracy) -> Entry {
         place,
         fields: Arc::new(fields),
         accuracy: Accuracy::Exact,
+        uses: 0,
     };
     if let Some(fields) = Fields::read_within(source.text, source.wanted, QUICK_NUMBERS) {
-        slow_readings().retain(|entry| entry.place != place);
+        if let Some(mut entries) = slow_readings() {
+            entries.retain(|entry| entry.place != place);
+        }
         return exact(fields);
     }
-    let earlier = slow_readings().iter().find(|e| e.place == place).cloned();
-    if let Some(entry) = earlier.clone().filter(|entry| entry.accuracy >= needed) {
+    let earlier = slow_readings().and_then(|mut entries| {
+        let entry = entries.iter_mut().find(|entry| entry.place == place)?;
+        entry.uses += 1;
+        Some(entry.clone())
+    });
+    let usable = |entry: &Entry| entry.accuracy >= needed && entry.uses <= MAX_USES;
+    if let Some(entry) = earlier.clone().filter(usable) {
         return entry;
     }
 
@@ -101,7 +120,9 @@ fn read(source: &Source<'_>, needed: Accuracy) -> Entry {
         // A loop over configurations reuses one address, and must not waste a proof in each round.
         Some(_) => Accuracy::Estimate,
     };
-    let mut entries = slow_readings();
+    let Some(mut entries) = slow_readings() else {
+        return current;
+    };
     entries.retain(|entry| entry.place != place);
     if entries.len() == MAX_ENTRIES {
         entries.remove(0);
@@ -162,5 +183,9 @@ mod tests {
         assert_eq!(call(SLOW, 3, Estimate), (3, 0));
         assert_eq!(call(QUICK_NUMBERS, 4, Estimate), (4, 1));
         assert_eq!(call(SLOW, 5, Estimate), (5, 1));
+        for _ in 0..MAX_USES {
+            assert_eq!(call(SLOW, 6, Estimate), (5, 0));
+        }
+        assert_eq!(call(SLOW, 6, Estimate), (6, 1));
     }
 }

@@ -25,7 +25,9 @@ pub(crate) fn part(role: &str, name: &str) -> String {
 /// Explains why a PCS over a supported field and extension was not recognised.
 pub(crate) fn pcs(name: &str, format: u32, reads_bowers: bool) -> String {
     let check = check_pcs(name, format, reads_bowers).err();
-    check.unwrap_or_else(|| "this combination of hashes and packings is not supported".into())
+    check.unwrap_or_else(|| {
+        "the trees mix hashes or packings, or their generator is not from rand 0.10".into()
+    })
 }
 
 /// Explains why a challenger was not recognised.
