@@ -79,19 +79,30 @@ func TestWorkerCannotPickJobs(t *testing.T) {
 		after  time.Duration
 	}{
 		"under a fence that this term has not issued": {"b", 2, 0},
-		"as a new member":         {"new", 1, 0},
-		"long after the election": {"b", 1, time.Minute},
+		"as a new member": {"new", 1, 0},
+		"long after the first worker has reconnected": {"b", 1, time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
 			job := r.submit("job")
 			r.elect()
 			r.enrol("new", "new")
+			first := hello("c")
+			first.Draining = true // The job therefore stays in the queue.
+			r.open("c", "c", first)
 			r.wait(c.after)
 			claim := &internalv1.Resident{Job: job[:], Fence: &internalv1.Fence{Term: c.term, Sequence: 9}, Device: c.worker + "/0", Started: true}
 			none(t, r.kept(r.join(c.worker, claim)))
 		})
 	}
+}
+
+// A leader that no worker could reach has had no chance to learn of the running proofs.
+func TestFirstWorkerKeepsItsJobLongAfterTheElection(t *testing.T) {
+	r, _, g := running(t)
+	r.elect()
+	r.wait(time.Minute)
+	one(t, r.kept(r.join("a", resident(g))))
 }
 
 func TestNameOfARemovedWorkerPassesNothingOn(t *testing.T) {
