@@ -81,6 +81,10 @@ const (
 	CodeCircuitQuota Code = "C307-circuit-quota"
 	// CodeAggregateQuota means that the tenant or the cluster has reached its limit of aggregations or of histories.
 	CodeAggregateQuota Code = "C308-aggregate-quota"
+	// CodeStorageQuota means that the tenant has reached its limit of stored and reserved bytes.
+	CodeStorageQuota Code = "C309-storage-quota"
+	// CodeSuspended means that an operator has suspended the tenant.
+	CodeSuspended Code = "C310-suspended"
 )
 
 // Codes C4xx are about jobs and proofs.
@@ -133,6 +137,8 @@ const (
 	CodeTimeLimit Code = "C423-time-limit"
 	// CodeHistoryHead means that a history does not have the head that an append expects. Nothing was appended.
 	CodeHistoryHead Code = "C424-history-head"
+	// CodeDeadline means that the job's deadline passed before its proof was released.
+	CodeDeadline Code = "C425-deadline"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -237,6 +243,8 @@ var codes = map[Code]struct {
 	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
 	CodeCircuitQuota: {Exhausted, "wait for the jobs of another circuit and fetch their proofs, or remove a circuit with 'rpp-node validator circuits remove'"},
 
+	CodeStorageQuota:   {Exhausted, "wait for jobs to end, delete finished jobs with 'rpp-node validator proofs delete', or ask an operator for a higher limit"},
+	CodeSuspended:      {Denied, "ask an operator to run 'rpp-node cluster tenants resume'"},
 	CodeAggregateQuota: {Exhausted, "wait for an aggregation to finish, or remove a history that you no longer need"},
 
 	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
@@ -255,6 +263,7 @@ var codes = map[Code]struct {
 	CodeCallerAbsent:   {Conflict, "submit the job again, and keep the program running until the proof is released"},
 	CodeBadFeed:        {Rejected, "submit the job again, and do not change the traces until the proof is released"},
 	CodeFeedStalled:    {Conflict, "check the network between the caller and the cluster, then submit the job again"},
+	CodeDeadline:       {Conflict, "if the proof is still useful, submit the job again with a later deadline or a higher priority"},
 	CodeTimeLimit:      {Conflict, "use fewer rows or grinding bits, or ask an operator for a faster worker or a higher devices.circuit_time_limit"},
 
 	CodeNoAggregation:     {NotFound, "check the ID; a finished aggregation is deleted after the retention period"},

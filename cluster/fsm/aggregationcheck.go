@@ -28,7 +28,7 @@ func (s *State) checkAggregations() error {
 	}
 	for _, h := range s.histories {
 		a, hasHead := s.aggregations[h.Appending], h.Head != JobID{}
-		if h.Tenant == "" || h.Name == "" || hasHead != (h.Appends > 0) || !hasHead && a == nil ||
+		if h.Tenant == "" || h.Name == "" || hasHead != (h.Appends > 0) || !hasHead && a == nil || uint64(len(h.Earlier)) >= max(h.Appends, 1) ||
 			h.Appending != (AggregationID{}) && (a == nil || !a.Live() || a.historyKey() != h.key()) {
 			return fmt.Errorf("history %q: %+v", h.Name, *h)
 		}

@@ -31,6 +31,11 @@ func (c *SubmitAggregation) apply(t *change) *fault.Error {
 	if err := cmp.Or(c.checkTree(), t.checkRoom(&c.Layout)); err != nil {
 		return err
 	}
+	if t.inForce() >= TenantsVersion {
+		if err := t.checkWanted(&c.Layout); err != nil {
+			return err
+		}
+	}
 	a := &Aggregation{
 		ID: id, Layout: c.Layout, Jobs: make([]JobID, len(c.Nodes)), Families: familiesOf(inputs),
 		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
@@ -62,7 +67,7 @@ func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *
 	if _, err := s.admitRequest(l, id); err != nil {
 		return nil, nil, err
 	}
-	return nil, s.InputSpecs(l), s.checkRoom(l)
+	return nil, s.InputSpecs(l), cmp.Or(s.checkWanted(l), s.checkRoom(l))
 }
 
 // InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.

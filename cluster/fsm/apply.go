@@ -14,8 +14,11 @@ type Result struct {
 	Request *Request
 	// Circuit is the registration that a PutCircuit made or found.
 	Circuit *Circuit
-	// Partial says that a PutCircuit or a DropCircuit has only forgotten jobs, and must be proposed again.
+	// Partial says that the command has done only a part of its work, and must be proposed again. A PutCircuit
+	// or a DropCircuit has then only forgotten jobs.
 	Partial bool
+	// Count is the number of jobs that a CancelTenantJobs has cancelled, or that a DeleteJobs has deleted.
+	Count int
 	// Aggregation is the aggregation that the command was about, as it is now.
 	Aggregation *Aggregation
 	// Expired is how much an Expire has removed. If it is not zero, another may find more.

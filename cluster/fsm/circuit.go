@@ -155,14 +155,6 @@ func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished i
 	return n.live, len(n.finished)
 }
 
-// LiveCircuitJobs counts the live jobs of all registered circuits.
-func (s *State) LiveCircuitJobs() (live int) {
-	for _, n := range s.ofCircuit {
-		live += n.live
-	}
-	return live
-}
-
 // circuitJobs indexes the jobs of one circuit.
 type circuitJobs struct {
 	live     int

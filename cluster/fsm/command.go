@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 5
+const CommandVersion = 6
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -97,6 +97,14 @@ const (
 	kindFailAggregation   kind = 162
 	kindCancelAggregation kind = 163
 	kindRemoveHistory     kind = 164
+	kindRewindHistory     kind = 165
+	kindSubmitExtended    kind = 170
+	kindSetTenant         kind = 171
+	kindSuspendTenant     kind = 172
+	kindCancelTenantJobs  kind = 173
+	kindDeleteJobs        kind = 174
+	kindRecordUsage       kind = 175
+	kindRenameCircuit     kind = 176
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -134,6 +142,15 @@ var later = map[kind]uint8{
 	kindFailAggregation:   5,
 	kindCancelAggregation: 5,
 	kindRemoveHistory:     5,
+
+	kindRewindHistory:    6,
+	kindSubmitExtended:   6,
+	kindSetTenant:        6,
+	kindSuspendTenant:    6,
+	kindCancelTenantJobs: 6,
+	kindDeleteJobs:       6,
+	kindRecordUsage:      6,
+	kindRenameCircuit:    6,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -189,12 +206,20 @@ var commands = map[kind]func() Command{
 	kindDropCircuit:       func() Command { return new(DropCircuit) },
 	kindSetCircuitPolicy:  func() Command { return new(SetCircuitPolicy) },
 	kindNoteFetched:       func() Command { return new(NoteFetched) },
-	kindSubmitRegistered:  func() Command { return new(submitRegistered) },
+	kindSubmitRegistered:  func() Command { return &encodedSubmit{as: kindSubmitRegistered} },
 	kindSubmitAggregation: func() Command { return new(SubmitAggregation) },
 	kindSubmitNode:        func() Command { return new(SubmitNode) },
 	kindFailAggregation:   func() Command { return new(FailAggregation) },
 	kindCancelAggregation: func() Command { return new(CancelAggregation) },
 	kindRemoveHistory:     func() Command { return new(RemoveHistory) },
+	kindRewindHistory:     func() Command { return new(RewindHistory) },
+	kindSetTenant:         func() Command { return new(SetTenant) },
+	kindSuspendTenant:     func() Command { return new(SuspendTenant) },
+	kindCancelTenantJobs:  func() Command { return new(CancelTenantJobs) },
+	kindDeleteJobs:        func() Command { return new(DeleteJobs) },
+	kindRecordUsage:       func() Command { return new(RecordUsage) },
+	kindRenameCircuit:     func() Command { return new(RenameCircuit) },
+	kindSubmitExtended:    func() Command { return &encodedSubmit{as: kindSubmitExtended} },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond
@@ -248,8 +273,8 @@ func decode(b []byte) (Command, error) {
 	if err := r.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", ErrMalformed, c, err)
 	}
-	if registered, ok := c.(*submitRegistered); ok {
-		return &registered.SubmitJob, nil
+	if encoded, ok := c.(*encodedSubmit); ok {
+		return &encoded.SubmitJob, nil
 	}
 	return c, nil
 }

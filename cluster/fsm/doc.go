@@ -1,7 +1,7 @@
 // Package fsm is the cluster's replicated state machine. It records the accepted jobs, the
 // released proofs, the current circuit keys, the tenants' registered circuits, aggregations and
-// histories, the members and the quarantine. It stores only the digests of witnesses, proofs, keys
-// and circuits, never their contents.
+// histories, the tenants' limits and usage, the members and the quarantine.
+// It stores only the digests of witnesses, proofs, keys and circuits, never their contents.
 //
 // # Use
 //
@@ -30,7 +30,8 @@
 //   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.
 //   - A node of an aggregation is submitted only when its children are released. Every job of a live
 //     aggregation is live or released, and is not forgotten (pin.go).
-//   - The head of a history changes only to the root of an aggregation whose first input is that head.
+//   - The head of a history changes only to the root of an aggregation whose first input is that head,
+//     or back to an earlier head.
 //   - Every size and count is bounded (limits.go).
 //
 // CheckInvariants checks a given state.

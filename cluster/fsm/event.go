@@ -23,6 +23,8 @@ const (
 	AggregationChanged
 	AggregationForgotten
 	HistoriesChanged
+	TenantsChanged
+	UsageChanged
 )
 
 // Event tells a subscriber what changed at an index of the log. Whoever then reads finds

@@ -16,6 +16,8 @@ func (*Expire) walk(*wire.Coder) {}
 func (c *Expire) apply(t *change) *fault.Error {
 	t.expireTokens()
 	t.expireIntakes()
+	t.expireDeadlines()
+	t.expireUsage()
 	t.expireAggregations()
 	t.expireJobs()
 	t.expireKeys()

@@ -102,14 +102,17 @@ func (t *change) withdraw(j *Job, why Interest, reason string, match func(Subscr
 	case !changed:
 	case next.Live() && len(next.active()) == 0:
 		state := Cancelled
-		if why == WithdrawnByQuarantine {
-			state = Quarantined
-			next.Code, next.Reason = fault.CodeQuarantined, reason
+		switch why {
+		case WithdrawnByQuarantine:
+			state, next.Code, next.Reason = Quarantined, fault.CodeQuarantined, reason
+		case WithdrawnByDeadline:
+			state, next.Code, next.Reason = Failed, fault.CodeDeadline, deadlineReason
 		}
 		t.finish(j, &next, state)
 	default:
 		t.replace(j, &next)
 		t.event(Event{Kind: JobChanged, Job: j.ID, State: j.State})
+		t.failUnwanted(j, &next)
 	}
 }
 
@@ -121,6 +124,9 @@ func (t *change) finish(old, next *Job, state JobState) {
 	switch state {
 	case Released:
 		t.totals.Released++
+		for _, tenant := range next.active() {
+			t.use(tenant, Amounts{Proofs: 1, ProofBytes: next.Release.ProofBytes})
+		}
 	case Failed:
 		t.totals.Failed++
 	case Cancelled:

@@ -19,6 +19,29 @@ type History struct {
 	Appends   uint64        // the number of released appends
 	CreatedMS int64
 	UpdatedMS int64 // when the head last moved
+	// Earlier lists the latest heads before Head, oldest first. It is shared, and must not be modified.
+	Earlier []Head
+}
+
+// Head is a head that a history has or had.
+type Head struct {
+	Job    JobID
+	Append AggregationID // the append that made the head
+	AtMS   int64
+}
+
+func (e *Head) walk(w *wire.Coder) {
+	w.Fixed(e.Job[:], "head")
+	w.Fixed(e.Append[:], "append")
+	w.Millis(&e.AtMS, "appended")
+}
+
+// Heads returns the earlier heads and then the head, oldest first. The last has the number Appends.
+func (h *History) Heads() []Head {
+	if h.Appends == 0 {
+		return nil
+	}
+	return append(slices.Clone(h.Earlier), Head{h.Head, h.Last, h.UpdatedMS})
 }
 
 type historyKey struct{ tenant, name string }
@@ -88,6 +111,8 @@ func (s *State) checkAppend(l *Layout, id AggregationID) *fault.Error {
 		return fault.New(fault.CodeAggregateQuota, "a tenant may have %d histories, and the cluster may have %d", MaxTenantHistories, maxHistories)
 	case h.Last == id: // the aggregation itself has expired
 		return fault.New(fault.CodeFinal, "these inputs are already the last append of history %q", h.Name)
+	case slices.ContainsFunc(h.Earlier, func(e Head) bool { return e.Append == id }):
+		return fault.New(fault.CodeFinal, "these inputs are already an earlier append of history %q", h.Name)
 	case planned != h.Head:
 		return fault.New(fault.CodeHistoryBusy, "the head of history %q has just changed", l.History)
 	}
@@ -116,6 +141,9 @@ func (t *change) endAppend(a *Aggregation) {
 	}
 	h.Appending = AggregationID{}
 	if a.State == Released {
+		if heads := h.Heads(); t.inForce() >= TenantsVersion {
+			h.Earlier = heads[max(len(heads)-MaxEarlierHeads, 0):]
+		}
 		h.Head, h.Last, h.Appends, h.UpdatedMS = a.Root, a.ID, h.Appends+1, a.FinishedMS
 	}
 	if h.Appends == 0 {
@@ -151,6 +179,50 @@ func (c *RemoveHistory) apply(t *change) *fault.Error {
 	t.setHistory(h.key(), nil)
 	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return a.historyKey() == h.key() }) {
 		t.forgetAggregation(a)
+	}
+	return nil
+}
+
+// RewindHistory moves a history that has no live append back to an earlier head. It forgets the later appends,
+// so that their inputs can be appended again.
+type RewindHistory struct {
+	Header
+	Tenant string
+	Name   string
+	To     JobID
+}
+
+func (*RewindHistory) kind() kind { return kindRewindHistory }
+
+func (c *RewindHistory) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Text(&c.Name, MaxHistoryNameBytes, "history")
+	w.Fixed(c.To[:], "head")
+}
+
+func (c *RewindHistory) apply(t *change) *fault.Error {
+	h, exists := t.History(c.Tenant, c.Name)
+	if !exists {
+		return NoHistory(c.Tenant, c.Name)
+	}
+	if err := h.checkIdle(); err != nil || h.Head == c.To {
+		return err
+	}
+	heads := h.Heads()
+	at := slices.IndexFunc(heads, func(e Head) bool { return e.Job == c.To })
+	if at < 0 || t.stateOf(c.To) != Released {
+		err := fault.New(fault.CodeHistoryHead, "job %s is not an earlier head of history %q whose proof is still stored", c.To, c.Name)
+		err.Remedy = "list the heads with 'rpp-node validator histories get'"
+		return err
+	}
+	to, dropped := heads[at], heads[at+1:]
+	h.Head, h.Last, h.UpdatedMS, h.Earlier = to.Job, to.Append, to.AtMS, heads[:at]
+	h.Appends -= uint64(len(dropped))
+	t.setHistory(h.key(), &h)
+	for _, e := range dropped {
+		if a := t.aggregations[e.Append]; a != nil {
+			t.forgetAggregation(a)
+		}
 	}
 	return nil
 }

@@ -6,6 +6,9 @@ type index struct {
 	tenants   map[string]int // live jobs that a tenant wants
 	inUse     map[Digest]int // live jobs by the fingerprint of their key
 	ofCircuit map[circuitKey]circuitJobs
+	space     map[string]*jobSpace // by tenant
+	reserved  uint64               // bytes for the proofs of live jobs
+	deadlines map[JobID]int64      // the first deadline of each live job that has any
 	count     [Quarantined + 1]int
 	all       timeline // in the order in which they were accepted
 	live      timeline // of all, those that are live
@@ -21,6 +24,8 @@ func newIndex() index {
 		tenants:   map[string]int{},
 		inUse:     map[Digest]int{},
 		ofCircuit: map[circuitKey]circuitJobs{},
+		space:     map[string]*jobSpace{},
+		deadlines: map[JobID]int64{},
 		all:       timeline{place: func(j *Job) uint64 { return j.AcceptIndex }},
 		live: timeline{place: func(j *Job) uint64 {
 			if j.Live() {
@@ -55,6 +60,10 @@ func (s *State) replace(old, new *Job) {
 func (s *State) recount(j *Job) {
 	s.count[j.State]++
 	s.countForCircuit(j, 1)
+	s.countSpace(j, 1)
+	if ms := j.firstDeadline(); ms != 0 {
+		s.deadlines[j.ID] = ms
+	}
 	for _, sub := range j.Subscriptions {
 		s.byKey[subscriptionKey{sub.Tenant, sub.Key}] = j.ID
 	}
@@ -69,6 +78,8 @@ func (s *State) recount(j *Job) {
 func (s *State) uncount(j *Job) {
 	s.count[j.State]--
 	s.countForCircuit(j, -1)
+	s.countSpace(j, -1)
+	delete(s.deadlines, j.ID)
 	for _, sub := range j.Subscriptions {
 		delete(s.byKey, subscriptionKey{sub.Tenant, sub.Key})
 	}

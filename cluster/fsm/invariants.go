@@ -74,7 +74,7 @@ func (s *State) checkStructure() error {
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkRest} {
+	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkRest} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -169,6 +169,10 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: keys in use")
 	case !maps.EqualFunc(fresh.ofCircuit, s.ofCircuit, circuitJobs.equal):
 		return fmt.Errorf("index: jobs of circuits")
+	case !maps.EqualFunc(fresh.space, s.space, (*jobSpace).equal) || fresh.reserved != s.reserved:
+		return fmt.Errorf("index: disk space of tenants")
+	case !maps.Equal(fresh.deadlines, s.deadlines):
+		return fmt.Errorf("index: deadlines")
 	case fresh.count != s.count:
 		return fmt.Errorf("index: counters %v, recounted %v", s.count, fresh.count)
 	case !slices.Equal(fresh.all.order(), names(&s.all)):

@@ -86,6 +86,8 @@ type Demand struct {
 	// The security of the proof at the job's heights. It is recorded only for the job of a
 	// registered circuit, so that describing the job does not need the circuit.
 	ProvenBits, ConjecturedBits float64
+	// ProofBytesMax bounds the size of the proof file, unless it is zero.
+	ProofBytesMax uint64
 }
 
 func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedBits != 0 }
@@ -154,6 +156,7 @@ const (
 	Active Interest = iota
 	WithdrawnByCancel
 	WithdrawnByQuarantine
+	WithdrawnByDeadline
 )
 
 // Subscription is a tenant's wish for a proof, under a key of the tenant's choice. One
@@ -164,6 +167,7 @@ type Subscription struct {
 	Key      string
 	SinceMS  int64
 	Interest Interest
+	Urgency
 }
 
 // Live says that the job is to be proved.
@@ -207,7 +211,12 @@ func (j *Job) clone() *Job {
 	return &c
 }
 
-func (j *Job) walk(w *wire.Coder) {
+func (j *Job) walk(w *wire.Coder, version uint32) {
+	lastInterest := WithdrawnByQuarantine
+	if version >= TenantsVersion {
+		lastInterest = WithdrawnByDeadline
+		w.U64(&j.ProofBytesMax, "proof bytes")
+	}
 	j.Statement.walk(w)
 	j.Demand.walk(w)
 	wire.Enum(w, &j.State, Accepted, Quarantined, "job state")
@@ -226,7 +235,10 @@ func (j *Job) walk(w *wire.Coder) {
 		w.Text(&s.Tenant, maxNameBytes, "tenant")
 		w.Text(&s.Key, maxKeyBytes, "idempotency key")
 		w.Millis(&s.SinceMS, "since")
-		wire.Enum(w, &s.Interest, Active, WithdrawnByQuarantine, "interest")
+		wire.Enum(w, &s.Interest, Active, lastInterest, "interest")
+		if version >= TenantsVersion {
+			s.Urgency.walk(w)
+		}
 	})
 	if j.State == Released {
 		if w.Reading() {

@@ -95,6 +95,8 @@ const (
 	MaxTenantHistories = 64
 	// MaxHistoryNameBytes bounds the name of a history.
 	MaxHistoryNameBytes = maxNameBytes
+	// MaxEarlierHeads bounds the earlier heads to which a history can be rewound.
+	MaxEarlierHeads = 64
 
 	maxNodes                = 2 * (MaxInputs + 1) // a lift or an adopt for each input and the head, the joins, and a seal
 	maxTenantPlaces         = 1 << 14             // of one tenant's live aggregations
@@ -105,7 +107,30 @@ const (
 	maxHistories            = 4096
 
 	// maxPinned bounds the jobs that the state may have beyond the limits on live and on finished jobs.
-	maxPinned = maxLivePlaces + maxFinishedAggregations + maxHistories
+	maxPinned = maxLivePlaces + maxFinishedAggregations + maxHistories*(1+MaxEarlierHeads)
+)
+
+// Bounds of tenants and their usage.
+const (
+	// MaxWeight bounds the weight of a tenant.
+	MaxWeight = 1000
+	// MaxPriority bounds the priority of a job in both directions.
+	MaxPriority = 1000
+	// MaxDeleted bounds the jobs of one DeleteJobs.
+	MaxDeleted = 1024
+	// MaxUsageTimes bounds the tenants of one RecordUsage.
+	MaxUsageTimes = 512
+	// HourlyUsage is how long usage is kept by the hour, and DailyUsage how long it is kept by the day.
+	HourlyUsage, DailyUsage = 3 * 24 * time.Hour, 400 * 24 * time.Hour
+
+	maxTenantSettings = 4096
+	maxUsage          = 1 << 19
+
+	// familyProofBytes is reserved for the proof of a job whose size is not known, and registeredProofBytes
+	// if that job is of a registered circuit.
+	familyProofBytes, registeredProofBytes = 1 << 20, 20<<20 + 1<<10
+	// discardMS is how long the voters may need to delete a witness that is due.
+	discardMS = int64(3 * time.Minute / time.Millisecond)
 )
 
 // Defaults of Configuration.

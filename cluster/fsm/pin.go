@@ -1,7 +1,7 @@
 package fsm
 
 // A pinned job is not forgotten, so its proof stays on the voters and in backups. A live aggregation
-// pins its inputs and nodes, a released aggregation pins its root, and a history pins its head.
+// pins its inputs and nodes, a released aggregation pins its root, and a history pins its heads.
 
 func (s *State) pinned(id JobID) bool { return s.pins[id] > 0 }
 
@@ -49,15 +49,22 @@ func (t *change) forgetAggregation(a *Aggregation) {
 	t.event(Event{Kind: AggregationForgotten, Aggregation: a.ID, State: a.State})
 }
 
+func (h *History) pinHeads(s *State, delta int) {
+	s.pin(h.Head, delta)
+	for _, e := range h.Earlier {
+		s.pin(e.Job, delta)
+	}
+}
+
 // replaceHistory is the only way in which the record of a history changes. A nil record removes it.
 func (s *State) replaceHistory(key historyKey, next *History) {
 	if old := s.histories[key]; old != nil {
 		delete(s.histories, key)
-		s.pin(old.Head, -1)
+		old.pinHeads(s, -1)
 	}
 	if next != nil {
 		s.histories[key] = next
-		s.pin(next.Head, 1)
+		next.pinHeads(s, 1)
 	}
 }
 

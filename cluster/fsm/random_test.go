@@ -92,8 +92,21 @@ func draw(t *rapid.T, l *lab) Command {
 		"releaseNode":       func() Command { return releaseOf(drawPlan(l, tenant, i).job(int(digest[0]) % 2)) },
 		"cancelAggregation": func() Command { return drawPlan(l, tenant, i).cancel() },
 		"removeHistory":     func() Command { return &RemoveHistory{Tenant: tenant, Name: "h"} },
-		"expire":            func() Command { return &Expire{} },
-		"finalise":          func() Command { return &Finalise{Version: 2} },
+		"rewindHistory": func() Command {
+			return &RewindHistory{Tenant: tenant, Name: "h", To: planFor(tenant, "h", JobID{}, 1, 1).Root}
+		},
+		"submitUrgent": func() Command {
+			c := submit(i, tenant, key)
+			c.Urgency, c.ProofBytesMax = Urgency{DeadlineMS: soon, Priority: int32(i)}, uint64(digest[0])
+			return c
+		},
+		"setTenant":    func() Command { return &SetTenant{Name: tenant, TenantLimits: TenantLimits{Jobs: uint32(i)}} },
+		"suspend":      func() Command { return &SuspendTenant{Name: tenant, Resume: i > 0} },
+		"cancelTenant": func() Command { return &CancelTenantJobs{Tenant: tenant} },
+		"delete":       func() Command { return &DeleteJobs{Tenant: tenant, Jobs: []JobID{job(i)}} },
+		"usage":        func() Command { return &RecordUsage{Batch: uint64(i), Times: []DeviceTime{{tenant, 1}}} },
+		"expire":       func() Command { return &Expire{} },
+		"finalise":     func() Command { return &Finalise{Version: 2} },
 	}
 	names := slices.Sorted(func(yield func(string) bool) {
 		for name := range commands {

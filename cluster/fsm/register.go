@@ -74,6 +74,36 @@ func (c *PutCircuit) apply(t *change) *fault.Error {
 	return nil
 }
 
+// RenameCircuit changes the name of a tenant's circuit.
+type RenameCircuit struct {
+	Header
+	Tenant, Name string
+	Fingerprint  Digest
+}
+
+func (*RenameCircuit) kind() kind { return kindRenameCircuit }
+
+func (c *RenameCircuit) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Text(&c.Name, MaxCircuitNameBytes, "name")
+	w.Fixed(c.Fingerprint[:], "fingerprint")
+}
+
+func (c *RenameCircuit) apply(t *change) *fault.Error {
+	next, ok := t.Circuit(c.Tenant, c.Fingerprint)
+	if !ok {
+		return NoCircuit(c.Tenant, c.Fingerprint)
+	}
+	if next.Name != c.Name {
+		next.Name = c.Name
+		stored := next
+		t.circuits[next.key()] = &stored
+		t.event(Event{Kind: CircuitsChanged})
+	}
+	t.result.Circuit, t.result.Existing = &next, true
+	return nil
+}
+
 // DropCircuit removes a tenant's circuit that has no live job, together with its finished jobs and
 // their proofs.
 type DropCircuit struct {
@@ -125,7 +155,7 @@ func (t *change) removeCircuits(circuits ...*Circuit) bool {
 		}
 	}
 	for _, j := range oldest {
-		t.forget(j)
+		t.discard(j, j.Owner())
 	}
 	if t.result.Partial = count > maxForgotten; t.result.Partial {
 		return false

@@ -44,6 +44,7 @@ func (c *Rewind) apply(t *change) *fault.Error {
 	r.intakes()
 	r.requests()
 	r.circuits()
+	r.jobDeadlines()
 	t.peakMS, t.nowMS, t.jump = t.latestMS(), r.toMS, clockJump{}
 	return nil
 }

@@ -123,8 +123,34 @@ func aggregateSamples() []Command {
 	)
 }
 
+// tenantSamples has one command of each kind of version 6, to follow aggregateSamples.
+func tenantSamples() []Command {
+	urgent, bounded := submit(40, "zeta", "urgent"), submitCircuit(41, "zeta", 1)
+	urgent.Family, urgent.Urgency, bounded.ProofBytesMax = "state", Urgency{DeadlineMS: 9_000_000, Priority: -3}, 75_000
+	late, first, second := submit(42, "omega", "late"), submit(43, "omega", "first"), submit(44, "omega", "second")
+	late.Family, first.Family, second.Family, late.DeadlineMS = "state", "state", "state", 1
+	start := Layout{Tenant: "zeta", Set: d(9), History: "chain", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
+	next := planFor("zeta", start.History, job(30), 31)
+	list := append(announce(6, 0, 1, 2), &Finalise{Version: 6},
+		&SetTenant{Name: DefaultTenant, TenantLimits: TenantLimits{Devices: 8}},
+		&SetTenant{Name: "zeta", TenantLimits: TenantLimits{Weight: 3, Jobs: 50, StoredBytes: 1 << 40}},
+		&SuspendTenant{Name: "acme", Reason: "unpaid"},
+		urgent, bounded, late, &Expire{}, first, second, &CancelTenantJobs{Tenant: "omega"}, &DeleteJobs{Tenant: "omega", Jobs: []JobID{job(43)}},
+		&RecordUsage{Batch: 7, Times: []DeviceTime{{"zeta", 1500}}},
+		&RenameCircuit{Tenant: "zeta", Name: "fibonacci", Fingerprint: circuitID(1)},
+		&SubmitAggregation{Layout: start}, &RewindHistory{Tenant: "zeta", Name: start.History, To: job(30)},
+	)
+	index := uint64(2 + len(samples()) + len(laterSamples()) + len(controlSamples()) + len(fleetSamples()) + len(aggregateSamples()) + len(list))
+	list = append(list, next.submit())
+	for node := range next.Nodes {
+		c := next.node(index, node)
+		list = append(list, c, releaseOf(JobIDOf(c.Spec)))
+	}
+	return list
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

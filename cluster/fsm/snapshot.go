@@ -50,6 +50,10 @@ type Frozen struct {
 	aggregations []*Aggregation
 	histories    []*History
 
+	settings   []*Tenant
+	usage      []*Usage
+	usageBatch uint64
+
 	once sync.Once // sorts
 }
 
@@ -70,6 +74,8 @@ func (s *State) Freeze() *Frozen {
 
 		aggregations: values(s.aggregations),
 		histories:    values(s.histories),
+
+		settings: values(s.settings), usage: values(s.usage), usageBatch: s.usageBatch,
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -103,6 +109,8 @@ func (f *Frozen) sort() {
 	slices.SortFunc(f.circuits, compareCircuits)
 	slices.SortFunc(f.aggregations, compareAggregations)
 	slices.SortFunc(f.histories, compareHistories)
+	slices.SortFunc(f.settings, compareTenants)
+	slices.SortFunc(f.usage, compareUsage)
 }
 
 // sorted says that records stand in that order, each once.
@@ -111,7 +119,8 @@ func (f *Frozen) sorted() bool {
 		ascending(f.validators, compareValidators) && ascending(f.tokens, compareTokens) && ascending(f.members, compareMembers) &&
 		ascending(f.revoked, compareRevoked) && ascending(f.quarantine, compareQuarantine) &&
 		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine) && ascending(f.circuits, compareCircuits) &&
-		ascending(f.aggregations, compareAggregations) && ascending(f.histories, compareHistories)
+		ascending(f.aggregations, compareAggregations) && ascending(f.histories, compareHistories) &&
+		ascending(f.settings, compareTenants) && ascending(f.usage, compareUsage)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -204,7 +213,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	f.walkMembership(c)
 	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
 	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
-		j.walk(c)
+		j.walk(c, f.version)
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
 		}
@@ -235,7 +244,16 @@ func (f *Frozen) walk(c *wire.Coder) {
 	}
 	if f.version >= AggregatesVersion {
 		records(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).walk)
-		records(c, &f.histories, maxHistories, "histories", (*History).walk)
+		records(c, &f.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
+			if h.walk(c); f.version >= TenantsVersion {
+				wire.List(c, &h.Earlier, MaxEarlierHeads, "earlier heads", func(e *Head) { e.walk(c) })
+			}
+		})
+	}
+	if f.version >= TenantsVersion {
+		records(c, &f.settings, maxTenantSettings, "tenants", (*Tenant).walk)
+		records(c, &f.usage, maxUsage, "usage", (*Usage).walk)
+		c.U64(&f.usageBatch, "usage batch")
 	}
 }
 

@@ -39,6 +39,11 @@ type State struct {
 	histories    map[historyKey]*History
 	pins         map[JobID]int // computed from both; see pin.go
 
+	settings   map[string]*Tenant
+	usage      map[usageKey]*Usage
+	usageBatch uint64 // of the last RecordUsage
+	discarded  []Discarded
+
 	index
 }
 
@@ -67,6 +72,8 @@ func New(cluster string) *State {
 		aggregations: map[AggregationID]*Aggregation{},
 		histories:    map[historyKey]*History{},
 		pins:         map[JobID]int{},
+		settings:     map[string]*Tenant{},
+		usage:        map[usageKey]*Usage{},
 	}
 }
 

@@ -17,10 +17,15 @@ type SubmitJob struct {
 	IdempotencyKey string
 	Statement
 	Demand
+	Urgency
 }
 
-// kind tells the two encodings apart. The first has no room for the security of a job, or for Attached.
+// kind chooses the oldest encoding that has room for the command. The first lacks the security of a job and
+// Attached, and the second lacks the urgency and the bound on the proof's size.
 func (c *SubmitJob) kind() kind {
+	if c.Urgency != (Urgency{}) || c.ProofBytesMax != 0 {
+		return kindSubmitExtended
+	}
 	if c.Attached || c.IsRegistered() && c.hasSecurity() {
 		return kindSubmitRegistered
 	}
@@ -29,25 +34,50 @@ func (c *SubmitJob) kind() kind {
 
 func (c *SubmitJob) walk(w *wire.Coder) { c.walkAs(w, c.kind()) }
 
-// submitRegistered decodes a SubmitJob of the second encoding. An empty SubmitJob would read the first.
-type submitRegistered struct{ SubmitJob }
+// encodedSubmit decodes a SubmitJob of a later encoding. An empty SubmitJob would read the first.
+type encodedSubmit struct {
+	SubmitJob
+	as kind
+}
 
-func (*submitRegistered) kind() kind           { return kindSubmitRegistered }
-func (c *submitRegistered) walk(w *wire.Coder) { c.walkAs(w, c.kind()) }
+func (c *encodedSubmit) kind() kind         { return c.as }
+func (c *encodedSubmit) walk(w *wire.Coder) { c.walkAs(w, c.as) }
 
 func (c *SubmitJob) walkAs(w *wire.Coder, k kind) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
 	c.Statement.walk(w)
 	c.Demand.walk(w)
-	if k != kindSubmitRegistered {
-		return
+	if k == kindSubmitRegistered || k == kindSubmitExtended && c.IsRegistered() {
+		c.walkSecurity(w)
+		w.Bool(&c.Attached, "attached")
 	}
-	c.walkSecurity(w)
-	w.Bool(&c.Attached, "attached")
-	if c.kind() != kindSubmitRegistered || !c.IsRegistered() {
+	if k == kindSubmitExtended {
+		w.U64(&c.ProofBytesMax, "proof bytes")
+		c.Urgency.walk(w)
+	}
+	switch {
+	case k == kindSubmitRegistered && (c.kind() != k || !c.IsRegistered()), c.Attached && !c.IsRegistered():
 		w.Fail("security", "missing, or not of a registered circuit")
+	case c.kind() != k:
+		w.Fail("urgency, proof bytes", "missing")
 	}
+}
+
+// AdmitJob returns the error with which the command would be refused at that time. The leader asks before it stores
+// the witness, so that a refused job takes no disk space.
+func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
+	if err := s.Allows(c); err != nil {
+		return err
+	}
+	then := *s
+	then.nowMS = max(s.nowMS, nowMS)
+	t, id := &change{State: &then}, JobIDOf(c.Spec)
+	old, err := c.find(t, id)
+	if err != nil || c.repeats(old) {
+		return err
+	}
+	return c.admit(t, id, old)
 }
 
 func (c *SubmitJob) apply(t *change) *fault.Error {
@@ -125,10 +155,25 @@ func (c *SubmitJob) enter(t *change, id JobID, old *Job, families []string) *Job
 	} else if t.inForce() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
-	j.subscribe(c.Tenant, c.IdempotencyKey, t.nowMS)
+	if !c.repeats(old) {
+		t.countSubmission(&j, old, c.Tenant)
+	}
+	j.subscribe(Subscription{Tenant: c.Tenant, Key: c.IdempotencyKey, SinceMS: t.nowMS, Urgency: c.Urgency})
 	t.replace(old, &j)
 	t.event(Event{Kind: JobChanged, Job: id, State: j.State})
 	return &j
+}
+
+// countSubmission adds a job to its tenant's usage, unless the tenant already has it under another key.
+func (t *change) countSubmission(j, old *Job, tenant string) {
+	if old != nil && old.State == j.State && old.Wanted(tenant) {
+		return
+	}
+	used := Amounts{Jobs: 1, WitnessBytes: j.WitnessBytes}
+	if j.State == Released {
+		used.Proofs, used.ProofBytes = 1, j.Release.ProofBytes
+	}
+	t.use(tenant, used)
 }
 
 // admit decides whether a subscription that does not exist yet may.
@@ -153,7 +198,7 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.count[Accepted])
 	}
 	counts := becomesLive || old.Live() && !old.Wanted(c.Tenant)
-	if counts && t.tenants[c.Tenant] >= int(t.config.JobsPerTenantMax) {
+	if counts && t.tenants[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
 	}
 	return c.checkSubscriptions(old)
@@ -185,6 +230,9 @@ func (c *SubmitJob) checkSubscriptions(old *Job) *fault.Error {
 }
 
 func (s *State) checkIntakeOpen(tenant string) *fault.Error {
+	if v := s.Tenant(tenant); v.Suspended {
+		return fault.New(fault.CodeSuspended, "an operator has suspended tenant %s: %s", tenant, v.Reason)
+	}
 	if q := s.quarantine[tenantKey(tenant)]; q != nil && q.UntilMS > s.nowMS {
 		wait := time.Duration(q.UntilMS-s.nowMS) * time.Millisecond
 		return fault.New(fault.CodeIntakeClosed, "tenant %s: %s", tenant, q.Reason).After(wait)
@@ -238,10 +286,9 @@ func (j *Job) hasActiveSubscription(tenant, key string) bool {
 	return i >= 0 && j.Subscriptions[i].Interest == Active
 }
 
-func (j *Job) subscribe(tenant, key string, nowMS int64) {
+func (j *Job) subscribe(s Subscription) {
 	subs := slices.Clone(j.Subscriptions)
-	s := Subscription{Tenant: tenant, Key: key, SinceMS: nowMS}
-	if i := j.subscription(tenant, key); i >= 0 {
+	if i := j.subscription(s.Tenant, s.Key); i >= 0 {
 		subs[i] = s
 	} else {
 		subs = append(subs, s)

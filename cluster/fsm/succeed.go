@@ -54,8 +54,26 @@ func (s *State) Succeed(present *State) *fault.Error {
 			s.incidents[i.ID] = i
 		}
 	}
+	s.succeedTenants(present)
 	s.succeedQuarantine(present)
 	return nil
+}
+
+// succeedTenants joins the settings and the usage of both states. The present record counts where both have a record.
+// A tenant's usage comes from one state only, because the states may have merged its periods differently.
+func (s *State) succeedTenants(present *State) {
+	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
+	s.settings, s.usage, s.usageBatch = maps.Clone(present.settings), maps.Clone(present.usage), present.usageBatch
+	for _, v := range settings {
+		if s.settings[v.Name] == nil && len(s.settings) < maxTenantSettings {
+			s.settings[v.Name] = &v
+		}
+	}
+	for _, u := range usage {
+		if _, known := used[u.Tenant]; !known {
+			s.addUsage(u.key(), u.Amounts)
+		}
+	}
 }
 
 // succeedMembers joins both lists of members; the present one counts where they differ.
@@ -118,4 +136,5 @@ func (s *State) succeedQuarantine(present *State) {
 			}
 		}
 	}
+	(&change{State: s}).failTainted()
 }

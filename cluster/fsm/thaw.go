@@ -32,7 +32,9 @@ func (f *Frozen) toState() (*State, error) {
 	collect(s.quarantine, f.witnesses, (*Quarantine).key)
 	collect(s.incidents, f.incidents, func(v *Incident) string { return v.ID })
 	collect(s.circuits, f.circuits, (*Circuit).key)
-	s.policy = f.policy
+	collect(s.settings, f.settings, func(v *Tenant) string { return v.Name })
+	collect(s.usage, f.usage, (*Usage).key)
+	s.policy, s.usageBatch = f.policy, f.usageBatch
 	for _, j := range f.jobs {
 		if s.jobs[j.ID] != nil {
 			return nil, fmt.Errorf("job %s is listed twice", j.ID)

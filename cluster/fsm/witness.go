@@ -42,6 +42,7 @@ func (c *QuarantineWitness) apply(t *change) *fault.Error {
 			t.withdraw(j, WithdrawnByQuarantine, c.Reason, func(Subscription) bool { return true })
 		}
 	}
+	t.failTainted()
 	return nil
 }
 

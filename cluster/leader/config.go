@@ -14,7 +14,7 @@ import (
 )
 
 // Config is what a Leader is made of. All of it is needed, but for Observer, Since,
-// OutboundOnly and Shelve.
+// OutboundOnly, Reserve and Shelve.
 type Config struct {
 	Name         string
 	ChainID      uint64
@@ -30,6 +30,8 @@ type Config struct {
 	Observer     leaderstate.Observer
 	Since        func(fsm.VariantID) uint32 // as in leaderstate.Config
 	OutboundOnly func(fsm.NodeID) bool      // as in leaderstate.Config
+	// Reserve refuses bytes that a tenant may not store. Otherwise it counts them until done is called.
+	Reserve func(tenant string, bytes uint64) (done func(), err error)
 	// Shelve stores the timeline of a job that has ended.
 	Shelve func(*fsm.Job, *rppv1.Timeline)
 }

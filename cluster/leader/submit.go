@@ -35,10 +35,11 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:
-			next = s.Admitted(l.try(ctx, func(t *term) error {
-				t.FitMemory(job.Command, job.FrugalBytes)
-				return t.Admit(job.Command, job.More)
-			}))
+			unreserve, err := l.admit(ctx, job)
+			if err == nil {
+				defer unreserve()
+			}
+			next = s.Admitted(err)
 		case release.Store:
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })
@@ -54,9 +55,43 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 		case release.Propose:
 			next = s.Proposed(job.Propose())
 		case release.Forget:
-			_ = l.do(context.WithoutCancel(ctx), func(t *term) { t.Forget(fsm.JobIDOf(job.Command.Spec)) }) // or it went with its term
+			l.forget(ctx, job.Command)
 			next = release.Answer
 		}
 	}
 	return s.Outcome()
+}
+
+// admit reserves the job's place in the queue and its disk space. It also asks the replicated state,
+// so that no witness is stored for a job that the log would refuse.
+func (l *Leader) admit(ctx context.Context, job Submission) (unreserve func(), err error) {
+	c := job.Command
+	err = l.try(ctx, func(t *term) error {
+		t.FitMemory(c, job.FrugalBytes)
+		return t.Admit(c, job.More)
+	})
+	if err != nil {
+		return nil, err
+	}
+	l.cfg.Machine.View(func(s *fsm.State) {
+		if s.CommandVersion() < fsm.TenantsVersion {
+			c.ProofBytesMax = 0
+		}
+		if refusal := s.AdmitJob(c, l.cfg.Now().UnixMilli()); refusal != nil {
+			err = refusal
+		}
+	})
+	unreserve = func() {}
+	if err == nil && l.cfg.Reserve != nil {
+		unreserve, err = l.cfg.Reserve(c.Tenant, c.StoredBytes()+c.ReservedBytes(c.VariantID))
+	}
+	if err != nil {
+		l.forget(ctx, c)
+	}
+	return unreserve, err
+}
+
+// forget gives a job's place in the queue back, unless that place has gone with its term.
+func (l *Leader) forget(ctx context.Context, c *fsm.SubmitJob) {
+	_ = l.do(context.WithoutCancel(ctx), func(t *term) { t.Forget(fsm.JobIDOf(c.Spec)) })
 }

@@ -129,7 +129,7 @@ func (n *Node) openArtifacts() error {
 	s := n.self
 	n.replica = &replica.Replica{
 		Name: s.Name, ID: s.ID, Role: s.Role, Now: s.Now, Logger: s.Log, Machine: n.machine, Data: n.stores.Data, Artifacts: n.stores.Artifacts,
-		Peers: n.peers, Observer: n.telemetry,
+		KeepWitnesses: time.Duration(s.Config.Store.KeepWitnesses), Peers: n.peers, Observer: n.telemetry,
 	}
 	n.keys = keys.New(keys.Config{
 		Index: n.stores.KeyIndex, Blobs: n.stores.Artifacts, Registry: n.view, Peers: keySource{n.replica}, Observer: n.telemetry.KeyObserver(),

@@ -17,7 +17,7 @@ func (n *Node) upkeep(ctx context.Context) {
 			n.services.members.UpdateMembers(ctx, now)
 			n.configure(ctx)
 			n.services.members.UpdateVoters(ctx, now)
-			if now.Sub(expired) >= expirePause {
+			if now.Sub(expired) >= expirePause || n.deadlinePassed(now) {
 				expired = now
 				n.expire(ctx)
 			}
@@ -39,6 +39,11 @@ func (n *Node) expire(ctx context.Context) {
 		r = n.commit.Try(ctx, &fsm.Expire{})
 	}
 	n.services.keys.FailOverdueJobs(ctx)
+}
+
+func (n *Node) deadlinePassed(now time.Time) (passed bool) {
+	n.machine.View(func(s *fsm.State) { passed = s.DeadlinePassed(now.UnixMilli()) })
+	return passed
 }
 
 // anchorAll records the heads of the nodes' audit logs in the replicated log. It reports whether this node's audit

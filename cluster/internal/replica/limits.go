@@ -1,18 +1,17 @@
 package replica
 
-import (
-	"time"
-
-	"rpp-node/prover/container"
-)
+import "time"
 
 const (
 	// witnessBytes is the size of the largest witness.
 	witnessBytes = 64 << 20
-	// owedProofBytes is the disk space that is reserved for the proof of each accepted job.
-	owedProofBytes = 1 << 20
-	// owedRegisteredBytes replaces it for the job of a registered circuit.
-	owedRegisteredBytes = container.MaxRegisteredBytes
+	// smallProofBytes is the disk space that a further job needs at least.
+	smallProofBytes = 1 << 20
+	// defaultShare is the part of its own and the free space that a tenant may use by default.
+	// soleTenantShare replaces it while the cluster has no other tenant.
+	defaultShare, soleTenantShare = 0.5, 0.9
+	// noQuotaBytes is a quota of artifacts that no disk reaches.
+	noQuotaBytes = 1 << 60
 	// replicateTimeout limits a call that stores a witness or a proof on another voter.
 	replicateTimeout = 30 * time.Second
 	// suspectPause is how long a node that has served wrong bytes is asked last.

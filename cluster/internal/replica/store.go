@@ -29,12 +29,15 @@ type Replica struct {
 	Data      *store.DB
 	Artifacts *artifact.Store
 	Peers     Peers
+	// KeepWitnesses is how long this node keeps a witness after its job has ended.
+	KeepWitnesses time.Duration
 
 	Observer Observer
 	// KeysChanged asks the key cache to fetch the keys that it lacks.
 	KeysChanged func()
 
 	suspects suspects
+	arrivals arrivals
 }
 
 // Observer counts the events of a Replica.
@@ -68,19 +71,6 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 	}
 	// The node may still be downgraded to a release that needs the digests of the chunks.
 	return rep.DiskError(rep.Artifacts.PutChecked(artifact.Witness, artifact.Digest(digest), b))
-}
-
-// Admit returns an error unless there is space for a witness of that size and for the proofs of all accepted jobs.
-// Every accepted job must be able to finish.
-func (rep *Replica) Admit(bytes int64) error {
-	var owed int64
-	rep.Machine.View(func(s *fsm.State) { owed = owedBytes(s.Counters().Live+1, s.LiveCircuitJobs()) })
-	return rep.Data.Admit(bytes + owed)
-}
-
-// owedBytes is the disk space for the proofs of so many jobs, some of which are of registered circuits.
-func owedBytes(jobs, registered int) int64 {
-	return int64(jobs-registered)*owedProofBytes + int64(registered)*owedRegisteredBytes
 }
 
 // DiskError adds the error code for users to an error about a full disk or an exceeded quota.

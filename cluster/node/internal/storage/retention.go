@@ -45,6 +45,8 @@ type Retention struct {
 type use struct {
 	endedMS int64 // when the last job that uses it ended
 	seenMS  int64 // the last round in which the state had such a job
+	// discarded says that the job was deleted for its tenant's sake, so that its witness is not kept.
+	discarded bool
 }
 
 // Hold suspends the collection for a while, so that the proofs of a backup stay until the backup
@@ -98,6 +100,9 @@ func (c *Retention) observe(r Round) {
 	futureMS := r.Now.Add(artifact.DefaultPin).UnixMilli()
 	sinceMS := r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli()
 	r.View(func(s *fsm.State) {
+		for _, d := range s.Discarded() { // A job below replaces this record, if it has the same witness.
+			c.uses[artifact.Digest(d.Witness)] = use{seenMS: d.AtMS, discarded: true}
+		}
 		s.JobArtifacts(func(d fsm.Digest, endedMS int64) {
 			if endedMS == 0 { // the job is live
 				endedMS = nowMS
@@ -162,7 +167,7 @@ func due(r Round, kind artifact.Kind, put time.Time, pinned bool, u use) bool {
 		return false
 	case pinned && put.UnixMilli() > u.seenMS: // no job accounts for the last put
 		return false
-	case kind == artifact.Witness:
+	case kind == artifact.Witness && (!u.discarded || put.UnixMilli() > u.seenMS):
 		return r.Now.Sub(time.UnixMilli(max(put.UnixMilli(), u.endedMS))) >= r.KeepWitnesses
 	}
 	return true

@@ -107,6 +107,23 @@ func TestWitnessIsKeptAfterItsJobEnds(t *testing.T) {
 	}
 }
 
+func TestWitnessOfADeletedJobIsNotKept(t *testing.T) {
+	v := newVoter(t, 3*time.Hour, 720*time.Hour)
+	fsm.SetVoters(v.state, v.state.AppliedIndex(), []fsm.NodeID{{1}})
+	v.apply(&fsm.Finalise{Version: fsm.TenantsVersion})
+	v.apply(&fsm.PutKey{VariantID: fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}, Build: "build"})
+	deleted, kept := v.submit("deleted"), v.submit("kept")
+	v.apply(&fsm.CancelTenantJobs{Tenant: "t"})
+	v.lifetime(deleted, 10*time.Minute)
+	v.apply(&fsm.DeleteJobs{Tenant: "t", Jobs: []fsm.JobID{fsm.JobIDOf([]byte("deleted"))}})
+	if got := v.lifetime(deleted, time.Hour); got > settle {
+		t.Errorf("the witness stayed for %s", got)
+	}
+	if got := v.lifetime(kept, time.Hour); got < time.Hour {
+		t.Errorf("the other witness stayed for only %s", got)
+	}
+}
+
 func TestArtifactWithoutAJobIsKeptForAnHour(t *testing.T) {
 	for kind, keepWitnesses := range map[artifact.Kind]time.Duration{artifact.Witness: 0, artifact.Proof: 240 * time.Hour} {
 		v := newVoter(t, keepWitnesses, time.Hour)

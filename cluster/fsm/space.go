@@ -1,0 +1,210 @@
+package fsm
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// Space is what a tenant occupies on each voter's disk, in bytes. A job that tenants share counts for each of them.
+type Space struct {
+	Witnesses uint64 // of live jobs, and of jobs that ended recently
+	Proofs    uint64
+	Circuits  uint64
+	Reserved  uint64 // for the proofs of live jobs
+}
+
+// Total is what counts against the tenant's limit.
+func (u Space) Total() uint64 { return u.Witnesses + u.Proofs + u.Circuits + u.Reserved }
+
+// jobSpace sums the jobs of one tenant.
+type jobSpace struct {
+	Space                  // with the witnesses of live jobs only
+	jobs  int              // that the tenant knows
+	ended map[int64]uint64 // the witnesses of the other jobs, by the minute in which the job ended
+}
+
+const minuteMS = int64(time.Minute / time.Millisecond)
+
+// ReservedBytes is the disk space that the voters keep free for the proof of a live job.
+func (d *Demand) ReservedBytes(v VariantID) uint64 {
+	switch {
+	case d.ProofBytesMax != 0:
+		return d.ProofBytesMax
+	case v.IsRegistered():
+		return registeredProofBytes
+	}
+	return familyProofBytes
+}
+
+// StoredBytes is the size of the witness that the voters store.
+func (p *Statement) StoredBytes() uint64 {
+	if p.HasWitness() {
+		return p.WitnessBytes
+	}
+	return 0
+}
+
+// countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1.
+func (s *State) countSpace(j *Job, sign int) {
+	signed := func(bytes uint64) uint64 { return uint64(sign) * bytes }
+	if j.Live() {
+		s.reserved += signed(j.ReservedBytes(j.VariantID))
+	}
+	for i, sub := range j.Subscriptions {
+		if slices.ContainsFunc(j.Subscriptions[:i], func(x Subscription) bool { return x.Tenant == sub.Tenant }) {
+			continue
+		}
+		u := s.space[sub.Tenant]
+		if u == nil {
+			u = &jobSpace{ended: map[int64]uint64{}}
+			s.space[sub.Tenant] = u
+		}
+		switch wanted := j.Wanted(sub.Tenant); {
+		case j.Live() && wanted:
+			u.Witnesses += signed(j.StoredBytes())
+			u.Reserved += signed(j.ReservedBytes(j.VariantID))
+		case j.Release != nil && wanted:
+			u.Proofs += signed(j.Release.ProofBytes)
+		}
+		if minute := j.FinishedMS / minuteMS; !j.Live() {
+			if u.ended[minute] += signed(j.StoredBytes()); u.ended[minute] == 0 {
+				delete(u.ended, minute)
+			}
+		}
+		if u.jobs += sign; u.jobs == 0 {
+			delete(s.space, sub.Tenant)
+		}
+	}
+}
+
+func (u *jobSpace) equal(other *jobSpace) bool {
+	return u.Space == other.Space && u.jobs == other.jobs && maps.Equal(u.ended, other.ended)
+}
+
+// ReservedBytes is the disk space for the proofs of all live jobs.
+func (s *State) ReservedBytes() uint64 { return s.reserved }
+
+// SpaceOf returns what a tenant occupies at a time, on a voter that keeps witnesses for that long after their job's end.
+func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration) (total Space) {
+	if u := s.space[tenant]; u != nil {
+		total = u.Space
+		for minute, bytes := range u.ended { // a sum: any order
+			if minute*minuteMS+keepWitnesses.Milliseconds()+discardMS > nowMS {
+				total.Witnesses += bytes
+			}
+		}
+	}
+	for _, d := range s.discarded {
+		if d.Tenant == tenant && d.AtMS+discardMS > nowMS && d.endedMS+keepWitnesses.Milliseconds()+discardMS > nowMS {
+			total.Witnesses += d.bytes
+		}
+	}
+	for key, c := range s.circuits {
+		if key.tenant == tenant {
+			total.Circuits += c.Bytes()
+		}
+	}
+	return total
+}
+
+// Discarded is the witness of a job that was forgotten for its tenant's sake, before the retention period ended.
+// Voters delete such a witness at once, and it counts for the tenant until they have had time for that.
+//
+// No rule of a command reads these records, and snapshots omit them. A voter that lacks a record deletes
+// the witness at the usual time.
+type Discarded struct {
+	Tenant  string
+	Witness Digest
+	AtMS    int64
+	bytes   uint64
+	endedMS int64
+}
+
+// Discarded lists the witnesses that were discarded in the last few minutes, oldest first.
+func (s *State) Discarded() []Discarded { return slices.Clone(s.discarded) }
+
+// discard forgets a finished job of a tenant early.
+func (t *change) discard(j *Job, tenant string) {
+	t.forget(j)
+	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= maxFinishedJobs) {
+		t.discarded = t.discarded[1:]
+	}
+	if j.HasWitness() {
+		t.discarded = append(t.discarded, Discarded{tenant, j.WitnessDigest, t.nowMS, j.WitnessBytes, j.FinishedMS})
+	}
+}
+
+// DeleteJobs removes a tenant from jobs that have ended for it, which frees its idempotency keys. A job that
+// no other tenant knows is forgotten with its proof and witness. The command deletes all of the jobs or none.
+type DeleteJobs struct {
+	Header
+	Tenant string
+	Jobs   []JobID
+}
+
+func (*DeleteJobs) kind() kind { return kindDeleteJobs }
+
+func (c *DeleteJobs) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	wire.List(w, &c.Jobs, MaxDeleted, "jobs", func(id *JobID) { w.Fixed(id[:], "job") })
+}
+
+func (c *DeleteJobs) apply(t *change) *fault.Error {
+	for _, id := range c.Jobs {
+		if err := t.checkDeletable(c.Tenant, id); err != nil {
+			return err
+		}
+	}
+	for _, id := range c.Jobs {
+		j := t.jobs[id]
+		if j == nil || !j.Known(c.Tenant) { // The list has it twice.
+			continue
+		}
+		t.result.Count++
+		next := *j
+		next.Subscriptions = slices.DeleteFunc(slices.Clone(j.Subscriptions), func(s Subscription) bool { return s.Tenant == c.Tenant })
+		if len(next.Subscriptions) == 0 {
+			t.discard(j, c.Tenant)
+			continue
+		}
+		t.replace(j, &next)
+		t.event(Event{Kind: JobChanged, Job: id, State: j.State})
+	}
+	return nil
+}
+
+func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
+	j := s.jobs[id]
+	var err *fault.Error
+	switch {
+	case j == nil || !j.Known(tenant):
+		return fault.New(fault.CodeNoJob, "tenant %s has no job %s", tenant, id)
+	case j.Live() && j.Wanted(tenant):
+		err = fault.New(fault.CodeFinal, "job %s has not ended", id)
+		err.Remedy = "wait for its proof, or cancel it first"
+	case s.pinned(id):
+		err = fault.New(fault.CodeFinal, "an aggregation or a history needs job %s", id)
+		err.Remedy = "wait until the aggregation has expired, or remove the history"
+	default: // An incident may have to recheck the proof.
+		if err = s.notFrozen(j.Family); err == nil && len(j.Families) > 0 {
+			err = s.checkLeaves(j.Families)
+		}
+	}
+	return err
+}
+
+// FetchedJobs lists up to MaxDeleted jobs whose proofs the tenant has fetched, and which it may delete.
+func (s *State) FetchedJobs(tenant string) (list []JobID) {
+	for j := range s.ended.jobs() {
+		if j.Fetched && s.checkDeletable(tenant, j.ID) == nil {
+			if list = append(list, j.ID); len(list) == MaxDeleted {
+				break
+			}
+		}
+	}
+	return list
+}

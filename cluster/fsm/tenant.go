@@ -1,0 +1,237 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// TenantsVersion is the log version that introduces the settings and the usage of tenants, deadlines,
+// priorities, and the earlier heads of histories.
+const TenantsVersion = 6
+
+// DefaultTenant is the name under which an operator sets the limits of all tenants that have none of their own.
+const DefaultTenant = "*"
+
+// TenantLimits are an operator's limits for a tenant. A zero field is not set.
+type TenantLimits struct {
+	Weight      uint32 // its share of the devices, relative to other tenants
+	Jobs        uint32 // live at a time
+	Devices     uint32 // in use at a time
+	StoredBytes uint64 // stored and reserved on each voter
+}
+
+func (l *TenantLimits) walk(w *wire.Coder) {
+	w.U32(&l.Weight, "weight")
+	w.U32(&l.Jobs, "jobs")
+	w.U32(&l.Devices, "devices")
+	w.U64(&l.StoredBytes, "stored bytes")
+}
+
+func (l TenantLimits) check() *fault.Error {
+	switch {
+	case l.Weight > MaxWeight:
+		return fault.New(fault.CodeField, "weight: must be at most %d", MaxWeight)
+	case l.Jobs > maxLiveJobs:
+		return fault.New(fault.CodeField, "jobs: must be at most %d", maxLiveJobs)
+	}
+	return nil
+}
+
+// Tenant is what operators have decided about a tenant. A tenant without any such decision has no record.
+type Tenant struct {
+	Name string
+	TenantLimits
+	Suspension // zero unless the tenant is suspended
+}
+
+// Suspension says since when and why a tenant's new work is refused.
+type Suspension struct {
+	Suspended bool
+	Reason    string
+	By        string
+	AtMS      int64
+}
+
+func (v *Tenant) walk(w *wire.Coder) {
+	w.Text(&v.Name, maxNameBytes, "tenant")
+	v.TenantLimits.walk(w)
+	if w.Bool(&v.Suspended, "suspended"); v.Suspended {
+		w.Text(&v.Reason, maxReasonBytes, "reason")
+		w.Text(&v.By, maxActorBytes, "by")
+		w.Millis(&v.AtMS, "at")
+	}
+}
+
+func compareTenants(a, b *Tenant) int { return cmp.Compare(a.Name, b.Name) }
+
+// Tenant returns the settings of a tenant, which are zero if it has no record.
+func (s *State) Tenant(name string) Tenant {
+	if v := s.settings[name]; v != nil {
+		return *v
+	}
+	return Tenant{Name: name}
+}
+
+// TenantSettings lists the tenants that have a record, by name. The list may contain DefaultTenant.
+func (s *State) TenantSettings() []Tenant {
+	return sorted(s.settings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
+}
+
+// LimitsOf returns the limits that apply to a tenant: its own, or else those of DefaultTenant. The weight is at least 1.
+func (s *State) LimitsOf(tenant string) TenantLimits {
+	own, all := s.Tenant(tenant), s.Tenant(DefaultTenant)
+	return TenantLimits{
+		Weight: cmp.Or(own.Weight, all.Weight, 1), Jobs: cmp.Or(own.Jobs, all.Jobs),
+		Devices: cmp.Or(own.Devices, all.Devices), StoredBytes: cmp.Or(own.StoredBytes, all.StoredBytes),
+	}
+}
+
+// JobsLimit is the number of live jobs that a tenant may have.
+func (s *State) JobsLimit(tenant string) uint32 {
+	return cmp.Or(s.LimitsOf(tenant).Jobs, s.config.JobsPerTenantMax)
+}
+
+// LiveJobsOf counts the live jobs that a tenant wants.
+func (s *State) LiveJobsOf(tenant string) int { return s.tenants[tenant] }
+
+// TenantNames lists every tenant that has a user, settings, jobs or circuits, sorted.
+func (s *State) TenantNames() (names []string) {
+	for _, m := range s.members {
+		names = append(names, m.Tenant)
+	}
+	for name := range s.settings {
+		names = append(names, name)
+	}
+	for name := range s.space {
+		names = append(names, name)
+	}
+	for key := range s.circuits {
+		names = append(names, key.tenant)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == DefaultTenant })
+}
+
+// SoleTenant reports whether no other tenant has a user or a job.
+func (s *State) SoleTenant(tenant string) bool {
+	if len(s.space) > 1 || len(s.space) == 1 && s.space[tenant] == nil {
+		return false
+	}
+	for _, m := range s.members { // any order
+		if m.Tenant != "" && m.Tenant != tenant {
+			return false
+		}
+	}
+	return true
+}
+
+func (t *change) putTenant(next Tenant) *fault.Error {
+	switch {
+	case next.Name == "":
+		return fault.New(fault.CodeField, "tenant: must not be empty")
+	case next == t.Tenant(next.Name):
+		return nil
+	case next == Tenant{Name: next.Name}:
+		delete(t.settings, next.Name)
+	case t.settings[next.Name] == nil && len(t.settings) >= maxTenantSettings:
+		return fault.New(fault.CodeTooBig, "%d tenants already have settings of their own", maxTenantSettings)
+	default:
+		t.settings[next.Name] = &next
+	}
+	t.event(Event{Kind: TenantsChanged})
+	return nil
+}
+
+func (s *State) checkTenants() error {
+	for name, v := range s.settings {
+		if name == "" || v.check() != nil || *v == (Tenant{Name: name}) || name == DefaultTenant && v.Suspended {
+			return fmt.Errorf("tenant %q: %+v", name, *v)
+		}
+	}
+	return nil
+}
+
+// SetTenant replaces the limits of a tenant. Jobs and bytes beyond the new limits stay.
+type SetTenant struct {
+	Header
+	Name string
+	TenantLimits
+}
+
+func (*SetTenant) kind() kind { return kindSetTenant }
+
+func (c *SetTenant) walk(w *wire.Coder) {
+	w.Text(&c.Name, maxNameBytes, "tenant")
+	c.TenantLimits.walk(w)
+}
+
+func (c *SetTenant) apply(t *change) *fault.Error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	next := t.Tenant(c.Name)
+	next.TenantLimits = c.TenantLimits
+	return t.putTenant(next)
+}
+
+// SuspendTenant refuses a tenant's new jobs, aggregations and circuits, or accepts them again. Its accepted jobs continue.
+type SuspendTenant struct {
+	Header
+	Name   string
+	Reason string
+	Resume bool
+}
+
+func (*SuspendTenant) kind() kind { return kindSuspendTenant }
+
+func (c *SuspendTenant) walk(w *wire.Coder) {
+	w.Text(&c.Name, maxNameBytes, "tenant")
+	w.Text(&c.Reason, maxReasonBytes, "reason")
+	w.Bool(&c.Resume, "resume")
+}
+
+func (c *SuspendTenant) apply(t *change) *fault.Error {
+	next := t.Tenant(c.Name)
+	switch {
+	case c.Name == DefaultTenant:
+		return fault.New(fault.CodeField, "tenant: %s stands only for the default limits", DefaultTenant)
+	case c.Resume:
+		next.Suspension = Suspension{}
+	case next.Suspended:
+		next.Reason = c.Reason
+	default:
+		next.Suspension = Suspension{Suspended: true, Reason: c.Reason, By: t.actor, AtMS: t.nowMS}
+	}
+	return t.putTenant(next)
+}
+
+// CancelTenantJobs cancels a tenant's live aggregations and jobs. If there are more jobs than one command
+// may end, the result is Partial.
+type CancelTenantJobs struct {
+	Header
+	Tenant string
+}
+
+func (*CancelTenantJobs) kind() kind { return kindCancelTenantJobs }
+
+func (c *CancelTenantJobs) walk(w *wire.Coder) { w.Text(&c.Tenant, maxNameBytes, "tenant") }
+
+func (c *CancelTenantJobs) apply(t *change) *fault.Error {
+	before := t.tenants[c.Tenant]
+	for _, was := range t.LiveAggregations() {
+		if a := t.aggregations[was.ID]; was.Tenant == c.Tenant && a != nil && a.Live() {
+			t.endAggregation(*a, Cancelled)
+		}
+	}
+	for _, was := range t.liveRecords() {
+		if j := t.jobs[was.ID]; j != nil && j.Live() && j.Wanted(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
+			t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
+		}
+	}
+	t.result.Count, t.result.Partial = before-t.tenants[c.Tenant], t.tenants[c.Tenant] > 0
+	return nil
+}

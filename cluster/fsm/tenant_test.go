@@ -1,0 +1,179 @@
+package fsm
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/prover/container"
+)
+
+func TestTenantCommands(t *testing.T) {
+	before := func() *lab { return labOf(TenantsVersion - 1) }
+	limit := func(name string, jobs uint32) Command {
+		return &SetTenant{Name: name, TenantLimits: TenantLimits{Jobs: jobs}}
+	}
+	suspend := func() Command { return &SuspendTenant{Name: "a", Reason: "unpaid"} }
+	urgent := submit(0, "a", "k")
+	urgent.Priority = 1
+	run(t, []row{
+		{name: "limits before the upgrade is finalised", lab: before, when: limit("a", 1), want: fault.CodeNotFinalised},
+		{name: "a priority before the upgrade is finalised", lab: before, when: urgent, want: fault.CodeNotFinalised},
+		{name: "too much weight", when: &SetTenant{Name: "a", TenantLimits: TenantLimits{Weight: MaxWeight + 1}}, want: fault.CodeField},
+		{name: "own limit", given: []Command{limit("a", 1), submit(0, "a", "k")}, when: submit(1, "a", "l"), want: fault.CodeTenantQuota},
+		{name: "another tenant's limit", given: []Command{limit("b", 1), submit(0, "a", "k")}, when: submit(1, "a", "l")},
+		{name: "default limit", given: []Command{limit(DefaultTenant, 1), submit(0, "a", "k")}, when: submit(1, "a", "l"), want: fault.CodeTenantQuota},
+		{name: "own limit above the default", given: []Command{limit(DefaultTenant, 1), limit("a", 2), submit(0, "a", "k")}, when: submit(1, "a", "l")},
+		{name: "a lower limit keeps the jobs", given: []Command{submit(0, "a", "k"), submit(1, "a", "l")}, when: limit("a", 1), then: is(1, Accepted)},
+		{name: "suspended", given: []Command{suspend()}, when: submit(0, "a", "k"), want: fault.CodeSuspended},
+		{name: "suspended, with new limits", given: []Command{suspend(), limit("a", 0)}, when: submit(0, "a", "k"), want: fault.CodeSuspended},
+		{name: "suspended, but repeating", given: []Command{submit(0, "a", "k"), suspend()}, when: submit(0, "a", "k"), then: is(0, Accepted)},
+		{name: "resumed", given: []Command{suspend(), &SuspendTenant{Name: "a", Resume: true}}, when: submit(0, "a", "k")},
+		{name: "the default is no tenant", when: &SuspendTenant{Name: DefaultTenant}, want: fault.CodeField},
+	})
+}
+
+func TestCancellingATenantSparesTheOthers(t *testing.T) {
+	l, p := newLab(), plan("a", 3)
+	l.leaves(t, "a", 3)
+	l.accept(t, submit(0, "a", "own"), submit(1, "a", "shared"), submit(1, "b", "shared"), submit(2, "b", "other"), p.submit())
+	l.accept(t, l.node(p, 0))
+	if r := l.do(&CancelTenantJobs{Tenant: "a"}); r.Err != nil || r.Count != 3 || r.Partial {
+		t.Fatalf("result %+v", r)
+	}
+	l.wantAggregation(t, p, Cancelled)
+	l.wantJobs(t, Cancelled, job(0), p.job(0))
+	l.wantJobs(t, Accepted, job(1), job(2))
+}
+
+func TestRestoreKeepsASuspensionAndTheUsage(t *testing.T) {
+	backup, present := newLab(), newLab()
+	backup.accept(t, &SetTenant{Name: "b", TenantLimits: TenantLimits{Weight: 2}}, submit(0, "a", "k"), submit(0, "b", "k"))
+	present.accept(t, submit(0, "a", "k"), submit(1, "a", "l"), &SuspendTenant{Name: "a"})
+	if err := backup.s.Succeed(present.s); err != nil {
+		t.Fatal(err)
+	}
+	backup.sound(t)
+	used := backup.s.UsageTotals()
+	if !backup.s.Tenant("a").Suspended || backup.s.LimitsOf("b").Weight != 2 || used["a"].Jobs != 2 || used["b"].Jobs != 1 {
+		t.Errorf("settings %+v, usage %+v", backup.s.TenantSettings(), used)
+	}
+}
+
+func TestDeadlineEndsOnlyItsOwnSubscription(t *testing.T) {
+	l := newLab()
+	due := func(i int, tenant string, after time.Duration) Command {
+		c := submit(i, tenant, tenant+job(i).String())
+		c.DeadlineMS = l.nowMS + after.Milliseconds()
+		return c
+	}
+	l.accept(t, due(0, "a", time.Minute), due(1, "a", time.Minute), due(1, "b", time.Hour), due(2, "a", time.Minute), releaseOf(job(2)))
+	if l.s.DeadlinePassed(l.nowMS+59_000) || !l.s.DeadlinePassed(l.nowMS+60_000) {
+		t.Error("the first deadline is not after one minute")
+	}
+	l.pass(t, time.Minute)
+	l.sound(t)
+	for _, c := range []struct {
+		job    int
+		tenant string
+		state  JobState
+		code   fault.Code
+	}{{0, "a", Failed, fault.CodeDeadline}, {1, "a", Failed, fault.CodeDeadline}, {1, "b", Accepted, ""}, {2, "a", Released, ""}} {
+		if state, code, _ := l.s.jobs[job(c.job)].StateFor(c.tenant); state != c.state || code != c.code {
+			t.Errorf("%+v: got %s %s", c, state, code)
+		}
+	}
+	l.accept(t, submit(0, "a", "a"+job(0).String()))
+	if l.pass(t, time.Minute); l.s.DeadlinePassed(l.nowMS) {
+		t.Error("a deadline is left")
+	}
+	l.wantJobs(t, Accepted, job(0), job(1))
+}
+
+func TestDeadlineMovesBackWithTheClock(t *testing.T) {
+	l, c := newLab(), submit(0, "a", "k")
+	right := l.nowMS
+	l.pass(t, 48*time.Hour)
+	c.DeadlineMS = l.nowMS + 60_000
+	l.accept(t, c)
+	l.nowMS = right
+	l.accept(t, &Rewind{})
+	l.pass(t, time.Minute)
+	l.wantJobs(t, Failed, job(0))
+}
+
+func TestSpaceFollowsAJob(t *testing.T) {
+	l, c := newLab(), submit(0, "a", "k")
+	want := func(when string, space Space) {
+		t.Helper()
+		l.sound(t)
+		if got := l.s.SpaceOf("a", l.nowMS, time.Hour); got != space || l.s.SpaceOf("b", l.nowMS, time.Hour) != (Space{}) {
+			t.Errorf("%s: %+v, want %+v", when, got, space)
+		}
+	}
+	c.ProofBytesMax = 75_000
+	l.accept(t, c, submit(1, "a", "l"))
+	want("live", Space{Witnesses: 2000, Reserved: 75_000 + 1<<20})
+	l.accept(t, releaseOf(job(0)), cancel("a", "l"))
+	want("ended", Space{Witnesses: 2000, Proofs: 70_000})
+	l.accept(t, &DeleteJobs{Tenant: "a", Jobs: []JobID{job(1)}})
+	want("deleted", Space{Witnesses: 2000, Proofs: 70_000})
+	l.pass(t, 3*time.Minute)
+	want("after the voters have deleted the witness", Space{Witnesses: 1000, Proofs: 70_000})
+	l.pass(t, time.Hour)
+	want("after the witness has expired", Space{Proofs: 70_000})
+	l.pass(t, 24*time.Hour)
+	want("after the job has expired", Space{})
+	if got := new(Demand).ReservedBytes(VariantID{Family: RegisteredFamily}); got != container.MaxRegisteredBytes {
+		t.Errorf("%d bytes are reserved for a proof of unknown size", got)
+	}
+}
+
+func TestDeleteJobs(t *testing.T) {
+	remove := func(tenant string, jobs ...JobID) Command { return &DeleteJobs{Tenant: tenant, Jobs: jobs} }
+	l, p := newLab(), planFor("a", "h", JobID{}, 2)
+	l.leaves(t, "a", 0, 1, 2)
+	l.accept(t, submit(1, "b", "k"), submit(3, "a", "live"), p.submit())
+	l.refuse(t, remove("b", job(0)), fault.CodeNoJob, "has no job")
+	l.refuse(t, remove("a", job(0), job(3)), fault.CodeFinal, "has not ended")
+	l.refuse(t, remove("a", job(2)), fault.CodeFinal, "needs job")
+	l.accept(t, &FreezeFamily{Family: "pruning"})
+	l.refuse(t, remove("a", job(0)), fault.CodeFrozen, "pruning")
+	l.accept(t, &UnfreezeFamily{Family: "pruning"})
+	if r := l.do(remove("a", job(0), job(1), job(0))); r.Err != nil || r.Count != 2 {
+		t.Fatalf("result %+v", r)
+	}
+	l.sound(t)
+	l.wantJobs(t, 0, job(0))
+	if j := l.s.jobs[job(1)]; j.Known("a") || !j.Wanted("b") || len(l.s.Discarded()) != 1 {
+		t.Errorf("the shared job is %+v, and %+v are discarded", j, l.s.Discarded())
+	}
+}
+
+func TestUsageKeepsItsTotals(t *testing.T) {
+	l := newLab()
+	l.pass(t, 100*24*time.Hour)
+	l.leaves(t, "a", 0)
+	l.accept(t, submit(0, "a", "another key"), submit(0, "b", "k"))
+	l.pass(t, time.Hour)
+	for range 2 {
+		l.accept(t, &RecordUsage{Batch: 1, Times: []DeviceTime{{"a", 500}}})
+	}
+	day := l.nowMS - l.nowMS%dayMS
+	for _, c := range []struct {
+		after  time.Duration
+		starts []int64
+	}{{0, []int64{day, day + hourMS}}, {HourlyUsage + 24*time.Hour, []int64{day}}, {DailyUsage, []int64{0}}} {
+		l.pass(t, c.after)
+		l.sound(t)
+		var starts []int64
+		for _, u := range l.s.Usage("a") {
+			starts = append(starts, u.StartMS)
+		}
+		used := l.s.UsageTotals()
+		if !slices.Equal(starts, c.starts) || used["a"] != (Amounts{1, 1, 500, 1000, 70_000}) || used["b"] != (Amounts{1, 1, 0, 1000, 70_000}) {
+			t.Errorf("after %s: periods %d, totals %+v", c.after, starts, used)
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package fsm
+
+import (
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// deadlineReason is the verdict on a job whose deadline has passed.
+const deadlineReason = "the job's deadline passed before its proof was released"
+
+// Urgency is how soon a tenant wants a proof. It belongs to a subscription, because tenants can share a job.
+type Urgency struct {
+	DeadlineMS int64 // when the subscription ends without a proof; zero for never
+	Priority   int32 // among the tenant's jobs, higher first
+}
+
+func (u *Urgency) walk(w *wire.Coder) {
+	w.Millis(&u.DeadlineMS, "deadline")
+	priority := uint32(u.Priority)
+	if w.U32(&priority, "priority"); w.Reading() {
+		u.Priority = int32(priority)
+	}
+	if u.Priority < -MaxPriority || u.Priority > MaxPriority {
+		w.Fail("priority", "out of range")
+	}
+}
+
+// UrgencyFor returns the highest priority and the last deadline of a tenant's active subscriptions. If none
+// is active, it returns those of the tenant's latest subscription.
+func (j *Job) UrgencyFor(tenant string) Urgency {
+	if !j.Wanted(tenant) {
+		return j.latestOf(tenant).Urgency
+	}
+	u, endless := Urgency{Priority: -MaxPriority}, false
+	for _, s := range j.Subscriptions {
+		if s.Tenant == tenant && s.Interest == Active {
+			u.Priority, u.DeadlineMS = max(u.Priority, s.Priority), max(u.DeadlineMS, s.DeadlineMS)
+			endless = endless || s.DeadlineMS == 0
+		}
+	}
+	if endless {
+		u.DeadlineMS = 0
+	}
+	return u
+}
+
+// latestOf returns a tenant's latest subscription, or zero.
+func (j *Job) latestOf(tenant string) (latest Subscription) {
+	for _, s := range j.Subscriptions {
+		if s.Tenant == tenant && s.SinceMS >= latest.SinceMS {
+			latest = s
+		}
+	}
+	return latest
+}
+
+// StateFor returns the state, the code and the reason that a tenant sees. For a tenant whose subscriptions
+// have all ended, the job has ended in the same way, even if it goes on for another tenant.
+func (j *Job) StateFor(tenant string) (JobState, fault.Code, string) {
+	if j.Wanted(tenant) || !j.Known(tenant) {
+		return j.State, j.Code, j.Reason
+	}
+	switch why := j.latestOf(tenant).Interest; {
+	case why == WithdrawnByCancel:
+		return Cancelled, "", ""
+	case why == WithdrawnByDeadline:
+		return Failed, fault.CodeDeadline, deadlineReason
+	case j.State == Quarantined:
+		return j.State, j.Code, j.Reason
+	}
+	return Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
+}
+
+// firstDeadline returns the earliest deadline of a live job's active subscriptions, or zero.
+func (j *Job) firstDeadline() (ms int64) {
+	for _, s := range j.Subscriptions {
+		if j.Live() && s.Interest == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
+			ms = s.DeadlineMS
+		}
+	}
+	return ms
+}
+
+// DeadlinePassed reports whether an Expire at that time would end a subscription.
+func (s *State) DeadlinePassed(nowMS int64) bool {
+	for _, ms := range s.deadlines { // any order
+		if ms <= nowMS {
+			return true
+		}
+	}
+	return false
+}
+
+// expireDeadlines ends the subscriptions whose deadline has passed, for a bounded number of jobs.
+func (t *change) expireDeadlines() {
+	var due []*Job
+	for id, ms := range t.deadlines {
+		if ms <= t.nowMS {
+			due = append(due, t.jobs[id])
+		}
+	}
+	slices.SortFunc(due, compareJobs)
+	for _, was := range due[:min(len(due), maxForgotten)] {
+		if j := t.jobs[was.ID]; j != nil && j.Live() {
+			t.withdraw(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
+			t.result.Expired++
+		}
+	}
+}
+
+// jobDeadlines moves back the deadlines that were set while the clock was ahead.
+func (r rewinding) jobDeadlines() {
+	for _, j := range r.liveRecords() {
+		if j.firstDeadline() == 0 {
+			continue
+		}
+		next := *j
+		next.Subscriptions = slices.Clone(j.Subscriptions)
+		for i, s := range j.Subscriptions {
+			if s.SinceMS > r.toMS && s.DeadlineMS != 0 {
+				next.Subscriptions[i].DeadlineMS = r.deadline(s.DeadlineMS)
+			}
+		}
+		r.replace(j, &next)
+	}
+}
