@@ -1,9 +1,13 @@
 package scheduler
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
+
+// ErrOversized is for callers to wrap in the error of an Oversized verdict.
+var ErrOversized = errors.New("the job needs more memory than any device has")
 
 // Ask is a job that a client would like to submit.
 type Ask struct {
@@ -25,11 +29,13 @@ type Verdict struct {
 	Code        string
 	Reason      string
 	RetryAfter  time.Duration
+	// Oversized says that there are devices, but that the job needs more memory than any of them has.
+	Oversized bool
 }
 
 // Admit decides whether a job may be accepted: nothing of it is quarantined, some device
-// can hold it, counts are within bounds, and the work before it, at the measured rates,
-// leaves it a bearable wait. Refusing beyond that keeps the promise to those inside.
+// can hold it, counts are within bounds, and its tenant's work before it leaves it a bearable
+// wait. A job of a tenant's own circuit may wait for any time.
 func (s *Scheduler) Admit(now time.Time, a Ask) Verdict {
 	v := s.Consider(now, a)
 	if v.OK {
@@ -85,12 +91,15 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	fits, some := s.roomiest(a.MemoryBytes, a.Level)
 	expected := s.now.Before(s.joinUntil) || s.config.DeviceWait > 0
 	if !fits && (some || !expected) {
-		return Verdict{Code: CodeNoDevice, Reason: s.lack(a.MemoryBytes), RetryAfter: s.config.Lease}
+		return Verdict{Code: CodeNoDevice, Reason: s.lack(a.MemoryBytes), RetryAfter: s.config.Lease, Oversized: some && !s.Holds(a.MemoryBytes, 0)}
 	}
 	if v := s.counts(a.Tenant, a.Class); !v.OK {
 		return v
 	}
-	if wait := s.backlogFor(a.Tenant, a.Class); fits && wait > s.config.WaitMax {
+	if isRegistered(a.RateKey) {
+		return Verdict{OK: true}
+	}
+	if wait := s.predictWait(a); wait > s.config.WaitMax {
 		return Verdict{
 			Code: CodeOverload, Reason: fmt.Sprintf("the job would wait %s, but the limit is %s", brief(wait), s.config.WaitMax),
 			RetryAfter: retryAfter(wait - s.config.WaitMax),
@@ -110,13 +119,20 @@ func (s *Scheduler) lack(memory uint64) string {
 	return s.whyNoDevice()
 }
 
+// jobsPerFreePlace keeps the end of the queue for tenants with few jobs: a tenant must leave a free place for so many
+// of its own jobs.
+const jobsPerFreePlace = 10
+
 // counts refuses what would be one job too many.
 func (s *Scheduler) counts(tenant string, c Class) Verdict {
-	if limit, n := s.jobsLimit(c), s.unfinished(); n >= limit {
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, limit), RetryAfter: s.perJob(n)}
-	}
-	if limit, n := s.tenantLimit(tenant), s.unfinishedOf(tenant); n >= limit {
-		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", n, limit), RetryAfter: s.perJob(s.unfinished())}
+	n, own := s.unfinished(), s.unfinishedOf(tenant)
+	switch limit := s.limitsOf(tenant).Jobs; {
+	case n >= s.jobsLimit(c):
+		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, s.jobsLimit(c)), RetryAfter: s.perJob(n)}
+	case own >= limit:
+		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, limit), RetryAfter: s.perJob(n)}
+	case s.crowds(tenant, c):
+		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the last places are kept for tenants with fewer jobs", n), RetryAfter: s.perJob(n)}
 	}
 	return Verdict{OK: true}
 }
@@ -163,11 +179,14 @@ func (s *Scheduler) jobsLimit(c Class) int {
 	return s.config.JobsMax - s.config.JobsMax/10
 }
 
-func (s *Scheduler) tenantLimit(tenant string) int {
-	if n, ok := s.config.TenantJobs[tenant]; ok {
-		return n
+// crowds tells whether another job of the tenant would take one of the places that are kept for tenants with few jobs.
+// A consensus job is judged by the tenant's consensus jobs alone.
+func (s *Scheduler) crowds(tenant string, c Class) bool {
+	own := s.unfinishedOf(tenant)
+	if t := s.tenants[tenant]; t != nil && c == Consensus {
+		own = t.consensusJobs
 	}
-	return s.config.TenantJobsMax
+	return own >= jobsPerFreePlace*max(s.jobsLimit(Transaction)-s.unfinished(), 1)
 }
 
 func (s *Scheduler) unfinished() int { return len(s.jobs) + s.reservations.count() }

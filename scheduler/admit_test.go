@@ -59,8 +59,8 @@ func TestReservations(t *testing.T) {
 		c := DefaultConfig()
 		c.JobsMax = rapid.IntRange(1, 30).Draw(t, "jobs")
 		c.TenantJobsMax = rapid.IntRange(1, 20).Draw(t, "of a tenant")
-		c.TenantJobs = map[string]int{"large": 25}
 		s := New(c, 1, start)
+		s.Step(start, TenantsChanged{Own: map[string]TenantLimits{"large": {Jobs: 25}}})
 		now := start
 		var open []uint64
 		live := map[string][]JobID{}
@@ -95,8 +95,8 @@ func TestReservations(t *testing.T) {
 				t.Fatalf("%d unfinished of %d", got, c.JobsMax)
 			}
 			for _, name := range []string{"t", "u", "large"} {
-				if got := s.unfinishedOf(name); got > s.tenantLimit(name) {
-					t.Fatalf("tenant %s has %d of %d", name, got, s.tenantLimit(name))
+				if got := s.unfinishedOf(name); got > s.limitsOf(name).Jobs {
+					t.Fatalf("tenant %s has %d of %d", name, got, s.limitsOf(name).Jobs)
 				}
 			}
 		}
@@ -125,7 +125,7 @@ func TestBacklogByClass(t *testing.T) {
 		s.Step(start, JobAccepted{Job: jobNumber(i)})
 	}
 	for class, want := range []bool{true, true, true, false} {
-		v := s.Admit(start, Ask{Tenant: "u", RateKey: "k", Class: Class(class), Cells: 1000, Spec: named(fmt.Sprint(class))})
+		v := s.Admit(start, Ask{Tenant: jobNumber(0).Tenant, RateKey: "k", Class: Class(class), Cells: 1000, Spec: named(fmt.Sprint(class))})
 		if v.OK != want {
 			t.Errorf("%s: %+v", Class(class), v)
 		}

@@ -23,7 +23,5 @@ func (s *Scheduler) workAhead(e WorkAhead) {
 }
 
 func (s *Scheduler) accountAhead(e WorkAhead, add bool) {
-	rate := s.rates.index(e.RateKey)
-	s.account(e.Class, rate, e.Cells, add)
-	s.registered.account(e.RateKey, e.Tenant, workKey{e.Class, rate}, e.Cells, add)
+	s.account(e.Class, s.rates.index(e.RateKey), e.Cells, add)
 }

@@ -8,6 +8,7 @@ import (
 func TestWorkAheadOverloadsOnlyItsTenant(t *testing.T) {
 	s := New(DefaultConfig(), 1, start)
 	s.Step(start, joinOf("w", 1))
+	s.Step(start.Add(time.Second), JobAccepted{Job: jobNumber(0)}) // No device is idle.
 	ahead := WorkAhead{ID: [32]byte{1}, Tenant: "t", RateKey: "aggregate/join", Class: classCount - 1}
 	for _, ahead.Cells = range []uint64{1 << 36, 1, 1 << 37, 0} {
 		s.Step(start, ahead)
@@ -18,8 +19,9 @@ func TestWorkAheadOverloadsOnlyItsTenant(t *testing.T) {
 			}
 		}
 	}
-	if len(s.ahead)+len(s.registered.byTenant) != 0 || s.View().Backlog != 0 {
-		t.Errorf("left: %v, %v", s.ahead, s.registered.byTenant)
+	s.Step(start, JobFinished{ID: jobNumber(0).ID})
+	if len(s.ahead) != 0 || s.View().Backlog != 0 {
+		t.Errorf("left: %v", s.ahead)
 	}
 }
 

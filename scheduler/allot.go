@@ -44,7 +44,8 @@ type allotment struct {
 
 // ordinary tells whether the job goes where an allotment says.
 func (s *Scheduler) ordinary(j *job) bool {
-	return !j.alone && !j.attached() && j.wanted == 1 && len(j.avoided) == 0 && j.splits == 0 && (j.passed.IsZero() || s.arrived.Sub(j.passed) < passedFor)
+	return !j.alone && !j.attached() && j.wanted == 1 && len(j.avoided) == 0 && j.splits == 0 &&
+		j.Priority == 0 && j.owner.limits.Devices == 0 && (j.passed.IsZero() || s.arrived.Sub(j.passed) < passedFor)
 }
 
 // left is how many more such jobs the device is to have; nil if the allotment does not say.

@@ -57,10 +57,9 @@ type Config struct {
 
 	// JobsMax bounds all unfinished jobs; the last tenth is for consensus.
 	JobsMax int
-	// TenantJobsMax bounds a tenant's, unless TenantJobs names it.
+	// TenantJobsMax bounds a tenant's, unless it has a limit of its own.
 	TenantJobsMax int
-	TenantJobs    map[string]int
-	// WaitMax bounds the predicted wait of a job that is accepted.
+	// WaitMax bounds the predicted wait of a job that is accepted, unless it is of a tenant's own circuit.
 	WaitMax time.Duration
 	// ReservationTTL ends reservations that nobody used.
 	ReservationTTL time.Duration

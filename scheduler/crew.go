@@ -90,7 +90,7 @@ func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 	}
 	var crew []*device
 	for _, id := range j.crew {
-		if d := s.byID[id]; d != nil && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
+		if d := s.byID[id]; d != nil && len(crew) < j.owner.spareDevices() && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
 			crew = append(crew, d)
 		}
 	}
@@ -216,7 +216,7 @@ func (s *Scheduler) recall() {
 
 // displaces tells whether a job that waits is to have a helper's device.
 func (s *Scheduler) displaces(j *job, helper *lease) bool {
-	if j == helper.job && s.waiting() == 1 || !s.suits(helper.device, j) {
+	if j == helper.job && s.waiting() == 1 || !s.suits(helper.device, j) || !j.owner.mayUse(helper.device) {
 		return false
 	}
 	return j.Class < helper.job.Class || helper.remaining(s.now) > helper.predicted/2

@@ -33,6 +33,8 @@ type Job struct {
 	// OrderedAt replaces Accepted in the order of the queue, unless it is zero. The node of an
 	// aggregation has the age of that aggregation.
 	OrderedAt time.Time
+	// Priority orders the jobs of one tenant and class. The highest goes first.
+	Priority int32
 	// Revived counts how often the job was taken up again after its end.
 	Revived uint32
 }
@@ -95,6 +97,19 @@ type Event interface{ event() }
 type JobAccepted struct {
 	Job         Job
 	Reservation uint64
+}
+
+// JobChanged gives an accepted job another tenant or priority.
+type JobChanged struct {
+	ID       JobID
+	Tenant   string
+	Priority int32
+}
+
+// TenantsChanged replaces the settings of all tenants. Default applies to those that Own does not name.
+type TenantsChanged struct {
+	Default TenantLimits
+	Own     map[string]TenantLimits
 }
 
 // WorkAhead says how many cells of an admitted aggregation have not become jobs yet. They count as the
@@ -262,6 +277,8 @@ type Drain struct {
 type Tick struct{}
 
 func (JobAccepted) event()       {}
+func (JobChanged) event()        {}
+func (TenantsChanged) event()    {}
 func (WorkAhead) event()         {}
 func (CallerSeen) event()        {}
 func (JobCancelled) event()      {}

@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 )
@@ -16,9 +15,6 @@ const feedRateMin = 4 << 20
 // tenantFeedsMax is how many unfed leases a tenant may be granted. The feeds of one caller share its link, and
 // too many at once would all be ended as too slow.
 const tenantFeedsMax = 2
-
-// debtsMax bounds class.debts.
-const debtsMax = 1024
 
 func (l *lease) unfed() bool { return l.job.attached() && !l.fed && !l.over }
 
@@ -82,6 +78,7 @@ func (s *Scheduler) fed(l *lease) {
 	}
 	s.chargeFeed(l)
 	d := l.device
+	s.meter(d)
 	l.fed = true
 	s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
@@ -114,7 +111,7 @@ func (s *Scheduler) followFeeds(d *device, state DeviceState) {
 func (s *Scheduler) feedLimit(j *job) time.Duration {
 	limit := s.config.callerWait() + scale(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range s.classes {
-		if c.lanes.len() > 1 || c.lanes.len() == 1 && c.lanes.first().tenant != j.Tenant {
+		if c.lanes.len() > 1 || c.lanes.len() == 1 && c.lanes.first().tenant != j.owner {
 			return limit
 		}
 	}
@@ -152,17 +149,7 @@ func (s *Scheduler) stalled(l *lease, reason string) {
 // chargeFeed moves a tenant behind the others by the time that its lease was unfed. It is called just before
 // a lease is fed or ends, and does nothing for other leases.
 func (s *Scheduler) chargeFeed(l *lease) {
-	if !l.unfed() {
-		return
-	}
-	c, lane := s.classes[l.job.Class], s.lane(l.job)
-	if lane.start += s.now.Sub(l.granted); lane.heapAt >= 0 {
-		c.lanes.moved(lane)
-	}
-	if len(c.debts) >= debtsMax {
-		maps.DeleteFunc(c.debts, func(_ string, start time.Duration) bool { return start <= c.virtual })
-	}
-	if len(c.debts) < debtsMax {
-		c.debts[lane.tenant] = lane.start
+	if l.unfed() {
+		s.charge(l.job, s.now.Sub(l.granted))
 	}
 }

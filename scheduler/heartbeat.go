@@ -32,6 +32,7 @@ func (s *Scheduler) heartbeat(e Heartbeat) {
 // beat goes through the leases of one device: first what the worker has not, from the back
 // so that nothing seems to begin, then what it has.
 func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence {
+	s.meter(d)
 	for i := len(d.queue) - 1; i >= 0; i-- {
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
@@ -70,6 +71,7 @@ func (s *Scheduler) extend(l *lease) {
 
 // started corrects when a part began; it moves to the front of its device.
 func (s *Scheduler) started(l *lease, runningFor time.Duration) {
+	s.meter(l.device)
 	start := s.now.Add(-min(max(runningFor, 0), durationMax))
 	if !l.begun {
 		s.begun(l, start)

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -64,6 +65,13 @@ func checkAll(s *Scheduler) {
 	must(hedges == s.hedges, "%d hedges, counted %d", hedges, s.hedges)
 	for name, t := range s.tenants {
 		must(t.jobs == tenants[name], "tenant %s has %d jobs, counted %d", name, t.jobs, tenants[name])
+		held := map[*device]int{}
+		for _, l := range s.leases {
+			if !l.over && l.job.owner == t {
+				held[l.device]++
+			}
+		}
+		must(maps.Equal(held, t.devices), "tenant %s is on %d devices, counted %d", name, len(t.devices), len(held))
 		must(t.jobs+t.reserved > 0, "tenant %s is empty", name)
 	}
 	for _, r := range s.reservations.live {
@@ -94,7 +102,7 @@ func checkAll(s *Scheduler) {
 				must(in == l.count, "lane %s of class %d: %d jobs in flows of %d", t.name, c, in, l.count)
 			}
 		}
-		must(n == q.jobs.len() && len(q.aside) == 0, "class %d: %d jobs in lanes, %d in all", c, n, q.jobs.len())
+		must(n == q.jobs.len(), "class %d: %d jobs in lanes, %d in all", c, n, q.jobs.len())
 	}
 	checkDevices(s, must, leases)
 }

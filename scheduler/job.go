@@ -26,6 +26,7 @@ func (s JobState) String() string { return jobStateNames[s] }
 // job is an accepted job and all that its Part has gone through.
 type job struct {
 	Job
+	owner *tenant
 	key   int64 // place in the order of its class and of all: accepted, plus the class's handicap
 	rate  int   // index of RateKey
 	state JobState
@@ -34,6 +35,8 @@ type job struct {
 	flow    *flow
 	flowAt  int
 	classAt int
+	// promoted: it has been overtaken for so long that it goes before all priorities.
+	promoted bool
 
 	// wanted is how many devices are to prove it now: two after a rejection, and for a sample.
 	wanted int
@@ -181,7 +184,6 @@ func (s *Scheduler) setState(j *job, state JobState) {
 // accountJob adds the job to the unproved work, or takes it away.
 func (s *Scheduler) accountJob(j *job, add bool) {
 	s.account(j.Class, j.rate, j.Cells, add)
-	s.registered.account(j.RateKey, j.Tenant, workKey{j.Class, j.rate}, j.Cells, add)
 }
 
 func (s *Scheduler) accepted(e JobAccepted) {
@@ -213,11 +215,9 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		s.awaitCaller(j)
 	}
 	s.jobs[spec.ID], s.arrived = j, s.now
-	key := specKey{spec.Tenant, spec.Spec}
-	s.specs[key] = append(s.specs[key], j)
-	s.tenant(spec.Tenant).jobs++
+	s.own(j)
 	s.counters.Accepted++
-	if _, bad := s.quarantine.specs[key]; bad {
+	if _, bad := s.quarantine.specs[specKey{spec.Tenant, spec.Spec}]; bad {
 		s.fail(j, CodeQuarantined, "its spec is quarantined for this tenant")
 		return
 	}
@@ -252,13 +252,5 @@ func (s *Scheduler) removed(id JobID, reason string) {
 func (s *Scheduler) forget(j *job, reason string) {
 	s.end(j, reason)
 	delete(s.jobs, j.ID)
-	key := specKey{j.Tenant, j.Spec}
-	if left := slices.DeleteFunc(s.specs[key], func(x *job) bool { return x == j }); len(left) == 0 {
-		delete(s.specs, key)
-	} else {
-		s.specs[key] = left
-	}
-	t := s.tenants[j.Tenant]
-	t.jobs--
-	s.releaseTenant(t)
+	s.disown(j)
 }

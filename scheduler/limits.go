@@ -27,7 +27,7 @@ const (
 	reasonBytes = 256  // of what workers and voters say
 	waitsMax    = 512  // waits per class behind the quantiles
 	overdueMax  = 1024 // stranded jobs that one survey fails: each is a command of the log
-	visitedMax  = 64   // lanes and flows that one step tries to place in vain
+	visitedMax  = 64   // flows that one step tries to place in vain while no device is idle
 
 	wallSlack   = 2 * time.Second // between what a worker and we say that a part took
 	durationMax = 365 * 24 * time.Hour

@@ -48,7 +48,7 @@ func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, 
 	}
 	slices.SortStableFunc(idle[1:], func(a, b *device) int { return cmp.Compare(slowness(a, first, j), slowness(b, first, j)) })
 	bar := 1 - splitGain
-	for k := 2; k <= min(len(idle), j.Shards, s.config.SplitMax); k++ {
+	for k := 2; k <= min(len(idle), j.Shards, s.config.SplitMax, j.owner.spareDevices()); k++ {
 		busiest := float64((j.Shards+k-1)/k) / float64(j.Shards)
 		wire := (float64(wireBytes*float64(j.Cells)) + float64(j.InputBytes)) * float64(k-1) / s.config.SplitBandwidth
 		if t := (repeatedShare+(1-repeatedShare)*busiest)*slowness(idle[k-1], first, j) + wire/whole.Seconds(); t <= bar {

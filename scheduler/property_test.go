@@ -27,9 +27,12 @@ func TestChaos(t *testing.T) {
 			w.disturb(t)
 			w.run(time.Duration(rapid.IntRange(0, 5000).Draw(t, "pause"))*time.Millisecond, nil)
 		}
-		for range 3 { // evidence of earlier deeds may still take devices away
+		for fruitless := 0; fruitless < 3; { // evidence of earlier deeds may still take devices away
+			before := len(w.s.jobs)
 			w.heal()
-			w.run(4*time.Hour, w.allDone)
+			if w.run(4*time.Hour, w.allDone); len(w.s.jobs) >= before { // A device may be a thousand times slower by now.
+				fruitless++
+			}
 		}
 		for _, id := range w.names {
 			if j := w.jobs[id]; !j.done {

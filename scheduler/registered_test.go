@@ -7,19 +7,19 @@ func TestRegisteredWorkOverloadsOnlyItsTenant(t *testing.T) {
 	s.Step(start, joinOf("w", 1))
 	j := jobNumber(0)
 	j.Tenant, j.RateKey, j.Class, j.Cells = "t", "registered/f/h", classCount-1, 1<<36
-	s.Step(start, JobAccepted{Job: j})
+	s.Step(start.Add(s.config.HoldOff), JobAccepted{Job: j})
 	for _, key := range []string{"k", j.RateKey} {
 		for _, tenant := range []string{"t", "u"} {
 			v := s.Admit(start, Ask{Tenant: tenant, RateKey: key, Class: j.Class, Cells: 1})
-			if v.OK != (tenant == "u") || !v.OK && v.Code != CodeOverload {
+			if v.OK != (tenant == "u" || key == j.RateKey) || !v.OK && v.Code != CodeOverload {
 				t.Errorf("tenant %s, %s: %+v", tenant, key, v)
 			}
 			s.Release(v.Reservation)
 		}
 	}
 	s.Step(start, JobFinished{ID: j.ID})
-	if len(s.registered.byTenant) != 0 {
-		t.Errorf("left: %v", s.registered.byTenant)
+	if len(s.tenants) != 0 {
+		t.Errorf("left: %v", s.tenants)
 	}
 }
 

@@ -18,6 +18,9 @@ func (s *Scheduler) report(r Report) {
 		return
 	}
 	j, d := l.job, l.device
+	if l.unfed() { // The part may have run between two heartbeats.
+		s.deviceTime[j.Tenant] += s.believable(l, r.Wall)
+	}
 	s.free(l)
 	if r.Wrong { // a worker's word is enough against its own device
 		s.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))

@@ -15,7 +15,6 @@ type reservation struct {
 	id      uint64
 	tenant  string
 	class   Class
-	rateKey string
 	rate    int
 	cells   uint64
 	more    bool
@@ -31,14 +30,15 @@ func (r *reservations) count() int { return len(r.live) }
 func (r *reservations) add(s *Scheduler, a Ask) uint64 {
 	r.next++
 	x := &reservation{
-		id: r.next, tenant: a.Tenant, class: a.Class, rateKey: a.RateKey, rate: s.rates.index(a.RateKey), cells: a.Cells, more: a.More,
+		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, more: a.More,
 		expires: s.now.Add(s.config.ReservationTTL),
 	}
 	r.live[x.id] = x
 	r.order = append(r.order, x)
-	s.tenant(a.Tenant).reserved++
+	t := s.tenant(a.Tenant)
+	t.reserved++
+	t.coming[workKey{x.class, x.rate}] += x.cells
 	s.account(x.class, x.rate, x.cells, true)
-	s.registered.account(x.rateKey, x.tenant, workKey{x.class, x.rate}, x.cells, true)
 	return x.id
 }
 
@@ -50,9 +50,9 @@ func (r *reservations) release(s *Scheduler, id uint64) {
 	}
 	delete(r.live, id)
 	s.account(x.class, x.rate, x.cells, false)
-	s.registered.account(x.rateKey, x.tenant, workKey{x.class, x.rate}, x.cells, false)
 	t := s.tenants[x.tenant]
 	t.reserved--
+	t.coming[workKey{x.class, x.rate}] -= x.cells
 	s.releaseTenant(t)
 }
 

@@ -30,6 +30,13 @@ type Scheduler struct {
 	// specs finds jobs by what SpecQuarantined names.
 	specs map[specKey][]*job
 
+	settings TenantsChanged
+	weights  int   // of all tenants
+	virtual  turns // the greatest tags at which a turn was taken
+	// debts has the turns of tenants that were ahead when their last job ended.
+	debts      map[string]turns
+	deviceTime map[string]time.Duration // by tenant, since TakeDeviceTime
+
 	workers map[WorkerID]*worker
 	byID    map[DeviceID]*device
 	// devices is in the order of their IDs: whatever looks at all of them walks it.
@@ -40,10 +47,9 @@ type Scheduler struct {
 	// callers holds the attached jobs that have not ended, by when their callers are next checked.
 	callers heap[*job]
 
-	rates      rates
-	work       [classCount][]uint64 // cells not yet proved, by class and rate key
-	registered registeredWork
-	ahead      map[[32]byte]WorkAhead // also a part of work
+	rates rates
+	work  [classCount][]uint64   // cells not yet proved, by class and rate key
+	ahead map[[32]byte]WorkAhead // also a part of work
 	// queuedCells are those that wait for a device, by rate key.
 	queuedCells []uint64
 
@@ -76,6 +82,8 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		joinUntil:    now.Add(max(c.HoldOff, c.JoinGrace)),
 		jobs:         map[JobID]*job{},
 		tenants:      map[string]*tenant{},
+		debts:        map[string]turns{},
+		deviceTime:   map[string]time.Duration{},
 		specs:        map[specKey][]*job{},
 		workers:      map[WorkerID]*worker{},
 		byID:         map[DeviceID]*device{},
@@ -123,6 +131,10 @@ func (s *Scheduler) handle(e Event) {
 	switch e := e.(type) {
 	case JobAccepted:
 		s.accepted(e)
+	case JobChanged:
+		s.jobChanged(e)
+	case TenantsChanged:
+		s.tenantsChanged(e)
 	case WorkAhead:
 		s.workAhead(e)
 	case CallerSeen:

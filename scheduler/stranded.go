@@ -98,21 +98,8 @@ func (s *Scheduler) park(j *job, parked bool) {
 	}
 	s.parked += change
 	if j.Level&LevelAggregates != 0 {
-		s.tenants[j.Tenant].parkedNodes += change
+		j.owner.parkedNodes += change
 	}
-}
-
-// parkedAhead counts the cells of a tenant's future nodes while a node of the tenant is parked. They cannot run either.
-func (s *Scheduler) parkedAhead(tenant string, k workKey) (cells uint64) {
-	if t := s.tenants[tenant]; t == nil || t.parkedNodes == 0 {
-		return 0
-	}
-	for _, e := range s.ahead { // a sum: any order
-		if e.Tenant == tenant && (workKey{e.Class, s.rates.index(e.RateKey)}) == k {
-			cells += e.Cells
-		}
-	}
-	return cells
 }
 
 // viewParked adds the parked jobs to a view.

@@ -10,9 +10,17 @@ import "slices"
 // supports tells whether the device has every feature that the job needs.
 func (d *device) supports(j *job) bool { return j.Needs&^d.features == 0 }
 
-// suits tells whether the job may be granted to the device.
+// suits tells whether the job may be granted to the device. A device that is predicted to reach the longest time limit
+// does not suit either, if another device is predicted to finish.
 func (s *Scheduler) suits(d *device, j *job) bool {
-	return d.fits(j) && (d.supports(j) || !slices.ContainsFunc(s.devices, func(other *device) bool {
-		return other.supports(j) && other.standing() && other.fits(j) && !j.avoids(other)
-	}))
+	if !d.fits(j) {
+		return false
+	}
+	exists := func(better func(*device) bool) bool {
+		return slices.ContainsFunc(s.devices, func(e *device) bool { return better(e) && e.standing() && e.fits(j) && !j.avoids(e) })
+	}
+	if !d.supports(j) {
+		return !exists(func(e *device) bool { return e.supports(j) })
+	}
+	return !s.tooSlow(d, j) || !exists(func(e *device) bool { return e.supports(j) && s.trusted(e) && !s.tooSlow(e, j) })
 }

@@ -22,6 +22,12 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
 
+// tooSlow tells whether the job is predicted to need more than the longest time limit on the device.
+func (s *Scheduler) tooSlow(d *device, j *job) bool {
+	run := d.run(j)
+	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
+}
+
 // overran ends a part that its worker should have ended: it runs longer than its limit.
 func (s *Scheduler) overran(l *lease) {
 	s.cancel(l, "the job exceeded its time limit")

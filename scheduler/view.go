@@ -12,6 +12,7 @@ type View struct {
 	HeldOff bool // nothing is granted yet: workers announce what they have
 	Classes []ClassView
 	Devices []DeviceView
+	Tenants []TenantView // those with unfinished jobs, by name
 	// Queued, Leased, Assembled (awaiting receipts), Disputed and Ended (awaiting Raft)
 	// count the jobs.
 	Queued, Leased, Assembled, Disputed, Ended int
@@ -80,6 +81,7 @@ func (v DeviceView) Usable() bool {
 type JobView struct {
 	State    JobState
 	Tenant   string // whose quota it counts against
+	Priority int32
 	Devices  []DeviceID
 	Helpers  []DeviceID // beside its conductor
 	Attempts int        // leases granted
@@ -97,7 +99,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	if j == nil {
 		return JobView{}, false
 	}
-	v := JobView{State: j.state, Tenant: j.Tenant, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
+	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 		if l.unfed() {
@@ -117,7 +119,7 @@ func (s *Scheduler) View() View {
 	v := View{
 		Term: s.term, Now: s.now, HeldOff: s.now.Before(s.holdUntil),
 		Reserved: s.reservations.count(), Backlog: s.backlog(classCount - 1),
-		Decisions: s.decisions.newestFirst(), Counters: s.counters,
+		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.viewTenants(),
 	}
 	oldest := s.now
 	for _, j := range s.jobs { // sums and a minimum: any order

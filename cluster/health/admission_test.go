@@ -11,6 +11,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/scheduler"
 )
 
 // leaderStatus is the status of a cluster of three voters and one worker in which all is well.
@@ -141,6 +142,7 @@ func TestOnlyTheClustersRefusalsCount(t *testing.T) {
 	} {
 		m.Refused(fault.New(code, "x"), now)
 	}
+	m.Refused(fault.New(fault.CodeNoDevice, "%w", scheduler.ErrOversized), now)
 	m.Refused(context.Canceled, now)
 	m.Refused(nil, now)
 	if s := assess(&m, now, nil); s.Health != "healthy" || s.Queue.Refused != 0 {

@@ -10,6 +10,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/scheduler"
 )
 
 // Monitor is a node's memory from one assessment to the next: when each problem began, and which
@@ -110,10 +111,10 @@ func (m *Monitor) Refused(err error, now time.Time) bool {
 }
 
 // clustersFault reports whether an error means that the cluster refused a job that may be valid.
-// A tenant's mistakes, its quota and its own cancellations do not count, so no tenant can make
-// the cluster look unwell. Neither does a change of the leader, after which clients try again.
+// A tenant's mistakes, its quota, its oversized jobs and its own cancellations do not count, so no
+// tenant can make the cluster look unwell. Neither does a change of the leader, after which clients try again.
 func clustersFault(err error) bool {
-	if err == nil || errors.Is(err, context.Canceled) {
+	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, scheduler.ErrOversized) {
 		return false
 	}
 	switch e := fault.Of(err); e.Code {

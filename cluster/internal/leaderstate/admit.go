@@ -35,7 +35,11 @@ func refusal(v scheduler.Verdict) error {
 	if v.OK {
 		return nil
 	}
-	return fault.New(admissionCode(v.Code), "%s", v.Reason).After(v.RetryAfter)
+	err := fault.New(admissionCode(v.Code), "%s", v.Reason).After(v.RetryAfter)
+	if v.Oversized {
+		err.Err = scheduler.ErrOversized
+	}
+	return err
 }
 
 // Full refuses if any new job of a tenant and a class would be refused now for the number

@@ -34,6 +34,8 @@ const (
 	proposePause = 100 * time.Millisecond
 	// refusedPause is how long a release that was refused waits before it is proposed again.
 	refusedPause = time.Second
+	// usageEvery is how often device time is proposed.
+	usageEvery = 10 * time.Second
 	// tickMost is the longest time between two looks at the clock.
 	tickMost = time.Second
 )

@@ -33,6 +33,10 @@ func (t *Term) Proposed(p Propose, err error) {
 	default:
 		p.Pause = proposePause
 		t.do(p)
+		return
+	}
+	if _, ok := p.Command.(*fsm.RecordUsage); ok {
+		t.usage.open = false
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 func (t *Term) begin() {
 	t.readQuarantine()
 	t.readMembers()
+	t.readTenants()
 	t.frozen = t.readFrozen()
 	t.readJobs()
 	t.readAggregations()
@@ -41,6 +42,8 @@ func (t *Term) Changed(e fsm.Event) {
 			t.readJobs()
 			t.readAggregations()
 		}
+	case fsm.TenantsChanged:
+		t.readTenants()
 	case fsm.MembersChanged:
 		t.readMembers()
 	case fsm.VotersChanged:
@@ -108,6 +111,7 @@ func (t *Term) readJob(id fsm.JobID) {
 
 func (t *Term) accepted(j *fsm.Job) {
 	if t.known[j.ID] != 0 {
+		t.followSubscriptions(j)
 		return
 	}
 	t.known[j.ID] = j.AcceptIndex

@@ -60,6 +60,8 @@ type Term struct {
 	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
 	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
 
+	usage usageLog
+
 	reservations map[fsm.JobID]uint64
 	members      map[scheduler.WorkerID]fsm.NodeID
 	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
@@ -94,6 +96,7 @@ func (t *Term) Tick() {
 		t.wake = time.Time{} // the step names the next one
 	}
 	t.step(scheduler.Tick{})
+	t.recordUsage()
 }
 
 // Effects takes what is to be done, in order, and says when a Tick is due.

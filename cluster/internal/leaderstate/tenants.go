@@ -1,0 +1,65 @@
+package leaderstate
+
+import (
+	"slices"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// readTenants gives the scheduler the limits of all tenants.
+func (t *Term) readTenants() {
+	e := scheduler.TenantsChanged{Own: map[string]scheduler.TenantLimits{}}
+	t.cfg.State.View(func(s *fsm.State) {
+		limits := func(name string) scheduler.TenantLimits {
+			l := s.LimitsOf(name)
+			return scheduler.TenantLimits{Weight: int(l.Weight), Jobs: int(l.Jobs), Devices: int(l.Devices)}
+		}
+		e.Default = limits(fsm.DefaultTenant)
+		for _, tenant := range s.TenantSettings() {
+			e.Own[tenant.Name] = limits(tenant.Name)
+		}
+	})
+	t.step(e)
+}
+
+// followSubscriptions tells the scheduler if a job that it knows has another tenant or priority by now.
+func (t *Term) followSubscriptions(j *fsm.Job) {
+	tenant := tenantOf(j)
+	priority := j.UrgencyFor(tenant).Priority
+	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority) {
+		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority})
+	}
+}
+
+// usageLog is the state of the proposals of device time. Only one is open at a time, because the state machine
+// recognises a repeated batch only if no other batch came in between.
+type usageLog struct {
+	due     time.Time
+	batches uint64
+	open    bool
+	left    []fsm.DeviceTime // what did not fit into the last batch
+}
+
+// recordUsage proposes the tenants' device time when that is due. Time is dropped while the log's version has no usage.
+func (t *Term) recordUsage() {
+	u := &t.usage
+	if u.open || len(u.left) == 0 && t.cfg.Now().Before(u.due) {
+		return
+	}
+	if len(u.left) == 0 {
+		u.due = t.cfg.Now().Add(usageEvery)
+		for _, d := range t.scheduler.TakeDeviceTime() {
+			u.left = append(u.left, fsm.DeviceTime{Tenant: d.Tenant, MS: uint64(d.Time.Milliseconds())})
+		}
+	}
+	c := &fsm.RecordUsage{Times: slices.Clip(u.left[:min(len(u.left), fsm.MaxUsageTimes)])}
+	u.left = u.left[len(c.Times):]
+	t.cfg.State.View(func(s *fsm.State) { u.open = len(c.Times) > 0 && s.Allows(c) == nil })
+	if u.open {
+		u.batches++
+		c.Batch = t.number<<32 + u.batches
+		t.propose(c)
+	}
+}

@@ -1,0 +1,107 @@
+package scheduler
+
+import (
+	"cmp"
+	"math"
+	"time"
+)
+
+// The order of waiting jobs has three levels. Each class offers the tenant whose turn it is (turns.go). Of those offers,
+// the class with the oldest claim wins, unless that would take a tenant too far beyond its share. Within a tenant's
+// class, the highest priority goes first, and then the oldest job.
+
+// A tenant's oldest job goes first once overtakesMax jobs of higher priority have passed, over at least overtakenFor.
+const (
+	overtakesMax = 10
+	overtakenFor = 10 * time.Minute
+)
+
+// precedes orders the jobs of one lane.
+func (j *job) precedes(k *job) bool {
+	if a, b := j.rank(), k.rank(); a != b {
+		return a > b
+	}
+	return j.before(k)
+}
+
+func (j *job) rank() int64 {
+	if j.promoted {
+		return math.MaxInt64
+	}
+	return int64(j.Priority)
+}
+
+// overtake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
+func (s *Scheduler) overtake(j *job) {
+	l := j.owner.lanes[j.Class]
+	if j.Priority <= l.lowest {
+		return
+	}
+	if l.overtakes++; l.overtakes == 1 {
+		l.overtaken = s.now
+	}
+	if l.overtakes < overtakesMax || s.now.Sub(l.overtaken) < overtakenFor {
+		return
+	}
+	l.overtakes = 0
+	oldest := j
+	for _, f := range l.flows {
+		for _, k := range f.jobs.items {
+			if !k.promoted && k.before(oldest) {
+				oldest = k
+			}
+		}
+	}
+	oldest.promoted = true
+	oldest.flow.jobs.moved(oldest)
+}
+
+// claim is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
+// each class below consensus. Jobs of tenants' own circuits may be queued for days, and would then always win. Their age
+// therefore counts only from when another class went first.
+func (s *Scheduler) claim(c *class) int64 {
+	j := c.jobs.first()
+	if !j.registered() {
+		return j.key
+	}
+	return max(j.key, cmp.Or(c.passed, s.now).UnixNano()+int64(j.Class)*int64(s.config.AgeStep))
+}
+
+// served notes that a class has got a device before the others.
+func (s *Scheduler) served(first Class) {
+	for i, c := range s.classes {
+		if Class(i) == first || c.jobs.len() == 0 {
+			c.passed = time.Time{}
+		} else if c.passed.IsZero() {
+			c.passed = s.now
+		}
+	}
+}
+
+// yields tells whether class a lets the less urgent class b go first. Both must have a lane to offer.
+func (s *Scheduler) yields(a, b Class) bool {
+	x, y := s.classes[a], s.classes[b]
+	t, u := x.lanes.first().tenant, y.lanes.first().tenant
+	lead := s.config.AgeStep.Seconds() * float64(b-a) * float64(len(s.devices))
+	switch {
+	case a == Consensus && t != u && !s.urgent(t):
+		return true
+	case a != Consensus && math.Abs(t.tag-u.tag) > lead:
+		return t.tag > u.tag
+	}
+	if p, q := s.claim(x), s.claim(y); p != q {
+		return q < p
+	}
+	return y.jobs.first().before(x.jobs.first())
+}
+
+// nextLane is the lane to serve next among the classes up to last, or nil.
+func (s *Scheduler) nextLane(last Class) *lane {
+	var next *lane
+	for c := range last + 1 {
+		if lanes := &s.classes[c].lanes; lanes.len() > 0 && (next == nil || s.yields(next.class, c)) {
+			next = lanes.first()
+		}
+	}
+	return next
+}

@@ -1,0 +1,129 @@
+package scheduler
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The wait that admission predicts is the time until a suitable device is free for a new job, as far as the job's own
+// tenant has caused it. Other tenants count only by the turns that they get while the tenant's own queue is served, so
+// a tenant without a backlog is never refused.
+
+type workKey struct {
+	class Class
+	rate  int
+}
+
+// predictWait is zero if a suitable device is idle. Less urgent classes do not count.
+func (s *Scheduler) predictWait(a Ask) time.Duration {
+	t := s.tenants[a.Tenant]
+	if t == nil {
+		t = &tenant{name: a.Tenant, limits: s.limitsOf(a.Tenant)}
+	}
+	var suitable []*device
+	idle := 0
+	for _, d := range s.devices {
+		if d.standing() && d.holds(a.MemoryBytes, a.Level) {
+			suitable = append(suitable, d)
+			if s.usable(d) && t.mayUse(d) && d.unused() {
+				idle++
+			}
+		}
+	}
+	if idle > t.reserved || len(suitable) == 0 {
+		return 0
+	}
+	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memory, e.memory) }))
+	work := s.withOthers(t, a.Class, own)
+	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
+		work = max(work, scale(float64(own)*float64(len(suitable))/float64(limit)))
+	}
+	return s.fill(suitable, t, a.Class, work)
+}
+
+// unused tells whether the device has no live lease, and is not kept for a job.
+func (d *device) unused() bool {
+	return d.reserved == nil && len(d.incoming) == 0 && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over })
+}
+
+// queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
+// smallest suitable device are not in the new job's way there.
+func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total time.Duration) {
+	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
+	for _, l := range t.lanes[:c+1] {
+		if l == nil {
+			continue
+		}
+		for _, f := range l.flows {
+			if j := f.jobs.first(); smallest.fits(j) {
+				add(scale(float64(f.cells) / s.capacityFor(j) * 1e9))
+			}
+		}
+	}
+	for k, cells := range t.coming {
+		if k.class <= c {
+			add(s.drainTime(cells, k.rate))
+		}
+	}
+	for _, e := range s.ahead {
+		if e.Tenant == t.name && e.Class <= c && t.parkedNodes == 0 { // The later nodes cannot run while a node is parked.
+			add(s.drainTime(e.Cells, s.rates.index(e.RateKey)))
+		}
+	}
+	return total
+}
+
+// capacityFor is cells a second of the devices that take work and hold the job.
+func (s *Scheduler) capacityFor(j *job) (sum float64) {
+	for _, d := range s.devices {
+		if d.standing() && d.fits(j) {
+			sum += 1e9 / d.cellTime(j.rate)
+		}
+	}
+	return sum
+}
+
+// withOthers adds to a tenant's own queued work the turns that the other tenants get meanwhile.
+func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Duration {
+	if own == 0 {
+		return 0
+	}
+	total := own
+	for _, u := range s.tenants { // a sum: any order
+		var queued time.Duration
+		for _, l := range u.lanes[:c+1] {
+			if l == nil || u == t {
+				continue
+			}
+			for _, f := range l.flows {
+				queued = min(queued+s.drainTime(f.cells, f.rate), durationMax)
+			}
+		}
+		total = min(total+min(queued, scale(float64(own)*float64(u.limits.Weight)/float64(t.limits.Weight))), durationMax)
+	}
+	return total
+}
+
+// fill is when the devices have done some work, and one of them is free. The work is the time that they need together,
+// and each joins in when it has finished the tenant's own parts.
+func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Duration) time.Duration {
+	busy := make([]time.Duration, len(devices))
+	for i, d := range devices {
+		for _, l := range d.queue {
+			switch {
+			case l.over || l.job.owner != t || l.job.Class > c || l.helps:
+			case l.begun:
+				busy[i] += l.remaining(s.now)
+			default:
+				busy[i] += l.predict()
+			}
+		}
+	}
+	slices.Sort(busy)
+	sum, n := float64(work)*float64(len(busy)), 0
+	for n == 0 || n < len(busy) && float64(busy[n]) < sum/float64(n) {
+		sum, n = sum+float64(busy[n]), n+1
+	}
+	return scale(sum / float64(n))
+}
