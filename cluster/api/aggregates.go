@@ -22,6 +22,7 @@ type Aggregates interface {
 	ListHistories(context.Context, Caller, *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error)
 	GetHistory(context.Context, Caller, *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error)
 	RemoveHistory(context.Context, Caller, *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error)
+	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
 
 // aggregates serves AggregateService.
@@ -74,6 +75,12 @@ func (a aggregates) RemoveHistory(ctx context.Context, req *connect.Request[rppv
 	return answer(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
 		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.RemoveHistory)
+}
+
+func (a aggregates) RewindHistory(ctx context.Context, req *connect.Request[rppv1.RewindHistoryRequest]) (*connect.Response[rppv1.RewindHistoryResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
+		return first(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), ownTenant(ctx, &r.Tenant, true))
+	}, a.s.Aggregates.RewindHistory)
 }
 
 func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {

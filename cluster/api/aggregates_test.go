@@ -52,6 +52,10 @@ func (d aggregateDesk) RemoveHistory(ctx context.Context, c Caller, r *rppv1.Rem
 	return note(ctx, d.desk, c, r, &rppv1.RemoveHistoryResponse{})
 }
 
+func (d aggregateDesk) RewindHistory(ctx context.Context, c Caller, r *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.RewindHistoryResponse{})
+}
+
 func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 	w, n := solo(t)
 	ctx := t.Context()
@@ -85,6 +89,7 @@ func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 	denied(one.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{Tenant: "two"})))
 	denied(one.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: "two", Name: "main"})))
 	denied(one.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Tenant: "two", Name: "main"})))
+	denied(one.RewindHistory(ctx, connect.NewRequest(&rppv1.RewindHistoryRequest{Tenant: "two", Name: "main", To: digest(1)})))
 	if _, err := operator.Submit(ctx, connect.NewRequest(&rppv1.SubmitAggregationRequest{Inputs: inputs})); !fault.Is(err, fault.CodeField) {
 		t.Errorf("an operator who names no tenant: %v", err)
 	}

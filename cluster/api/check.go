@@ -76,7 +76,7 @@ func checkName(field, s string) error {
 	}
 	for _, r := range s {
 		if !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./+:", r) {
-			return badField(field, "%q is not a valid name", s)
+			return badField(field, "%q is not a valid name: use only the letters a-z and A-Z, digits, and the characters - _ . / + :", s)
 		}
 	}
 	return nil

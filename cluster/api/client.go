@@ -50,6 +50,7 @@ type Client struct {
 	Keys       rppv1connect.KeyServiceClient
 	Circuits   rppv1connect.CircuitServiceClient
 	Aggregates rppv1connect.AggregateServiceClient
+	Tenants    rppv1connect.TenantServiceClient
 	Incidents  rppv1connect.IncidentServiceClient
 	Control    rppv1connect.ControlServiceClient
 	Audit      rppv1connect.AuditServiceClient
@@ -84,6 +85,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
 	client.Circuits = rppv1connect.NewCircuitServiceClient(through, anywhere, options)
 	client.Aggregates = rppv1connect.NewAggregateServiceClient(through, anywhere, options)
+	client.Tenants = rppv1connect.NewTenantServiceClient(through, anywhere, options)
 	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
 	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
 	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)

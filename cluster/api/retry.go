@@ -76,7 +76,7 @@ func (c *Client) again(rt *route, e *fault.Error, err error) bool {
 		return rt.repeatable
 	case fault.CodeUnreachable:
 		return rt.repeatable || neverSent(err)
-	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeNoDevice:
+	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeStorageQuota, fault.CodeNoDevice:
 		return c.patient
 	}
 	return false

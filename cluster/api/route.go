@@ -129,6 +129,14 @@ var routes = actions(map[identity.Action]route{
 	identity.AggregateListHistories: short(leader, repeatable),
 	identity.AggregateGetHistory:    short(leader, repeatable),
 	identity.AggregateRemoveHistory: short(leader, once),
+	identity.AggregateRewindHistory: short(leader, once),
+
+	identity.TenantList:       short(leader, repeatable),
+	identity.TenantSet:        short(leader, repeatable),
+	identity.TenantSuspend:    short(leader, repeatable),
+	identity.TenantCancelJobs: long(leader, repeatable),
+	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, read: readTimeout},
+	identity.TenantUsage:      short(leader, repeatable),
 
 	identity.IncidentContain:    short(leader, repeatable),
 	identity.IncidentRecheck:    streaming(leader, smallBodyMax),
@@ -192,6 +200,7 @@ var contracts = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_cluster_proto,
 	rppv1.File_rpp_v1_circuits_proto,
 	rppv1.File_rpp_v1_aggregates_proto,
+	rppv1.File_rpp_v1_tenants_proto,
 	rppv1.File_rpp_v1_incidents_proto,
 	rppv1.File_rpp_v1_control_proto,
 	rppv1.File_rpp_v1_audit_proto,

@@ -59,6 +59,8 @@ type Config struct {
 	Circuits Circuits
 	// Aggregates may be nil if this server does not aggregate proofs.
 	Aggregates Aggregates
+	// Tenants may be nil if this server does not administer tenants.
+	Tenants Tenants
 	// Incidents may be nil: then nobody contains any here.
 	Incidents Incidents
 	// Control may be nil: then nobody approves anything here.
@@ -138,6 +140,9 @@ func New(c Config) (*Server, error) {
 	}
 	if c.Aggregates != nil {
 		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregates{s}, all))
+	}
+	if c.Tenants != nil {
+		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenants{s}, all))
 	}
 	if c.Incidents != nil {
 		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidents{s}, all))

@@ -211,9 +211,7 @@ func (c *RewindHistory) apply(t *change) *fault.Error {
 	heads := h.Heads()
 	at := slices.IndexFunc(heads, func(e Head) bool { return e.Job == c.To })
 	if at < 0 || t.stateOf(c.To) != Released {
-		err := fault.New(fault.CodeHistoryHead, "job %s is not an earlier head of history %q whose proof is still stored", c.To, c.Name)
-		err.Remedy = "list the heads with 'rpp-node validator histories get'"
-		return err
+		return fault.New(fault.CodeHistoryHead, "job %s is not an earlier head of history %q whose proof is still stored", c.To, c.Name)
 	}
 	to, dropped := heads[at], heads[at+1:]
 	h.Head, h.Last, h.UpdatedMS, h.Earlier = to.Job, to.Append, to.AtMS, heads[:at]

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Space is what a tenant occupies on each voter's disk, in bytes. A job that tenants share counts for each of them.
+// Space is what a tenant occupies on each voter's disk, in bytes. Tenants that share a job each have an equal part of it.
 type Space struct {
 	Witnesses uint64 // of live jobs, and of jobs that ended recently
 	Proofs    uint64
@@ -50,33 +50,37 @@ func (p *Statement) StoredBytes() uint64 {
 
 // countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1.
 func (s *State) countSpace(j *Job, sign int) {
-	signed := func(bytes uint64) uint64 { return uint64(sign) * bytes }
 	if j.Live() {
-		s.reserved += signed(j.ReservedBytes(j.VariantID))
+		s.reserved += uint64(sign) * j.ReservedBytes(j.VariantID)
 	}
-	for i, sub := range j.Subscriptions {
-		if slices.ContainsFunc(j.Subscriptions[:i], func(x Subscription) bool { return x.Tenant == sub.Tenant }) {
-			continue
+	var known []string
+	for _, sub := range j.Subscriptions {
+		if !slices.Contains(known, sub.Tenant) {
+			known = append(known, sub.Tenant)
 		}
-		u := s.space[sub.Tenant]
+	}
+	wanting := j.active()
+	part := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
+	for _, tenant := range known {
+		u := s.space[tenant]
 		if u == nil {
 			u = &jobSpace{ended: map[int64]uint64{}}
-			s.space[sub.Tenant] = u
+			s.space[tenant] = u
 		}
-		switch wanted := j.Wanted(sub.Tenant); {
+		switch wanted := slices.Contains(wanting, tenant); {
 		case j.Live() && wanted:
-			u.Witnesses += signed(j.StoredBytes())
-			u.Reserved += signed(j.ReservedBytes(j.VariantID))
+			u.Witnesses += part(j.StoredBytes(), wanting)
+			u.Reserved += part(j.ReservedBytes(j.VariantID), wanting)
 		case j.Release != nil && wanted:
-			u.Proofs += signed(j.Release.ProofBytes)
+			u.Proofs += part(j.Release.ProofBytes, wanting)
 		}
 		if minute := j.FinishedMS / minuteMS; !j.Live() {
-			if u.ended[minute] += signed(j.StoredBytes()); u.ended[minute] == 0 {
+			if u.ended[minute] += part(j.StoredBytes(), known); u.ended[minute] == 0 {
 				delete(u.ended, minute)
 			}
 		}
 		if u.jobs += sign; u.jobs == 0 {
-			delete(s.space, sub.Tenant)
+			delete(s.space, tenant)
 		}
 	}
 }
@@ -90,17 +94,21 @@ func (s *State) ReservedBytes() uint64 { return s.reserved }
 
 // SpaceOf returns what a tenant occupies at a time, on a voter that keeps witnesses for that long after their job's end.
 func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration) (total Space) {
+	keptAfterMS := nowMS - keepWitnesses.Milliseconds() - discardMS
 	if u := s.space[tenant]; u != nil {
 		total = u.Space
 		for minute, bytes := range u.ended { // a sum: any order
-			if minute*minuteMS+keepWitnesses.Milliseconds()+discardMS > nowMS {
+			if minute*minuteMS > keptAfterMS {
 				total.Witnesses += bytes
 			}
 		}
 	}
 	for _, d := range s.discarded {
-		if d.Tenant == tenant && d.AtMS+discardMS > nowMS && d.endedMS+keepWitnesses.Milliseconds()+discardMS > nowMS {
-			total.Witnesses += d.bytes
+		if d.tenant != tenant || d.AtMS+discardMS <= nowMS {
+			continue
+		}
+		if total.Proofs += d.proofBytes; d.endedMS > keptAfterMS {
+			total.Witnesses += d.witnessBytes
 		}
 	}
 	for key, c := range s.circuits {
@@ -111,21 +119,24 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 	return total
 }
 
-// Discarded is the witness of a job that was forgotten for its tenant's sake, before the retention period ended.
-// Voters delete such a witness at once, and it counts for the tenant until they have had time for that.
+// Discarded is a job that was forgotten for its tenant's sake, before the retention period ended. Voters delete
+// its witness and its proof at once, and both count for the tenant until the voters have had time for that.
 //
 // No rule of a command reads these records, and snapshots omit them. A voter that lacks a record deletes
-// the witness at the usual time.
+// the artifacts at the usual time.
 type Discarded struct {
-	Tenant  string
-	Witness Digest
-	AtMS    int64
-	bytes   uint64
-	endedMS int64
+	Witness, Proof Digest // zero if the voters have none
+	AtMS           int64
+
+	tenant                   string
+	witnessBytes, proofBytes uint64
+	endedMS                  int64
 }
 
-// Discarded lists the witnesses that were discarded in the last few minutes, oldest first.
-func (s *State) Discarded() []Discarded { return slices.Clone(s.discarded) }
+// Discarded lists the jobs that were discarded in the last few minutes, oldest first.
+func (s *State) Discarded() []Discarded {
+	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardMS <= s.nowMS })
+}
 
 // discard forgets a finished job of a tenant early.
 func (t *change) discard(j *Job, tenant string) {
@@ -133,9 +144,14 @@ func (t *change) discard(j *Job, tenant string) {
 	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= maxFinishedJobs) {
 		t.discarded = t.discarded[1:]
 	}
+	d := Discarded{AtMS: t.nowMS, tenant: tenant, endedMS: j.FinishedMS}
 	if j.HasWitness() {
-		t.discarded = append(t.discarded, Discarded{tenant, j.WitnessDigest, t.nowMS, j.WitnessBytes, j.FinishedMS})
+		d.Witness, d.witnessBytes = j.WitnessDigest, j.WitnessBytes
 	}
+	if j.Release != nil {
+		d.Proof, d.proofBytes = j.Release.ProofDigest, j.Release.ProofBytes
+	}
+	t.discarded = append(t.discarded, d)
 }
 
 // DeleteJobs removes a tenant from jobs that have ended for it, which frees its idempotency keys. A job that

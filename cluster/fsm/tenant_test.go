@@ -130,6 +130,16 @@ func TestSpaceFollowsAJob(t *testing.T) {
 	}
 }
 
+func TestTenantsDivideASharedJob(t *testing.T) {
+	l := newLab()
+	l.leaves(t, "a", 0)
+	l.accept(t, submit(0, "b", "k"), submit(0, "b", "l"))
+	l.sound(t)
+	if got := l.s.SpaceOf("b", l.nowMS, time.Hour); got != (Space{Witnesses: 500, Proofs: 35_000}) {
+		t.Errorf("space %+v", got)
+	}
+}
+
 func TestDeleteJobs(t *testing.T) {
 	remove := func(tenant string, jobs ...JobID) Command { return &DeleteJobs{Tenant: tenant, Jobs: jobs} }
 	l, p := newLab(), planFor("a", "h", JobID{}, 2)

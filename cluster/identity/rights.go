@@ -71,6 +71,17 @@ const (
 	AggregateListHistories Action = "/rpp.v1.AggregateService/ListHistories"
 	AggregateGetHistory    Action = "/rpp.v1.AggregateService/GetHistory"
 	AggregateRemoveHistory Action = "/rpp.v1.AggregateService/RemoveHistory"
+	AggregateRewindHistory Action = "/rpp.v1.AggregateService/RewindHistory"
+)
+
+// TenantService.
+const (
+	TenantList       Action = "/rpp.v1.TenantService/List"
+	TenantSet        Action = "/rpp.v1.TenantService/Set"
+	TenantSuspend    Action = "/rpp.v1.TenantService/Suspend"
+	TenantCancelJobs Action = "/rpp.v1.TenantService/CancelJobs"
+	TenantDeleteJobs Action = "/rpp.v1.TenantService/DeleteJobs"
+	TenantUsage      Action = "/rpp.v1.TenantService/Usage"
 )
 
 // IncidentService.
@@ -205,6 +216,14 @@ var rights = map[Action]map[Role]Scope{
 	AggregateListHistories: {Validator: OwnTenant, Operator: All, Auditor: All},
 	AggregateGetHistory:    {Validator: OwnTenant, Operator: All, Auditor: All},
 	AggregateRemoveHistory: {Validator: OwnTenant, Operator: All},
+	AggregateRewindHistory: {Validator: OwnTenant, Operator: All},
+
+	TenantList:       {Validator: OwnTenant, Operator: All, Auditor: All},
+	TenantSet:        {Operator: All},
+	TenantSuspend:    {Operator: All},
+	TenantCancelJobs: {Validator: OwnTenant, Operator: All},
+	TenantDeleteJobs: {Validator: OwnTenant, Operator: All},
+	TenantUsage:      {Validator: OwnTenant, Operator: All, Auditor: All},
 
 	IncidentContain:    {Operator: All},
 	IncidentRecheck:    {Operator: All},

@@ -31,7 +31,9 @@ func planTree(set *aggregate.Set, l *fsm.Layout, specs [][]byte) (*leaderstate.T
 	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
 		why := fault.Of(jobspec.AggregateError(bad.Err))
 		named := fault.New(why.Code, "%s: %s", l.NamePlace(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
-		named.Remedy = why.Remedy
+		if named.Remedy = why.Remedy; why.Code == fault.CodeLink && l.OntoHead {
+			named.Remedy += "; if the chain has replaced a block of the history, first run 'rpp-node validator histories rewind'"
+		}
 		return nil, named
 	} else if err != nil {
 		return nil, jobspec.AggregateError(err)

@@ -36,6 +36,7 @@ type Metrics struct {
 
 	assessment   assessment
 	aggregations aggregations
+	tenants      *tenants
 
 	certificates *prometheus.GaugeVec
 }
@@ -56,6 +57,7 @@ func New(o Options) *Metrics {
 	m.request = m.newRequest()
 	m.assessment = m.newAssessment(o.Causes)
 	m.aggregations = m.newAggregations()
+	m.tenants = m.newTenants()
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
 		"Expiry time of a certificate that this node needs, in Unix seconds. The label value issuer means the intermediate CA.", "certificate")
 	m.gauges("rpp_build_info", "Always 1. The labels identify the running build.", "version", "revision", "kernels").

@@ -84,6 +84,7 @@ func touch(m *Metrics) {
 	m.SetBodies(12)
 	m.SetAggregations("accepted", 2)
 	m.VerifiersDisagreed()
+	m.SetTenants([]TenantUse{{Name: "acme", Jobs: 1}})
 	m.SetNodeHealth(1)
 	m.SetClusterHealth(2, map[string]int{"no-device": 2})
 	m.SetFrozen("state", true)

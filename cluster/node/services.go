@@ -31,6 +31,7 @@ type services struct {
 	jobs       *jobs.Service
 	circuits   *circuits.Service
 	aggregates *jobs.Aggregations
+	tenants    *jobs.Tenants
 	fetches    *circuits.Fetches
 	incidents  *incidents.Service
 	backups    *backups.Service
@@ -98,6 +99,9 @@ func (n *Node) wireJobs() {
 	}
 	s.aggregates = &jobs.Aggregations{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs, Recorder: n.recorder,
+	}
+	s.tenants = &jobs.Tenants{
+		Self: n.self, Machine: n.machine, Leader: n.leader, Access: s.access, Commit: n.commit, Recorder: n.recorder, Allowance: n.replica.Allowance,
 	}
 	s.incidents = &incidents.Service{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry,

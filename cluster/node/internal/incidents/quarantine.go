@@ -89,6 +89,13 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	}
 	svc.Recorder.Record(caller, "quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
 	resp.Ended = uint32(ended() - before)
+	if w, ok := c.(*fsm.QuarantineWitness); ok {
+		svc.Machine.View(func(s *fsm.State) {
+			for _, h := range s.HistoriesWith(w.Witness) {
+				resp.Histories = append(resp.Histories, h.Tenant+"/"+h.Name)
+			}
+		})
+	}
 	return resp, nil
 }
 

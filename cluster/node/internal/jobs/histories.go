@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"encoding/hex"
+	"slices"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -47,6 +48,20 @@ func (svc *Aggregations) RemoveHistory(ctx context.Context, caller api.Caller, r
 	return &rppv1.RemoveHistoryResponse{History: history}, nil
 }
 
+// RewindHistory moves a history back to an earlier head.
+func (svc *Aggregations) RewindHistory(ctx context.Context, caller api.Caller, req *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
+	former, err := svc.findHistory(ctx, req.Tenant, req.Name)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := svc.Commit.Propose(ctx, caller, &fsm.RewindHistory{Tenant: req.Tenant, Name: req.Name, To: fsm.JobID(req.To)}); err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "history.rewind", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(req.To), "former", hex.EncodeToString(former.Head.GetId()))
+	history, err := svc.findHistory(ctx, req.Tenant, req.Name)
+	return &rppv1.RewindHistoryResponse{History: history}, err
+}
+
 func (svc *Aggregations) findHistory(ctx context.Context, tenant, name string) (*rppv1.AggregateHistory, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -56,7 +71,14 @@ func (svc *Aggregations) findHistory(ctx context.Context, tenant, name string) (
 	if svc.Machine.View(func(s *fsm.State) { h, found = s.History(tenant, name) }); !found {
 		return nil, fsm.NoHistory(tenant, name)
 	}
-	return svc.historyMessage(ctx, h), nil
+	m := svc.historyMessage(ctx, h)
+	svc.Machine.View(func(s *fsm.State) {
+		for _, e := range slices.Backward(h.Heads()) {
+			j, _ := s.Job(e.Job)
+			m.Heads = append(m.Heads, &rppv1.HistoryHead{Job: e.Job[:], Appends: h.Appends - uint64(len(m.Heads)), Leaves: leavesOf(j), AppendedMs: e.AtMS})
+		}
+	})
+	return m, nil
 }
 
 func (svc *Aggregations) historyMessage(ctx context.Context, h fsm.History) *rppv1.AggregateHistory {
@@ -65,11 +87,19 @@ func (svc *Aggregations) historyMessage(ctx context.Context, h fsm.History) *rpp
 	if svc.Machine.View(func(s *fsm.State) { head, _ = s.Job(h.Head) }); head == nil {
 		return m
 	}
-	m.Head = svc.Jobs.Message(ctx, head)
+	m.Head, m.Leaves = svc.Jobs.Message(ctx, head), leavesOf(head)
+	return m
+}
+
+// leavesOf returns the number of proofs that a head covers, or 0 if the job is nil or its record is unreadable.
+func leavesOf(head *fsm.Job) uint32 {
+	if head == nil {
+		return 0
+	}
 	if sp, err := spec.Decode(head.Spec); err == nil {
 		if record, err := aggregate.RecordOf(sp); err == nil {
-			m.Leaves = record.Count
+			return record.Count
 		}
 	}
-	return m
+	return 0
 }

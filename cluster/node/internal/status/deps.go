@@ -6,6 +6,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/worker"
 )
@@ -40,5 +41,6 @@ type Members interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Admit(bytes int64) error
+	Allowance(tenant string) replica.Allowance
 	DiskError(err error) error
 }

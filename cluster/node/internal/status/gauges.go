@@ -1,6 +1,8 @@
 package status
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -87,6 +89,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 			aggregations[a.State]++
 		}
 	})
+	m.SetTenants(cl.tenantUses())
 	m.SetQuarantined(quarantined[fsm.QuarantinedDevice], quarantined[fsm.QuarantinedNode])
 	for state, count := range aggregations {
 		m.SetAggregations(state.String(), count)
@@ -133,6 +136,32 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	for family, c := range byFamily {
 		m.SetCoverage(family, float64(c[0])/float64(max(c[1], 1)))
 	}
+}
+
+// tenantUses lists the figures of all tenants, those with the most device time first.
+func (cl *Cluster) tenantUses() (list []metrics.TenantUse) {
+	cl.Machine.View(func(s *fsm.State) {
+		totals := s.UsageTotals()
+		for _, name := range s.TenantNames() {
+			if _, used := totals[name]; !used {
+				totals[name] = fsm.Amounts{}
+			}
+		}
+		for name, u := range totals {
+			list = append(list, metrics.TenantUse{
+				Name: name, Jobs: u.Jobs, Proofs: u.Proofs, WitnessBytes: u.WitnessBytes, ProofBytes: u.ProofBytes,
+				DeviceTime: time.Duration(u.DeviceMS) * time.Millisecond, UnfinishedJobs: s.LiveJobsOf(name),
+			})
+		}
+	})
+	for i, u := range list {
+		a := cl.Replica.Allowance(u.Name)
+		list[i].StoredBytes, list[i].LimitBytes = a.Total(), a.LimitBytes
+	}
+	slices.SortFunc(list, func(a, b metrics.TenantUse) int {
+		return cmp.Or(cmp.Compare(b.DeviceTime, a.DeviceTime), cmp.Compare(a.Name, b.Name))
+	})
+	return list
 }
 
 // votersAlive returns the number of voters, and how many of them are alive according to gossip.

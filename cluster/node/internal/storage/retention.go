@@ -100,8 +100,9 @@ func (c *Retention) observe(r Round) {
 	futureMS := r.Now.Add(artifact.DefaultPin).UnixMilli()
 	sinceMS := r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli()
 	r.View(func(s *fsm.State) {
-		for _, d := range s.Discarded() { // A job below replaces this record, if it has the same witness.
-			c.uses[artifact.Digest(d.Witness)] = use{seenMS: d.AtMS, discarded: true}
+		for _, d := range s.Discarded() { // A job below replaces the record of an artifact that it shares.
+			gone := use{seenMS: d.AtMS, discarded: true}
+			c.uses[artifact.Digest(d.Witness)], c.uses[artifact.Digest(d.Proof)] = gone, gone
 		}
 		s.JobArtifacts(func(d fsm.Digest, endedMS int64) {
 			if endedMS == 0 { // the job is live

@@ -2,6 +2,7 @@ package view
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -10,18 +11,18 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Member finds a node by its name or its identifier.
+// Member finds a node or a user by its name or its ID. The first 16 digits of an ID suffice, as tables print them.
 func (vw *View) Member(name string) (*fsm.Member, error) {
 	var found *fsm.Member
 	vw.Machine.View(func(s *fsm.State) {
 		for _, m := range s.Members() {
-			if m.Name == name || m.ID.String() == name {
+			if m.Name == name || len(name) >= 16 && strings.HasPrefix(m.ID.String(), name) && found == nil {
 				found = m
 			}
 		}
 	})
 	if found == nil {
-		return nil, fault.New(fault.CodeNoMember, "no node has the name or ID %q", name)
+		return nil, fault.New(fault.CodeNoMember, "no node or user has the name or ID %q", name)
 	}
 	return found, nil
 }

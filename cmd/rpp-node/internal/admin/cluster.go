@@ -19,6 +19,8 @@ import (
 type ClusterCmd struct {
 	Status     clusterStatusCmd     `cmd:"" help:"Show the cluster's health, members, devices, job queue, scheduling decisions and keys."`
 	Members    clusterMembersCmd    `cmd:"" help:"List the nodes of the cluster, with their role and health."`
+	Users      clusterUsersCmd      `cmd:"" help:"List the validators, operators and auditors."`
+	Tenants    tenantsCmd           `cmd:"" help:"List, limit and suspend tenants, and report their usage."`
 	Token      tokenCmd             `cmd:"" help:"Create, list and revoke join tokens."`
 	Drain      clusterDrainCmd      `cmd:"" help:"Stop giving new work to a node."`
 	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently, and revoke its certificate."`

@@ -10,6 +10,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
@@ -26,7 +27,7 @@ func (c *quarantineAddCmd) Help() string {
 		"follows its UUID. A quarantined spec (the description of one job) is refused " +
 		"for one tenant. A quarantined witness is refused for every tenant: its jobs end, and new jobs are " +
 		"refused. Identify a witness by its digest, which 'validator proofs get' shows, or by the ID of a job that" +
-		" uses it.\n\nA quarantine lasts until you lift it, even after restarts and leader changes.\n\nExamples:\n" +
+		" uses it.\n\nA quarantine lasts until you lift it, even after restarts and leader changes. To shut out a tenant, use 'cluster tenants suspend'.\n\nExamples:\n" +
 		"  rpp-node cluster quarantine add witness 5f3a... --reason \"forged ballots\" --data a\n  rpp-node " +
 		"cluster quarantine add node worker-1 --reason \"wrong proofs\" --data a"
 }
@@ -45,6 +46,9 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 		}
 		if resp.Msg.Warning != "" {
 			fmt.Fprintf(e.Err, "warning: the entry was added, but it matches nothing yet: %s\n", resp.Msg.Warning)
+		}
+		if len(resp.Msg.Histories) > 0 {
+			_ = output.Line(e.Err, 0, "warning: these histories already cover a proof of the witness, and their tenants should rewind them: %s", strings.Join(resp.Msg.Histories, ", "))
 		}
 		if resolved := resp.Msg.Subject; resolved != "" && resolved != subject {
 			subject = resolved + map[string]string{"witness": " of job ", "device": " of device "}[c.Kind] + subject

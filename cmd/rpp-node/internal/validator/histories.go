@@ -1,6 +1,7 @@
 package validator
 
 import (
+	"bytes"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -20,8 +22,9 @@ import (
 // historiesCmd manages a tenant's histories. 'proofs aggregate --history' creates and extends them.
 type historiesCmd struct {
 	List   historiesListCmd   `cmd:"" help:"List the histories."`
-	Get    historiesGetCmd    `cmd:"" help:"Show the head of a history, and what it states."`
+	Get    historiesGetCmd    `cmd:"" help:"Show the head of a history, what it states, and the earlier heads."`
 	Fetch  historiesFetchCmd  `cmd:"" help:"Download the aggregate of a whole history."`
+	Rewind historiesRewindCmd `cmd:"" help:"Move a history back to an earlier head, for example after a reorganisation of the chain."`
 	Remove historiesRemoveCmd `cmd:"" help:"Remove a history."`
 }
 
@@ -92,7 +95,15 @@ func (c *historiesGetCmd) Run(e *cli.Env) error {
 			return err
 		}
 		fmt.Fprintln(e.Out, "statement")
-		return offline.PrintStatement(e.Out, offline.StatementOf(h.Head.Spec))
+		if err := offline.PrintStatement(e.Out, offline.StatementOf(h.Head.Spec)); err != nil || len(h.Heads) < 2 {
+			return err
+		}
+		fmt.Fprintln(e.Out)
+		t = output.NewTable(e.Out, "APPEND", "PROOFS", "APPENDED", "EARLIER HEAD")
+		for _, head := range h.Heads[1:] {
+			t.Row(head.Appends, head.Leaves, output.Timestamp(head.AppendedMs), idCell(head.Job))
+		}
+		return t.Flush()
 	})
 }
 
@@ -133,6 +144,45 @@ func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
 			return output.WriteJSON(e.Out, &aggregationResult{Aggregate: stated})
 		}
 		return r.printWritten(stated)
+	})
+}
+
+type historiesRewindCmd struct {
+	historyFlags
+	To string `required:"" help:"The head to return to, as 'histories get' lists it: all 64 hexadecimal digits, or at least the first 8." placeholder:"JOB"`
+}
+
+func (c *historiesRewindCmd) Help() string {
+	return "A history keeps its last 64 earlier heads. The later appends are forgotten, so their proofs can be appended again. The command " +
+		"is refused while an aggregation appends to the history.\n\nExample:\n  rpp-node validator histories rewind main --to 9f2c... --as me"
+}
+
+func (c *historiesRewindCmd) Run(e *cli.Env) error {
+	typed := []string{c.To}
+	if err := cleanIDs("--to", typed); err != nil {
+		return err
+	}
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		former, err := to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		if err != nil {
+			return err
+		}
+		heads := [][]byte{former.Msg.History.GetHead().GetId()}
+		for _, head := range former.Msg.History.GetHeads() {
+			if !bytes.Equal(head.Job, heads[0]) {
+				heads = append(heads, head.Job)
+			}
+		}
+		head, err := completeID("head", typed[0], heads, fault.CodeHistoryHead)
+		if err != nil {
+			return err
+		}
+		resp, err := to.Aggregates.RewindHistory(ctx, connect.NewRequest(&rppv1.RewindHistoryRequest{Tenant: c.Tenant, Name: c.Name, To: head}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "history %s has the head %x, and covers %d of its former %d proofs",
+			plaintext.Quote(c.Name), head, resp.Msg.History.GetLeaves(), former.Msg.History.GetLeaves())
 	})
 }
 

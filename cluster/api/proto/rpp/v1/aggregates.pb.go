@@ -495,7 +495,9 @@ type AggregateHistory struct {
 	// When the head last changed.
 	UpdatedMs int64 `protobuf:"varint,5,opt,name=updated_ms,json=updatedMs,proto3" json:"updated_ms,omitempty"`
 	// The unfinished aggregation that appends to the history, if there is one.
-	Appending     []byte `protobuf:"bytes,6,opt,name=appending,proto3" json:"appending,omitempty"`
+	Appending []byte `protobuf:"bytes,6,opt,name=appending,proto3" json:"appending,omitempty"`
+	// The head and up to 64 earlier heads, newest first. They do not expire. ListHistories leaves them out.
+	Heads         []*HistoryHead `protobuf:"bytes,7,rep,name=heads,proto3" json:"heads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -572,6 +574,83 @@ func (x *AggregateHistory) GetAppending() []byte {
 	return nil
 }
 
+func (x *AggregateHistory) GetHeads() []*HistoryHead {
+	if x != nil {
+		return x.Heads
+	}
+	return nil
+}
+
+// HistoryHead is a head that a history has or had.
+type HistoryHead struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// The number of appends up to this head, and the number of proofs that it covers.
+	Appends       uint64 `protobuf:"varint,2,opt,name=appends,proto3" json:"appends,omitempty"`
+	Leaves        uint32 `protobuf:"varint,3,opt,name=leaves,proto3" json:"leaves,omitempty"`
+	AppendedMs    int64  `protobuf:"varint,4,opt,name=appended_ms,json=appendedMs,proto3" json:"appended_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistoryHead) Reset() {
+	*x = HistoryHead{}
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistoryHead) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistoryHead) ProtoMessage() {}
+
+func (x *HistoryHead) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistoryHead.ProtoReflect.Descriptor instead.
+func (*HistoryHead) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *HistoryHead) GetJob() []byte {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
+func (x *HistoryHead) GetAppends() uint64 {
+	if x != nil {
+		return x.Appends
+	}
+	return 0
+}
+
+func (x *HistoryHead) GetLeaves() uint32 {
+	if x != nil {
+		return x.Leaves
+	}
+	return 0
+}
+
+func (x *HistoryHead) GetAppendedMs() int64 {
+	if x != nil {
+		return x.AppendedMs
+	}
+	return 0
+}
+
 type SubmitAggregationRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty means the caller's own tenant. Only operators may name another tenant.
@@ -589,7 +668,7 @@ type SubmitAggregationRequest struct {
 
 func (x *SubmitAggregationRequest) Reset() {
 	*x = SubmitAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -601,7 +680,7 @@ func (x *SubmitAggregationRequest) String() string {
 func (*SubmitAggregationRequest) ProtoMessage() {}
 
 func (x *SubmitAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[5]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -614,7 +693,7 @@ func (x *SubmitAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitAggregationRequest.ProtoReflect.Descriptor instead.
 func (*SubmitAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SubmitAggregationRequest) GetTenant() string {
@@ -656,7 +735,7 @@ type SubmitAggregationResponse struct {
 
 func (x *SubmitAggregationResponse) Reset() {
 	*x = SubmitAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -668,7 +747,7 @@ func (x *SubmitAggregationResponse) String() string {
 func (*SubmitAggregationResponse) ProtoMessage() {}
 
 func (x *SubmitAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[6]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -681,7 +760,7 @@ func (x *SubmitAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitAggregationResponse.ProtoReflect.Descriptor instead.
 func (*SubmitAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SubmitAggregationResponse) GetAggregation() *Aggregation {
@@ -713,7 +792,7 @@ type GetAggregationRequest struct {
 
 func (x *GetAggregationRequest) Reset() {
 	*x = GetAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -725,7 +804,7 @@ func (x *GetAggregationRequest) String() string {
 func (*GetAggregationRequest) ProtoMessage() {}
 
 func (x *GetAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[7]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -738,7 +817,7 @@ func (x *GetAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAggregationRequest.ProtoReflect.Descriptor instead.
 func (*GetAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GetAggregationRequest) GetId() []byte {
@@ -780,7 +859,7 @@ type GetAggregationResponse struct {
 
 func (x *GetAggregationResponse) Reset() {
 	*x = GetAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +871,7 @@ func (x *GetAggregationResponse) String() string {
 func (*GetAggregationResponse) ProtoMessage() {}
 
 func (x *GetAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[8]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -805,7 +884,7 @@ func (x *GetAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAggregationResponse.ProtoReflect.Descriptor instead.
 func (*GetAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *GetAggregationResponse) GetAggregation() *Aggregation {
@@ -838,7 +917,7 @@ type ListAggregationsRequest struct {
 
 func (x *ListAggregationsRequest) Reset() {
 	*x = ListAggregationsRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +929,7 @@ func (x *ListAggregationsRequest) String() string {
 func (*ListAggregationsRequest) ProtoMessage() {}
 
 func (x *ListAggregationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[9]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -863,7 +942,7 @@ func (x *ListAggregationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAggregationsRequest.ProtoReflect.Descriptor instead.
 func (*ListAggregationsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ListAggregationsRequest) GetTenant() string {
@@ -906,7 +985,7 @@ type ListAggregationsResponse struct {
 
 func (x *ListAggregationsResponse) Reset() {
 	*x = ListAggregationsResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -918,7 +997,7 @@ func (x *ListAggregationsResponse) String() string {
 func (*ListAggregationsResponse) ProtoMessage() {}
 
 func (x *ListAggregationsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[10]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -931,7 +1010,7 @@ func (x *ListAggregationsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAggregationsResponse.ProtoReflect.Descriptor instead.
 func (*ListAggregationsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ListAggregationsResponse) GetAggregations() []*Aggregation {
@@ -959,7 +1038,7 @@ type CancelAggregationRequest struct {
 
 func (x *CancelAggregationRequest) Reset() {
 	*x = CancelAggregationRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -971,7 +1050,7 @@ func (x *CancelAggregationRequest) String() string {
 func (*CancelAggregationRequest) ProtoMessage() {}
 
 func (x *CancelAggregationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[11]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -984,7 +1063,7 @@ func (x *CancelAggregationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelAggregationRequest.ProtoReflect.Descriptor instead.
 func (*CancelAggregationRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CancelAggregationRequest) GetId() []byte {
@@ -1010,7 +1089,7 @@ type CancelAggregationResponse struct {
 
 func (x *CancelAggregationResponse) Reset() {
 	*x = CancelAggregationResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1022,7 +1101,7 @@ func (x *CancelAggregationResponse) String() string {
 func (*CancelAggregationResponse) ProtoMessage() {}
 
 func (x *CancelAggregationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[12]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1035,7 +1114,7 @@ func (x *CancelAggregationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelAggregationResponse.ProtoReflect.Descriptor instead.
 func (*CancelAggregationResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CancelAggregationResponse) GetAggregation() *Aggregation {
@@ -1057,7 +1136,7 @@ type ImportAggregateRequest struct {
 
 func (x *ImportAggregateRequest) Reset() {
 	*x = ImportAggregateRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1069,7 +1148,7 @@ func (x *ImportAggregateRequest) String() string {
 func (*ImportAggregateRequest) ProtoMessage() {}
 
 func (x *ImportAggregateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[13]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1082,7 +1161,7 @@ func (x *ImportAggregateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportAggregateRequest.ProtoReflect.Descriptor instead.
 func (*ImportAggregateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ImportAggregateRequest) GetTenant() string {
@@ -1110,7 +1189,7 @@ type ImportAggregateResponse struct {
 
 func (x *ImportAggregateResponse) Reset() {
 	*x = ImportAggregateResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1122,7 +1201,7 @@ func (x *ImportAggregateResponse) String() string {
 func (*ImportAggregateResponse) ProtoMessage() {}
 
 func (x *ImportAggregateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[14]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1214,7 @@ func (x *ImportAggregateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportAggregateResponse.ProtoReflect.Descriptor instead.
 func (*ImportAggregateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ImportAggregateResponse) GetJob() *Job {
@@ -1162,7 +1241,7 @@ type ListHistoriesRequest struct {
 
 func (x *ListHistoriesRequest) Reset() {
 	*x = ListHistoriesRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1174,7 +1253,7 @@ func (x *ListHistoriesRequest) String() string {
 func (*ListHistoriesRequest) ProtoMessage() {}
 
 func (x *ListHistoriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[15]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1187,7 +1266,7 @@ func (x *ListHistoriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoriesRequest.ProtoReflect.Descriptor instead.
 func (*ListHistoriesRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListHistoriesRequest) GetTenant() string {
@@ -1207,7 +1286,7 @@ type ListHistoriesResponse struct {
 
 func (x *ListHistoriesResponse) Reset() {
 	*x = ListHistoriesResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1298,7 @@ func (x *ListHistoriesResponse) String() string {
 func (*ListHistoriesResponse) ProtoMessage() {}
 
 func (x *ListHistoriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[16]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1311,7 @@ func (x *ListHistoriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoriesResponse.ProtoReflect.Descriptor instead.
 func (*ListHistoriesResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListHistoriesResponse) GetHistories() []*AggregateHistory {
@@ -1253,7 +1332,7 @@ type GetHistoryRequest struct {
 
 func (x *GetHistoryRequest) Reset() {
 	*x = GetHistoryRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1265,7 +1344,7 @@ func (x *GetHistoryRequest) String() string {
 func (*GetHistoryRequest) ProtoMessage() {}
 
 func (x *GetHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[17]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1278,7 +1357,7 @@ func (x *GetHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetHistoryRequest.ProtoReflect.Descriptor instead.
 func (*GetHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GetHistoryRequest) GetTenant() string {
@@ -1304,7 +1383,7 @@ type GetHistoryResponse struct {
 
 func (x *GetHistoryResponse) Reset() {
 	*x = GetHistoryResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1316,7 +1395,7 @@ func (x *GetHistoryResponse) String() string {
 func (*GetHistoryResponse) ProtoMessage() {}
 
 func (x *GetHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[18]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1329,7 +1408,7 @@ func (x *GetHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetHistoryResponse.ProtoReflect.Descriptor instead.
 func (*GetHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GetHistoryResponse) GetHistory() *AggregateHistory {
@@ -1350,7 +1429,7 @@ type RemoveHistoryRequest struct {
 
 func (x *RemoveHistoryRequest) Reset() {
 	*x = RemoveHistoryRequest{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1362,7 +1441,7 @@ func (x *RemoveHistoryRequest) String() string {
 func (*RemoveHistoryRequest) ProtoMessage() {}
 
 func (x *RemoveHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[19]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1375,7 +1454,7 @@ func (x *RemoveHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveHistoryRequest.ProtoReflect.Descriptor instead.
 func (*RemoveHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RemoveHistoryRequest) GetTenant() string {
@@ -1402,7 +1481,7 @@ type RemoveHistoryResponse struct {
 
 func (x *RemoveHistoryResponse) Reset() {
 	*x = RemoveHistoryResponse{}
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1414,7 +1493,7 @@ func (x *RemoveHistoryResponse) String() string {
 func (*RemoveHistoryResponse) ProtoMessage() {}
 
 func (x *RemoveHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_aggregates_proto_msgTypes[20]
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1427,10 +1506,116 @@ func (x *RemoveHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveHistoryResponse.ProtoReflect.Descriptor instead.
 func (*RemoveHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RemoveHistoryResponse) GetHistory() *AggregateHistory {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+type RewindHistoryRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty means the caller's own tenant.
+	Tenant string `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	Name   string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The job of one of the history's heads.
+	To            []byte `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RewindHistoryRequest) Reset() {
+	*x = RewindHistoryRequest{}
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RewindHistoryRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RewindHistoryRequest) ProtoMessage() {}
+
+func (x *RewindHistoryRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RewindHistoryRequest.ProtoReflect.Descriptor instead.
+func (*RewindHistoryRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *RewindHistoryRequest) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
+func (x *RewindHistoryRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *RewindHistoryRequest) GetTo() []byte {
+	if x != nil {
+		return x.To
+	}
+	return nil
+}
+
+type RewindHistoryResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	History       *AggregateHistory      `protobuf:"bytes,1,opt,name=history,proto3" json:"history,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RewindHistoryResponse) Reset() {
+	*x = RewindHistoryResponse{}
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RewindHistoryResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RewindHistoryResponse) ProtoMessage() {}
+
+func (x *RewindHistoryResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_aggregates_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RewindHistoryResponse.ProtoReflect.Descriptor instead.
+func (*RewindHistoryResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_aggregates_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *RewindHistoryResponse) GetHistory() *AggregateHistory {
 	if x != nil {
 		return x.History
 	}
@@ -1488,7 +1673,7 @@ const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\x06family\x18\n" +
 	" \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\v \x01(\tR\avariant\x12\x12\n" +
-	"\x04spec\x18\f \x01(\fR\x04spec\"\xb4\x01\n" +
+	"\x04spec\x18\f \x01(\fR\x04spec\"\xdf\x01\n" +
 	"\x10AggregateHistory\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1f\n" +
@@ -1496,7 +1681,14 @@ const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\x06leaves\x18\x04 \x01(\rR\x06leaves\x12\x1d\n" +
 	"\n" +
 	"updated_ms\x18\x05 \x01(\x03R\tupdatedMs\x12\x1c\n" +
-	"\tappending\x18\x06 \x01(\fR\tappending\"\x92\x01\n" +
+	"\tappending\x18\x06 \x01(\fR\tappending\x12)\n" +
+	"\x05heads\x18\a \x03(\v2\x13.rpp.v1.HistoryHeadR\x05heads\"r\n" +
+	"\vHistoryHead\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\fR\x03job\x12\x18\n" +
+	"\aappends\x18\x02 \x01(\x04R\aappends\x12\x16\n" +
+	"\x06leaves\x18\x03 \x01(\rR\x06leaves\x12\x1f\n" +
+	"\vappended_ms\x18\x04 \x01(\x03R\n" +
+	"appendedMs\"\x92\x01\n" +
 	"\x18SubmitAggregationRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x120\n" +
 	"\x06inputs\x18\x02 \x03(\v2\x18.rpp.v1.AggregationInputR\x06inputs\x12\x12\n" +
@@ -1545,7 +1737,13 @@ const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"K\n" +
 	"\x15RemoveHistoryResponse\x122\n" +
-	"\ahistory\x18\x01 \x01(\v2\x18.rpp.v1.AggregateHistoryR\ahistory2\x81\x05\n" +
+	"\ahistory\x18\x01 \x01(\v2\x18.rpp.v1.AggregateHistoryR\ahistory\"R\n" +
+	"\x14RewindHistoryRequest\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x0e\n" +
+	"\x02to\x18\x03 \x01(\fR\x02to\"K\n" +
+	"\x15RewindHistoryResponse\x122\n" +
+	"\ahistory\x18\x01 \x01(\v2\x18.rpp.v1.AggregateHistoryR\ahistory2\xcf\x05\n" +
 	"\x10AggregateService\x12M\n" +
 	"\x06Submit\x12 .rpp.v1.SubmitAggregationRequest\x1a!.rpp.v1.SubmitAggregationResponse\x12I\n" +
 	"\x03Get\x12\x1d.rpp.v1.GetAggregationRequest\x1a\x1e.rpp.v1.GetAggregationResponse\"\x03\x90\x02\x01\x12N\n" +
@@ -1555,7 +1753,8 @@ const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\rListHistories\x12\x1c.rpp.v1.ListHistoriesRequest\x1a\x1d.rpp.v1.ListHistoriesResponse\"\x03\x90\x02\x01\x12H\n" +
 	"\n" +
 	"GetHistory\x12\x19.rpp.v1.GetHistoryRequest\x1a\x1a.rpp.v1.GetHistoryResponse\"\x03\x90\x02\x01\x12L\n" +
-	"\rRemoveHistory\x12\x1c.rpp.v1.RemoveHistoryRequest\x1a\x1d.rpp.v1.RemoveHistoryResponseB)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
+	"\rRemoveHistory\x12\x1c.rpp.v1.RemoveHistoryRequest\x1a\x1d.rpp.v1.RemoveHistoryResponse\x12L\n" +
+	"\rRewindHistory\x12\x1c.rpp.v1.RewindHistoryRequest\x1a\x1d.rpp.v1.RewindHistoryResponseB)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
 
 var (
 	file_rpp_v1_aggregates_proto_rawDescOnce sync.Once
@@ -1569,69 +1768,76 @@ func file_rpp_v1_aggregates_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_aggregates_proto_rawDescData
 }
 
-var file_rpp_v1_aggregates_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_rpp_v1_aggregates_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_rpp_v1_aggregates_proto_goTypes = []any{
 	(*AggregationInput)(nil),          // 0: rpp.v1.AggregationInput
 	(*ExpectedHead)(nil),              // 1: rpp.v1.ExpectedHead
 	(*Aggregation)(nil),               // 2: rpp.v1.Aggregation
 	(*TreeEntry)(nil),                 // 3: rpp.v1.TreeEntry
 	(*AggregateHistory)(nil),          // 4: rpp.v1.AggregateHistory
-	(*SubmitAggregationRequest)(nil),  // 5: rpp.v1.SubmitAggregationRequest
-	(*SubmitAggregationResponse)(nil), // 6: rpp.v1.SubmitAggregationResponse
-	(*GetAggregationRequest)(nil),     // 7: rpp.v1.GetAggregationRequest
-	(*GetAggregationResponse)(nil),    // 8: rpp.v1.GetAggregationResponse
-	(*ListAggregationsRequest)(nil),   // 9: rpp.v1.ListAggregationsRequest
-	(*ListAggregationsResponse)(nil),  // 10: rpp.v1.ListAggregationsResponse
-	(*CancelAggregationRequest)(nil),  // 11: rpp.v1.CancelAggregationRequest
-	(*CancelAggregationResponse)(nil), // 12: rpp.v1.CancelAggregationResponse
-	(*ImportAggregateRequest)(nil),    // 13: rpp.v1.ImportAggregateRequest
-	(*ImportAggregateResponse)(nil),   // 14: rpp.v1.ImportAggregateResponse
-	(*ListHistoriesRequest)(nil),      // 15: rpp.v1.ListHistoriesRequest
-	(*ListHistoriesResponse)(nil),     // 16: rpp.v1.ListHistoriesResponse
-	(*GetHistoryRequest)(nil),         // 17: rpp.v1.GetHistoryRequest
-	(*GetHistoryResponse)(nil),        // 18: rpp.v1.GetHistoryResponse
-	(*RemoveHistoryRequest)(nil),      // 19: rpp.v1.RemoveHistoryRequest
-	(*RemoveHistoryResponse)(nil),     // 20: rpp.v1.RemoveHistoryResponse
-	(JobState)(0),                     // 21: rpp.v1.JobState
-	(*Job)(nil),                       // 22: rpp.v1.Job
+	(*HistoryHead)(nil),               // 5: rpp.v1.HistoryHead
+	(*SubmitAggregationRequest)(nil),  // 6: rpp.v1.SubmitAggregationRequest
+	(*SubmitAggregationResponse)(nil), // 7: rpp.v1.SubmitAggregationResponse
+	(*GetAggregationRequest)(nil),     // 8: rpp.v1.GetAggregationRequest
+	(*GetAggregationResponse)(nil),    // 9: rpp.v1.GetAggregationResponse
+	(*ListAggregationsRequest)(nil),   // 10: rpp.v1.ListAggregationsRequest
+	(*ListAggregationsResponse)(nil),  // 11: rpp.v1.ListAggregationsResponse
+	(*CancelAggregationRequest)(nil),  // 12: rpp.v1.CancelAggregationRequest
+	(*CancelAggregationResponse)(nil), // 13: rpp.v1.CancelAggregationResponse
+	(*ImportAggregateRequest)(nil),    // 14: rpp.v1.ImportAggregateRequest
+	(*ImportAggregateResponse)(nil),   // 15: rpp.v1.ImportAggregateResponse
+	(*ListHistoriesRequest)(nil),      // 16: rpp.v1.ListHistoriesRequest
+	(*ListHistoriesResponse)(nil),     // 17: rpp.v1.ListHistoriesResponse
+	(*GetHistoryRequest)(nil),         // 18: rpp.v1.GetHistoryRequest
+	(*GetHistoryResponse)(nil),        // 19: rpp.v1.GetHistoryResponse
+	(*RemoveHistoryRequest)(nil),      // 20: rpp.v1.RemoveHistoryRequest
+	(*RemoveHistoryResponse)(nil),     // 21: rpp.v1.RemoveHistoryResponse
+	(*RewindHistoryRequest)(nil),      // 22: rpp.v1.RewindHistoryRequest
+	(*RewindHistoryResponse)(nil),     // 23: rpp.v1.RewindHistoryResponse
+	(JobState)(0),                     // 24: rpp.v1.JobState
+	(*Job)(nil),                       // 25: rpp.v1.Job
 }
 var file_rpp_v1_aggregates_proto_depIdxs = []int32{
 	1,  // 0: rpp.v1.AggregationInput.head:type_name -> rpp.v1.ExpectedHead
-	21, // 1: rpp.v1.Aggregation.state:type_name -> rpp.v1.JobState
-	21, // 2: rpp.v1.TreeEntry.state:type_name -> rpp.v1.JobState
-	22, // 3: rpp.v1.AggregateHistory.head:type_name -> rpp.v1.Job
-	0,  // 4: rpp.v1.SubmitAggregationRequest.inputs:type_name -> rpp.v1.AggregationInput
-	2,  // 5: rpp.v1.SubmitAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	2,  // 6: rpp.v1.GetAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	3,  // 7: rpp.v1.GetAggregationResponse.tree:type_name -> rpp.v1.TreeEntry
-	21, // 8: rpp.v1.ListAggregationsRequest.state:type_name -> rpp.v1.JobState
-	2,  // 9: rpp.v1.ListAggregationsResponse.aggregations:type_name -> rpp.v1.Aggregation
-	2,  // 10: rpp.v1.CancelAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
-	22, // 11: rpp.v1.ImportAggregateResponse.job:type_name -> rpp.v1.Job
-	4,  // 12: rpp.v1.ListHistoriesResponse.histories:type_name -> rpp.v1.AggregateHistory
-	4,  // 13: rpp.v1.GetHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
-	4,  // 14: rpp.v1.RemoveHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
-	5,  // 15: rpp.v1.AggregateService.Submit:input_type -> rpp.v1.SubmitAggregationRequest
-	7,  // 16: rpp.v1.AggregateService.Get:input_type -> rpp.v1.GetAggregationRequest
-	9,  // 17: rpp.v1.AggregateService.List:input_type -> rpp.v1.ListAggregationsRequest
-	11, // 18: rpp.v1.AggregateService.Cancel:input_type -> rpp.v1.CancelAggregationRequest
-	13, // 19: rpp.v1.AggregateService.Import:input_type -> rpp.v1.ImportAggregateRequest
-	15, // 20: rpp.v1.AggregateService.ListHistories:input_type -> rpp.v1.ListHistoriesRequest
-	17, // 21: rpp.v1.AggregateService.GetHistory:input_type -> rpp.v1.GetHistoryRequest
-	19, // 22: rpp.v1.AggregateService.RemoveHistory:input_type -> rpp.v1.RemoveHistoryRequest
-	6,  // 23: rpp.v1.AggregateService.Submit:output_type -> rpp.v1.SubmitAggregationResponse
-	8,  // 24: rpp.v1.AggregateService.Get:output_type -> rpp.v1.GetAggregationResponse
-	10, // 25: rpp.v1.AggregateService.List:output_type -> rpp.v1.ListAggregationsResponse
-	12, // 26: rpp.v1.AggregateService.Cancel:output_type -> rpp.v1.CancelAggregationResponse
-	14, // 27: rpp.v1.AggregateService.Import:output_type -> rpp.v1.ImportAggregateResponse
-	16, // 28: rpp.v1.AggregateService.ListHistories:output_type -> rpp.v1.ListHistoriesResponse
-	18, // 29: rpp.v1.AggregateService.GetHistory:output_type -> rpp.v1.GetHistoryResponse
-	20, // 30: rpp.v1.AggregateService.RemoveHistory:output_type -> rpp.v1.RemoveHistoryResponse
-	23, // [23:31] is the sub-list for method output_type
-	15, // [15:23] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	24, // 1: rpp.v1.Aggregation.state:type_name -> rpp.v1.JobState
+	24, // 2: rpp.v1.TreeEntry.state:type_name -> rpp.v1.JobState
+	25, // 3: rpp.v1.AggregateHistory.head:type_name -> rpp.v1.Job
+	5,  // 4: rpp.v1.AggregateHistory.heads:type_name -> rpp.v1.HistoryHead
+	0,  // 5: rpp.v1.SubmitAggregationRequest.inputs:type_name -> rpp.v1.AggregationInput
+	2,  // 6: rpp.v1.SubmitAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	2,  // 7: rpp.v1.GetAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	3,  // 8: rpp.v1.GetAggregationResponse.tree:type_name -> rpp.v1.TreeEntry
+	24, // 9: rpp.v1.ListAggregationsRequest.state:type_name -> rpp.v1.JobState
+	2,  // 10: rpp.v1.ListAggregationsResponse.aggregations:type_name -> rpp.v1.Aggregation
+	2,  // 11: rpp.v1.CancelAggregationResponse.aggregation:type_name -> rpp.v1.Aggregation
+	25, // 12: rpp.v1.ImportAggregateResponse.job:type_name -> rpp.v1.Job
+	4,  // 13: rpp.v1.ListHistoriesResponse.histories:type_name -> rpp.v1.AggregateHistory
+	4,  // 14: rpp.v1.GetHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
+	4,  // 15: rpp.v1.RemoveHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
+	4,  // 16: rpp.v1.RewindHistoryResponse.history:type_name -> rpp.v1.AggregateHistory
+	6,  // 17: rpp.v1.AggregateService.Submit:input_type -> rpp.v1.SubmitAggregationRequest
+	8,  // 18: rpp.v1.AggregateService.Get:input_type -> rpp.v1.GetAggregationRequest
+	10, // 19: rpp.v1.AggregateService.List:input_type -> rpp.v1.ListAggregationsRequest
+	12, // 20: rpp.v1.AggregateService.Cancel:input_type -> rpp.v1.CancelAggregationRequest
+	14, // 21: rpp.v1.AggregateService.Import:input_type -> rpp.v1.ImportAggregateRequest
+	16, // 22: rpp.v1.AggregateService.ListHistories:input_type -> rpp.v1.ListHistoriesRequest
+	18, // 23: rpp.v1.AggregateService.GetHistory:input_type -> rpp.v1.GetHistoryRequest
+	20, // 24: rpp.v1.AggregateService.RemoveHistory:input_type -> rpp.v1.RemoveHistoryRequest
+	22, // 25: rpp.v1.AggregateService.RewindHistory:input_type -> rpp.v1.RewindHistoryRequest
+	7,  // 26: rpp.v1.AggregateService.Submit:output_type -> rpp.v1.SubmitAggregationResponse
+	9,  // 27: rpp.v1.AggregateService.Get:output_type -> rpp.v1.GetAggregationResponse
+	11, // 28: rpp.v1.AggregateService.List:output_type -> rpp.v1.ListAggregationsResponse
+	13, // 29: rpp.v1.AggregateService.Cancel:output_type -> rpp.v1.CancelAggregationResponse
+	15, // 30: rpp.v1.AggregateService.Import:output_type -> rpp.v1.ImportAggregateResponse
+	17, // 31: rpp.v1.AggregateService.ListHistories:output_type -> rpp.v1.ListHistoriesResponse
+	19, // 32: rpp.v1.AggregateService.GetHistory:output_type -> rpp.v1.GetHistoryResponse
+	21, // 33: rpp.v1.AggregateService.RemoveHistory:output_type -> rpp.v1.RemoveHistoryResponse
+	23, // 34: rpp.v1.AggregateService.RewindHistory:output_type -> rpp.v1.RewindHistoryResponse
+	26, // [26:35] is the sub-list for method output_type
+	17, // [17:26] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_aggregates_proto_init() }
@@ -1646,7 +1852,7 @@ func file_rpp_v1_aggregates_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_aggregates_proto_rawDesc), len(file_rpp_v1_aggregates_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -728,7 +728,10 @@ type QuarantineResponse struct {
 	// that job's witness.
 	Subject string `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
 	// Set if the subject matched nothing that the cluster knows. The entry is added anyway.
-	Warning       string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
+	Warning string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
+	// For a witness: the histories that are known to cover its proof, each as TENANT/NAME. The cluster can tell this
+	// only while it retains the job and the later appends.
+	Histories     []string `protobuf:"bytes,4,rep,name=histories,proto3" json:"histories,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -782,6 +785,13 @@ func (x *QuarantineResponse) GetWarning() string {
 		return x.Warning
 	}
 	return ""
+}
+
+func (x *QuarantineResponse) GetHistories() []string {
+	if x != nil {
+		return x.Histories
+	}
+	return nil
 }
 
 var File_rpp_v1_incidents_proto protoreflect.FileDescriptor
@@ -839,11 +849,12 @@ const file_rpp_v1_incidents_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12\x16\n" +
 	"\x06tenant\x18\x03 \x01(\tR\x06tenant\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"^\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"|\n" +
 	"\x12QuarantineResponse\x12\x14\n" +
 	"\x05ended\x18\x01 \x01(\rR\x05ended\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12\x18\n" +
-	"\awarning\x18\x03 \x01(\tR\awarning2\xd6\x02\n" +
+	"\awarning\x18\x03 \x01(\tR\awarning\x12\x1c\n" +
+	"\thistories\x18\x04 \x03(\tR\thistories2\xd6\x02\n" +
 	"\x0fIncidentService\x12:\n" +
 	"\aContain\x12\x16.rpp.v1.ContainRequest\x1a\x17.rpp.v1.ContainResponse\x12<\n" +
 	"\aRecheck\x12\x16.rpp.v1.RecheckRequest\x1a\x17.rpp.v1.RecheckResponse0\x01\x12Q\n" +

@@ -52,6 +52,9 @@ const (
 	// AggregateServiceRemoveHistoryProcedure is the fully-qualified name of the AggregateService's
 	// RemoveHistory RPC.
 	AggregateServiceRemoveHistoryProcedure = "/rpp.v1.AggregateService/RemoveHistory"
+	// AggregateServiceRewindHistoryProcedure is the fully-qualified name of the AggregateService's
+	// RewindHistory RPC.
+	AggregateServiceRewindHistoryProcedure = "/rpp.v1.AggregateService/RewindHistory"
 )
 
 // AggregateServiceClient is a client for the rpp.v1.AggregateService service.
@@ -70,6 +73,8 @@ type AggregateServiceClient interface {
 	GetHistory(context.Context, *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error)
 	// RemoveHistory deletes the name of a history. Its head then expires like any other job.
 	RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error)
+	// RewindHistory makes an earlier head the head again, for example after a reorganisation of the chain.
+	RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error)
 }
 
 // NewAggregateServiceClient constructs a client for the rpp.v1.AggregateService service. By
@@ -135,6 +140,12 @@ func NewAggregateServiceClient(httpClient connect.HTTPClient, baseURL string, op
 			connect.WithSchema(aggregateServiceMethods.ByName("RemoveHistory")),
 			connect.WithClientOptions(opts...),
 		),
+		rewindHistory: connect.NewClient[v1.RewindHistoryRequest, v1.RewindHistoryResponse](
+			httpClient,
+			baseURL+AggregateServiceRewindHistoryProcedure,
+			connect.WithSchema(aggregateServiceMethods.ByName("RewindHistory")),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
@@ -148,6 +159,7 @@ type aggregateServiceClient struct {
 	listHistories *connect.Client[v1.ListHistoriesRequest, v1.ListHistoriesResponse]
 	getHistory    *connect.Client[v1.GetHistoryRequest, v1.GetHistoryResponse]
 	removeHistory *connect.Client[v1.RemoveHistoryRequest, v1.RemoveHistoryResponse]
+	rewindHistory *connect.Client[v1.RewindHistoryRequest, v1.RewindHistoryResponse]
 }
 
 // Submit calls rpp.v1.AggregateService.Submit.
@@ -190,6 +202,11 @@ func (c *aggregateServiceClient) RemoveHistory(ctx context.Context, req *connect
 	return c.removeHistory.CallUnary(ctx, req)
 }
 
+// RewindHistory calls rpp.v1.AggregateService.RewindHistory.
+func (c *aggregateServiceClient) RewindHistory(ctx context.Context, req *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error) {
+	return c.rewindHistory.CallUnary(ctx, req)
+}
+
 // AggregateServiceHandler is an implementation of the rpp.v1.AggregateService service.
 type AggregateServiceHandler interface {
 	// Submit requests an aggregation. It checks the statements and the links of all inputs at once, and does not
@@ -206,6 +223,8 @@ type AggregateServiceHandler interface {
 	GetHistory(context.Context, *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error)
 	// RemoveHistory deletes the name of a history. Its head then expires like any other job.
 	RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error)
+	// RewindHistory makes an earlier head the head again, for example after a reorganisation of the chain.
+	RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error)
 }
 
 // NewAggregateServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -267,6 +286,12 @@ func NewAggregateServiceHandler(svc AggregateServiceHandler, opts ...connect.Han
 		connect.WithSchema(aggregateServiceMethods.ByName("RemoveHistory")),
 		connect.WithHandlerOptions(opts...),
 	)
+	aggregateServiceRewindHistoryHandler := connect.NewUnaryHandler(
+		AggregateServiceRewindHistoryProcedure,
+		svc.RewindHistory,
+		connect.WithSchema(aggregateServiceMethods.ByName("RewindHistory")),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/rpp.v1.AggregateService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case AggregateServiceSubmitProcedure:
@@ -285,6 +310,8 @@ func NewAggregateServiceHandler(svc AggregateServiceHandler, opts ...connect.Han
 			aggregateServiceGetHistoryHandler.ServeHTTP(w, r)
 		case AggregateServiceRemoveHistoryProcedure:
 			aggregateServiceRemoveHistoryHandler.ServeHTTP(w, r)
+		case AggregateServiceRewindHistoryProcedure:
+			aggregateServiceRewindHistoryHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -324,4 +351,8 @@ func (UnimplementedAggregateServiceHandler) GetHistory(context.Context, *connect
 
 func (UnimplementedAggregateServiceHandler) RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RemoveHistory is not implemented"))
+}
+
+func (UnimplementedAggregateServiceHandler) RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RewindHistory is not implemented"))
 }

@@ -1,0 +1,79 @@
+package api
+
+import (
+	"cmp"
+	"context"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// deletedJobsMax bounds the jobs that one request names for deletion.
+const deletedJobsMax = 1024
+
+// Tenants is TenantService. The tenant of a request is filled in. It is empty only in a List or a Usage of a caller
+// who may see all tenants.
+type Tenants interface {
+	List(context.Context, Caller, *rppv1.ListTenantsRequest) (*rppv1.ListTenantsResponse, error)
+	Set(context.Context, Caller, *rppv1.SetTenantRequest) (*rppv1.SetTenantResponse, error)
+	Suspend(context.Context, Caller, *rppv1.SuspendTenantRequest) (*rppv1.SuspendTenantResponse, error)
+	CancelJobs(context.Context, Caller, *rppv1.CancelTenantJobsRequest) (*rppv1.CancelTenantJobsResponse, error)
+	DeleteJobs(context.Context, Caller, *rppv1.DeleteJobsRequest) (*rppv1.DeleteJobsResponse, error)
+	Usage(context.Context, Caller, *rppv1.UsageRequest) (*rppv1.UsageResponse, error)
+}
+
+// tenants serves TenantService.
+type tenants struct{ s *Server }
+
+func (t tenants) List(ctx context.Context, req *connect.Request[rppv1.ListTenantsRequest]) (*connect.Response[rppv1.ListTenantsResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.ListTenantsRequest) error {
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+	}, t.s.Tenants.List)
+}
+
+func (t tenants) Set(ctx context.Context, req *connect.Request[rppv1.SetTenantRequest]) (*connect.Response[rppv1.SetTenantResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.SetTenantRequest) error {
+		switch {
+		case r.Weight == nil && r.Jobs == nil && r.Devices == nil && r.StoredBytes == nil:
+			return badField("weight, jobs, devices, stored_bytes", "at least one of them is required")
+		case r.Tenant == "*":
+			return nil
+		}
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+	}, t.s.Tenants.Set)
+}
+
+func (t tenants) Suspend(ctx context.Context, req *connect.Request[rppv1.SuspendTenantRequest]) (*connect.Response[rppv1.SuspendTenantResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.SuspendTenantRequest) error {
+		if r.Resume != (r.Reason == "") {
+			return badField("reason", "is required to suspend a tenant, and is not allowed with resume")
+		}
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+	}, t.s.Tenants.Suspend)
+}
+
+func (t tenants) CancelJobs(ctx context.Context, req *connect.Request[rppv1.CancelTenantJobsRequest]) (*connect.Response[rppv1.CancelTenantJobsResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.CancelTenantJobsRequest) error {
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+	}, t.s.Tenants.CancelJobs)
+}
+
+func (t tenants) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.DeleteJobsRequest]) (*connect.Response[rppv1.DeleteJobsResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.DeleteJobsRequest) error {
+		if r.Fetched != (len(r.Jobs) == 0) {
+			return badField("jobs, fetched", "exactly one of them is required")
+		}
+		return first(checkEach("jobs", r.Jobs, deletedJobsMax, checkDigest), checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+	}, t.s.Tenants.DeleteJobs)
+}
+
+func (t tenants) Usage(ctx context.Context, req *connect.Request[rppv1.UsageRequest]) (*connect.Response[rppv1.UsageResponse], error) {
+	return answer(ctx, t.s, req, func(r *rppv1.UsageRequest) error {
+		if r.SinceMs < 0 || r.UntilMs != 0 && r.UntilMs <= r.SinceMs {
+			return badField("since_ms", "must not be negative, and must be before until_ms")
+		}
+		r.Period = cmp.Or(r.Period, "day")
+		return first(checkOneOf("period", r.Period, "hour", "day", "month", "total"), checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+	}, t.s.Tenants.Usage)
+}
