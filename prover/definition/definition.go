@@ -71,7 +71,7 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 		}
 		return nil, err
 	}
-	hasValues := r.choice("the flag of the preprocessed values", 1) == 1
+	hasValues := r.hasValues()
 	at := int64(len(head) - len(r.rest))
 	switch {
 	case r.err != nil:
@@ -89,6 +89,9 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 	}
 	return s, nil
 }
+
+// hasValues reads the flag that follows the body.
+func (r *reader) hasValues() bool { return r.choice("the flag of the preprocessed values", 1) == 1 }
 
 // readHead returns at most so many bytes from the start of a file. It reads nothing more of a
 // file that does not begin with the magic string.
@@ -128,19 +131,24 @@ func DecodeBodyIf(body []byte, accept func(*air.Circuit) error) (*system.System,
 	return s, nil
 }
 
-func (r *reader) body(accept func(*air.Circuit) error) (*system.System, error) {
+// bodyFields reads the fields of a body, without validating the circuit.
+func (r *reader) bodyFields() (s scheme, c *air.Circuit, commitment []byte) {
 	r.magic(definitionMagic)
-	scheme := r.scheme()
-	scheme.protocol.Hiding = r.hiding()
+	s = r.scheme()
+	s.protocol.Hiding = r.hiding()
 	if r.err != nil {
-		return nil, r.err
+		return s, nil, nil
 	}
 	limits := air.PackedLimits()
-	c := &air.Circuit{Field: scheme.ext.Base}
+	c = &air.Circuit{Field: s.ext.Base}
 	for i := range r.count("the tables", limits.Tables, tableBytes) {
 		c.Tables = append(c.Tables, r.table(i, &limits))
 	}
-	commitment := r.bytes("the preprocessed commitment", MaxBodyBytes)
+	return s, c, r.bytes("the preprocessed commitment", MaxBodyBytes)
+}
+
+func (r *reader) body(accept func(*air.Circuit) error) (*system.System, error) {
+	scheme, c, commitment := r.bodyFields()
 	if r.err != nil {
 		return nil, r.err
 	}

@@ -44,18 +44,8 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 	if err != nil {
 		return nil, err
 	}
-	r, f, limits := &reader{rest: all}, s.Ext.Base, air.PackedLimits()
-	r.magic(statementMagic)
-	r.tableCount("statement", s)
-	st := &verifier.Statement{}
-	for i := 0; i < len(s.Circuit.Tables) && r.err == nil; i++ {
-		st.LogHeights = append(st.LogHeights, r.number("the log height of a table", limits.LogHeight))
-		st.Publics = append(st.Publics, r.elems(f, "the public values", limits.Publics))
-		st.Periodic = append(st.Periodic, r.periodic(s.Circuit, i, &limits))
-	}
-	st.Start.Sponge = r.elems(f, "the sponge state", poseidon2.MaxWidth)
-	st.Start.Input = append([]byte(nil), r.bytes("the challenger's input", MaxStatementBytes)...)
-	st.Start.Output = append([]byte(nil), r.bytes("the challenger's output", field.WordBytes*poseidon2.MaxWidth)...)
+	r := &reader{rest: all}
+	st := r.statement(s)
 	if err := r.end(); err != nil {
 		return nil, err
 	}
@@ -72,6 +62,23 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 		return nil, err
 	}
 	return st, nil
+}
+
+// statement reads the fields of a statement.
+func (r *reader) statement(s *system.System) *verifier.Statement {
+	f, limits := s.Ext.Base, air.PackedLimits()
+	r.magic(statementMagic)
+	r.tableCount("statement", s)
+	st := &verifier.Statement{}
+	for i := 0; i < len(s.Circuit.Tables) && r.err == nil; i++ {
+		st.LogHeights = append(st.LogHeights, r.number("the log height of a table", limits.LogHeight))
+		st.Publics = append(st.Publics, r.elems(f, "the public values", limits.Publics))
+		st.Periodic = append(st.Periodic, r.periodic(s.Circuit, i, &limits))
+	}
+	st.Start.Sponge = r.elems(f, "the sponge state", poseidon2.MaxWidth)
+	st.Start.Input = append([]byte(nil), r.bytes("the challenger's input", MaxStatementBytes)...)
+	st.Start.Output = append([]byte(nil), r.bytes("the challenger's output", field.WordBytes*poseidon2.MaxWidth)...)
+	return st
 }
 
 // CheckHeights refuses heights with which a system has no proof, or none within MaxProofBytes.

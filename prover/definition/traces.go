@@ -124,16 +124,26 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 	if f.Size > MaxTracesBytes {
 		return nil, fmt.Errorf("%w: the traces have %d bytes, but the limit is %d", ErrTooLarge, f.Size, int64(MaxTracesBytes))
 	}
-	headerBytes := tracesHeaderBytes(len(logHeights))
-	head, err := readHead(f.Data, f.Size, tracesMagic, headerBytes)
+	head, err := readHead(f.Data, f.Size, tracesMagic, tracesHeaderBytes(len(logHeights)))
 	if err != nil {
 		return nil, err
 	}
 	r := &reader{rest: head}
+	offsets, end := r.places(s, logHeights)
+	switch size := uint64(f.Size); {
+	case size < end:
+		r.fail(ErrFile, "the traces have %d bytes, but the tables end at %d; the file may have been truncated", size, end)
+	case size-end >= Alignment:
+		r.fail(ErrFile, "%d bytes follow the last table", size-end)
+	}
+	return append(offsets, f.Size), r.err
+}
+
+// places reads the header of a traces file. It returns where each table begins, and where the last table ends.
+func (r *reader) places(s *system.System, logHeights []int) (offsets []int64, end uint64) {
 	r.magic(tracesMagic)
 	r.tableCount("traces file", s)
-	var offsets []int64
-	end := uint64(headerBytes)
+	end = uint64(tracesHeaderBytes(len(logHeights)))
 	for i, h := range logHeights {
 		const what = "the header"
 		t := &s.Circuit.Tables[i]
@@ -149,13 +159,7 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 		}
 		offsets, end = append(offsets, int64(offset)), offset+uint64(field.WordBytes*t.Width)<<h
 	}
-	switch size := uint64(f.Size); {
-	case size < end:
-		r.fail(ErrFile, "the traces have %d bytes, but the tables end at %d; the file may have been truncated", size, end)
-	case size-end >= Alignment:
-		r.fail(ErrFile, "%d bytes follow the last table", size-end)
-	}
-	return append(offsets, f.Size), r.err
+	return offsets, end
 }
 
 // buffer returns the matrix for a table that lies between offset and next, and whether the

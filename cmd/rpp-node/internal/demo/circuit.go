@@ -80,7 +80,7 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 		return err
 	}
 	defer key.Release()
-	traces, err := fileio.ReadSized(j.Traces, offline.CircuitFilePrefix, definition.MaxTracesBytes, func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
+	traces, err := fileio.ReadSized(j.Traces, offline.TracesFormat(s, st), func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
 		return definition.TraceFile{Data: f, Size: size}.Read(s, st.LogHeights, dev.For)
 	})
 	if err != nil {

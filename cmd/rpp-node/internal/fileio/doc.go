@@ -1,5 +1,5 @@
 // Package fileio reads and writes the files that are named on the command line.
 //
-// Every read has a size limit, and the name - means standard input or standard output. Writing
-// replaces a regular file atomically.
+// Every read has a size limit, and a file that does not fit in memory is an error. The name - means
+// standard input or standard output. Writing replaces a regular file atomically.
 package fileio

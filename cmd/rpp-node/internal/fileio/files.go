@@ -68,21 +68,21 @@ func Open(name string) (*Input, error) {
 
 // ReadAll reads the whole file. It refuses a regular file of more than limit bytes without reading it.
 func (in *Input) ReadAll(limit int64) ([]byte, error) {
-	var b []byte
+	s := &stream{source: in}
 	var err error
-	switch {
-	case in.size > limit:
-	case in.size >= 0:
-		buffer := bytes.NewBuffer(make([]byte, 0, in.size+bytes.MinRead))
-		_, err = buffer.ReadFrom(io.LimitReader(in, limit+1))
-		b = buffer.Bytes()
-	default:
-		b, err = io.ReadAll(io.LimitReader(in, limit+1))
+	if in.size <= limit {
+		// One more byte finds the end of a regular file, unless the file has grown.
+		if err = s.fill(in.size + 1); err == nil {
+			err = s.fillGradually(limit + 1)
+		}
 	}
-	if max(in.size, int64(len(b))) > limit {
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", in.name, err)
+	case max(in.size, int64(len(s.kept))) > limit:
 		return nil, exit.UsageError(fmt.Errorf("%s: larger than the limit of %d bytes", in.name, limit))
 	}
-	return b, err
+	return s.kept, nil
 }
 
 // Read reads a file of at most limit bytes, - being standard input.

@@ -1,31 +1,31 @@
 package fileio
 
 import (
-	"bytes"
 	"io"
-	"os"
 
 	"golang.org/x/sys/unix"
+
+	"rpp-node/cmd/rpp-node/internal/host"
 )
 
-// Map returns the contents of a file, - being standard input, and a function that frees them. A regular
-// file is mapped, so it takes no memory of the process, and must not shrink while it is in use. Anything
-// else is read as by OpenSized. The contents are read-only.
-func Map(name, prefix string, limit int64) (contents []byte, free func(), err error) {
-	in, err := Open(name)
-	if err != nil {
-		return nil, nil, err
+// Map returns the read-only contents of the file, and a function that frees them. They stay valid after Close.
+//
+// A regular file is mapped, so it takes no memory of the process. Reading the mapping causes a fault if the file has
+// shrunk, so every reader must turn that fault into an error, as package caller does.
+func (f *Sized) Map() (contents []byte, free func(), err error) {
+	if f.kept != nil {
+		return f.kept, func() {}, nil
 	}
-	defer in.Close()
-	if section, ok := in.at.(*io.SectionReader); ok && in.size <= limit {
-		file, start, size := section.Outer()
+	if file, start := f.regular(); file != nil {
 		// Some file systems cannot map, and are read below.
-		if mapped, err := unix.Mmap(int(file.(*os.File).Fd()), 0, int(start+size), unix.PROT_READ, unix.MAP_SHARED); err == nil {
+		if mapped, err := unix.Mmap(int(file.Fd()), 0, int(start+f.Size), unix.PROT_READ, unix.MAP_SHARED); err == nil {
 			return mapped[start:], func() { _ = unix.Munmap(mapped) }, nil // it fails only for another slice
 		}
 	}
-	if contents = in.Head; bytes.HasPrefix(contents, []byte(prefix)) {
-		contents, err = in.ReadAll(limit)
+	if err := checkMemory(f.Size, host.AvailableMemory); err != nil {
+		return nil, nil, err
 	}
+	contents = make([]byte, f.Size)
+	_, err = io.ReadFull(io.NewSectionReader(f, 0, f.Size), contents)
 	return contents, func() {}, err
 }

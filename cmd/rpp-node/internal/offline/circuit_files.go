@@ -1,7 +1,6 @@
 package offline
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -38,9 +37,6 @@ func describeProtocol(s *system.System) string {
 	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
 }
 
-// CircuitFilePrefix begins a definition, a statement and a traces file.
-const CircuitFilePrefix = "RPP"
-
 // CircuitFiles names the three files of one proof.
 type CircuitFiles struct{ Circuit, Statement, Traces string }
 
@@ -51,16 +47,22 @@ func CircuitFilesAt(stem string) CircuitFiles {
 
 // readDefinition reads a definition file.
 func readDefinition(name string) (*system.System, error) {
-	s, err := fileio.ReadSized(name, CircuitFilePrefix, definition.MaxBytes, definition.Read)
+	s, err := fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: definition.Size}, definition.Read)
 	return s, explainHiding(err)
 }
 
 // ReadStatement reads a statement file, and checks that it fits the circuit.
 func ReadStatement(name string, s *system.System) (*verifier.Statement, error) {
-	return fileio.ReadSized(name, CircuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
+	format := fileio.Format{Limit: definition.MaxStatementBytes, Announced: func(f io.ReaderAt) (int64, error) { return definition.StatementSize(f, s) }}
+	return fileio.ReadSized(name, format, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
 		st, err := definition.ReadStatement(f, size, s)
 		return st, explainHiding(err)
 	})
+}
+
+// TracesFormat describes the traces file of a statement.
+func TracesFormat(s *system.System, st *verifier.Statement) fileio.Format {
+	return fileio.Format{Limit: definition.MaxTracesBytes, Announced: func(f io.ReaderAt) (int64, error) { return definition.TracesSize(f, s, st.LogHeights) }}
 }
 
 // explainHiding adds the remedy to an error that wraps system.ErrHiding.
@@ -98,13 +100,17 @@ func (f CircuitFiles) Request() (r caller.CircuitRequest, free func(), err error
 	if err != nil {
 		return r, nil, err
 	}
-	traces, free, err := fileio.Map(f.Traces, CircuitFilePrefix, definition.MaxTracesBytes)
+	file, err := fileio.OpenSized(f.Traces, TracesFormat(s, st))
 	if err != nil {
 		return r, nil, err
 	}
-	if err := (definition.TraceFile{Data: bytes.NewReader(traces), Size: int64(len(traces))}).CheckHeader(s, st.LogHeights); err != nil {
-		free()
+	defer file.Close()
+	r = caller.CircuitRequest{Circuit: circuit, Statement: definition.EncodeStatement(st)}
+	if err = (definition.TraceFile{Data: file, Size: file.Size}).CheckHeader(s, st.LogHeights); err == nil {
+		r.Traces, free, err = file.Map()
+	}
+	if err != nil {
 		return r, nil, fmt.Errorf("%s: %w", f.Traces, err)
 	}
-	return caller.CircuitRequest{Circuit: circuit, Statement: definition.EncodeStatement(st), Traces: traces}, free, nil
+	return r, free, nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/alecthomas/kong"
 
@@ -173,16 +172,13 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	file, err := fileio.OpenSized(c.Traces, CircuitFilePrefix, definition.MaxTracesBytes)
+	file, err := fileio.OpenSized(c.Traces, TracesFormat(s, st))
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
 	read := func() ([]matrix.Matrix, error) {
 		traces, err := definition.TraceFile{Data: file, Size: file.Size}.Read(s, st.LogHeights, o.Device.For)
-		if errors.Is(err, io.EOF) {
-			err = errors.New("the file became shorter while it was read")
-		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c.Traces, err)
 		}

@@ -82,7 +82,7 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 
 // verifyClaim reads and verifies the proof. The time excludes the preprocessed commitment.
 func (c *VerifyCmd) verifyClaim(claim *registered.Claim) (size int, ms float64, err error) {
-	file, err := fileio.ReadSized(c.Proof, "", definition.MaxProofBytes, readBareProof)
+	file, err := fileio.ReadSized(c.Proof, fileio.Format{Limit: definition.MaxProofBytes}, readBareProof)
 	if err != nil {
 		return 0, 0, err
 	}
