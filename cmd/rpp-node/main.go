@@ -168,6 +168,9 @@ func run(args []string, e *cli.Env) int {
 		return code
 	}
 	if err == nil {
+		err = e.CheckFlagEffects(ctx)
+	}
+	if err == nil {
 		err = e.PrepareOutputs(ctx)
 	}
 	if err != nil {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/alecthomas/kong"
+
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -130,7 +132,10 @@ func (c *circuitsExportCmd) system() (*system.System, error) {
 	return vk.System(v.Circuit(), c.ChainID)
 }
 
-func (c *circuitsExportCmd) Run(e *cli.Env) error {
+func (c *circuitsExportCmd) Run(e *cli.Env, line *kong.Context) error {
+	if _, err := circuit.BenchmarkByName(c.Name); err == nil {
+		e.WarnFlags(line, "for a benchmark circuit", "chain-id")
+	}
 	s, err := c.system()
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ func (c *VerifyCmd) verifyAggregate(e *cli.Env, ctx *kong.Context, in *fileio.In
 	if err := cli.RefuseFlags(ctx, "this flag cannot be used with an aggregate, whose keys are part of this software", "vk", "profile"); err != nil {
 		return err
 	}
+	e.WarnFlags(ctx, "for an aggregate, whose keys are part of this software", "keys")
 	file, err := in.ReadAll(aggregate.MaxBytes)
 	if err != nil {
 		return err

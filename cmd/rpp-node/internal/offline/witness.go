@@ -61,6 +61,9 @@ func (c *witnessSampleCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	if c.Chain != nil && f.Name == "pruning" {
+		e.WarnNoEffect("chain-id", "for the family pruning, whose statements name no chain")
+	}
 	o := circuit.SampleOptions{Variant: c.Variant, Size: size, Seed: c.Seed, Chain: c.Chain}
 	if c.Bundle != 0 {
 		return c.chain(e, f, o)

@@ -39,7 +39,8 @@ func (c *capacityReportCmd) Help() string {
 	return "Examples:\n  rpp-node capacity report --data a\n  rpp-node capacity report --as me --since 7d --prices prices.toml --html week.html"
 }
 
-func (c *capacityReportCmd) Run(e *cli.Env) error {
+func (c *capacityReportCmd) Run(e *cli.Env, line *kong.Context) error {
+	warnUnlessLive(e, line, c.Load)
 	prices, err := readFleet(c.Prices)
 	if err != nil {
 		return err
@@ -75,7 +76,9 @@ func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, 
 	if q.Circuit, err = f.readCircuit(line); err != nil {
 		return nil, err
 	}
-	if q.Load, q.Rates, err = f.recordings(q.Circuit == nil || cli.HasFlag(line, "load")); err != nil {
+	withLoad := q.Circuit == nil || cli.HasFlag(line, "load")
+	f.warnOfUnusedFlags(e, line, withLoad)
+	if q.Load, q.Rates, err = f.recordings(withLoad); err != nil {
 		return nil, err
 	}
 	if q.Circuit != nil {

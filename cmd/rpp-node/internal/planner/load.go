@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"connectrpc.com/connect"
+	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -42,7 +44,7 @@ func (f *LoadSource) read(name string, of admin.TimeRange) (*load.Recording, err
 	if period.UntilMs != 0 && period.UntilMs <= period.SinceMs {
 		return nil, exit.UsageError(errors.New("--until: must be later than --since"))
 	}
-	if strings.EqualFold(strings.TrimSpace(name), live) {
+	if isLive(name) {
 		return f.Fetch(period.SinceMs, period.UntilMs)
 	}
 	b, err := fileio.ReadJSON(name, load.MaxBytes, load.Format, load.ErrFormat)
@@ -90,13 +92,42 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 	return r.Between(sinceMS, untilMS), nil
 }
 
+func isLive(name string) bool { return strings.EqualFold(strings.TrimSpace(name), live) }
+
+// loadIsSpec reports whether --load gives job rates.
+func (f *questionFlags) loadIsSpec() bool {
+	_, absent := os.Stat(f.Load)
+	return absent != nil && strings.Contains(f.Load, "=")
+}
+
+// warnUnlessLive warns of the flags that select a cluster if none of the sources is a cluster.
+func warnUnlessLive(e *cli.Env, line *kong.Context, sources ...string) {
+	if !slices.ContainsFunc(sources, isLive) {
+		e.WarnFlags(line, "because the command reads no live recording", "as", "api", "data", "timeout")
+	}
+}
+
+// warnOfUnusedFlags warns of the flags that do not apply to the sources that recordings reads.
+func (f *questionFlags) warnOfUnusedFlags(e *cli.Env, line *kong.Context, withLoad bool) {
+	sources := []string{f.Rates}
+	switch {
+	case withLoad && !f.loadIsSpec():
+		if sources = append(sources, f.Load); f.Circuit == "" {
+			e.WarnFlags(line, "with a recorded load; select a period with --since and --until", "for")
+		}
+	case f.Rates == "":
+		e.WarnFlags(line, "without a recording", "since", "until")
+	}
+	warnUnlessLive(e, line, sources...)
+}
+
 // recordings reads --load and --rates. --since and --until are of the first that is a recording.
 // Unless withLoad is set, --load is ignored and jobs is nil.
 func (f *questionFlags) recordings(withLoad bool) (jobs, rates *load.Recording, err error) {
 	ofRates := f.TimeRange
-	switch _, absent := os.Stat(f.Load); {
+	switch {
 	case !withLoad:
-	case absent != nil && strings.Contains(f.Load, "="):
+	case f.loadIsSpec():
 		jobs, err = capacity.Generate(f.Load, f.For, f.Seed)
 	default:
 		jobs, err = f.read(f.Load, f.TimeRange)
