@@ -2,6 +2,7 @@ package api
 
 import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 )
 
 // Profiles and hashes that a client may ask for; empty is the default.
@@ -14,6 +15,7 @@ func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 	return first(
 		s.checkSubject(r),
 		checkWitness(r),
+		checkUrgency(r),
 		checkOneOf("profile", r.Profile, profiles...),
 		checkOneOf("hash", r.Hash, hashes...),
 		checkText("idempotency_key", r.IdempotencyKey, idempotencyBytesMax),
@@ -21,9 +23,38 @@ func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 	)
 }
 
-// checkWitness requires either a witness, or the digest and the statement of an attached job.
+func checkUrgency(r *rppv1.SubmitRequest) error {
+	switch {
+	case r.DeadlineInMs < 0 || r.DeadlineInMs > DeadlineMax.Milliseconds():
+		return badField("deadline_in_ms", "%d is not between 0 and %d; it is a duration, not a point in time", r.DeadlineInMs, DeadlineMax.Milliseconds())
+	case r.Priority < -PriorityMax || r.Priority > PriorityMax:
+		return badField("priority", "%d is not between %d and %d", r.Priority, -PriorityMax, PriorityMax)
+	}
+	return nil
+}
+
+// checkFiles checks a request that has the statement and the traces as files.
+func checkFiles(r *rppv1.SubmitRequest) error {
+	switch n := len(r.Statement) + len(r.Traces); {
+	case len(r.CircuitFingerprint) == 0:
+		return badField("circuit_fingerprint", "is empty, but only a job of a registered circuit has traces")
+	case len(r.Witness) != 0 || len(r.WitnessDigest) != 0:
+		return badField("traces", "cannot be combined with witness or witness_digest")
+	case len(r.Seed) != 0 && len(r.Seed) != seedBytes:
+		return badField("seed", "has %d bytes, but must have %d", len(r.Seed), seedBytes)
+	case n > WitnessBytesMax:
+		return fault.New(fault.CodeTooBig, "statement, traces: have %d bytes together, but the limit is %d", n, WitnessBytesMax)
+	}
+	return checkBytes("statement", r.Statement, StatementBytesMax)
+}
+
+// checkWitness requires a witness, or the statement with the traces, or the statement with the digest of an attached job.
 func checkWitness(r *rppv1.SubmitRequest) error {
 	switch {
+	case len(r.Traces) != 0:
+		return checkFiles(r)
+	case len(r.Seed) != 0:
+		return badField("seed", "needs the field traces, because a witness contains its own seed")
 	case len(r.WitnessDigest) == 0 && len(r.Statement) == 0:
 		return checkBytes("witness", r.Witness, WitnessBytesMax)
 	case len(r.CircuitFingerprint) == 0:

@@ -11,17 +11,20 @@ const (
 	WitnessBytesMax      = 64 << 20
 	ProofBytesMax        = 5 << 20
 	CircuitBytesMax      = 64 << 20 // the body of a definition together with its preprocessed values
-	StatementBytesMax    = 4 << 20  // of an attached job
+	StatementBytesMax    = 4 << 20  // in the field statement
 	ListCountMax         = 1000
 	BundleCountMax       = 256
 	AggregationInputsMax = 1024
 	KeyGraceMax          = 7 * 24 * time.Hour
+	DeadlineMax          = 366 * 24 * time.Hour
+	PriorityMax          = 1000 // and its negative is the lowest priority
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	releasedBytesMax = container.MaxRegisteredBytes
 
 	listCountDefault    = 100
 	digestBytes         = 32
+	seedBytes           = 32
 	idempotencyBytesMax = 128
 	nameBytesMax        = 64 // nodes, devices, families, variants, versions
 	addressBytesMax     = 255

@@ -39,7 +39,8 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 		defer cancel()
 	}
 	rt := routes[req.Spec().Procedure]
-	pause := retryFirst
+	pause, deadline := retryFirst, countdownOf(req)
+	defer deadline.restore()
 	for {
 		address := c.Address()
 		res, err := next(withAddress(ctx, address), req)
@@ -57,9 +58,10 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 		if e.Kind == fault.Unavailable {
 			c.Avoid(address, advised)
 		}
-		if !c.sleep(ctx, max(e.RetryAfter, pause)) {
+		if wait := max(e.RetryAfter, pause); deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
 			return nil, e
 		}
+		deadline.update()
 		pause = min(2*pause, retryMax)
 	}
 }

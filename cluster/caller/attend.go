@@ -2,6 +2,7 @@ package caller
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
+	"rpp-node/cluster/internal/mapped"
 )
 
 const (
@@ -27,14 +29,20 @@ const (
 // reads the traces any more.
 func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 	var reporting sync.Mutex // serialises see and Progress
+	ctx, abandon := context.WithCancelCause(ctx)
+	defer abandon(nil)
 	leases := newFeeder(func(ctx context.Context, lease *rppv1.Feed) error {
-		return j.send(ctx, lease, func(sent int64) {
+		err := j.send(ctx, lease, func(sent int64) {
 			if progress := j.request.Progress; progress != nil {
 				reporting.Lock()
 				defer reporting.Unlock()
 				progress(Feeding{Worker: lease.Worker, Sent: sent, Total: j.size})
 			}
 		})
+		if errors.Is(err, mapped.ErrLost) {
+			abandon(err)
+		}
+		return err
 	})
 	serving, stop := context.WithCancel(ctx)
 	defer stop()
@@ -50,6 +58,9 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	})
 	stop()
 	helpers.Wait()
+	if cause := context.Cause(ctx); err != nil && errors.Is(cause, mapped.ErrLost) {
+		return job, cause
+	}
 	if err == nil && fault.Code(job.Code) == fault.CodeFeedStalled && lastFailure != nil {
 		job.Reason = fmt.Sprintf("%s; the caller's last attempt failed: %s", job.Reason, fault.Of(lastFailure).Message)
 	}

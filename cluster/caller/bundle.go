@@ -13,24 +13,25 @@ import (
 )
 
 // SubmitBundle submits witnesses as one chain, each in the same way as Submit, and returns the IDs of their jobs.
-// Each child's number is appended to the request's idempotency key. A *bundle.ChildError names the child that was
-// refused. The jobs before that child continue, but their IDs may not have been checked yet.
-func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int)) (ids [][]byte, err error) {
+// Each child's number is appended to the request's idempotency key, and all children have the same deadline. A
+// *bundle.ChildError names the child that was refused. The jobs before that child continue, but their IDs may not
+// have been checked yet.
+func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int, existing bool)) (ids [][]byte, err error) {
 	if n := len(witnesses); n < 1 || n > bundle.MaxChildren {
 		return nil, fault.New(fault.CodeField, "the bundle has %d children, but must have 1 to %d", n, bundle.MaxChildren)
 	}
-	req := proto.CloneOf(like)
+	req, urgency := proto.CloneOf(like), urgencyOf(like)
 	var jobs []*rppv1.Job
 	for i, w := range witnesses {
 		if req.Witness, req.More = w, i+1 < len(witnesses); like.IdempotencyKey != "" {
 			req.IdempotencyKey = fmt.Sprintf("%s/%03d", like.IdempotencyKey, i+1)
 		}
-		resp, err := c.submit(ctx, req)
+		resp, err := c.submit(ctx, req, urgency)
 		if err != nil {
 			return ids, &bundle.ChildError{Child: i + 1, Err: err}
 		}
 		jobs, ids, req.Follows = append(jobs, resp.Job), append(ids, resp.Job.Id), resp.Job.Id
-		accepted(len(ids))
+		accepted(len(ids), resp.Existing)
 	}
 	// The checks come last, so that they run while the cluster is already proving.
 	for i, job := range jobs {

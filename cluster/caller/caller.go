@@ -34,6 +34,8 @@ type Caller struct {
 	dialer     *transport.Dialer
 	addresses  *atomic.Pointer[[]string] // those that the client calls, which also relay traces
 
+	knowsUrgency atomic.Bool // the cluster has been seen to support deadlines and priorities
+
 	keys     derive.Keeper // the keys of the proofs that were fetched
 	verifier *proving.Verifier
 }

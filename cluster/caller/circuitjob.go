@@ -9,6 +9,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/registered"
@@ -31,12 +32,13 @@ const (
 type CircuitRequest struct {
 	Circuit *Circuit
 	// Statement and Traces are the contents of the two files. They are only read, so they may be mappings. They must
-	// not change while the job uses them.
+	// not change while the job uses them. A mapped traces file that shrinks gives an error.
 	Statement, Traces []byte
 	Name              string // the circuit's label, if this request has to register it
 	Tenant            string // empty means the caller's own
 	IdempotencyKey    string // optional
 	Delivery          Delivery
+	Urgency           Urgency
 	// Seed is the secret from which a hiding proof's masks are derived. If it is nil, a new seed is drawn.
 	Seed *[mask.SeedBytes]byte
 	// Progress, if it is not nil, is called while attached traces are sent.
@@ -62,7 +64,12 @@ type CircuitJob struct {
 // NewCircuitJob checks a request and computes its job's ID, without calling the cluster. The ID covers the definition,
 // the statement and the traces, so FetchCircuitProof can accept no other proof. The traces are not copied, so a
 // stored job needs them until Submit has returned.
-func (c *Caller) NewCircuitJob(r CircuitRequest) (*CircuitJob, error) {
+func (c *Caller) NewCircuitJob(r CircuitRequest) (j *CircuitJob, err error) {
+	lost := mapped.Read(func() { j, err = c.newCircuitJob(r) })
+	return j, cmp.Or(lost, err)
+}
+
+func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.system
 	if tenant == "" {
 		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")

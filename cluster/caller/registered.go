@@ -7,7 +7,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/upload"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/registered"
 )
@@ -21,7 +20,8 @@ const (
 	registerTries = 3
 )
 
-// RegisterCircuit registers a circuit for a tenant, with an optional label. An empty tenant means the caller's own.
+// RegisterCircuit registers a circuit for a tenant, with an optional label, which replaces an earlier label if the
+// cluster supports that. An empty tenant means the caller's own.
 func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, name string) (*rppv1.RegisterCircuitResponse, error) {
 	if err := circuit.checkValues(); err != nil {
 		return nil, jobspec.CircuitError(err)
@@ -87,9 +87,9 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 // call sends the submission, with the witness unless that is attached.
 func (j *CircuitJob) call(ctx context.Context) (*rppv1.SubmitResponse, error) {
 	if j.Attached() {
-		return j.caller.submit(ctx, j.submission)
+		return j.caller.submit(ctx, j.submission, j.request.Urgency)
 	}
-	return validSubmission(upload.Call(ctx, j.caller.Jobs.Submit, connect.NewRequest(j.submission), j.pieces...))
+	return j.caller.submit(ctx, j.submission, j.request.Urgency, j.pieces...)
 }
 
 // FetchCircuitProof is like FetchProofOf for a job of the given circuit. It does not need the cluster's copy of the

@@ -11,6 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/upload"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/key"
@@ -20,7 +21,7 @@ import (
 // Submit submits a witness and checks that the job in the answer is the job of that request. A
 // job's identifier is the digest of its spec, so FetchProofOf can then accept no other proof.
 func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
-	resp, err := c.submit(ctx, req)
+	resp, err := c.submit(ctx, req, urgencyOf(req))
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +31,14 @@ func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 	return resp, nil
 }
 
-func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+// submit puts the urgency into a request and sends it, with the witness in pieces if there are any.
+func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest, u Urgency, pieces ...[]byte) (*rppv1.SubmitResponse, error) {
+	if err := c.prepareUrgency(ctx, u, req); err != nil {
+		return nil, err
+	}
+	if len(pieces) > 0 {
+		return validSubmission(upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(req), pieces...))
+	}
 	return validSubmission(c.Jobs.Submit(ctx, connect.NewRequest(req)))
 }
 

@@ -94,7 +94,7 @@ func TestClientAcceptsOnlyTheJobOfItsRequest(t *testing.T) {
 		caller := &Caller{Client: &api.Client{Jobs: fixedJob{job: job}, Cluster: fixedLogVersion{version: c.log}}}
 		req := &rppv1.SubmitRequest{Family: "transaction", Witness: witness, Profile: asked.profile, ChainId: asked.chain}
 		resp, alone := caller.Submit(t.Context(), req)
-		_, child := caller.SubmitBundle(t.Context(), req, [][]byte{witness}, func(int) {})
+		_, child := caller.SubmitBundle(t.Context(), req, [][]byte{witness}, func(int, bool) {})
 		for _, err := range []error{alone, child} {
 			if c.accepted && err != nil || !c.accepted && !fault.Is(err, fault.CodeProofRejected) {
 				t.Errorf("%s: %v", name, err)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -43,7 +44,7 @@ type Feeding = caller.Feeding
 type CircuitRequest struct {
 	Circuit *Circuit
 	// Statement and Traces are the contents of the two files, together at most 16 GiB. They must not change during the
-	// call. Attached traces are not copied, so they may be a mapping of a large file.
+	// call. Attached traces are not copied, so they may be a mapping of a large file. If that file shrinks, the call fails.
 	Statement, Traces []byte
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.
 	Name string
@@ -53,17 +54,21 @@ type CircuitRequest struct {
 	Delivery Delivery
 	// Progress, if it is not nil, is called while attached traces are sent. They are sent again if a worker is lost.
 	Progress func(Feeding)
+	// Deadline and Priority are optional, as in Request.
+	Deadline time.Time
+	Priority int32
 }
 
 func (r *CircuitRequest) forCaller() caller.CircuitRequest {
 	return caller.CircuitRequest{
 		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: r.Name, IdempotencyKey: r.Key,
-		Delivery: r.Delivery, Progress: r.Progress,
+		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority},
 	}
 }
 
 // RegisterCircuit registers a circuit for the client's tenant, with an optional label. Calling it is optional,
-// because SubmitCircuit registers a circuit when that is necessary.
+// because SubmitCircuit registers a circuit when that is necessary. The label replaces an earlier label, unless the
+// cluster's upgrade is not finalised.
 func (c *Client) RegisterCircuit(ctx context.Context, circuit *Circuit, name string) error {
 	_, err := c.caller.RegisterCircuit(ctx, circuit.circuit, "", name)
 	return err

@@ -47,6 +47,21 @@ type Request struct {
 	// Key is an optional idempotency key. A request with the same key is submitted only once, however often
 	// it is sent. Without a key, equal requests share one job.
 	Key string
+	// Deadline, unless it is zero, is when the job fails with fault.CodeDeadline if it has no proof yet. Only the time
+	// that is left goes to the cluster, so this machine's clock may be wrong.
+	Deadline time.Time
+	// Priority orders the tenant's own jobs, from -1000 to 1000, higher first. A request for a job that was already
+	// submitted under its key changes neither Deadline nor Priority. A cluster that does not support them yet refuses the
+	// request with fault.CodeNotFinalised.
+	Priority int32
+}
+
+func (c *Client) submission(r Request) (*rppv1.SubmitRequest, error) {
+	req := &rppv1.SubmitRequest{
+		Family: r.Family, Witness: r.Witness, Profile: r.Profile, Hash: r.Hash,
+		ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
+	}
+	return req, caller.Urgency{Deadline: r.Deadline, Priority: r.Priority}.Apply(req)
 }
 
 // ID identifies a job. It is the digest of the job's spec.
@@ -58,10 +73,11 @@ func (id ID) String() string { return fmt.Sprintf("%x", id[:]) }
 // minority of the voters. Submit checks that the ID belongs to this exact request, so the proof that
 // Fetch returns for the ID is a proof of this witness.
 func (c *Client) Submit(ctx context.Context, r Request) (ID, error) {
-	resp, err := c.caller.Submit(ctx, &rppv1.SubmitRequest{
-		Family: r.Family, Witness: r.Witness, Profile: r.Profile, Hash: r.Hash,
-		ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
-	})
+	req, err := c.submission(r)
+	if err != nil {
+		return ID{}, err
+	}
+	resp, err := c.caller.Submit(ctx, req)
 	if err != nil {
 		return ID{}, err
 	}
@@ -108,9 +124,12 @@ func (c *Client) Prove(ctx context.Context, r Request) ([]byte, error) {
 // witness must start from the state where the previous witness ends. All fields of r apply except
 // Witness. If one child proof causes the failure, the error is a *bundle.ChildError that names it.
 func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte) ([]byte, error) {
-	ids, err := c.caller.SubmitBundle(ctx, &rppv1.SubmitRequest{
-		Family: r.Family, Profile: r.Profile, Hash: r.Hash, ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
-	}, witnesses, func(int) {})
+	r.Witness = nil
+	req, err := c.submission(r)
+	if err != nil {
+		return nil, err
+	}
+	ids, err := c.caller.SubmitBundle(ctx, req, witnesses, func(int, bool) {})
 	if err != nil {
 		return nil, err
 	}

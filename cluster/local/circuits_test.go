@@ -56,6 +56,9 @@ func TestRegisteredCircuits(t *testing.T) {
 		{"a wiped voter", c.wipedVoter},
 		{"an attached job without traces", c.unfedJob},
 		{"borrowed traces", c.borrowedTraces},
+		{"the three files as they are", c.wholeFiles},
+		{"traces that shrink", c.shrinkingTraces},
+		{"a deadline and a priority", c.urgency},
 		{"names that are not text", c.hostileNames},
 		{"a large proof", c.largeProof},
 		{"a false proof", c.falseProof},
@@ -105,6 +108,9 @@ func (c *circuitWorld) sameBytes(ctx context.Context, t *testing.T) {
 		_, want, err := registered.Prepare(must(registered.Open(definition.EncodeBody(g.system(t))))(t), "acme", registered.EncodeWitness(g.Statement, g.Traces))
 		if err != nil || job.ProvenBits != want.Cost.Bits || job.ConjecturedBits != want.ConjecturedBits {
 			t.Errorf("%s: %g proven and %g conjectured bits, want %+v (%v)", g.Name, job.ProvenBits, job.ConjecturedBits, want, err)
+		}
+		if int64(len(file)) > want.ProofBytesMax {
+			t.Errorf("%s: the proof file has %d bytes, but %d were reserved", g.Name, len(file), want.ProofBytesMax)
 		}
 	}
 	g := c.all[0]

@@ -108,6 +108,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.endsDualControl(ctx, t)
 			}
 			w.goesOn(ctx, t)
+			if release.logVersion < fsm.TenantsVersion {
+				w.refusesUrgency(ctx, t)
+			}
 			if release.logVersion >= 5 {
 				w.keepsCircuit(ctx, t, dir)
 				w.keepsHistory(ctx, t, dir)

@@ -245,7 +245,7 @@ func TestBundleSpeed(t *testing.T) {
 				t.Fatal(err)
 			}
 			blocks, began := chainOf(t, "state", 8, uint64(2+2*pair+i)), time.Now()
-			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int) {})
+			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int, bool) {})
 			if err == nil {
 				_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
 			}

@@ -51,7 +51,7 @@ func spansOf(ctx context.Context, t *testing.T, c *caller.Caller, id []byte, kin
 func TestBundleAndTimeline(t *testing.T) {
 	ctx, w := shared(t)
 	acme, chain := w.validator(ctx, t, "bundler"), chainOf(t, "pruning", 2, w.nonce.Add(1))
-	ids, err := acme.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "pruning"}, append(chain, w.witness(t)), func(int) {})
+	ids, err := acme.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "pruning"}, append(chain, w.witness(t)), func(int, bool) {})
 	if named := new(bundle.ChildError); !errors.As(err, &named) || named.Child != 3 || !fault.Is(err, fault.CodeLink) {
 		t.Fatalf("a stranger as third child: %v", err)
 	}

@@ -1,7 +1,7 @@
 // Package registered is what a cluster needs to prove a tenant's own circuit: the limits, the witness
 // blob, the spec and the cost of a job, the prover's key, and the check of a proof file.
 //
-//   - Open decodes the body of a definition within the limits.
+//   - Split cuts a definition file into its body and its values, and Open decodes the body within the limits.
 //   - WitnessPieces makes the witness of a job without copying its traces.
 //   - Prepare derives the spec and the cost of a stored job, and PrepareAttached those of a job whose
 //     witness stays with its caller. The client and the leader both call them.

@@ -86,6 +86,10 @@ func Check(s *system.System) error {
 	if s.HasPreprocessed() && len(s.PrepCap) == 0 {
 		return fmt.Errorf("%w: it lacks the commitment to its preprocessed columns", ErrDefinition)
 	}
+	return checkLimits(s)
+}
+
+func checkLimits(s *system.System) error {
 	return cmp.Or(
 		checkTables(s.Circuit), checkScheme(s),
 		atMost("operations of the constraints and lookups", driver.Operations(s), MaxOperations),

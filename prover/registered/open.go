@@ -13,6 +13,20 @@ import (
 // does not recompute the preprocessed commitment, which Load does. Every error wraps ErrLimit
 // or ErrDefinition.
 func Open(body []byte) (*system.System, error) {
+	s, err := decodeBody(body)
+	if err != nil {
+		return nil, err
+	}
+	if err := Check(s); err != nil {
+		return nil, err
+	}
+	if !bytes.Equal(definition.EncodeBody(s), body) {
+		return nil, fmt.Errorf("%w: it is not in the canonical encoding", ErrDefinition)
+	}
+	return s, nil
+}
+
+func decodeBody(body []byte) (*system.System, error) {
 	if err := atMost("bytes of the definition", len(body), MaxBodyBytes); err != nil {
 		return nil, err
 	}
@@ -24,12 +38,6 @@ func Open(body []byte) (*system.System, error) {
 		return nil, fmt.Errorf("%w: %w", ErrLimit, err)
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrDefinition, err)
-	}
-	if err := Check(s); err != nil {
-		return nil, err
-	}
-	if !bytes.Equal(definition.EncodeBody(s), body) {
-		return nil, fmt.Errorf("%w: it is not in the canonical encoding", ErrDefinition)
 	}
 	return s, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/key"
@@ -35,6 +36,8 @@ type Job struct {
 	FrugalBytes int64
 	// WitnessBytes is the exact size of the witness.
 	WitnessBytes int64
+	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.
+	ProofBytesMax int64
 }
 
 // Prepare returns the spec of a tenant's stored job, and what the job will cost. It checks the limits
@@ -92,7 +95,11 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	if report.Warning != "" {
 		cost.Bits = 0
 	}
-	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
+	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
+	return sp, Job{
+		Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
+		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
+	}, nil
 }
 
 // SecurityWarning returns the warning for the bits that a cluster has recorded for a job, or an empty

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/transport"
 )
 
@@ -46,8 +47,8 @@ const (
 // Send makes one attempt to feed a blob to a worker: directly, or else through one of the voters.
 // It returns nil when the worker has received the blob and checked its digest.
 //
-// An error is ctx's, or a *fault.Error. The caller must not try again after ErrRejected. After every
-// other error it may, with the job's newest target.
+// An error is ctx's, or a *fault.Error. The caller must not try again after ErrRejected or
+// mapped.ErrLost. After every other error it may, with the job's newest target.
 func Send(ctx context.Context, d *transport.Dialer, voters []string, t Target, b Blob) error {
 	c, err := connect(ctx, d, voters, t)
 	if err == nil {
@@ -151,7 +152,11 @@ func send(c net.Conn, r Request, b Blob) error {
 	var sent int64
 	for size := -1; size != 0 && err == nil; {
 		var encoded []byte
-		encoded, size = chunks.next()
+		if lost := mapped.Read(func() { encoded, size = chunks.next() }); lost != nil {
+			c.Close()
+			<-verdict
+			return lost
+		}
 		_ = c.SetWriteDeadline(time.Now().Add(sendTimeout)) // the write reports a closed connection
 		if _, err = c.Write(encoded); err == nil && size > 0 && b.Progress != nil {
 			sent += int64(size)

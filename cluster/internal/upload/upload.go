@@ -2,6 +2,7 @@ package upload
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -11,6 +12,8 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/internal/mapped"
 )
 
 // Call makes a unary call whose field "witness" consists of the given pieces, in place of the message's own value.
@@ -27,8 +30,14 @@ func Call[Request, Response any](
 	field := request.Any().(proto.Message).ProtoReflect().Descriptor().Fields().ByName("witness")
 	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
 	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
+	ctx, u.abandon = context.WithCancelCause(ctx)
+	defer u.abandon(nil)
 	defer u.end()
-	return call(context.WithValue(ctx, key{}, u), request)
+	response, err := call(context.WithValue(ctx, key{}, u), request)
+	if cause := context.Cause(ctx); err != nil && errors.Is(cause, mapped.ErrLost) {
+		return nil, cause
+	}
+	return response, err
 }
 
 type key struct{}
@@ -38,6 +47,7 @@ type upload struct {
 	request connect.AnyRequest
 	pieces  [][]byte
 	size    int64
+	abandon context.CancelCauseFunc // ends the call, which would otherwise be tried again
 
 	mu    sync.Mutex // held while the pieces are read
 	ended bool       // guarded by mu
@@ -79,11 +89,15 @@ type uploadBody struct {
 	unread net.Buffers
 }
 
-func (b *uploadBody) Read(p []byte) (int, error) {
+func (b *uploadBody) Read(p []byte) (n int, err error) {
 	b.upload.mu.Lock()
 	defer b.upload.mu.Unlock()
 	if b.upload.ended {
 		return 0, http.ErrBodyReadAfterClose
 	}
-	return b.unread.Read(p)
+	if lost := mapped.Read(func() { n, err = b.unread.Read(p) }); lost != nil {
+		b.upload.abandon(lost)
+		return 0, lost
+	}
+	return n, err
 }

@@ -8,8 +8,10 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/prover/registered"
 )
 
 // Register checks a definition, stores it on a quorum of voters, and then commits the registration. It stores the
@@ -41,6 +43,9 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 		return nil, err
 	}
 	result, err := svc.complete(ctx, caller, put)
+	if err == nil {
+		result, err = svc.rename(ctx, caller, result, req.Name)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -52,13 +57,36 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	return resp, nil
 }
 
-// check decodes the definition when it is the tenant's turn.
+// rename gives a registered circuit the name of a later registration. Until the upgrade is finalised, the circuit keeps
+// its name, and the registration still succeeds.
+func (svc *Service) rename(ctx context.Context, caller api.Caller, put *fsm.Result, name string) (*fsm.Result, error) {
+	old := put.Circuit
+	if name == "" || name == old.Name {
+		return put, nil
+	}
+	renamed, err := svc.Commit.Propose(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint})
+	if fault.Is(err, fault.CodeNotFinalised) {
+		return put, nil
+	} else if err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
+	return renamed, nil
+}
+
+// check decodes the definition when it is the tenant's turn. If the request has a whole file, check replaces that file by
+// its body and its values.
 func (svc *Service) check(ctx context.Context, req *rppv1.RegisterCircuitRequest) (fsm.CircuitBlobs, error) {
 	done, err := svc.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return fsm.CircuitBlobs{}, err
 	}
 	defer done()
+	if len(req.Values) == 0 {
+		if req.Body, req.Values, err = registered.Split(req.Body); err != nil {
+			return fsm.CircuitBlobs{}, jobspec.CircuitError(err)
+		}
+	}
 	blobs, _, err := keys.OpenCircuit(req.Body, req.Values)
 	return blobs, err
 }

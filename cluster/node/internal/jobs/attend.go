@@ -23,13 +23,13 @@ func (js *Service) Attend(ctx context.Context, caller api.Caller, req *rppv1.Att
 	if err != nil {
 		return nil, err
 	}
-	return &rppv1.AttendResponse{Job: js.Message(ctx, job), AgainMs: again.Milliseconds()}, nil
+	return &rppv1.AttendResponse{Job: js.messageFor(ctx, job, caller.Tenant), AgainMs: again.Milliseconds()}, nil
 }
 
-// submittedMessage is Message for the response to Submit, which also counts as a call of Attend.
-func (js *Service) submittedMessage(ctx context.Context, caller api.Caller, job *fsm.Job) *rppv1.Job {
+// submittedMessage is messageFor for the response to Submit, which also counts as a call of Attend.
+func (js *Service) submittedMessage(ctx context.Context, caller api.Caller, job *fsm.Job, tenant string) *rppv1.Job {
 	if jobspec.KindOfJob(&job.Statement).Witness == jobspec.FromCaller {
 		_, _ = js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID)) // the job is accepted, and the caller attends it at the next leader
 	}
-	return js.Message(ctx, job)
+	return js.messageFor(ctx, job, tenant)
 }

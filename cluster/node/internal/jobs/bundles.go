@@ -14,7 +14,7 @@ import (
 
 // GetBundle checks that the given jobs form a chain, and returns them with their combined state and the values at
 // both ends of the chain.
-func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
+func (js *Service) GetBundle(ctx context.Context, caller api.Caller, req *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
 	if err := js.Commit.CatchUp(ctx); err != nil {
 		return nil, err
 	}
@@ -25,9 +25,10 @@ func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBu
 		if err != nil {
 			return nil, err
 		}
-		stated, resp.Children = append(stated, s), append(resp.Children, js.Message(ctx, job))
-		if open := resp.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(resp.State); open && job.State != fsm.Released {
-			resp.State = rppv1.JobState(job.State)
+		stated, resp.Children = append(stated, s), append(resp.Children, js.messageFor(ctx, job, caller.Tenant))
+		state := stateFor(job, caller.Tenant)
+		if open := resp.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(resp.State); open && state != fsm.Released {
+			resp.State = rppv1.JobState(state)
 		}
 	}
 	span, err := bundle.Check(stated)

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -105,7 +106,7 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 	if err != nil {
 		return nil, err
 	}
-	resp := &rppv1.GetResponse{Job: js.Message(ctx, job)}
+	resp := &rppv1.GetResponse{Job: js.messageFor(ctx, job, req.Tenant)}
 	resp.Job.Subscriptions = subscriptions(job, req.Tenant)
 	if req.Timeline {
 		resp.Timeline = js.timelineOf(ctx, job)
@@ -133,11 +134,11 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	copy(filter.Circuit[:], req.CircuitFingerprint)
 	var list []*fsm.Job
 	js.Machine.View(func(s *fsm.State) {
-		list, page = s.Jobs(filter, page, limit)
+		list, page = jobsFor(s, filter, page, limit)
 	})
 	resp := &rppv1.ListResponse{}
 	for _, job := range list {
-		m := js.Message(ctx, job)
+		m := js.messageFor(ctx, job, req.Tenant)
 		m.Subscriptions = subscriptions(job, req.Tenant)
 		if req.State == 0 || m.State == req.State {
 			resp.Jobs = append(resp.Jobs, m)
@@ -150,6 +151,23 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		resp.NextPage = strconv.FormatUint(page, 10)
 	}
 	return resp, nil
+}
+
+// jobsFor is State.Jobs with the states that the filter's tenant sees.
+func jobsFor(s *fsm.State, f fsm.Filter, page uint64, limit int) (list []*fsm.Job, next uint64) {
+	want := f.State
+	if f.Tenant == "" || want == 0 {
+		return s.Jobs(f, page, limit)
+	}
+	if want != fsm.Accepted && want != fsm.Released { // the job may be in any state for the other tenants
+		f.State = 0
+	}
+	list, next = s.Jobs(f, page, api.ListCountMax)
+	list = slices.DeleteFunc(list, func(j *fsm.Job) bool { return stateFor(j, f.Tenant) != want })
+	if len(list) > limit {
+		return list[:limit], list[limit-1].AcceptIndex
+	}
+	return list, next
 }
 
 // stored maps an API job state to the job state in the state machine.
@@ -184,7 +202,7 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 		job = result.Job
 		js.Recorder.Record(caller, "job.cancel", job.ID.String(), "tenant", tenant)
 	}
-	return &rppv1.CancelResponse{Job: js.Message(ctx, job)}, nil
+	return &rppv1.CancelResponse{Job: js.messageFor(ctx, job, req.Tenant)}, nil
 }
 
 // largeProofBytes is the size above which fetching the proof of a registered circuit counts as a large call.
@@ -225,12 +243,12 @@ func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1
 }
 
 // Watch sends the job's state, and then every change, until the job ends or this node loses leadership.
-func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error {
+func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error {
 	events := js.Machine.SubscribeJob(fsm.JobID(req.Id))
 	defer events.Close()
 	var job *fsm.Job
 	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
-	if job == nil || !job.Live() {
+	if job == nil || stateFor(job, caller.Tenant) != fsm.Accepted {
 		// A job that is unfinished here may have ended under another leader. In that case this node is no longer
 		// the leader, and the stream ends. Every other answer needs a linearizable read.
 		var err error
@@ -246,7 +264,7 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 	}
 	var last progress
 	for sequence := uint64(1); ; {
-		m := js.Message(ctx, job)
+		m := js.messageFor(ctx, job, caller.Tenant)
 		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived, m.Feed.GetSequence()}); sequence == 1 || now != last {
 			last = now
 			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {

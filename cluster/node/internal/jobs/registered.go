@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -10,6 +11,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -37,24 +39,41 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	if err != nil {
 		return nil, err
 	}
-	s, job, err := prepareRegistered(sys, req)
+	witness, err := witnessOf(sys, req)
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	s, job, err := prepareRegistered(sys, req, witness)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
 	o := &order{
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
-		spec:    s, witness: req.Witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
-		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
+		spec:    s, witness: witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
+		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits}, proofBytesMax: uint64(job.ProofBytesMax),
 	}
 	o.belowFloor = checkRegisteredFloors(&job, policy)
 	return o, nil
 }
 
-func prepareRegistered(sys *system.System, req *rppv1.SubmitRequest) (*spec.Spec, registered.Job, error) {
+// witnessOf returns the witness of a request. It joins the files in the same way as a client does, so both get the same job.
+func witnessOf(sys *system.System, req *rppv1.SubmitRequest) ([]byte, error) {
+	if len(req.Traces) == 0 {
+		return req.Witness, nil
+	}
+	var seed *[mask.SeedBytes]byte
+	if len(req.Seed) > 0 {
+		seed = (*[mask.SeedBytes]byte)(req.Seed)
+	}
+	pieces, err := registered.WitnessPieces(sys, req.Statement, req.Traces, seed)
+	return slices.Concat(pieces...), err
+}
+
+func prepareRegistered(sys *system.System, req *rppv1.SubmitRequest, witness []byte) (*spec.Spec, registered.Job, error) {
 	if len(req.WitnessDigest) > 0 {
 		return registered.PrepareAttached(sys, req.Tenant, req.Statement, [32]byte(req.WitnessDigest))
 	}
-	return registered.Prepare(sys, req.Tenant, req.Witness)
+	return registered.Prepare(sys, req.Tenant, witness)
 }
 
 // mayUse returns the settings, and an error unless the tenant may submit jobs for the circuit.

@@ -63,12 +63,12 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	if job, err := js.Submitted(ctx, id, req.Tenant, cmp.Or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err
 	} else if job != nil {
-		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job), Existing: true}, nil
+		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job, req.Tenant), Existing: true}, nil
 	}
 	if o.belowFloor != nil {
 		return nil, o.belowFloor
 	}
-	result, err := js.accept(ctx, caller, req, id, o)
+	result, err := js.accept(ctx, caller, req, id, o, urgencyOf(req, began))
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,16 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 		js.Telemetry.Traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: js.Self.Now(), Attributes: []string{"tenant", req.Tenant}})
 		js.Recorder.RecordLater(commit.Actor(caller), "job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	}
-	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job), Existing: result.Existing}, nil
+	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing}, nil
+}
+
+// urgencyOf returns the deadline and the priority of a request that arrived at the given time.
+func urgencyOf(req *rppv1.SubmitRequest, arrived time.Time) fsm.Urgency {
+	u := fsm.Urgency{Priority: req.Priority}
+	if req.DeadlineInMs > 0 {
+		u.DeadlineMS = arrived.UnixMilli() + req.DeadlineInMs
+	}
+	return u
 }
 
 // shed rejects a submission early if the queue is full. Determining the job's spec takes a large fraction of the
@@ -117,14 +126,15 @@ func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key stri
 
 // order is a resolved submission.
 type order struct {
-	variant      fsm.VariantID
-	spec         *spec.Spec
-	witness      []byte // in its binary form; nil for an attached job
-	witnessBytes uint64 // set for a registered circuit
-	frugalBytes  int64  // for a registered circuit, the least memory that can prove the job
-	cost         proving.Cost
-	class        scheduler.Class
-	security     verify.Security // recorded only for a registered circuit
+	variant       fsm.VariantID
+	spec          *spec.Spec
+	witness       []byte // in its binary form; nil for an attached job
+	witnessBytes  uint64 // set for a registered circuit
+	frugalBytes   int64  // for a registered circuit, the least memory that can prove the job
+	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
+	cost          proving.Cost
+	class         scheduler.Class
+	security      verify.Security // recorded only for a registered circuit
 	// belowFloor refuses a new job of a registered circuit. A repeated submission still finds its job, which may
 	// have been accepted under a lower floor, or by a leader whose release computes more bits.
 	belowFloor error
@@ -200,7 +210,7 @@ func (js *Service) checkFloor(p *proving.Prepared, vk *key.Verifying, c proving.
 }
 
 // accept stores the witness durably, unless the job is attached, and commits the job.
-func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest, id fsm.JobID, o *order) (*fsm.Result, error) {
+func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest, id fsm.JobID, o *order, urgency fsm.Urgency) (*fsm.Result, error) {
 	digest := fsm.Digest(o.spec.Witness)
 	// A majority could store the witness without this node, but the leader must not run out of disk space.
 	if err := js.Replica.Admit(int64(len(o.witness))); err != nil {
@@ -214,8 +224,9 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Demand: fsm.Demand{
 			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
-			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured,
+			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured, ProofBytesMax: o.proofBytesMax,
 		},
+		Urgency: urgency,
 	}
 	// The slowest voter may still be receiving the witness when the job has been accepted.
 	var readers atomic.Int32

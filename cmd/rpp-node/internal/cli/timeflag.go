@@ -22,28 +22,61 @@ var timeLayouts = []string{
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (m *Time) UnmarshalText(b []byte) error {
 	text := strings.TrimSpace(string(b))
-	for _, layout := range timeLayouts {
-		if at, err := time.Parse(layout, strings.ToUpper(text)); err == nil {
-			if at.Unix() < 0 {
-				return errors.New("the time is before 1970")
-			}
-			m.Time = at
-			return nil
+	if at, ok := parseTimestamp(text); ok {
+		if at.Unix() < 0 {
+			return errors.New("the time is before 1970")
 		}
+		m.Time = at
+		return nil
 	}
 	if strings.EqualFold(text, "now") {
 		m.Time = time.Now()
 		return nil
 	}
-	ago, err := config.ParseDuration(strings.TrimSuffix(text, " ago"))
-	if digits, ok := strings.CutSuffix(strings.ToLower(strings.TrimSuffix(text, " ago")), "d"); ok {
-		var days uint64
-		days, err = parseDecimal(digits, 10_000)
-		ago = time.Duration(days) * 24 * time.Hour
-	}
+	ago, err := parseLongDuration(strings.TrimSuffix(text, " ago"))
 	if err != nil || ago < 0 {
 		return fmt.Errorf("%s: expected a duration before now, such as 90m or 24h, or a timestamp, such as 2026-03-01T14:05:00Z", plaintext.Quote(text))
 	}
 	m.Time = time.Now().Add(-ago)
 	return nil
+}
+
+// FutureTime is a flag value for a point in the future: a duration from now, or a timestamp as for Time.
+type FutureTime struct{ time.Time }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (m *FutureTime) UnmarshalText(b []byte) error {
+	text := strings.TrimSpace(string(b))
+	now := time.Now()
+	at, ok := parseTimestamp(text)
+	if !ok {
+		left, err := parseLongDuration(text)
+		if err != nil {
+			return fmt.Errorf("%s: expected a duration from now, such as 30s or 2h, or a timestamp, such as 2026-03-01T14:05:00Z", plaintext.Quote(text))
+		}
+		at = now.Add(left)
+	}
+	if !at.After(now) {
+		return fmt.Errorf("%s: is not in the future; this machine's time is %s", plaintext.Quote(text), now.UTC().Format(time.RFC3339))
+	}
+	m.Time = at
+	return nil
+}
+
+func parseTimestamp(text string) (time.Time, bool) {
+	for _, layout := range timeLayouts {
+		if at, err := time.Parse(layout, strings.ToUpper(text)); err == nil {
+			return at, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// parseLongDuration also accepts a number of days, such as 7d.
+func parseLongDuration(text string) (time.Duration, error) {
+	if digits, ok := strings.CutSuffix(strings.ToLower(text), "d"); ok {
+		days, err := parseDecimal(digits, 10_000)
+		return time.Duration(days) * 24 * time.Hour, err
+	}
+	return config.ParseDuration(text)
 }

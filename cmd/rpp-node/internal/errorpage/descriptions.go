@@ -179,8 +179,8 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Write the file again, and transfer it as binary data.",
 	},
 	"E231-too-large": {
-		"A file or the proof exceeds a [limit](formats/definition.md#limits).",
-		"Split the circuit or the traces.",
+		"A file or the proof exceeds a [limit](formats/definition.md#limits), or a file does not fit in memory.",
+		"Split the circuit or the traces. Pass large traces as a file, not through a pipe.",
 	},
 	"E232-files-mismatch": {
 		"The statement or the traces belong to another definition.",
@@ -229,6 +229,10 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	"E402-interrupted": {
 		"A signal interrupted the command.",
 		"Run the command again. A job that the cluster has accepted may still be running.",
+	},
+	"E403-max-wait": {
+		"The job or the aggregation has not ended within the time of `--max-wait`.",
+		"Watch it again, or cancel it.",
 	},
 	"E410-aggregate-program": {
 		"A step of an aggregation failed although its inputs are valid. This is a defect of the software or of the machine.",

@@ -35,5 +35,8 @@ func (e Status) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
 // ErrRejected is wrapped by rejections for which no lower-level package defines an error.
 var ErrRejected = errors.New("rejected")
 
+// ErrMaxWait is wrapped by the error of a command that has waited as long as its user allows.
+var ErrMaxWait = errors.New("the time of --max-wait has passed")
+
 // ErrSeedFile is wrapped by the error for a file that does not contain a seed.
 var ErrSeedFile = errors.New("a seed file must contain exactly 32 raw bytes or 64 hexadecimal digits")

@@ -124,6 +124,7 @@ var kinds = []struct {
 	}},
 	{"E200-usage", Usage, as[usageError]},
 	{"E410-aggregate-program", Runtime, is(aggregate.ErrProgram)},
+	{"E403-max-wait", Runtime, is(ErrMaxWait)},
 	{"E402-interrupted", Runtime, is(context.Canceled)},
 	{"E401-key-directory", Runtime, func(err error) bool {
 		return errors.Is(err, keydir.ErrCorrupt) || errors.Is(err, keydir.ErrVersion) || errors.Is(err, keydir.ErrTooMany)

@@ -153,7 +153,10 @@ func printTree(w io.Writer, tree []*rppv1.TreeEntry) error {
 	return t.Flush()
 }
 
-type aggregationsWatchCmd struct{ aggregationFlags }
+type aggregationsWatchCmd struct {
+	aggregationFlags
+	watchFlags
+}
 
 func (c *aggregationsWatchCmd) Help() string {
 	return "The exit code is 0 if the aggregate is released; otherwise it depends on the aggregation's error code. With --json, each " +
@@ -161,21 +164,19 @@ func (c *aggregationsWatchCmd) Help() string {
 }
 
 func (c *aggregationsWatchCmd) Run(e *cli.Env) error {
-	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
+	var id []byte
+	return c.watch(&c.Flags, "aggregation", func(ctx context.Context, to *caller.Caller) error {
 		m, err := c.get(ctx, to, false)
-		if err != nil {
-			return err
-		}
+		id = m.GetAggregation().GetId()
+		return err
+	}, func(ctx context.Context, to *caller.Caller) error {
 		lines := json.NewEncoder(e.Out)
-		a, err := to.WatchAggregation(ctx, m.Aggregation.Id, func(now *rppv1.Aggregation) error {
+		a, err := to.WatchAggregation(ctx, id, func(now *rppv1.Aggregation) error {
 			if c.JSON {
 				return lines.Encode(output.ProtoJSON(now))
 			}
 			return output.Line(e.Out, 0, "%s", AggregationNote(now))
 		})
-		if ctx.Err() != nil {
-			return cli.InterruptError("interrupted; the aggregation continues")
-		}
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,7 @@ type circuitsCmd struct {
 type circuitsRegisterCmd struct {
 	remote.Flags
 	Circuit string `arg:"" help:"Definition file of the circuit, such as the file that the Rust crate writes when RPP_DUMP is set." type:"path"`
-	Name    string `help:"A label of your choice, of at most 64 bytes. Default: no label."`
+	Name    string `help:"A label of your choice, of at most 64 bytes. It replaces the label of a circuit that is already registered. Default: no label, or the earlier label."`
 	Tenant  string `help:"For operators: the tenant for which the circuit is registered." placeholder:"TENANT"`
 }
 
@@ -52,9 +52,15 @@ func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
+		if kept := resp.Circuit.GetName(); c.Name != "" && kept != c.Name {
+			return fault.New(fault.CodeNotFinalised, "circuit %x is registered, but keeps the name %q, because the cluster cannot rename circuits yet", circuit.Fingerprint(), kept)
+		}
 		state := "registered"
 		if resp.Existing {
 			state = "already registered"
+			if c.Name != "" {
+				state += fmt.Sprintf(", and is now named %q", c.Name)
+			}
 		}
 		return c.Show(e, resp, "circuit %x is %s", circuit.Fingerprint(), state)
 	})

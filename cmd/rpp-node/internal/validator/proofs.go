@@ -153,6 +153,12 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 		t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
 	}
 	printTimes(t, j.AcceptedMs, j.FinishedMs)
+	if j.DeadlineMs != 0 {
+		t.Row("  deadline", output.Timestamp(j.DeadlineMs))
+	}
+	if j.Priority != 0 {
+		t.Row("  priority", j.Priority)
+	}
 	t.Row("  attempts", fmt.Sprintf("%d, revived %d times", j.Attempts, j.Revived))
 	if j.Device != "" {
 		t.Row("  device", j.Device)

@@ -171,7 +171,7 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	return runAggregation(e, &c.Flags, c.Retry || c.Bundle, func(ctx context.Context, r *aggregationRun) error {
-		ids, err := c.submitLeaves(ctx, r.notes, r.to)
+		ids, err := c.submitLeaves(ctx, e, r.notes, r.to)
 		if err != nil {
 			return err
 		}
@@ -182,13 +182,13 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 }
 
 // submitLeaves submits the witnesses of a bundle, or a single witness, and returns the IDs of their jobs.
-func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, n *terminal.Notes, to *caller.Caller) ([][]byte, error) {
+func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller) ([][]byte, error) {
 	if c.Bundle {
 		_, witnesses, err := c.loadBundle(n)
 		if err != nil {
 			return nil, err
 		}
-		ids, err := c.submitBundle(ctx, n, to, witnesses)
+		ids, err := c.submitBundle(ctx, e, n, to, witnesses)
 		return ids, c.nameChild(err)
 	}
 	witness, err := c.readWitness()
@@ -197,9 +197,10 @@ func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, n *terminal.Notes, t
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	resp, err := to.Submit(ctx, c.request(to, witness))
+	resp, err := c.submitWitness(ctx, to, witness)
 	if err != nil {
 		return nil, err
 	}
+	c.warnIfExisting(e.Err, resp.Existing && !api.Final(resp.Job.State))
 	return [][]byte{resp.Job.Id}, nil
 }

@@ -39,7 +39,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	chain, err := c.proveBundle(ctx, n, to, witnesses)
+	chain, err := c.proveBundle(ctx, e, n, to, witnesses)
 	switch n.Clear(); {
 	case err != nil && ctx.Err() != nil:
 		return cli.InterruptError("interrupted; the accepted jobs continue, and running the same command again finds them")
@@ -110,15 +110,26 @@ func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, err
 }
 
 // submitBundle submits a chain of witnesses, and returns the IDs of their jobs.
-func (c *proofsSubmitCmd) submitBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
+func (c *proofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
 	count := len(witnesses)
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
 	defer cancel()
-	return to.SubmitBundle(ctx, c.request(to, nil), witnesses, func(k int) { n.Say(fmt.Sprintf("%d of %d accepted", k, count)) })
+	req, err := c.request(to, nil)
+	if err != nil {
+		return nil, err
+	}
+	repeated := false
+	ids, err := to.SubmitBundle(ctx, req, witnesses, func(k int, existing bool) {
+		repeated = repeated || existing
+		n.Say(fmt.Sprintf("%d of %d accepted", k, count))
+	})
+	n.Clear()
+	c.warnIfExisting(e.Err, repeated)
+	return ids, err
 }
 
-func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
-	ids, err := c.submitBundle(ctx, n, to, witnesses)
+func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+	ids, err := c.submitBundle(ctx, e, n, to, witnesses)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -43,7 +44,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	}
 	defer free()
 	offline.WarnInsecure(e.Err, r.Circuit.System())
-	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery = c.Name, c.Tenant, c.Key, c.delivery()
+	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery, r.Urgency = c.Name, c.Tenant, c.Key, c.delivery(), c.urgency()
 	c.circuit = r.Circuit
 	notes := terminal.NewNotes(e.Err)
 	r.Progress = feedNotes(notes)
@@ -56,10 +57,25 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 			return submission{}, exit.UsageError(errors.New("the traces of this job are attached, so the command must keep running to send them to a worker; " +
 				"add --out or --wait, or let the voters store traces of up to 64 MiB with --store"))
 		}
-		return submission{submit: job.Submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+		submit := func(ctx context.Context) (*rppv1.SubmitResponse, error) {
+			resp, err := job.Submit(ctx)
+			if err == nil && c.Name != "" {
+				c.warnOfOtherName(ctx, e, to, resp.Job.Spec)
+			}
+			return resp, err
+		}
+		return submission{submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 			return job.Wait(ctx, see)
 		}}, nil
 	})
+}
+
+// warnOfOtherName says if the circuit of a job does not have the name of --name.
+func (c *proofsSubmitCmd) warnOfOtherName(ctx context.Context, e *cli.Env, to *caller.Caller, s *rppv1.Spec) {
+	resp, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: s.Tenant, Fingerprint: s.KeyFingerprint}))
+	if err == nil && resp.Msg.Circuit.GetName() != c.Name { // The job is accepted, so an error must not end the command.
+		e.WarnNoEffect("name", "because the circuit was already registered; rename it with 'rpp-node validator circuits register --name'")
+	}
 }
 
 func (c *proofsSubmitCmd) delivery() caller.Delivery {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -39,6 +40,7 @@ type proofsSubmitCmd struct {
 	Retry    bool     `help:"If the cluster is overloaded or has no device for the job, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait     bool     `help:"Wait until the proof is released."`
 	Out      string   `short:"o" help:"Proof file to write. Implies --wait." placeholder:"FILE" type:"output"`
+	urgencyFlags
 
 	Aggregate bool   `help:"Have the cluster turn the proof, or all proofs of the bundle, into one aggregate. --wait and --out then apply to the aggregate. See 'rpp-node validator proofs aggregate'."`
 	History   string `help:"With --aggregate: append to the history with this name, which is created if it does not exist." placeholder:"NAME"`
@@ -63,13 +65,16 @@ func (c *proofsSubmitCmd) Help() string {
 		"which sends the traces to its worker.\n\nExamples:\n  rpp-node witness sample --family " +
 		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
-		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
+		"--idempotency-key block-17 --deadline 30s --priority 10 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
 		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --family state --bundle segment-*.bin --aggregate " +
 		"--history main --expect-head any --items-dir items -o main.aggregate --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
 		"--traces mine.traces -o mine.proof --as me"
 }
 
 func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
+	if err := c.checkUrgency(); err != nil {
+		return err
+	}
 	if !c.Aggregate {
 		if err := cli.RefuseFlags(line, "this flag needs --aggregate", "history", "seal", "expect-head", "items-out", "items-dir"); err != nil {
 			return err
@@ -99,7 +104,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	}
 	return c.open(e, terminal.NewNotes(e.Err), func(to *caller.Caller) (submission, error) {
 		return submission{watch: to.Watch, submit: func(ctx context.Context) (*rppv1.SubmitResponse, error) {
-			return to.Submit(ctx, c.request(to, witness))
+			return c.submitWitness(ctx, to, witness)
 		}}, nil
 	})
 }
@@ -138,11 +143,20 @@ func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*call
 	return remote.ContextError(ctx, c.run(ctx, e, n, to, s))
 }
 
-func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.SubmitRequest {
-	return &rppv1.SubmitRequest{
+func (c *proofsSubmitCmd) submitWitness(ctx context.Context, to *caller.Caller, witness []byte) (*rppv1.SubmitResponse, error) {
+	req, err := c.request(to, witness)
+	if err != nil {
+		return nil, err
+	}
+	return to.Submit(ctx, req)
+}
+
+func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.SubmitRequest, error) {
+	req := &rppv1.SubmitRequest{
 		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash,
 		ChainId: *cmp.Or(c.ChainID, &to.Membership.ChainID), IdempotencyKey: c.Key, Tenant: c.Tenant,
 	}
+	return req, c.urgency().Apply(req)
 }
 
 func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
@@ -156,6 +170,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 		return err
 	}
 	job := resp.Job
+	c.warnIfExisting(e.Err, resp.Existing && !api.Final(job.State))
 	offline.WarnSuperseded(e.Err, c.Witness, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
 	if !c.Wait && c.Out == "" {
 		if c.JSON {
@@ -298,34 +313,36 @@ func jobNote(j *rppv1.Job) string {
 type proofsWatchCmd struct {
 	remote.Flags
 	jobFlags
+	watchFlags
 }
 
 func (c *proofsWatchCmd) Help() string {
 	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
 		" the job's error code. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
-		" proofs watch 9f2c... --as me"
+		" proofs watch 9f2c... --max-wait 10m --as me"
 }
 
 func (c *proofsWatchCmd) Run(e *cli.Env) error {
-	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
-		job, err := c.get(ctx, to)
-		if err != nil {
-			return err
-		}
+	var job *rppv1.Job
+	return c.watch(&c.Flags, "job", func(ctx context.Context, to *caller.Caller) (err error) {
+		job, err = c.get(ctx, to)
+		return err
+	}, func(ctx context.Context, to *caller.Caller) error {
 		lines := json.NewEncoder(e.Out)
-		job, err = to.Watch(ctx, [32]byte(job.Id), func(j *rppv1.Job) error {
+		show := func(j *rppv1.Job) error {
 			if c.JSON {
 				return lines.Encode(output.ProtoJSON(j))
 			}
 			_, err := fmt.Fprintln(e.Out, jobNote(j))
 			return err
-		})
-		if ctx.Err() != nil {
-			return cli.InterruptError("interrupted; the job continues")
 		}
+		if api.Final(job.State) { // The stream would not show an operator the state for --tenant.
+			return cmp.Or(show(job), JobError(job))
+		}
+		ended, err := to.Watch(ctx, [32]byte(job.Id), show)
 		if err != nil {
 			return err
 		}
-		return JobError(job)
+		return JobError(ended)
 	})
 }

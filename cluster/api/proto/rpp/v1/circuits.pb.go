@@ -206,11 +206,11 @@ type RegisterCircuitRequest struct {
 	Tenant string `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	// An optional label of at most 64 bytes of printable text.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// The body of the definition, at most 16 MiB. If the circuit has preprocessed columns, the body must contain
-	// their commitment.
+	// The whole definition file, or only its body, which may have at most 16 MiB. If the circuit has preprocessed
+	// columns, a body by itself must contain their commitment.
 	Body []byte `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
-	// The preprocessed values, as they stand at the end of a definition file. Together with the body, they may
-	// have at most 64 MiB.
+	// With a body by itself: the preprocessed values, as they stand at the end of a definition file. Together with
+	// the body, they may have at most 64 MiB.
 	Values        []byte `protobuf:"bytes,4,opt,name=values,proto3" json:"values,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

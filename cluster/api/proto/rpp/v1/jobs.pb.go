@@ -409,14 +409,25 @@ type SubmitRequest struct {
 	Follows []byte `protobuf:"bytes,8,opt,name=follows,proto3" json:"follows,omitempty"`
 	// More children will be submitted soon, so the scheduler does not use their devices to split this job.
 	More bool `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
-	// The fingerprint of a circuit that the tenant has registered. The witness then holds the statement and the
-	// traces, and family, profile, hash and follows must be empty.
+	// The fingerprint of a circuit that the tenant has registered. The request then has the fields statement and traces,
+	// or a witness that holds both, or it is attached. The fields family, profile, hash and follows must be empty.
 	CircuitFingerprint []byte `protobuf:"bytes,10,opt,name=circuit_fingerprint,json=circuitFingerprint,proto3" json:"circuit_fingerprint,omitempty"`
 	// For an attached job of a registered circuit: the BLAKE3-256 digest of the witness, which the caller keeps. The
 	// field witness must then be empty.
 	WitnessDigest []byte `protobuf:"bytes,11,opt,name=witness_digest,json=witnessDigest,proto3" json:"witness_digest,omitempty"`
-	// For an attached job: the statement file, at most 4 MiB.
-	Statement     []byte `protobuf:"bytes,12,opt,name=statement,proto3" json:"statement,omitempty"`
+	// With traces or witness_digest: the statement file, at most 4 MiB.
+	Statement []byte `protobuf:"bytes,12,opt,name=statement,proto3" json:"statement,omitempty"`
+	// For a stored job of a registered circuit: the traces file, in place of witness. Together with the statement, it may
+	// have at most 64 MiB.
+	Traces []byte `protobuf:"bytes,13,opt,name=traces,proto3" json:"traces,omitempty"`
+	// With traces: 32 secret random bytes, from which the masks are derived. Only a hiding circuit needs and uses them.
+	Seed []byte `protobuf:"bytes,14,opt,name=seed,proto3" json:"seed,omitempty"`
+	// The job fails for this tenant if it is not released within this time after the leader has received the request.
+	// The maximum is 366 days, and 0 means no deadline. A repeated submission changes neither this nor the priority.
+	// A leader of version 0.3.0 or older drops both fields, so check them in the response.
+	DeadlineInMs int64 `protobuf:"varint,15,opt,name=deadline_in_ms,json=deadlineInMs,proto3" json:"deadline_in_ms,omitempty"`
+	// Orders the tenant's own jobs: from -1,000 to 1,000, higher first.
+	Priority      int32 `protobuf:"varint,16,opt,name=priority,proto3" json:"priority,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -535,6 +546,34 @@ func (x *SubmitRequest) GetStatement() []byte {
 	return nil
 }
 
+func (x *SubmitRequest) GetTraces() []byte {
+	if x != nil {
+		return x.Traces
+	}
+	return nil
+}
+
+func (x *SubmitRequest) GetSeed() []byte {
+	if x != nil {
+		return x.Seed
+	}
+	return nil
+}
+
+func (x *SubmitRequest) GetDeadlineInMs() int64 {
+	if x != nil {
+		return x.DeadlineInMs
+	}
+	return 0
+}
+
+func (x *SubmitRequest) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
 type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -592,7 +631,9 @@ type Job struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Spec  *Spec                  `protobuf:"bytes,2,opt,name=spec,proto3" json:"spec,omitempty"`
-	State JobState               `protobuf:"varint,3,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
+	// The state for the caller's tenant. A job that this tenant has cancelled, or whose deadline has passed, has ended
+	// for it even if the job continues for another tenant.
+	State JobState `protobuf:"varint,3,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
 	// For failed and quarantined jobs: a stable error code, the reason and the remedy.
 	Code       string `protobuf:"bytes,4,opt,name=code,proto3" json:"code,omitempty"`
 	Reason     string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -626,8 +667,12 @@ type Job struct {
 	Violation *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
 	// Set if the bits of a registered circuit's job may not hold, as with a weakened Poseidon2. proven_bits is then 0.
 	SecurityWarning string `protobuf:"bytes,23,opt,name=security_warning,json=securityWarning,proto3" json:"security_warning,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The tenant's deadline by the leader's clock, or 0, and its priority. A caller without a tenant sees them only if
+	// one tenant has submitted the job.
+	DeadlineMs    int64 `protobuf:"varint,24,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
+	Priority      int32 `protobuf:"varint,25,opt,name=priority,proto3" json:"priority,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
@@ -819,6 +864,20 @@ func (x *Job) GetSecurityWarning() string {
 		return x.SecurityWarning
 	}
 	return ""
+}
+
+func (x *Job) GetDeadlineMs() int64 {
+	if x != nil {
+		return x.DeadlineMs
+	}
+	return 0
+}
+
+func (x *Job) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
 }
 
 // Violation is the first place at which traces break their circuit. It contains no cell's value.
@@ -2453,7 +2512,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xf4\x02\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xec\x03\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -2467,10 +2526,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x13circuit_fingerprint\x18\n" +
 	" \x01(\fR\x12circuitFingerprint\x12%\n" +
 	"\x0ewitness_digest\x18\v \x01(\fR\rwitnessDigest\x12\x1c\n" +
-	"\tstatement\x18\f \x01(\fR\tstatement\"K\n" +
+	"\tstatement\x18\f \x01(\fR\tstatement\x12\x1b\n" +
+	"\x06traces\x18\r \x01(\fB\x03\x80\x01\x01R\x06traces\x12\x17\n" +
+	"\x04seed\x18\x0e \x01(\fB\x03\x80\x01\x01R\x04seed\x12$\n" +
+	"\x0edeadline_in_ms\x18\x0f \x01(\x03R\fdeadlineInMs\x12\x1a\n" +
+	"\bpriority\x18\x10 \x01(\x05R\bpriority\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x88\x06\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xc5\x06\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2499,7 +2562,10 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\x12 \n" +
 	"\x04feed\x18\x15 \x01(\v2\f.rpp.v1.FeedR\x04feed\x12/\n" +
 	"\tviolation\x18\x16 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\x12)\n" +
-	"\x10security_warning\x18\x17 \x01(\tR\x0fsecurityWarning\"\x85\x01\n" +
+	"\x10security_warning\x18\x17 \x01(\tR\x0fsecurityWarning\x12\x1f\n" +
+	"\vdeadline_ms\x18\x18 \x01(\x03R\n" +
+	"deadlineMs\x12\x1a\n" +
+	"\bpriority\x18\x19 \x01(\x05R\bpriority\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +

@@ -49,7 +49,7 @@ const (
 // CircuitServiceClient is a client for the rpp.v1.CircuitService service.
 type CircuitServiceClient interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
-	// circuit again changes nothing.
+	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
 	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.
@@ -144,7 +144,7 @@ func (c *circuitServiceClient) Configure(ctx context.Context, req *connect.Reque
 // CircuitServiceHandler is an implementation of the rpp.v1.CircuitService service.
 type CircuitServiceHandler interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
-	// circuit again changes nothing.
+	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
 	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.

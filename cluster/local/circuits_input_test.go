@@ -1,0 +1,99 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/mapped"
+)
+
+// wholeFiles sends the three files as they are, which gives the job that the Go client computes.
+func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
+	user := c.validator(ctx, t, "by-hand")
+	for _, g := range append(c.all[:len(c.all):len(c.all)], squares(t, 6, 2, 8)) {
+		circuit := must(user.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: g.definition})))(t).Msg.Circuit
+		r := g.CircuitRequest
+		r.Seed, r.Delivery = &[32]byte{1}, caller.Stored
+		job := must(user.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+			CircuitFingerprint: circuit.Fingerprint, Statement: g.Statement, Traces: g.Traces, Seed: r.Seed[:],
+		})))(t).Msg.Job
+		if want := must(user.NewCircuitJob(r))(t).ID(); [32]byte(job.Id) != want {
+			t.Errorf("%s: the job is %x, want %x", g.Name, job.Id, want)
+		}
+		must(user.Watch(ctx, [32]byte(job.Id), func(*rppv1.Job) error { return nil }))(t)
+		must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: circuit.Fingerprint})))(t)
+	}
+}
+
+// shrinkingTraces cuts a mapped traces file before it is hashed, before it is uploaded, and before it is fed.
+func (c *circuitWorld) shrinkingTraces(ctx context.Context, t *testing.T) {
+	user, g := c.validator(ctx, t, "cutter"), squares(t, 12, 8, 8)
+	name := filepath.Join(t.TempDir(), "traces")
+	resize := func(size int) {
+		if err := os.WriteFile(name, g.Traces[:size], 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantLost := func(step string, err error) {
+		if !fault.Is(err, fault.CodeWitness) || !errors.Is(err, mapped.ErrLost) {
+			t.Errorf("%s: %v", step, err)
+		}
+	}
+	resize(len(g.Traces))
+	file := must(os.Open(name))(t)
+	defer file.Close()
+	r := g.CircuitRequest
+	r.Traces = must(syscall.Mmap(int(file.Fd()), 0, len(g.Traces), syscall.PROT_READ, syscall.MAP_SHARED))(t)
+	defer syscall.Munmap(r.Traces)
+
+	stored := must(user.NewCircuitJob(r))(t)
+	r.Delivery = caller.Attached
+	attached := must(user.NewCircuitJob(r))(t)
+	job := must(attached.Submit(ctx))(t).Job
+	for _, size := range []int{len(g.Traces) / 2, 0} {
+		resize(size)
+		wantLost("hashing", errorOf(user.NewCircuitJob(r)))
+		wantLost("uploading", errorOf(stored.Submit(ctx)))
+	}
+	wantLost("feeding", errorOf(attached.Wait(ctx, nil)))
+	must(user.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Id})))(t)
+	must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+}
+
+// urgency passes a deadline and a priority through the Go client.
+func (c *circuitWorld) urgency(ctx context.Context, t *testing.T) {
+	user, g := c.validator(ctx, t, "urgent"), c.all[0]
+	program := must(client.Open(c.validatorDir("urgent"), c.Addresses()...))(t)
+	defer program.Close()
+	r := client.CircuitRequest{Circuit: must(client.NewCircuit(g.definition))(t), Statement: g.Statement, Traces: g.Traces, Deadline: time.Now()}
+	wantCode(t, "a deadline that has passed", errorOf(program.SubmitCircuit(ctx, r)), fault.CodeDeadline)
+	r.Deadline, r.Priority = time.Now().Add(time.Hour), -fsm.MaxPriority
+	job := must(program.Watch(ctx, must(program.SubmitCircuit(ctx, r))(t), nil))(t)
+	if job.Priority != -api.PriorityMax || time.UnixMilli(job.DeadlineMs).Sub(r.Deadline).Abs() > time.Minute {
+		t.Errorf("priority %d and deadline %v, want %d and %v", job.Priority, time.UnixMilli(job.DeadlineMs), r.Priority, r.Deadline)
+	}
+	must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+}
+
+// refusesUrgency checks that a cluster whose upgrade is not finalised drops neither a deadline nor a priority.
+func (w *world) refusesUrgency(ctx context.Context, t *testing.T) {
+	t.Helper()
+	acme := w.validator(ctx, t, "acme")
+	for _, req := range []*rppv1.SubmitRequest{{Priority: 1}, {DeadlineInMs: time.Hour.Milliseconds()}} {
+		req.Family, req.Witness, req.ChainId = "pruning", w.witness(t), acme.Membership.ChainID
+		wantCode(t, "urgency through the client", errorOf(acme.Submit(ctx, req)), fault.CodeNotFinalised)
+	}
+}
