@@ -78,7 +78,7 @@ pub enum Error {
         /// The verifier's complaint.
         reason: String,
     },
-    /// The call exceeded the limit of `Prover::with_time_limit`.
+    /// The call exceeded the limit of `Prover::with_time_limit` or `Prover::with_deadline`.
     #[non_exhaustive]
     TimedOut {
         /// A sentence that names the limit.

@@ -160,7 +160,8 @@
 //!
 //! A call notices both while it waits for the engine or the cluster, but not while it evaluates your
 //! AIR, copies the traces or verifies. The engine abandons that proof and continues the others. A job
-//! that a cluster has accepted keeps running. [`stop_engine`] ends all calls and the engine itself.
+//! that a cluster has accepted keeps running, unless `Prover::with_deadline` ends it. [`stop_engine`]
+//! ends all calls and the engine itself.
 //!
 //! [Plonky3]: https://github.com/Plonky3/Plonky3
 

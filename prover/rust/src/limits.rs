@@ -48,6 +48,11 @@ impl Cancellation {
 pub(crate) struct Limits {
     pub time: Option<Duration>,
     pub cancellation: Option<Cancellation>,
+    /// The deadline of a prover without a cluster, which acts as a second time limit.
+    pub local_deadline: Option<Duration>,
+    /// The time from the start of a call within which a cluster must release its proof.
+    pub job_deadline: Option<Duration>,
+    pub priority: i32,
 }
 
 impl Limits {
@@ -74,10 +79,22 @@ impl Deadline {
         Limits::default().begin()
     }
 
+    /// Returns the milliseconds that a job of this call has left, or 0 for no deadline, and its priority.
+    #[allow(dead_code, reason = "not every platform has an engine")]
+    pub(crate) fn urgency(&self) -> (u64, i32) {
+        let left = self.limits.job_deadline.map_or(0, |deadline| {
+            let left = deadline.saturating_sub(self.start.elapsed()).as_millis();
+            u64::try_from(left).unwrap_or(u64::MAX).max(1)
+        });
+        (left, self.limits.priority)
+    }
+
     /// Returns an error if the call must end. After one error, every later check fails too.
     pub(crate) fn check(&self) -> Result<(), Error> {
-        let Limits { time, cancellation } = &self.limits;
-        if cancellation
+        let limits = &self.limits;
+        let time = limits.time.into_iter().chain(limits.local_deadline).min();
+        if limits
+            .cancellation
             .as_ref()
             .is_some_and(Cancellation::is_cancelled)
         {

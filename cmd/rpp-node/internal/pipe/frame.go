@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"time"
 
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/caller"
 	"rpp-node/prover/definition"
 )
 
@@ -30,8 +33,8 @@ const (
 	headerBytes = 12
 	seedBytes   = 32
 	jobBytes    = 32
-	// maxRequestBytes bounds a request: its seven numbers, the seed, the job's ID, the definition's body and the statement.
-	maxRequestBytes = 28 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
+	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body and the statement.
+	maxRequestBytes = 40 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -78,6 +81,7 @@ type request struct {
 	seed            *[seedBytes]byte // of the masks; nil if the request has none
 	job             []byte           // the ID of the job to collect
 	deferred        bool             // the client fills the shared memory only when the engine asks for the traces
+	urgency         caller.Urgency   // of the job to submit
 }
 
 func readRequest(r io.Reader, version byte) (*request, error) {
@@ -120,6 +124,15 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 			return nil, malformed
 		}
 		q.deferred, b = b[0] == 1, b[4:]
+	}
+	if version >= version5 {
+		if len(b) < 12 {
+			return nil, malformed
+		}
+		if ms := binary.LittleEndian.Uint64(b); ms != 0 {
+			q.urgency.Deadline = time.Now().Add(time.Duration(min(ms, uint64(api.DeadlineMax.Milliseconds()))) * time.Millisecond)
+		}
+		q.urgency.Priority, b = int32(binary.LittleEndian.Uint32(b[8:])), b[12:]
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

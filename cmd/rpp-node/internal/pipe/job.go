@@ -68,7 +68,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces}
+	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces, Urgency: q.urgency}
 	if q.seed != nil {
 		r.Seed = new(*q.seed) // the request's own copy is cleared when the call ends
 	}

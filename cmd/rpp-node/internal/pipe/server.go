@@ -16,12 +16,14 @@ import (
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
-// the jobs of a cluster, and version 4 adds heartbeats and deferred traces.
+// the jobs of a cluster, version 4 adds heartbeats and deferred traces, and version 5 adds the
+// deadline and the priority of a job.
 const (
 	version1 = 1
 	version2 = 2
 	version3 = 3
 	version4 = 4
+	version5 = 5
 )
 
 const ballastBytes = 48 << 20
@@ -65,7 +67,7 @@ func (s *Server) Serve(control *os.File) error {
 	defer runtime.KeepAlive(ballast)
 	s.budget = newBudget(s.limit(), s.Available)
 	memory.ReleaseProgram()
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version4)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version5)); err != nil {
 		return clientGone(err)
 	}
 	done := make(chan struct{})

@@ -26,6 +26,9 @@ const TRACES: u32 = 10;
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
 
+/// From this version of the protocol on, a job can have a deadline and a priority.
+const URGENCY_VERSION: u8 = 5;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -70,6 +73,19 @@ impl Request<'_> {
         }
         if version >= DEFERRAL_VERSION {
             frame.word(u32::from(matches!(memory, Memory::Deferred(_))));
+        }
+        let (left_ms, priority) = match self.action {
+            Action::Submit => self.deadline.urgency(),
+            _ => (0, 0),
+        };
+        if version >= URGENCY_VERSION {
+            frame.extend(left_ms.to_le_bytes());
+            frame.extend(priority.to_le_bytes());
+        } else if (left_ms, priority) != (0, 0) {
+            return Err(Error::unavailable(
+                "this rpp-node is too old for deadlines and priorities, \
+                 which need version 5 of the protocol",
+            ));
         }
         Ok(frame)
     }
@@ -217,6 +233,7 @@ fn decode_error(frame: &[u8]) -> Option<Error> {
         3 => Error::TooLarge { reason, remedy },
         4 => Error::Invalid { reason, remedy },
         6 => Error::Unavailable { reason, remedy },
+        7 if code == "C425-deadline" => Error::TimedOut { reason },
         7 => Error::Refused { reason, remedy },
         _ => Error::engine(reason),
     })

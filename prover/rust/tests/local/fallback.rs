@@ -101,7 +101,7 @@ fn without_fallback_a_failure_is_a_panic() {
 }
 
 /// Returns a shell script that stands in for the engine.
-fn impostor(script: &str) -> PathBuf {
+pub fn impostor(script: &str) -> PathBuf {
     let path = scratch().join("rpp-node");
     if !is_inside() {
         // A file that this process wrote could still be open in a child that another test forked,
@@ -144,7 +144,7 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\005\006' >&0", "it speaks versions 5 to 6");
+    assert_mismatch(r"printf 'RPPPIPE\006\007' >&0", "it speaks versions 6 to 7");
 }
 
 #[test]

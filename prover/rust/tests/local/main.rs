@@ -17,6 +17,7 @@ mod memory;
 mod reading;
 mod secrecy;
 mod tables;
+mod urgency;
 mod variables;
 
 /// Declares the test circuits for one release of Plonky3.
