@@ -100,7 +100,8 @@ func (c apiCall) probe(ctx context.Context, field protoreflect.FieldDescriptor, 
 			m.Set(field, value)
 		}
 	})
-	return strings.NewReplacer(hex.EncodeToString(digest), "", base64.StdEncoding.EncodeToString(digest), "").Replace(answer)
+	// An error may quote only the beginning of a value.
+	return strings.NewReplacer(hex.EncodeToString(digest), "", hex.EncodeToString(digest[:16]), "", base64.StdEncoding.EncodeToString(digest), "").Replace(answer)
 }
 
 // everyCall lets a second tenant make every call and read every page while one of acme's jobs is running. No answer names
