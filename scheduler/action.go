@@ -17,6 +17,8 @@ type Grant struct {
 	Predicted time.Duration // how long the part should take
 	// Alone: nothing else may be resident in the device meanwhile.
 	Alone bool
+	// Preempts: the device pauses its running part for this part.
+	Preempts bool
 	// First says that the job had no lease before, Waited how long ago it was accepted.
 	First  bool
 	Waited time.Duration
@@ -41,6 +43,9 @@ type Revoke struct {
 	Device      DeviceID
 	Fence       Fence
 	IfUnstarted bool
+	// Recoverable says that the lease of a long, running part has expired. The caller should end the worker's session
+	// instead of telling it, so that the worker announces the part again.
+	Recoverable bool
 	Reason      string
 }
 

@@ -5,8 +5,8 @@ import "time"
 // Decision is one thing that the scheduler did, and why.
 type Decision struct {
 	At time.Time
-	// Kind is grant, split, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, lost,
-	// unavailable, invalid-witness, suspect, short, assembled, rejected, dispute, reference, fail,
+	// Kind is grant, split, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, pause, preempt,
+	// lost, unavailable, invalid-witness, suspect, short, assembled, rejected, dispute, reference, fail,
 	// discard, refuse, worker-lost, drain-device, close-intake, quarantine-spec,
 	// quarantine-device or quarantine-node.
 	Kind   string
@@ -59,6 +59,7 @@ type Counters struct {
 	Disputes, DevicesQuarantined    uint64
 	SpecsQuarantined, IntakesClosed uint64
 	Admitted, Refused               uint64
+	Pauses, Preemptions             uint64 // long parts that were paused, and killed, for consensus jobs
 	Splits, Recalls                 uint64
 	// Of attached jobs: the feeds that arrived, the feeds that did not, and the jobs that failed without a caller.
 	Feeds, FailedFeeds, AbsentCallers uint64

@@ -15,6 +15,7 @@
 //   - A Lease is the right to run a Part until a deadline.
 //   - A Fence identifies a lease. It is a pair (term, sequence) that increases with every grant.
 //   - An Attempt is the lease of a whole proof or of a coordinator, from its grant to its report.
+//   - A guest is a consensus part for which a device pauses its running part.
 //   - The witness of an attached job is not in the cluster. The job's caller feeds it to the worker
 //     that holds the lease, and the lease is unfed until the worker has checked it.
 //
@@ -50,7 +51,8 @@
 //   - An attached job is granted only while its caller is present. It is never split, hedged, stolen or
 //     given to the reference.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs). Only View, a survey every few seconds, and events that add
+//   - A step costs O(devices + log jobs) for each flow of like jobs that it tries to place.
+//     Only View, a survey every few seconds, and events that add
 //     devices iterate over all jobs.
 //   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes,
 //     and only the voters release proofs.

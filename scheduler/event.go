@@ -64,6 +64,8 @@ type Device struct {
 	UUID string
 	// SetAside says that its GPU has failed, so that it proves on the CPU for now.
 	SetAside bool
+	// Pauses says that it can pause its running part for a part that pre-empts.
+	Pauses bool
 }
 
 // Resident is a part that a worker still has from an earlier session.
@@ -77,6 +79,8 @@ type Resident struct {
 	Helps, Conducts bool
 	// Fed says that the part is attached, and that the worker has its witness.
 	Fed bool
+	// Preempts is as in the part's Grant.
+	Preempts bool
 }
 
 // DeviceState is a device's line in a heartbeat.

@@ -44,7 +44,7 @@ func (s *Scheduler) evict(w *worker) {
 			if why == "" && !d.inTime(at) {
 				why = "the node will be reclaimed before the job would finish"
 			}
-			if why == "" || l.running || l.revoking || l.fed || l.feeding {
+			if why == "" || l.running || l.revoking || l.fed || l.feeding || l.preempts {
 				continue
 			}
 			s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})

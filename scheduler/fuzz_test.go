@@ -105,11 +105,11 @@ func (b *bytesOf) event(now time.Time) Event {
 		for range b.next() % 4 {
 			e.Devices = append(e.Devices, Device{
 				ID: b.device(), Threads: int(b.next()), MemoryBytes: b.number(),
-				Rates: map[string]float64{"k": float64(b.number()), "j": float64(b.next()) - 3},
+				Rates: map[string]float64{"k": float64(b.number()), "j": float64(b.next()) - 3}, Pauses: b.flag(),
 			})
 		}
 		for range b.next() % 4 {
-			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, b.flag()})
+			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, b.flag(), b.flag()})
 		}
 		return e
 	case 7:

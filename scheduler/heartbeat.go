@@ -45,10 +45,14 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over {
 		s.started(l, state.RunningFor)
 		s.keep(l, "the job had already started")
+		if l.adopted {
+			l.earlier = min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit)
+		}
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.overran(l)
 		}
 	}
+	s.watchConsensus(d)
 	for i, l := range d.queue {
 		if i > 0 && !l.over && slices.Contains(state.Waiting, l.fence) {
 			l.begun, l.running = false, false // taken for running too early

@@ -72,6 +72,7 @@ type job struct {
 	// alone: suspected, so that it runs with nothing beside it.
 	alone       bool
 	attempts    int // that count against AttemptsMax
+	kills       int // for consensus jobs
 	grants      int
 	reserved    *device
 	passed      time.Time // when an allotment first had it wait

@@ -26,7 +26,8 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	s.offer(w, e)
 
 	kept := map[Fence]bool{}
-	resident := e.Resident[:min(len(e.Resident), residentsMax)]
+	resident := slices.Clone(e.Resident[:min(len(e.Resident), residentsMax)])
+	slices.SortStableFunc(resident, func(a, b Resident) int { return a.rank() - b.rank() })
 	for _, r := range resident {
 		if l := s.leases[r.Fence]; l != nil && s.resumes(l, w, r) {
 			kept[r.Fence] = true
@@ -83,7 +84,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 			d.cellTimes = nil // they were measured on other hardware
 		}
 		d.kind, d.build, d.threads, d.memory, d.uuid, d.aside = o.Kind, build, o.Threads, o.MemoryBytes, o.UUID, o.SetAside
-		d.failures, d.restUntil = 0, time.Time{}
+		d.failures, d.restUntil, d.pauses = 0, time.Time{}, o.Pauses
 		s.calibrate(d, o)
 	}
 	for _, d := range slices.Clone(w.devices) {
@@ -147,15 +148,27 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 
 func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	s.extend(l)
-	l.listed, l.finished = true, r.Finished
+	s.meter(l.device)
+	l.listed, l.finished, l.preempts = true, r.Finished, r.guestFor(l.job)
 	if r.Fed || r.Finished {
 		s.fed(l)
 	}
-	if (r.Started || r.Finished) && !l.unfed() {
+	if (r.Started || r.Finished) && !l.unfed() && l != l.device.guest() {
 		s.started(l, 0)
 	}
 	s.do(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
 }
+
+// rank orders the parts of a worker for adoption. A device may keep only one, which must be the one with the progress.
+func (r Resident) rank() int {
+	if r.Finished || r.Started && !r.Preempts {
+		return 0
+	}
+	return 1
+}
+
+// guestFor tells whether the part may run while another part is paused.
+func (r Resident) guestFor(j *job) bool { return r.Preempts && !r.Finished && j.Class == Consensus }
 
 // unwanted says why a resident part that has no lease is not adopted, "" if it is.
 func (s *Scheduler) unwanted(w *worker, r Resident) string {
@@ -183,7 +196,7 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"
-	case !r.Finished && !j.attached() && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
+	case !r.Finished && !j.attached() && !(r.guestFor(j) && d.guest() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""

@@ -51,7 +51,9 @@ func (s *Scheduler) report(r Report) {
 		if l.unfed() { // the proof came before the next heartbeat
 			s.counters.Feeds++
 		}
-		s.learn(d, j, l.whole(s.believable(l, r.Wall)))
+		if !l.preempts { // A guest also starts a process and loads its key.
+			s.learn(d, j, l.whole(s.believable(l, r.Wall)))
+		}
 		s.proved(j, resultOf(l, r))
 	case InvalidWitness:
 		s.invalid(j, d, r)

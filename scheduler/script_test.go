@@ -304,7 +304,7 @@ func parseEvent(verb string, o operands, now time.Time) (Event, error) {
 	return nil, fmt.Errorf("no event %q", verb)
 }
 
-// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting|fed".
+// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting|fed|guest".
 // The number is cells a second.
 func parseJoin(o operands) Event {
 	words := o.words()
@@ -321,7 +321,7 @@ func parseJoin(o operands) Event {
 		}
 		e.Devices = append(e.Devices, Device{
 			ID: DeviceID(id), Kind: "cpu-avx512", Threads: 1, MemoryBytes: uint64(o.number("mem", 100)),
-			Rates: map[string]float64{"k": r},
+			Rates: map[string]float64{"k": r}, Pauses: o.flag("pauses"),
 		})
 	}
 	for _, f := range o {
@@ -329,7 +329,7 @@ func parseJoin(o operands) Event {
 			p := strings.Split(v, ",")
 			e.Resident = append(e.Resident, Resident{
 				Job: named(p[0]), Fence: parseFence(p[1]), Device: DeviceID(p[2]),
-				Started: p[3] != "waiting" && p[3] != "fed", Finished: p[3] == "finished", Fed: p[3] == "fed",
+				Started: p[3] != "waiting" && p[3] != "fed", Finished: p[3] == "finished", Fed: p[3] == "fed", Preempts: p[3] == "guest",
 			})
 		}
 	}
@@ -398,6 +398,9 @@ func describe(a Action) string {
 		alone := ""
 		if a.Alone {
 			alone = " alone"
+		}
+		if a.Preempts {
+			alone = " pre-empting"
 		}
 		return fmt.Sprintf("grant %s to %s under %s, lease %v, limit %v%s: %s", short(a.Job), a.Device, a.Fence, a.Lease, a.TimeLimit, alone, a.Reason)
 	case Revoke:

@@ -93,3 +93,18 @@ func TestRatesChangeWhenACardIsSetAside(t *testing.T) {
 		}
 	}
 }
+
+// A slot that looks idle cannot start a consensus job while a long job needs the whole GPU.
+func TestConsensusPreemptsAJobThatFillsTheGPU(t *testing.T) {
+	s := quiet()
+	join := joinOf("w", 2)
+	join.Devices[0].Kind, join.Devices[1].Kind, join.Devices[1].MemoryBytes = "cuda:0", "cuda:0", 50
+	s.Step(start, join)
+	long, urgent := jobNumber(0), jobNumber(1)
+	long.Cells, long.MemoryBytes, urgent.Class = 600_000, 80, Consensus
+	s.Step(start, JobAccepted{Job: long})
+	s.Step(start, JobAccepted{Job: urgent})
+	if v, _ := s.Job(urgent.ID); len(v.Devices) != 1 || v.Devices[0] != "w/0" || s.counters.Preemptions != 1 {
+		t.Errorf("%+v", v)
+	}
+}

@@ -15,7 +15,7 @@ func (s *Scheduler) suspect(j *job, d *device, o Outcome, said string) {
 		reason += ": " + clip(said)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		if l.running && !l.over && !l.split() {
+		if l.running && !l.over && !l.split() && l.paused == 0 { // A guest has a process of its own.
 			s.setAlone(l.job)
 			l.job.blame(d.worker.id)
 			s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})

@@ -121,9 +121,12 @@ func TestTenantPaysForMoreThanWasPredicted(t *testing.T) {
 }
 
 func TestLimitOnDevices(t *testing.T) {
-	w := worldOf(1000, 1000, 5000)
+	w := worldOf(1000, 1000, 3000)
 	w.step(TenantsChanged{Default: TenantLimits{Devices: 2}})
 	w.queue(30, "t", time.Second)
+	if waiting := w.s.View().WaitingWork; waiting != 0 {
+		t.Errorf("an autoscaler would add workers for %v of work", waiting)
+	}
 	most := 0
 	w.run(time.Minute, func() bool {
 		if t := w.s.tenants["t"]; t != nil {
@@ -193,5 +196,17 @@ func TestJobAvoidsADeviceThatWouldReachTheTimeLimit(t *testing.T) {
 		if v, _ := w.s.Job(id); v.State != JobQueued {
 			t.Errorf("%+v", v)
 		}
+	}
+}
+
+func TestConsensusFloodGetsOnlyItsShare(t *testing.T) {
+	w := worldOf(1000, 1000)
+	w.queue(400, "other", 5*time.Second)
+	for range 600 {
+		w.queue(1, "flood", 2*time.Second, builtIn(Consensus))
+		w.run(time.Second, nil)
+	}
+	if used := w.s.TakeDeviceTime(); used[0].Time > used[1].Time*3/2 {
+		t.Errorf("%+v", used)
 	}
 }

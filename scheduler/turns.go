@@ -108,12 +108,17 @@ func (s *Scheduler) settle(l *lease) {
 }
 
 // meter accounts the device's time since the last call. It is called with every heartbeat, and before the device's
-// leases change.
+// leases change. The start of a paused part moves on, so that the pause makes it neither late nor slow.
 func (s *Scheduler) meter(d *device) {
 	elapsed := s.now.Sub(d.metered)
 	d.metered = s.now
-	if l := d.head(); l != nil && !l.finished && elapsed > 0 {
-		s.use(l, elapsed)
+	switch head, guest := d.head(), d.guest(); {
+	case head == nil || elapsed <= 0:
+	case guest != nil:
+		head.start, head.paused = head.start.Add(elapsed), head.paused+elapsed
+		s.use(guest, elapsed)
+	case !head.finished:
+		s.use(head, elapsed)
 	}
 }
 

@@ -60,6 +60,7 @@ type DeviceView struct {
 	Standing string
 	Running  JobID
 	Left     time.Duration // of that, predicted
+	Paused   JobID         // while Running pre-empts it
 	Waiting  []JobID
 	FreeAt   time.Time // predicted
 	Rates    map[string]float64
@@ -169,6 +170,8 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	for _, l := range d.queue {
 		switch {
 		case l.over:
+		case l == d.guest():
+			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
 		case l.begun:
 			v.Running, v.Left = l.job.ID, l.remaining(s.now)
 		default:

@@ -6,7 +6,7 @@ import (
 )
 
 // waitingWork predicts how long one average worker would need for the queued jobs. Running and parked
-// jobs do not count, because another worker would not
+// jobs do not count, nor those of a tenant at its limit on devices, because another worker would not
 // take them over. Without any worker, the prediction uses the default rate.
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
@@ -17,7 +17,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued && !j.caller.absent && !j.parked {
+		if j.state == JobQueued && !j.caller.absent && !j.parked && j.owner.spareDevices() > 0 {
 			total = min(total+s.nominal(j), durationMax)
 		}
 	}

@@ -129,6 +129,9 @@ type Task struct {
 	Alone bool
 	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.
 	Exclusive bool
+	// Pauses, for a device whose Info has Pauses, says that another Run is under way. The device pauses that task until
+	// this task has ended, and the pause counts toward neither its time limit nor its usage.
+	Pauses bool
 	// Of a proof that is split: Links lead to the helpers, or to the conductor.
 	Role  device.Role
 	Links []Link

@@ -36,12 +36,16 @@ func (w *Worker) announce(d *workerstate.Device) {
 	}
 }
 
-// attempt runs a part.
-func (w *Worker) attempt(p *part) {
+// attempt runs a part, as a guest if the device's running part is to be paused.
+func (w *Worker) attempt(p *part, guest bool) {
 	dev := w.cfg.Devices[p.Device.Index]
 	var result *Result
 	err := p.inputs.err
-	if err == nil {
+	if err == nil && guest {
+		task := *p.inputs.task
+		task.Pauses = true
+		result, err = dev.Run(p.ctx, &task, func(string) {})
+	} else if err == nil {
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {
 			if !p.begun { // written here only
 				w.update(func() { p.begun = true })

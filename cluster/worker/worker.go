@@ -156,7 +156,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 		w.tasks.Go(func() { w.fetch(p, e.Grant) })
 	case workerstate.Run:
 		p := w.parts[e.Part]
-		w.tasks.Go(func() { w.attempt(p) })
+		w.tasks.Go(func() { w.attempt(p, e.Pauses != nil) })
 	case workerstate.Stop:
 		if p := w.parts[e.Part]; e.Running {
 			p.cancel() // its device still reads the witness

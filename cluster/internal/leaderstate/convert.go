@@ -99,7 +99,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		}
 		e.Devices = append(e.Devices, scheduler.Device{
 			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: claimed(d),
-			UUID: d.Uuid, SetAside: d.SetAside,
+			UUID: d.Uuid, SetAside: d.SetAside, Pauses: d.Pauses,
 		})
 	}
 	seen := map[scheduler.Fence]bool{}
@@ -115,7 +115,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil, Fed: r.Fed,
+			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil, Fed: r.Fed, Preempts: r.Preempts,
 		})
 	}
 	return e, nil

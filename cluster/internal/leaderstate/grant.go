@@ -48,7 +48,7 @@ func (t *Term) grant(a scheduler.Grant) {
 		return
 	}
 	g := &internalv1.Grant{
-		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device), PredictedMs: a.Predicted.Milliseconds(),
+		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device), PredictedMs: a.Predicted.Milliseconds(), Preempts: a.Preempts,
 		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
 	}
 	if j == nil {

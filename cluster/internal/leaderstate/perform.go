@@ -34,6 +34,10 @@ func (t *Term) perform(a scheduler.Action) {
 		if !a.IfUnstarted {
 			t.ended(a.Fence, "revoked: "+a.Reason)
 		}
+		if s := t.sessions[a.Worker]; s != nil && a.Recoverable {
+			t.do(Close{s, errSilent})
+			t.Left(s, errSilent)
+		}
 		t.send(a.Worker, revokeMessage(a))
 	case scheduler.Lost:
 		t.ended(a.Fence, "lost: "+a.Reason)

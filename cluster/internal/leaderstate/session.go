@@ -33,6 +33,9 @@ type Session struct {
 // errReplaced ends a session whose worker has opened another.
 var errReplaced = errors.New("the worker has opened another session")
 
+// errSilent ends a session in which the lease of a long part has expired.
+var errSilent = errors.New("the worker's heartbeats have not arrived")
+
 // NewSession reads the first message of a worker whose certificate names it.
 func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (*Session, error) {
 	h := first.GetHello()

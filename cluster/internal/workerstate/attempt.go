@@ -18,6 +18,7 @@ import (
 type Result struct {
 	ProofFile []byte
 	Usage     device.Usage
+	Paused    time.Duration // for guests; Usage.Wall leaves it out
 }
 
 // Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
@@ -25,23 +26,30 @@ func (b *Books) Fetched(p *Part, unreached []uint32) {
 	p.fetched, p.fetchedAt, p.unreached = true, b.cfg.Now(), unreached
 }
 
-// begin has a free device run its next part.
+// begin has a free device run its next part, and a busy device a part that pre-empts.
 func (b *Books) begin(d *Device) {
+	if d.guest != nil {
+		return
+	}
+	if d.busy != nil {
+		b.admitGuest(d)
+		return
+	}
 	p := d.Next()
-	if p == nil || d.busy != nil {
+	if p == nil {
 		return
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
 	d.busy, p.state, p.began = p, running, b.cfg.Now()
 	d.Stage.Store(nil)
-	b.do(Run{p})
+	b.do(Run{Part: p})
 }
 
 // Ended takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
 func (b *Books) Ended(p *Part, result *Result, err error) {
-	p.Device.busy = nil
+	b.leave(p)
 	r := outcome(result, err)
-	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(b.cfg.Now().Sub(p.began))
+	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.ran(b.cfg.Now()))
 	if r.Unreached = p.unreached; p.Helps() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
@@ -53,7 +61,7 @@ func (b *Books) Ended(p *Part, result *Result, err error) {
 	if p.given {
 		return
 	}
-	if result != nil && p.Crew == nil {
+	if result != nil && p.Crew == nil && !p.preempts {
 		p.Device.learn(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}
 	p.state, p.report = finished, r

@@ -56,7 +56,10 @@ type Fetch struct {
 }
 
 // Run has a part's device work on it. Books.Ended hears of it once, even after Stop.
-type Run struct{ Part *Part }
+type Run struct {
+	Part   *Part
+	Pauses *Part // the running part that is paused meanwhile, or nil
+}
 
 // Stop ends what is done for a part: it has left the books.
 type Stop struct {

@@ -11,5 +11,5 @@
 //
 //   - The same inputs at the same times give the same effects.
 //   - Each part is recorded under exactly one fence.
-//   - A device has at most MaxWaiting waiting parts and one running part.
+//   - A device has at most MaxWaiting waiting parts and one running part, besides a part that is paused.
 package workerstate

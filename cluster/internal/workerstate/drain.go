@@ -47,7 +47,7 @@ func (b *Books) Reclaim(at time.Time) {
 		if p == nil || p.given {
 			continue
 		}
-		if p.began.Add(p.duration()).After(at.Add(-ReclaimMargin)) {
+		if now := b.cfg.Now(); now.Add(p.duration() - p.ran(now)).After(at.Add(-ReclaimMargin)) {
 			b.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}

@@ -17,7 +17,7 @@ type snapshot struct {
 type deviceSnapshot struct {
 	*Device
 	running *Fence
-	began   time.Time
+	runTime
 	waiting []Fence
 	fed     []Fence
 }
@@ -26,9 +26,16 @@ func (b *Books) snapshot() *snapshot {
 	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
 	for _, dev := range b.Devices {
 		d := deviceSnapshot{Device: dev}
-		if p := dev.busy; p != nil && !p.given {
+		for _, p := range [...]*Part{dev.busy, dev.guest} {
+			if p == nil || p.given {
+				continue
+			}
 			f := p.fence
-			d.running, d.began = &f, p.began
+			if d.running == nil {
+				d.running, d.runTime = &f, p.runTime
+			} else {
+				d.waiting = append(d.waiting, f)
+			}
 			if p.feed == fed {
 				d.fed = append(d.fed, f)
 			}
@@ -65,7 +72,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
 		if d.running != nil {
 			m.Running = d.running.Message()
-			m.RunningMs = now.Sub(d.began).Milliseconds()
+			m.RunningMs = d.ran(now).Milliseconds()
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}

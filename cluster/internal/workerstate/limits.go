@@ -22,6 +22,9 @@ const (
 	// ConductorWait is how long a helper waits for its conductor's call.
 	ConductorWait = 3 * time.Second
 
+	// longPart is the predicted time above which a part does not overtake a short part.
+	longPart = 10 * time.Second
+
 	// maxBeats is how many heartbeats may wait for their renewal.
 	maxBeats = 64
 	// WelcomeTimeout is how long a leader may take to answer Hello.

@@ -31,12 +31,13 @@ type Part struct {
 	cells     uint64
 	predicted time.Duration // by the leader
 	peakBytes int64         // predicted
+	preempts  bool
 	feed      feedState
 	epoch     uint64 // of the job's keys; 0 if the leader does not say
 	fence     Fence
 	state     state
 	deadline  time.Time
-	began     time.Time // zero while it waits
+	runTime
 	granted   time.Time
 	fetched   bool
 	fetchedAt time.Time
@@ -75,6 +76,8 @@ type Info struct {
 	// takes more than this runs alone on the GPU. Only the first slot accepts such a task.
 	ShareBytes  int64
 	FurtherSlot bool // it is not the first slot
+	// Pauses says that it can pause its running task for another task.
+	Pauses bool
 }
 
 // Device is a device with its queue.
@@ -92,6 +95,7 @@ type Device struct {
 
 	queue []*Part // oldest first
 	busy  *Part
+	guest *Part // runs while busy is paused, and may outlast it
 	stuck bool
 	aside bool // its GPU is set aside
 }
@@ -108,15 +112,20 @@ func (d *Device) Next() *Part {
 	return nil
 }
 
-// ready is the oldest part whose inputs are here, or known to be missing. One that must be
-// alone waits until it is.
-func (d *Device) ready() *Part {
+// ready is the oldest part whose inputs are here, or known to be missing. A part that pre-empts goes first. A
+// part that must be alone waits until it is, and a long part waits for the download of an earlier short part.
+func (d *Device) ready() (next *Part) {
+	overtakes := false
 	for _, p := range d.queue {
-		if p.fetched && (!p.Alone || len(d.queue) == 1) {
-			return p
+		switch {
+		case !p.fetched:
+			overtakes = overtakes || p.Attached == nil && p.predicted <= longPart
+		case p.Alone && len(d.queue) > 1, overtakes && p.predicted > longPart:
+		case next == nil || p.preempts && !next.preempts:
+			next = p
 		}
 	}
-	return nil
+	return next
 }
 
 // resident says whether a part of that kind waits or runs.
@@ -126,7 +135,7 @@ func (d *Device) resident(is func(*Part) bool) bool {
 			return true
 		}
 	}
-	return d.busy != nil && is(d.busy)
+	return d.busy != nil && !d.busy.given && is(d.busy)
 }
 
 // learn corrects a device's rate by what a part took.

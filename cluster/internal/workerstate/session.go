@@ -37,7 +37,7 @@ type Session struct {
 func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
-		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.aside,
+		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.aside, Pauses: d.Pauses,
 	}
 	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
 		o.Supports = uint64(capability.GPU)
@@ -72,7 +72,7 @@ func (b *Books) Open() *Session {
 		}
 		*list = append(*list, &internalv1.Resident{
 			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
-			Epoch: p.epoch, Crew: p.Crew, Fed: p.feed == fed,
+			Epoch: p.epoch, Crew: p.Crew, Fed: p.feed == fed, Preempts: p.preempts,
 		})
 	}
 	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}

@@ -53,7 +53,7 @@ type Options struct {
 const DefaultNice = 5
 
 // Device is a device in a process of its own. Calls may come from any goroutine; tasks run
-// one after another.
+// one after another, except for a task that pauses another.
 type Device struct {
 	o    Options
 	info worker.Info
@@ -69,6 +69,7 @@ type Device struct {
 	pid    atomic.Int64            // of current, 0 for none
 	fed    atomic.Pointer[process] // current, for Next
 	gone   evictions
+	pauses pauses
 	stuck  stuckState
 	tests  sync.WaitGroup // of its GPU
 	ctx    context.Context
@@ -95,6 +96,7 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	d.own(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
+		Pauses: o.Card == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels
@@ -120,6 +122,13 @@ func (d *Device) ResidentBytes() int64 {
 // Run proves a task. begin is told of its stages. A task that gives no proof is a
 // *device.Error; if ctx ends first, its process is ended and the error is ctx's.
 func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+	if t.Pauses {
+		return d.runAsGuest(ctx, t, begin)
+	}
+	return d.run(ctx, t, begin)
+}
+
+func (d *Device) run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
 	if err := d.acquire(ctx); err != nil {
 		return nil, err
 	}
@@ -133,7 +142,12 @@ func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage strin
 		}
 	}
 	for {
+		before := d.pauses.total()
 		r, err := d.attempt(ctx, t, begin)
+		if r != nil {
+			r.Paused = d.pauses.total() - before
+			r.Usage.Wall = max(r.Usage.Wall-r.Paused, 0)
+		}
 		if !errors.Is(err, errStale) {
 			return r, err
 		} // its process has ended: the next one has nothing else to do
@@ -154,7 +168,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	}
 	if t.TimeLimit > 0 {
 		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(limited, t.TimeLimit)
+		limited, cancel = d.pauses.withTimeout(limited, t.TimeLimit)
 		defer cancel()
 	}
 	var m device.Message

@@ -6,6 +6,8 @@
 // package determines whether it crashed or ran out of memory. A new process is started when the next task
 // needs one, after a backoff that grows while processes keep failing.
 //
+// A task that pre-empts runs in a second process, while the first is stopped with SIGSTOP.
+//
 // A GPU is a Card. Each of its slots is a Device. When the GPU fails, the slots prove with CPU processes, and
 // one goroutine tests the GPU from time to time in a process of its own, until it passes.
 //

@@ -50,7 +50,7 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	case errors.As(err, &failed) && failed.Outcome == device.TimeLimit && t.Role&device.Helps != 0: // the helper timed out waiting for its coordinator
 	case errors.As(err, &failed) && (failed.Outcome == device.Orphaned || failed.Usage.Journal.GetSpoiled()): // not this device's fault, as far as is known
 	case err == nil:
-		o.dh.Telemetry.Tracker.Proved(family, took, len(r.ProofFile))
+		o.dh.Telemetry.Tracker.Proved(family, took-r.Paused, len(r.ProofFile))
 		o.dh.cpu.Add(int64(r.Usage.CPU))
 		o.dh.Telemetry.TraceProof(t.Spec.ID(), o.Info().Name, began, began.Add(took), r.Usage.Stages)
 		o.dh.Recorder.RecordLater(o.dh.Self.Name, "proof.make", t.Spec.ID().String(), "family", family, "device", o.Info().Name)

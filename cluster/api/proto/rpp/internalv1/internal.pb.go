@@ -2569,7 +2569,9 @@ type DeviceOffer struct {
 	// such as cuda:0, are slots of one GPU.
 	Uuid string `protobuf:"bytes,9,opt,name=uuid,proto3" json:"uuid,omitempty"`
 	// The GPU has failed, so the device proves on the CPU. The rates are then those of the CPU.
-	SetAside      bool `protobuf:"varint,10,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
+	SetAside bool `protobuf:"varint,10,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
+	// The device can pause its running part for a part that pre-empts.
+	Pauses        bool `protobuf:"varint,11,opt,name=pauses,proto3" json:"pauses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2674,6 +2676,13 @@ func (x *DeviceOffer) GetSetAside() bool {
 	return false
 }
 
+func (x *DeviceOffer) GetPauses() bool {
+	if x != nil {
+		return x.Pauses
+	}
+	return false
+}
+
 type Resident struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Job      []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -2686,7 +2695,9 @@ type Resident struct {
 	// The proving group of the part's grant.
 	Crew *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
 	// The part is attached, and its traces have arrived and match their digest.
-	Fed           bool `protobuf:"varint,8,opt,name=fed,proto3" json:"fed,omitempty"`
+	Fed bool `protobuf:"varint,8,opt,name=fed,proto3" json:"fed,omitempty"`
+	// As in the part's grant.
+	Preempts      bool `protobuf:"varint,9,opt,name=preempts,proto3" json:"preempts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2773,6 +2784,13 @@ func (x *Resident) GetCrew() *Crew {
 func (x *Resident) GetFed() bool {
 	if x != nil {
 		return x.Fed
+	}
+	return false
+}
+
+func (x *Resident) GetPreempts() bool {
+	if x != nil {
+		return x.Preempts
 	}
 	return false
 }
@@ -3729,7 +3747,10 @@ type Grant struct {
 	// For a node of an aggregation: the digests of its children's released proofs, in the order of the spec; at most 2.
 	ChildProofs [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
 	// How long the leader expects the part to run; 0 from an older leader.
-	PredictedMs   int64 `protobuf:"varint,20,opt,name=predicted_ms,json=predictedMs,proto3" json:"predicted_ms,omitempty"`
+	PredictedMs int64 `protobuf:"varint,20,opt,name=predicted_ms,json=predictedMs,proto3" json:"predicted_ms,omitempty"`
+	// The device pauses its running part for this part. Meanwhile, heartbeats list the paused part as running, with a
+	// time that stands still, and this part as waiting.
+	Preempts      bool `protobuf:"varint,21,opt,name=preempts,proto3" json:"preempts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3902,6 +3923,13 @@ func (x *Grant) GetPredictedMs() int64 {
 		return x.PredictedMs
 	}
 	return 0
+}
+
+func (x *Grant) GetPreempts() bool {
+	if x != nil {
+		return x.Preempts
+	}
+	return false
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -4391,7 +4419,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tfragments\x18\t \x01(\bR\tfragments\x12#\n" +
 	"\raggregate_set\x18\n" +
 	" \x01(\fR\faggregateSet\x12\x18\n" +
-	"\aprocess\x18\v \x01(\x04R\aprocess\"\xe4\x03\n" +
+	"\aprocess\x18\v \x01(\x04R\aprocess\"\xfc\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -4403,14 +4431,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bsupports\x18\b \x01(\x04R\bsupports\x12\x12\n" +
 	"\x04uuid\x18\t \x01(\tR\x04uuid\x12\x1b\n" +
 	"\tset_aside\x18\n" +
-	" \x01(\bR\bsetAside\x1a8\n" +
+	" \x01(\bR\bsetAside\x12\x16\n" +
+	"\x06pauses\x18\v \x01(\bR\x06pauses\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1a?\n" +
 	"\x11VariantRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xeb\x01\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x87\x02\n" +
 	"\bResident\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4419,7 +4448,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bfinished\x18\x05 \x01(\bR\bfinished\x12\x14\n" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
 	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x12\x10\n" +
-	"\x03fed\x18\b \x01(\bR\x03fed\"\x9a\x01\n" +
+	"\x03fed\x18\b \x01(\bR\x03fed\x12\x1a\n" +
+	"\bpreempts\x18\t \x01(\bR\bpreempts\"\x9a\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
@@ -4506,7 +4536,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xf5\x04\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x91\x05\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4529,7 +4559,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\x12!\n" +
 	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\x12!\n" +
-	"\fpredicted_ms\x18\x14 \x01(\x03R\vpredictedMs\"a\n" +
+	"\fpredicted_ms\x18\x14 \x01(\x03R\vpredictedMs\x12\x1a\n" +
+	"\bpreempts\x18\x15 \x01(\bR\bpreempts\"a\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +

@@ -1,0 +1,73 @@
+package child
+
+import (
+	"context"
+	"sync"
+	"syscall"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+)
+
+// runAsGuest stops the device's process, proves the task in a process of its own, and lets the first process continue.
+func (d *Device) runAsGuest(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(d.ctx, cancel)()
+	if host := d.fed.Load(); host != nil { // A process that is still starting has nothing to pause.
+		defer d.pauses.begin()()
+		_ = host.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
+		defer func() { _ = host.cmd.Process.Signal(syscall.SIGCONT) }()
+	}
+	guest, err := Open(ctx, d.o)
+	if err != nil {
+		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
+	}
+	defer guest.Close()
+	return guest.run(ctx, t, begin)
+}
+
+// pauses adds up the time for which a device has been paused.
+type pauses struct {
+	mu    sync.Mutex
+	past  time.Duration // guarded by mu
+	since time.Time     // guarded by mu; zero unless it is paused now
+}
+
+func (p *pauses) begin() (end func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.since = time.Now()
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.past, p.since = p.past+time.Since(p.since), time.Time{}
+	}
+}
+
+func (p *pauses) total() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.since.IsZero() {
+		return p.past
+	}
+	return p.past + time.Since(p.since)
+}
+
+// withTimeout is context.WithTimeout on a clock that stands still during pauses.
+func (p *pauses) withTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	end := time.Now().Add(limit - p.total())
+	go func() {
+		defer cancel()
+		for left := limit; left > 0 && ctx.Err() == nil; left = time.Until(end) + p.total() {
+			select {
+			case <-time.After(max(left, time.Millisecond)):
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return ctx, cancel
+}

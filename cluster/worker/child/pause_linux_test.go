@@ -1,0 +1,90 @@
+package child
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/test/poll"
+)
+
+func awaitStopped(t *testing.T, pid int64, stopped bool) {
+	t.Helper()
+	if err := poll.Retry(t.Context(), poll.DefaultLimit, func() error {
+		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+		if err == nil && bytes.Contains(stat, []byte(") T ")) != stopped {
+			err = fmt.Errorf("the process is %s", stat)
+		}
+		return err
+	}); err != nil {
+		t.Error(err)
+	}
+}
+
+// The paused task has a time limit that the pause alone exceeds.
+func TestPausedTaskContinuesInItsProcess(t *testing.T) {
+	const limit = 3 * time.Second
+	j, r := small(t), open(t, nil)
+	r.proves(t, j)
+	pid, host, guest := r.pid.Load(), j.task, j.task
+	host.TimeLimit, guest.Pauses = limit, true
+	paused, guestDone := make(chan struct{}), make(chan struct{})
+	runGuest := func() {
+		defer close(guestDone)
+		result, err := r.Run(t.Context(), &guest, func(stage string) {
+			if stage == "" {
+				awaitStopped(t, pid, true)
+				close(paused)
+				time.Sleep(limit)
+			}
+		})
+		if err != nil || !bytes.Equal(result.ProofFile, j.file) {
+			t.Errorf("the guest: %v", err)
+		}
+	}
+	result, err := r.Run(t.Context(), &host, func(stage string) {
+		if stage == "" {
+			go runGuest()
+			<-paused
+			<-guestDone
+		}
+	})
+	if err != nil || !bytes.Equal(result.ProofFile, j.file) || r.pid.Load() != pid {
+		t.Fatalf("the paused task: %v", err)
+	}
+	if result.Paused < limit || result.Usage.Wall >= limit {
+		t.Errorf("it was paused for %v, and ran for %v", result.Paused, result.Usage.Wall)
+	}
+	awaitStopped(t, pid, false)
+}
+
+func TestPausedTaskCanBeCancelled(t *testing.T) {
+	j, r := small(t), open(t, nil)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	pid, host, guest := r.pid.Load(), j.task, j.task
+	guest.Pauses = true
+	ended := make(chan error)
+	result, err := r.Run(t.Context(), &guest, func(stage string) {
+		if stage != "" {
+			return
+		}
+		awaitStopped(t, pid, true)
+		go func() {
+			_, err := r.Run(ctx, &host, nil)
+			ended <- err
+		}()
+		time.AfterFunc(10*time.Millisecond, cancel)
+		if err := <-ended; !errors.Is(err, context.Canceled) {
+			t.Errorf("the paused task: %v", err)
+		}
+	})
+	if err != nil || !bytes.Equal(result.ProofFile, j.file) {
+		t.Errorf("the guest: %v", err)
+	}
+	r.proves(t, j)
+}

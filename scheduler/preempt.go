@@ -1,0 +1,176 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A consensus job that finds no device pre-empts a long job of another class. If the device can hold both, the long
+// part is paused. It then stays the device's running part, and the consensus part is its guest, which the worker lists
+// as waiting. Otherwise the long part is killed, and its job is queued again.
+
+const (
+	// longPart is the time above which a part is long. No part is killed to save less waiting than this.
+	longPart = 10 * time.Second
+	// pauseAfter is the wait above which a long part is paused.
+	pauseAfter = 500 * time.Millisecond
+	// A part may be paused for as long as it has run, and for at least pausedMin.
+	pausedMin = time.Minute
+	// killsMax is how often a job may be killed for consensus jobs.
+	killsMax = 2
+	// guestMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
+	guestMargin = 16
+)
+
+// ran is how long a begun part has run, also under earlier leaders.
+func (l *lease) ran(now time.Time) time.Duration { return now.Sub(l.start) + l.earlier }
+
+// left is like remaining, but knows what the part has done under earlier leaders.
+func (l *lease) left(now time.Time) time.Duration { return (l.predicted - l.ran(now)).Abs() }
+
+// longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
+func (s *Scheduler) longHead(d *device) *lease {
+	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps && !l.finished && max(l.predicted, l.ran(s.now)) > longPart {
+		return l
+	}
+	return nil
+}
+
+// guest is the part for which the device's running part is paused, or nil.
+func (d *device) guest() *lease {
+	if len(d.queue) > 1 {
+		if head := d.head(); head != nil {
+			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts && !l.over && l != head }); at >= 0 {
+				return d.queue[at]
+			}
+		}
+	}
+	return nil
+}
+
+// crowdedOut tells whether the device is a slot of a GPU that a long part on another slot needs for itself.
+func (s *Scheduler) crowdedOut(d *device) bool {
+	return slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		return e != d && d.sharesGPU(e) && s.longHead(e) != nil && e.head().job.MemoryBytes > d.memory
+	})
+}
+
+// pausableFor tells whether the part's device could run the job while the part is paused.
+func (l *lease) pausableFor(j *job) bool {
+	d := l.device
+	need := j.MemoryBytes + l.job.MemoryBytes
+	for _, other := range d.queue {
+		if other != l {
+			need += other.job.AttachedBytes
+		}
+	}
+	return d.pauses && !l.alone && !l.split() && need <= d.memory-d.memory/guestMargin
+}
+
+// killable tells whether the part may be killed. An attached job needs its caller for another feed.
+func (l *lease) killable() bool {
+	return l.job.kills < killsMax && !l.job.caller.absent && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+		return other != l && !other.over && (other.job.attached() || other.job.Class == Consensus)
+	})
+}
+
+// preempt grants a consensus job the device of a long part, unless another device is free soon enough.
+func (s *Scheduler) preempt(j *job) bool {
+	if j.Class != Consensus || j.alone || j.wanted > 1 || j.attached() || !s.urgent(j.owner) {
+		return false
+	}
+	// The end of a long part is hard to predict, so only other parts count toward sure.
+	sure, likely := durationMax, durationMax
+	var pause, kill *lease
+	picky := s.picky(j)
+	for _, d := range s.devices {
+		if !s.usable(d) || !s.suits(d, j) || !j.owner.mayUse(d) || picky(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() || s.crowdedOut(d) {
+			continue
+		}
+		l, wait := s.longHead(d), s.freeAt(d).Sub(s.now)
+		switch head := d.head(); {
+		case head != nil && head.helps: // It is recalled.
+			sure = 0
+		case l == nil:
+			sure = min(sure, wait)
+		case d.guest() != nil:
+			likely = min(likely, d.guest().predict())
+		case d.held() >= s.config.QueueDepth:
+		case l.pausableFor(j):
+			if l.paused < max(pausedMin, l.ran(s.now)) && (pause == nil || d.run(j) < pause.device.run(j)) {
+				pause = l
+			}
+		case l.killable() && (kill == nil || l.ran(s.now) < kill.ran(s.now)):
+			kill = l
+		}
+		if l != nil {
+			likely = min(likely, l.left(s.now))
+		}
+	}
+	switch {
+	case pause != nil && sure > pauseAfter:
+		s.pauseFor(j, pause)
+	case kill != nil && min(sure, likely) > longPart:
+		s.killFor(j, kill)
+	default:
+		return false
+	}
+	s.dequeue(j)
+	return true
+}
+
+func (s *Scheduler) pauseFor(j *job, host *lease) {
+	d := host.device
+	s.takeTurn(j)
+	s.counters.Pauses++
+	l := s.attach(j, d, seat{})
+	l.preempts = true
+	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
+	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
+	s.countWait(j, s.now)
+	s.do(s.attempt(l, "pause", fmt.Sprintf("consensus: job %s is paused for this job", host.job.ID)))
+}
+
+func (s *Scheduler) killFor(j *job, victim *lease) {
+	const reason = "pre-empted by a consensus job"
+	d := victim.device
+	s.takeTurn(j)
+	s.counters.Preemptions++
+	if victim.job.kills++; victim.conducts {
+		victim.job.splits = splitsMax
+	}
+	s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: d.id, Fence: victim.fence, Reason: fmt.Sprintf("%s after %s", reason, brief(victim.ran(s.now)))})
+	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
+		if !l.over {
+			s.cancel(l, reason)
+			s.again(l.job, reason)
+		}
+	}
+	s.grant(j, d, "grant", fmt.Sprintf("consensus: job %s was stopped for this job", victim.job.ID))
+}
+
+// watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
+// it takes far too long. Another part was granted ahead, because the long part seemed about to end.
+func (s *Scheduler) watchConsensus(d *device) {
+	if l := d.guest(); l != nil {
+		if held := s.now.Sub(l.granted) - longPart; held > l.timeLimit || held > s.patience(l.predict()) && s.another(l.job) {
+			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, brief(s.now.Sub(l.granted)))
+			s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+			l.job.avoid(d)
+			s.cancel(l, reason)
+			s.rest(d)
+			s.again(l.job, reason)
+		}
+	}
+	if head := s.longHead(d); head == nil || head.remaining(s.now) <= s.config.AheadTime {
+		return
+	}
+	for _, l := range d.queue {
+		if l.job.Class == Consensus && l.unstarted() && !l.revoking {
+			const reason = "a long job holds up this consensus job"
+			s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+			s.withdraw(l, nil, reason)
+		}
+	}
+}
