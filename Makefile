@@ -176,7 +176,7 @@ gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicte
 		node-memory ./cluster/worker/child TestNodeMemoryGate \
 		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate
 
-gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, and voters must agree
+gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, work must progress, and voters must agree
 	@.ci/gate $@ sim ./cluster/test/sim TestSeeds
 
 gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time
@@ -218,8 +218,10 @@ gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a kill
 gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
 
-gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits
-	@.ci/gate $@ tenants ./cluster/local TestTenantsGate
+gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; simulate a day of 200 workers and 20 tenants; stop all voters during a proof
+	@.ci/gate $@ tenants ./cluster/local TestTenantsGate \
+		mixed-day ./cluster/test/sim TestMixedDayGate \
+		outage ./cluster/test/process TestOutageGate
 
 gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery
 	@.ci/gate $@ years ./cluster/local TestYearsGate

@@ -24,6 +24,7 @@ type tenure struct {
 
 // leased notes a grant.
 func (s *watch) leased(g scheduler.Grant) {
+	s.checkDrained(g)
 	s.begin(tenure{place{g.Job, g.Device}, g.Fence, s.t.joined[g.Worker], true})
 }
 

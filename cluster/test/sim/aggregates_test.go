@@ -9,7 +9,7 @@ import (
 
 // TestAggregateSeeds is TestSeeds with tenants who aggregate their jobs and keep histories.
 func TestAggregateSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, 40), Seams{Aggregates: true}, "-sim.aggregates", seenAggregationReleased, hitsCount)
+	runMode(t, cmp.Or(*countFlag, 40), Seams{Aggregates: true}, "-sim.aggregates", seenAggregationReleased, seenPause)
 }
 
 func TestPlantedBugsOfAggregationsAreCaught(t *testing.T) {

@@ -27,7 +27,7 @@ func (w *world) replaceWorker() {
 	}
 	next := &worker{
 		node:   &node{w: w, index: old.index, name: name, offset: old.offset},
-		nodeID: fsm.NodeIDOf(key), build: build, nosy: w.chance(0.5),
+		nodeID: fsm.NodeIDOf(key), build: build, nosy: w.chance(0.5), pauses: !old.pauses,
 	}
 	for k, s := range old.slots {
 		next.slots = append(next.slots, &slot{name: name + "/" + strconv.Itoa(k), memory: s.memory, rate: s.rate, slow: 1})

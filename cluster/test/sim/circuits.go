@@ -56,15 +56,7 @@ func (w *world) drawCircuits() {
 	w.swarm.finalised = true
 	w.swarm.age = fsm.CircuitLifetime - w.between(time.Second, w.swarm.healAt)
 	for _, tenant := range []string{"t0", "t1", "idle"} {
-		c := newCircuit(tenant, 0)
-		w.swarm.oldCircuits = append(w.swarm.oldCircuits, c)
-		for _, v := range w.voters {
-			for _, b := range [][]byte{c.body, c.values} {
-				if d := fsm.DigestOf(b); v.disk.artifacts[d] == nil {
-					v.disk.artifacts[d], v.disk.order = &artifact{bytes: slices.Clone(b), synced: true}, append(v.disk.order, d)
-				}
-			}
-		}
+		w.addOldCircuit(newCircuit(tenant, 0))
 	}
 	converted := map[*spec]bool{}
 	for _, q := range w.requests {
@@ -80,6 +72,18 @@ func (w *world) drawCircuits() {
 		}
 	}
 	w.swarm.faults = append(w.swarm.faults, (*world).tidy, (*world).removeCircuit, (*world).registerUnused)
+}
+
+// addOldCircuit has a circuit registered when the cluster is founded.
+func (w *world) addOldCircuit(c *circuit) {
+	w.swarm.oldCircuits = append(w.swarm.oldCircuits, c)
+	for _, v := range w.voters {
+		for _, b := range [][]byte{c.body, c.values} {
+			if d := fsm.DigestOf(b); v.disk.artifacts[d] == nil {
+				v.disk.artifacts[d], v.disk.order = &artifact{bytes: slices.Clone(b), synced: true}, append(v.disk.order, d)
+			}
+		}
+	}
 }
 
 // register tries once to register a circuit. The blobs go to a quorum first.

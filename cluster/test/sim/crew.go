@@ -59,7 +59,10 @@ func (w *worker) run(p *workerstate.Part) {
 		return
 	}
 	if p.Crew == nil {
-		w.w.spec(p.Job).starts++
+		sp := w.w.spec(p.Job)
+		if sp.starts++; sp.starts == 1 && sp.demand.Class == uint8(scheduler.Consensus) {
+			w.w.ledger.urgentWaits = append(w.w.ledger.urgentWaits, w.w.now-sp.asked)
+		}
 		w.plan(p, w.compute(p))
 		return
 	}
@@ -120,7 +123,7 @@ func (o *oracle) seated(t *term, g scheduler.Grant, step []scheduler.Action) {
 		}
 	}
 	v := o.terms[t].View()
-	if waiting := v.Queued - v.CallerAbsent; len(devices) != len(g.Crew) || waiting > 0 {
+	if waiting := v.Queued - v.CallerAbsent - v.Stranded; len(devices) != len(g.Crew) || waiting > 0 {
 		o.w.violate("%s: %d of %d seats of job %x are granted, and %d jobs wait", t.v.name, len(devices), len(g.Crew), g.Job[:4], waiting)
 	}
 }

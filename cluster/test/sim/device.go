@@ -34,10 +34,14 @@ type spec struct {
 	demand        fsm.Demand
 	witness       []byte
 	witnessDigest fsm.Digest
-	circuit       *circuit // nil for a built-in family
-	children      []*spec  // of a node
-	unliftable    bool     // a node refuses its proof, although the voters accept it
-	starts        int      // how often a device has begun the whole proof
+	circuit       *circuit      // nil for a built-in family
+	children      []*spec       // of a node
+	unliftable    bool          // a node refuses its proof, although the voters accept it
+	starts        int           // how often a device has begun the whole proof
+	proofs, kills int           // how often a device has finished it, and was pre-empted
+	ended         bool          // it has ended or was quarantined at some time
+	tenant        string        // in a mixed run
+	asked         time.Duration // when, in a mixed run
 }
 
 const family = "pruning"

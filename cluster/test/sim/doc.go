@@ -14,7 +14,8 @@
 //   - devices that are slow, return wrong results or crash;
 //   - clients that retry, and that register circuits which are evicted, removed or expire;
 //   - clients that aggregate jobs, append to histories and cancel, with a planner that only pairs job IDs;
-//   - callers of attached jobs that vanish, return, or feed slowly or wrongly.
+//   - callers of attached jobs that vanish, return, or feed slowly or wrongly;
+//   - greedy tenants with jobs from 10 ms to an hour, on workers of three sizes.
 //
 // A run has two phases. The first phase injects a mix of faults that the seed selects. It never
 // destroys more replicas than the design tolerates. The second phase repairs enough nodes for the

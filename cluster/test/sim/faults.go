@@ -33,7 +33,7 @@ func (w *world) inject() {
 
 // later lets something end a while from now, when the cluster is healed at the latest.
 func (w *world) later(most time.Duration, do func()) {
-	at := min(w.now+w.between(50*time.Millisecond, most), w.swarm.healAt)
+	at := min(w.now+w.between(50*time.Millisecond, most), max(w.swarm.healAt, w.now))
 	w.plan(event{at: at, do: do})
 }
 
@@ -199,7 +199,7 @@ func (w *world) hangDisk() {
 func (w *world) slowDevice() {
 	s := pick(w, pick(w, w.workers).slots)
 	w.hit(faultSlowDevice)
-	s.slow = 10
+	s.slow, s.troubled = 10, true
 	w.later(30*time.Second, func() { s.slow = 1 })
 }
 
@@ -221,6 +221,10 @@ func (w *world) reclaimWorker() {
 	if w.now+notice >= w.swarm.healAt {
 		return
 	}
+	w.reclaim(o, notice)
+}
+
+func (w *world) reclaim(o *worker, notice time.Duration) {
 	w.hit(faultReclaim)
 	o.reclaimed = true
 	o.input(func() { o.books.Reclaim(o.wall().Add(notice)) })

@@ -12,6 +12,12 @@ import (
 // more workers. What is dead stays dead until everything has come to its end.
 func (w *world) repair() (dead []*voter) {
 	w.tracef("repaired")
+	for _, o := range w.workers {
+		for _, s := range o.slots {
+			o.work(s, s.working)
+			s.troubled = s.troubled || s.faults != deviceFaults{}
+		}
+	}
 	w.net.loss, w.net.dup, w.net.jitter = 0, 0, 0
 	for i, v := range w.voters {
 		v.disk.full = false

@@ -106,6 +106,11 @@ const (
 	seenHistoryRemoved
 	seenJobForgotten
 	seenPinned
+
+	// Runs with Seams.Mixed must meet the following.
+	seenPause
+	seenPreemption
+	seenOverload
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -149,6 +154,8 @@ var hitNames = [hitsCount]string{
 	seenHistoryBusy: "appends refused for a busy history", seenRepeatedAppend: "released appends repeated",
 	seenHistoryRemoved: "histories removed", seenJobForgotten: "jobs forgotten",
 	seenPinned: "needed jobs kept beyond the retention",
+
+	seenPause: "parts paused", seenPreemption: "parts killed for consensus jobs", seenOverload: "submits refused as overload",
 }
 
 func (h hit) String() string { return hitNames[h] }

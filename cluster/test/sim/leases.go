@@ -206,7 +206,8 @@ func (o *oracle) audit() {
 			w.violate("%s: %v", v.name, err)
 		}
 		o.terms[t].checkAccess()
-		if n, _ := t.Kept(); n > partsMost {
+		o.terms[t].checkWaiting()
+		if n, _ := t.Kept(); n > max(partsMost, 4*len(w.workers)) {
 			w.violate("%s keeps books on %d parts", v.name, n)
 		}
 	}

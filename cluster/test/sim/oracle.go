@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/scheduler"
 )
 
@@ -35,6 +36,7 @@ type oracle struct {
 	feeds map[fsm.JobID]int // complete feeds of attached jobs
 
 	aggregates aggregatesSeen
+	measures   []string // the quarantines and drains of workers after the newest entry
 
 	duplicated, unverified, diverged int
 }
@@ -56,6 +58,8 @@ type watch struct {
 	proved  map[scheduler.JobID]scheduler.DeviceID // whose proof was assembled
 	repeat  map[scheduler.JobID]rejected
 	callers map[scheduler.JobID]*presence // of attached jobs
+
+	waiting map[place]time.Duration // since when a queued job has had an idle device
 
 	veterans map[fsm.NodeID]bool // the members at the term's beginning
 	tenures  []tenure            // leases that ran at the last audit, or began since
@@ -110,14 +114,18 @@ func (o *oracle) applied(v *voter, index uint64, e entry, c fsm.Command, r fsm.R
 		o.w.violate("%s: entry %d is not what another voter applied", v.name, index)
 	}
 	o.entries[index] = h
-	if index%digestEvery == 0 {
+	sparse := uint64(1)
+	if m := o.w.mixed; m != nil { // Its state is large.
+		sparse = uint64(m.workers * m.workers)
+	}
+	if index%(digestEvery*sparse) == 0 {
 		o.compare(v, index)
 	}
 	if index <= o.seen {
 		return
 	}
 	o.seen = index
-	if index%checkEvery == 0 {
+	if index%(checkEvery*sparse) == 0 {
 		if err := fsm.CheckInvariants(v.state); err != nil {
 			o.w.violate("%s: entry %d: %v", v.name, index, err)
 		}
@@ -133,6 +141,7 @@ func (o *oracle) applied(v *voter, index uint64, e entry, c fsm.Command, r fsm.R
 	if o.w.seams.Aggregates {
 		o.checkAggregates(v, e.term, c, r)
 	}
+	o.checkMeasures(v.state, c, r)
 	o.judge(v, index, e, c, r)
 }
 
@@ -232,6 +241,9 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	w, g := l.w, m.GetGrant()
 	if welcome := m.GetWelcome(); welcome != nil {
 		o.welcomed(l, welcome)
+	}
+	if r := m.GetRevoke(); r != nil {
+		w.revoked[workerstate.FenceOf(r.Fence)] = r.Reason
 	}
 	if g == nil {
 		return

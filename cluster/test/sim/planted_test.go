@@ -86,6 +86,33 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			}
 			return e
 		}), says("is not accused")},
+		{"admission counts running jobs", 0, mixed(func() Seams {
+			return Seams{Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return anxious{s} }}
+		}), says("is refused while")},
+		{"the memory of large jobs is overestimated", 0, mixed(rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if j, ok := e.(scheduler.JobAccepted); ok {
+				j.Job.MemoryBytes *= 2
+				return j
+			}
+			return e
+		})), says("is left waiting")},
+		{"all tenants share one backlog", 0, mixed(func() Seams {
+			return Seams{Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return collective{s} }}
+		}), says("is within its share")},
+		{"a new leader adopts nothing", 0, mixed(rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if j, ok := e.(scheduler.WorkerJoined); ok {
+				j.Newcomer = true
+				return j
+			}
+			return e
+		})), says("of progress")},
+		{"a drain is ignored", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if _, ok := e.(scheduler.Drain); ok {
+				return scheduler.Tick{}
+			}
+			return e
+		}), says("it is drained")},
+		{"housekeeping lifts quarantines", 53, func() Seams { return Seams{Apply: forgiving} }, says("ends the quarantine")},
 	} {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {
 			t.Parallel()
@@ -278,4 +305,41 @@ func rewritten(change func(e scheduler.Event, begun bool) scheduler.Event) func(
 func (s *rewriting) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	s.begun = s.begun || e == scheduler.Event(scheduler.Tick{})
 	return s.Scheduler.Step(now, s.change(e, s.begun))
+}
+
+func mixed(seams func() Seams) func() Seams {
+	return func() Seams {
+		s := seams()
+		s.Mixed = true
+		return s
+	}
+}
+
+// anxious refuses a job if all unproved work would take too long, wherever that work is.
+type anxious struct{ *scheduler.Scheduler }
+
+func (s anxious) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+	if s.View().Backlog > 30*time.Second {
+		return scheduler.Verdict{Code: scheduler.CodeOverload}
+	}
+	return s.Scheduler.Admit(now, a)
+}
+
+// collective judges every submission as one of the tenant with the longest queue.
+type collective struct{ *scheduler.Scheduler }
+
+func (s collective) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+	if tenants := s.View().Tenants; len(tenants) > 0 {
+		a.Tenant = slices.MaxFunc(tenants, func(t, u scheduler.TenantView) int { return t.Queued - u.Queued }).Name
+	}
+	return s.Scheduler.Admit(now, a)
+}
+
+// forgiving lifts a quarantine in place of the regular clean-up.
+func forgiving(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {
+	if e, ok := c.(*fsm.Expire); ok && len(s.Quarantine()) > 0 {
+		q := s.Quarantine()[0]
+		c = &fsm.LiftQuarantine{Header: e.Header, Kind: q.Kind, Subject: q.Subject, Tenant: q.Tenant}
+	}
+	return fsm.Apply(s, index, c)
 }

@@ -80,6 +80,9 @@ func (o *oracle) checkCommand(v *voter, c fsm.Command, r fsm.Result) {
 
 // quarantineSomething is an operator who distrusts a device, a node, a spec or a witness.
 func (w *world) quarantineSomething() {
+	if len(w.requests) == 0 {
+		return
+	}
 	w.hit(faultQuarantine)
 	o, q := pick(w, w.workers), pick(w, w.requests)
 	switch w.rng.IntN(4) {

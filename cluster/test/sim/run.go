@@ -21,6 +21,8 @@ type Outcome struct {
 	Hash       uint64 // of all that happened
 	Events     int
 	Simulated  time.Duration
+
+	ledger ledger
 }
 
 // Run runs a cluster from a seed. trace is written to, if it is not nil.
@@ -38,7 +40,8 @@ func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
 	}()
 	w.populate()
 	w.inject()
-	w.run(w.swarm.healAt, time.Second, nil)
+	_, audit := w.pace()
+	w.run(w.swarm.healAt, audit, nil)
 	dead := w.repair()
 	deadline := w.now + 3*w.faultFree()
 	w.run(deadline, 500*time.Millisecond, w.quiet)
@@ -53,7 +56,7 @@ func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
 func (w *world) outcome(lost, stuck int) Outcome {
 	o := Outcome{
 		Lost: lost, Duplicated: w.oracle.duplicated, Unverified: w.oracle.unverified, Stuck: stuck, Diverged: w.oracle.diverged,
-		Violations: w.violations, Hits: w.hits, Hash: w.hash, Events: w.count, Simulated: w.now,
+		Violations: w.violations, Hits: w.hits, Hash: w.hash, Events: w.count, Simulated: w.now, ledger: w.ledger,
 	}
 	for _, n := range w.hits[:faultsCount] {
 		o.Faults += n
@@ -64,4 +67,12 @@ func (w *world) outcome(lost, stuck int) Outcome {
 func (o *Outcome) String() string {
 	return fmt.Sprintf("faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d violations=%d",
 		o.Faults, o.Lost, o.Duplicated, o.Unverified, o.Stuck, o.Diverged, len(o.Violations))
+}
+
+// pace is how often workers send a heartbeat, and how often the oracle audits the cluster while there are faults.
+func (w *world) pace() (heartbeat, audit time.Duration) {
+	if w.mixed != nil {
+		return w.mixed.heartbeat, w.mixed.audit
+	}
+	return time.Second, time.Second
 }

@@ -37,7 +37,11 @@ type Seams struct {
 	Attached bool
 	// Aggregates, without Circuits, adds tenants who aggregate their jobs and keep histories.
 	Aggregates bool
+	// Mixed replaces the jobs and the faults by a long run of greedy tenants on workers of different sizes.
+	Mixed bool
 
+	// mixed is such a run that is not drawn from the seed.
+	mixed *mix
 	// scenario replaces the random faults and jobs.
 	scenario func(*world)
 }

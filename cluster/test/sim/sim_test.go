@@ -28,6 +28,7 @@ var (
 	circuitsFlag   = flag.Bool("sim.circuits", false, "TestSeed runs with registered circuits")
 	attachedFlag   = flag.Bool("sim.attached", false, "TestSeed runs with registered circuits and attached jobs")
 	aggregatesFlag = flag.Bool("sim.aggregates", false, "TestSeed runs with aggregations and histories")
+	mixedFlag      = flag.Bool("sim.mixed", false, "TestSeed runs greedy tenants with long and short jobs")
 	fromFlag       = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
 	countFlag      = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
@@ -38,7 +39,7 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag}, trace)
+	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag, Mixed: *mixedFlag}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)
@@ -48,7 +49,7 @@ func TestSeed(t *testing.T) {
 func TestSameSeedSameRun(t *testing.T) {
 	for seed := range uint64(5) {
 		var a, b bytes.Buffer
-		seams := Seams{Aggregates: seed%2 == 1}
+		seams := Seams{Aggregates: seed%2 == 1, Mixed: seed == 4}
 		first, second := Run(seed, seams, &a), Run(seed, seams, &b)
 		if first.Hash != second.Hash || !bytes.Equal(a.Bytes(), b.Bytes()) {
 			t.Errorf("seed %d: two runs differ", seed)
@@ -167,6 +168,7 @@ func TestSeeds(t *testing.T) {
 	if testenv.InGate() {
 		runMode(t, n/10, Seams{Circuits: true, Attached: true}, "-sim.attached", 0, 0)
 		runMode(t, n/10, Seams{Aggregates: true}, "-sim.aggregates", 0, 0)
+		runMode(t, n/20, Seams{Mixed: true}, "-sim.mixed", seenPause, hitsCount)
 	}
 	t.Logf("%d seeds met: %s", n, met(s.total.Hits))
 	fmt.Printf("sim seeds=%d faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d\n",

@@ -38,6 +38,12 @@ func (w *world) populate() {
 	r := w.rng
 	voters := []int{1, 3, 3, 3, 5}[r.IntN(5)]
 	workers := 1 + r.IntN(workersMost)
+	if w.mixed = w.seams.mixed; w.seams.Mixed {
+		w.mixed = w.drawMix()
+	}
+	if w.mixed != nil {
+		voters, workers = 3, w.mixed.workers
+	}
 	w.swarm.weak = r.IntN(voters - voters/2)
 	w.swarm.healAt = w.between(15*time.Second, 80*time.Second)
 	w.swarm.every = w.between(500*time.Millisecond, 6*time.Second)
@@ -62,11 +68,11 @@ func (w *world) populate() {
 		w.voters, w.voterIDs = append(w.voters, v), append(w.voterIDs, v.id)
 	}
 	compact := uint64(0)
-	if w.chance(0.6) {
+	if w.chance(0.6) && w.mixed == nil {
 		compact = 8 + r.Uint64N(40)
 	}
 	for i := range workers {
-		o := &worker{nodeID: fsm.NodeIDOf(workerSPKI(i)), build: build, next: r.IntN(voters)}
+		o := &worker{nodeID: fsm.NodeIDOf(workerSPKI(i)), build: build, next: r.IntN(voters), pauses: i%2 == 0}
 		o.node = place(&node{}, voters+i, fmt.Sprintf("w%d", i))
 		for k := range 1 + r.IntN(3) {
 			o.slots = append(o.slots, &slot{
@@ -79,13 +85,16 @@ func (w *world) populate() {
 	w.client = place(&node{}, voters+workers, "clients")
 	w.client.start()
 	w.byID = map[fsm.JobID]*spec{}
-	if w.seams.scenario != nil {
+	switch {
+	case w.mixed != nil:
+		w.setUpMix()
+	case w.seams.scenario != nil:
 		w.seams.scenario(w)
-	} else {
+	default:
 		w.drawTrouble()
 		w.drawJobs()
 	}
-	if !w.seams.Basic {
+	if !w.seams.Basic && w.mixed == nil {
 		w.drawFleet()
 	}
 	if w.seams.Circuits {
@@ -148,7 +157,7 @@ func (w *world) founding() (log []entry) {
 			add(&fsm.AnnounceVersion{NodeID: v.id, CommandVersion: fsm.CommandVersion})
 		}
 		add(&fsm.Finalise{Version: fsm.CommandVersion})
-		if w.seams.Circuits {
+		if len(w.swarm.oldCircuits) > 0 {
 			add(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
 			for _, c := range w.swarm.oldCircuits {
 				add(c.put())
@@ -156,6 +165,11 @@ func (w *world) founding() (log []entry) {
 			now = epoch
 			add(&fsm.Expire{}) // the clock leaps with the second command
 			add(&fsm.Expire{})
+		}
+		if w.mixed != nil {
+			for i, limits := range w.mixed.tenants {
+				add(&fsm.SetTenant{Name: greedyName(i), TenantLimits: limits})
+			}
 		}
 		if w.swarm.limits != nil {
 			add(&fsm.Configure{Configuration: *w.swarm.limits})

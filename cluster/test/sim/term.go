@@ -32,9 +32,10 @@ func newTerm(v *voter, number uint64) *term {
 	w := v.w
 	t := &term{w: w, v: v, number: number, joined: map[scheduler.WorkerID]*worker{}}
 	w.tracef("%s begins term %d", v.name, number)
+	heartbeat, _ := w.pace()
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: v.name, Now: v.wall, Log: silent, State: v, Voters: func() []fsm.NodeID { return w.voterIDs },
-		Scheduler: w.config, Heartbeat: time.Second, AggregateSet: aggregateSet,
+		Scheduler: w.config, Heartbeat: heartbeat, AggregateSet: aggregateSet,
 		Seams: leaderstate.Seams{Gather: w.seams.Gather, Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return w.oracle.began(t, w.seams.scheduler(s)) }},
 	}, number)
 	t.soon(t.Tick)

@@ -25,11 +25,15 @@ type worker struct {
 	nosy   bool // claims jobs that it does not have
 	gone   bool // is never started again
 
-	outdated bool // it has another set of aggregation programs than the voters
+	pauses     bool // its devices can pause a part
+	distrusted bool // it or one of its devices was quarantined at some time
+	outdated   bool // it has another set of aggregation programs than the voters
 
 	books     *workerstate.Books
 	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
 	arrivals  map[*workerstate.Part]*arrival      // of attached parts
+	ran       map[*workerstate.Part]time.Duration // of those that have begun and not ended
+	revoked   map[workerstate.Fence]string        // why
 	reclaimed bool
 	link      *link
 	timer     timer
@@ -44,8 +48,21 @@ type slot struct {
 	slow   float64 // how many times slower it is now
 	faults deviceFaults
 
-	ends  time.Duration // of what runs
-	round int           // of planned ends: a new plan voids the one before
+	troubled bool // it was slowed at some time
+
+	course  // of the part that runs or is paused
+	guest   course
+	paused  bool // course.ending.took is the time that the part has left
+	working *workerstate.Part
+	since   time.Duration
+}
+
+// course is how a part that runs will end.
+type course struct {
+	part   *workerstate.Part
+	ending ending
+	ends   time.Duration
+	round  int // of planned ends: a new plan voids the one before
 }
 
 func (w *worker) open() {
@@ -58,7 +75,8 @@ func (w *worker) open() {
 		c.AggregateSet = aggregateSet[:]
 	}
 	for _, s := range w.slots {
-		c.Devices = append(c.Devices, workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory})
+		c.Devices = append(c.Devices, workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory, Pauses: w.pauses})
+		s.guest.part, s.paused = nil, false
 	}
 	var err error
 	if w.books, err = workerstate.New(c); err != nil {
@@ -68,11 +86,13 @@ func (w *worker) open() {
 		w.books.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
 	}
 	w.ended, w.reclaimed, w.link, w.timer = map[*workerstate.Part]time.Duration{}, false, nil, timer{}
-	w.arrivals = map[*workerstate.Part]*arrival{}
+	w.arrivals, w.revoked = map[*workerstate.Part]*arrival{}, map[workerstate.Fence]string{}
+	w.endAccounts()
 	w.after(0, w.dial)
 }
 
 func (w *worker) crash(power bool) {
+	w.endAccounts()
 	w.stop()
 	w.w.severed(w.node, power)
 }
@@ -92,10 +112,19 @@ func (w *worker) input(give func()) {
 			}
 			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part, w.unreached(e.Part)) }) })
 		case workerstate.Run:
+			s := w.slots[e.Part.Device.Index]
+			if w.work(s, e.Part); e.Pauses != nil {
+				w.w.hit(seenPause)
+				s.guest.part, s.paused, s.ending.took = e.Part, true, s.ends-w.w.now
+				s.round++
+			}
 			w.run(e.Part)
 		case workerstate.Stop:
 			delete(w.arrivals, e.Part)
 			if delete(w.ended, e.Part); e.Running { // stopping a device takes a moment
+				s := w.slots[e.Part.Device.Index]
+				w.work(s, s.working)
+				w.w.oracle.checkDiscard(w, e.Part)
 				w.plan(e.Part, ending{took: w.w.upTo(100 * time.Millisecond), err: context.Canceled})
 			}
 		}
@@ -115,15 +144,29 @@ func (w *worker) expire() {
 // plan lets a part that runs come to an end.
 func (w *worker) plan(p *workerstate.Part, e ending) {
 	s := w.slots[p.Device.Index]
-	s.ends = w.w.now + e.took
-	s.round++
-	round := s.round
+	c := &s.course
+	if p == s.guest.part {
+		c = &s.guest
+	} else {
+		s.paused = false
+	}
+	*c = course{p, e, w.w.now + e.took, c.round + 1}
+	round := c.round
 	w.after(e.took, func() {
-		if s.round == round {
-			w.ended[p] = w.w.now
-			e := w.conclude(p, e)
-			w.input(func() { w.books.Ended(p, e.result, e.err) })
+		if c.round != round {
+			return
 		}
+		if s.working == p {
+			w.work(s, nil)
+		}
+		if c.part = nil; c == &s.guest && s.paused {
+			w.work(s, s.part)
+			w.plan(s.part, s.ending)
+		}
+		w.ended[p] = w.w.now
+		e := w.conclude(p, e)
+		w.closeAccount(p, e.err == nil)
+		w.input(func() { w.books.Ended(p, e.result, e.err) })
 	})
 }
 

@@ -31,7 +31,9 @@ type world struct {
 	seams  *Seams
 	config scheduler.Config
 	swarm  swarm
+	mixed  *mix // nil for the usual short run
 	oracle *oracle
+	ledger ledger
 
 	net        *network
 	voters     []*voter

@@ -1,0 +1,136 @@
+package sim
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"rpp-node/cluster/fsm"
+)
+
+// mix is a workload of jobs from 10 ms to an hour, on workers of three sizes. Its greedy tenants always have a queue.
+type mix struct {
+	workers int
+	tenants []fsm.TenantLimits // of the greedy tenants
+	backlog int                // the unfinished jobs that each of them keeps
+	length  time.Duration
+	longest time.Duration // of a job on a worker of the middle size
+	urgent  time.Duration // the mean time between two consensus jobs
+	// heartbeat and audit are how often workers report, and how often the oracle looks at everything.
+	heartbeat, audit time.Duration
+	// setUp adds the faults, and may change the configuration.
+	setUp func(w *world)
+}
+
+const (
+	middleRate  = 5e6
+	shortestJob = 10 * time.Millisecond
+)
+
+// drawMix draws a small cluster that suffers outages of voters, lost workers and an operator's interventions.
+func (w *world) drawMix() *mix {
+	m := &mix{
+		workers: 3 + w.rng.IntN(4), backlog: 1 + w.rng.IntN(12), longest: pick(w, []time.Duration{time.Minute, 10 * time.Minute, time.Hour}),
+		urgent: w.between(10*time.Second, 3*time.Minute), heartbeat: 2 * time.Second, audit: 5 * time.Second,
+	}
+	m.length = 5*time.Minute + w.upTo(m.longest)
+	for range 1 + w.rng.IntN(3) {
+		m.tenants = append(m.tenants, fsm.TenantLimits{Weight: 1 + w.rng.Uint32N(3), Devices: pick(w, []uint32{0, 0, 2})})
+	}
+	m.setUp = func(w *world) {
+		w.swarm.every = m.length / 15
+		w.config.JobsMax = pick(w, []int{14, 1000})
+		for _, f := range []func(*world){
+			(*world).crashVoter, (*world).losePower, (*world).isolateLeader, (*world).transferLeadership, (*world).cutWorkers,
+			(*world).crashWorker, (*world).drainWorker, (*world).reclaimWorker, (*world).quarantineSomething, (*world).liftSomething,
+		} {
+			if w.chance(0.6) {
+				w.swarm.faults = append(w.swarm.faults, f)
+			}
+		}
+		for _, o := range w.workers {
+			o.pauses = w.chance(0.6)
+		}
+		w.every(m.length/20, func() { w.ask("modest", 1+w.rng.IntN(3), w.upTo(5*time.Second), 1<<30) })
+		w.every(m.length/5, func() {
+			for range 12 {
+				w.ask("bursty", 3, 20*time.Second, 1<<30)
+			}
+		})
+	}
+	return m
+}
+
+func greedyName(i int) string { return "greedy-" + strconv.Itoa(i) }
+
+// setUpMix sizes the workers and starts the tenants.
+func (w *world) setUpMix() {
+	m := w.mixed
+	w.ledger.byTenant = map[string]time.Duration{}
+	w.swarm.finalised, w.swarm.healAt, w.swarm.weak, w.noise = true, m.length, 0, 0.1
+	w.config.TimeLimitMin, w.config.TimeLimitMax, w.config.CircuitTimeLimit = 2*time.Minute, 10*time.Minute, 4*time.Hour
+	w.config.JobsMax, w.config.WaitMax, w.config.QueueDepth = 10_000, 30*time.Second, 4
+	w.config.Lease = max(10*time.Second, 3*m.heartbeat)
+	w.config.SilentAfter = w.config.Lease / 2
+	for i, o := range w.workers {
+		size := i % 3
+		o.slots, o.pauses = []*slot{{name: o.name + "/0", memory: deviceMemory << size, rate: middleRate / 2 * float64(int(1)<<size), slow: 1}}, true
+	}
+	for i := range m.tenants {
+		c := newCircuit(greedyName(i), i%3)
+		c.blobs.ValuesBytes = uint64(len(c.values))
+		w.addOldCircuit(c)
+		w.client.after(5*time.Second, func() { w.refill(c, nil) })
+	}
+	w.every(m.urgent, func() {
+		w.ask(greedyName(w.rng.IntN(len(m.tenants))), 0, w.between(shortestJob, 2*time.Second), 1<<30)
+	})
+	m.setUp(w)
+}
+
+// every repeats something at random times with that mean distance, until the faults end.
+func (w *world) every(mean time.Duration, do func()) {
+	if wait := 5*time.Second + time.Duration(w.rng.ExpFloat64()*float64(max(mean-5*time.Second, 0))); w.now+wait < w.swarm.healAt {
+		w.client.after(wait, func() { do(); w.every(mean, do) })
+	}
+}
+
+// ask submits a job of a built-in family, which takes that long on a worker of the middle size.
+func (w *world) ask(tenant string, class int, takes time.Duration, memory uint64) {
+	w.request(tenant, w.nextSpec(class, takes, memory))
+}
+
+func (w *world) nextSpec(class int, takes time.Duration, memory uint64) *spec {
+	n := len(w.specs)
+	return newSpec(fmt.Sprint("mixed-", n), good, byte(n), uint8(class), 1+uint64(takes.Seconds()*middleRate), memory)
+}
+
+func (w *world) request(tenant string, s *spec) *request {
+	s.tenant, s.asked = tenant, w.now
+	q := &request{tenant: tenant, key: key(len(w.requests)), spec: s}
+	w.addSpec(s)
+	w.requests = append(w.requests, q)
+	w.submit(q)
+	return q
+}
+
+// refill keeps a greedy tenant's queue full. When the faults end, the tenant cancels what is left.
+func (w *world) refill(c *circuit, asked []*request) {
+	var open []*request
+	for _, q := range asked {
+		if !q.answered {
+			open = append(open, q)
+		}
+	}
+	if v := w.leading(); v != nil && w.now < w.swarm.healAt {
+		for range w.mixed.backlog - len(open) - v.state.LiveJobsOf(c.tenant) {
+			takes := float64(shortestJob) * math.Pow(float64(w.mixed.longest/shortestJob), math.Sqrt(w.rng.Float64()))
+			gib := pick(w, []uint64{1, 1, 2, 2, 3, 4, 5, 6, 7, 8, 12, 24})
+			open = append(open, w.request(c.tenant, w.nextSpec(3, time.Duration(takes), gib<<30).forCircuit(c)))
+		}
+	} else if v != nil && v.state.LiveJobsOf(c.tenant) > 0 {
+		w.operate(&fsm.CancelTenantJobs{Tenant: c.tenant})
+	}
+	w.client.after(10*time.Second, func() { w.refill(c, open) })
+}

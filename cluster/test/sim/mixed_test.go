@@ -1,0 +1,80 @@
+package sim
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
+)
+
+// TestMixedSeeds runs long and short jobs of greedy tenants on workers of different sizes.
+func TestMixedSeeds(t *testing.T) {
+	runMode(t, max(gateSeeds(t)/25, 12), Seams{Mixed: true}, "-sim.mixed", seenPause, hitsCount)
+}
+
+// day has 200 workers and 20 tenants with a standing queue. 5 % of the workers are reclaimed each hour, and the leader
+// changes ten times. A small day is shorter, and has fewer of everything.
+func day(small bool) (m *mix, elections int) {
+	m = &mix{workers: 200, backlog: 60, length: 24 * time.Hour, longest: time.Hour, urgent: 10 * time.Second, heartbeat: 10 * time.Second, audit: time.Minute}
+	tenants, elections := uint32(20), 10
+	if small {
+		m.workers, m.backlog, m.length, m.longest, tenants, elections = 21, 30, 2*time.Hour, 10*time.Minute, 4, 2
+	}
+	for i := range tenants {
+		m.tenants = append(m.tenants, fsm.TenantLimits{Weight: 1 + i%4})
+	}
+	m.setUp = func(w *world) {
+		reclaims := int(m.length.Hours()) * m.workers * 5 / 100
+		for i := range reclaims {
+			w.client.after(m.length/time.Duration(reclaims)*time.Duration(i)+time.Minute, func() {
+				o := pick(w, w.workers)
+				for !o.up || o.reclaimed {
+					o = pick(w, w.workers)
+				}
+				w.reclaim(o, 2*time.Minute)
+			})
+		}
+		for i := range time.Duration(elections) {
+			w.client.after(m.length/time.Duration(elections+1)*(i+1), func() {
+				if v := w.leading(); i%2 == 0 {
+					v.transfer()
+				} else {
+					v.pause(10 * time.Second)
+				}
+			})
+		}
+	}
+	return m, elections
+}
+
+func TestMixedDayGate(t *testing.T) {
+	testenv.Gate(t, "gate-tenants")
+	m, elections := day(testenv.Scale(t) > 1)
+	o := Run(*seedFlag, Seams{mixed: m}, nil)
+	for _, v := range o.Violations {
+		t.Error(v)
+	}
+	l, weights, shareError := o.ledger, 0.0, 0.0
+	for _, tenant := range m.tenants {
+		weights += float64(tenant.Weight)
+	}
+	for i, tenant := range m.tenants {
+		share := l.busy.Seconds() * float64(tenant.Weight) / weights
+		shareError = max(shareError, math.Abs(l.byTenant[greedyName(i)].Seconds()/share-1))
+	}
+	slices.Sort(l.urgentWaits)
+	busy, discarded := l.busy.Seconds()/m.length.Seconds()/float64(m.workers), l.discarded.Seconds()/l.busy.Seconds()
+	urgent := l.urgentWaits[len(l.urgentWaits)*99/100]
+	t.Logf("busy %.4f, discarded %.4f, share error %.4f; %d consensus jobs; %d events; %s", busy, discarded, shareError, len(l.urgentWaits), o.Events, met(o.Hits))
+	fmt.Printf("mixed-day busy=%.2f discarded=%.2f share_error=%.2f urgent_p99_s=%.2f\n", math.Floor(100*busy)/100, discarded, shareError, urgent.Seconds())
+	if busy < 0.95 || discarded > 0.03 || shareError > 0.1 || urgent > time.Second {
+		t.Error("the limits are busy=0.95 discarded=0.03 share_error=0.10 urgent_p99_s=1")
+	}
+	if n := o.Hits[seenElection]; n <= elections {
+		t.Errorf("there were only %d elections", n)
+	}
+}

@@ -1,0 +1,174 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/scheduler"
+)
+
+// The oracle's rules of progress:
+//
+//  1. Within its tenant's limits, no job is refused or left waiting while a suitable device is idle.
+//  2. No tenant's use of the queue or of devices causes a refusal for a tenant that is within its share.
+//  3. A healthy worker's progress is discarded only by a job's end, pre-emption or another attempt's success.
+//  4. A quarantine, drain or removal stays in force until an operator ends it. See also checkHolder.
+
+// Admit holds a refusal against rules 1 and 2.
+func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+	verdict, w := s.Scheduler.Admit(now, a), s.t.w
+	if verdict.Code != scheduler.CodeOverload && verdict.Code != scheduler.CodeQueueFull {
+		return verdict
+	}
+	v := s.View()
+	// The nodes that an aggregation has yet to submit are its tenant's backlog too.
+	modest := !w.seams.Aggregates && !slices.ContainsFunc(v.Tenants, func(t scheduler.TenantView) bool { return t.Name == a.Tenant })
+	if verdict.Code == scheduler.CodeQueueFull {
+		if modest && len(v.Tenants) == 1 && w.config.JobsMax > smallQueue {
+			w.violate("%s: %s is within its share, but is refused because %s has filled the queue", s.t.v.name, a.Tenant, v.Tenants[0].Name)
+		}
+		return verdict
+	}
+	w.hit(seenOverload)
+	if modest {
+		w.violate("%s: %s is within its share, but is refused: %s", s.t.v.name, a.Tenant, verdict.Reason)
+	}
+	for _, d := range v.Devices {
+		if v.Reserved == 0 && a.Level == 0 && s.idleFor(v, d, a.Tenant, a.MemoryBytes) {
+			w.violate("%s: a job of %s is refused while %s is idle: %s", s.t.v.name, a.Tenant, d.ID, verdict.Reason)
+		}
+	}
+	return verdict
+}
+
+// smallQueue is the largest queue that keeps no place for other tenants.
+const smallQueue = 11
+
+// idleFor tells whether a device is idle, has the memory, and is within the tenant's limit.
+func (s *watch) idleFor(v scheduler.View, d scheduler.DeviceView, tenant string, memory uint64) bool {
+	if d.Standing != "" || d.Running != (scheduler.JobID{}) || len(d.Waiting) > 0 {
+		return false
+	}
+	limit := int(s.t.v.state.LimitsOf(tenant).Devices)
+	return !slices.ContainsFunc(v.Tenants, func(t scheduler.TenantView) bool { return t.Name == tenant && limit > 0 && t.Devices >= limit }) &&
+		slices.ContainsFunc(s.t.joined[d.Worker].slots, func(x *slot) bool { return x.name == string(d.ID) && uint64(x.memory) >= memory })
+}
+
+// checkWaiting is the rest of rule 1. A job may wait beside an idle device for a worker that may be reconnecting, and
+// for the end of a lease that was taken back.
+func (s *watch) checkWaiting() {
+	w, before := s.t.w, s.waiting
+	if s.waiting = map[place]time.Duration{}; !s.t.v.alive() || s.t.v.state.Counters().Live == 0 {
+		return
+	}
+	v := s.View()
+	idle := slices.DeleteFunc(slices.Clone(v.Devices), func(d scheduler.DeviceView) bool { return !s.idleFor(v, d, "", 0) })
+	if v.Queued == 0 || len(idle) == 0 {
+		return
+	}
+	patient := map[string]bool{} // tenants whose next job finishes earlier on a faster device
+	for _, j := range s.t.v.state.LiveJobs() {
+		id := scheduler.JobID(j.ID)
+		job, _ := s.Job(id)
+		patient[job.Tenant] = patient[job.Tenant] || strings.HasPrefix(job.Decision, "waiting: the busy") || strings.Contains(job.Decision, "more suitable")
+		failed := job.Attempts > 0 && !strings.Contains(job.Decision, "pre-empted") // It may avoid the idle device.
+		if job.State != scheduler.JobQueued || failed || patient[job.Tenant] || j.Attached || j.IsAggregate() {
+			continue
+		}
+		for _, d := range idle {
+			if !s.idleFor(v, d, job.Tenant, j.MemoryBytes) || w.tooSlow(d, j) {
+				continue
+			}
+			at := place{id, d.ID}
+			since, known := before[at]
+			if !known {
+				since = w.now
+			}
+			if s.waiting[at] = since; w.now-since > w.config.JoinGrace+w.config.Lease {
+				w.violate("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d.ID, job.Decision)
+			}
+		}
+	}
+}
+
+// tooSlow tells whether a rate that was measured on the device would take the job beyond the time limit.
+func (w *world) tooSlow(d scheduler.DeviceView, j *fsm.Job) bool {
+	for _, rate := range d.Rates { // any order
+		if float64(j.Cells)/rate > max(w.config.TimeLimitMax, w.config.CircuitTimeLimit).Seconds() {
+			return true
+		}
+	}
+	return false
+}
+
+// checkDiscard is rule 3, for a part that its worker stops. Work of less than a lease period is not worth protecting,
+// and a split does not outlive its leases.
+func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
+	w, s, sp := o.w, x.slots[p.Device.Index], o.w.spec(p.Job)
+	switch reason := x.revoked[p.Fence()]; {
+	case strings.Contains(reason, "pre-empted"):
+		w.hit(seenPreemption)
+		if sp.kills++; sp.kills > killsMost*len(w.leaders) {
+			w.violate("job %x starves: it was pre-empted %d times", p.Job[:4], sp.kills)
+		}
+	case x.ran[p] <= w.config.Lease || p.Crew != nil || sp.kind != good:
+	case sp.ended || sp.proofs > 0:
+	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
+	default:
+		w.violate("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)
+	}
+}
+
+// killsMost is how often one leader may kill a job for consensus jobs.
+const killsMost = 2
+
+// checkDrained is rule 4 for a grant.
+func (s *watch) checkDrained(g scheduler.Grant) {
+	if m, ok := s.t.v.state.Member(s.t.joined[g.Worker].nodeID); ok && m.Draining && s.t.unheard == 0 {
+		s.t.w.violate("%s: %s gets job %x, though it is drained", s.t.v.name, g.Device, g.Job[:4])
+	}
+}
+
+// checkMeasures is rule 4 for the replicated state. It also notes the jobs and workers that rule 3 no longer protects.
+func (o *oracle) checkMeasures(s *fsm.State, c fsm.Command, r fsm.Result) {
+	changed := false
+	for _, e := range r.Changes {
+		changed = changed || e.Kind == fsm.QuarantineChanged || e.Kind == fsm.MembersChanged
+		if e.Kind == fsm.JobChanged && e.State != fsm.Accepted {
+			o.w.spec(e.Job).ended = true
+		}
+	}
+	if !changed {
+		return
+	}
+	var now []string
+	for _, q := range s.Quarantine() {
+		if q.Kind == fsm.QuarantinedDevice || q.Kind == fsm.QuarantinedNode {
+			now = append(now, "the quarantine of "+q.Subject)
+		}
+		for _, x := range o.w.workers {
+			x.distrusted = x.distrusted || x.nodeID == q.Node
+		}
+		for _, sp := range o.w.specs {
+			sp.ended = sp.ended || q.Subject == sp.witnessDigest.String() || q.Subject == sp.id.String()
+		}
+	}
+	for _, m := range s.Members() {
+		if m.Draining {
+			now = append(now, "the drain of "+m.Name)
+		}
+	}
+	switch c.(type) {
+	case *fsm.LiftQuarantine, *fsm.Drain, *fsm.RemoveMember, *fsm.RetireWorkers: // Here, only the operator retires workers.
+	default:
+		for _, measure := range o.measures {
+			if !slices.Contains(now, measure) {
+				o.w.violate("%T ends %s", c, measure)
+			}
+		}
+	}
+	o.measures = now
+}
