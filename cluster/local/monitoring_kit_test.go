@@ -227,6 +227,7 @@ func readBoards(t *testing.T) (list []panelQuery, panels int) {
 			Title  string
 			Panels []struct {
 				Title   string
+				Type    string
 				Targets []struct{ Expr string }
 			}
 		}
@@ -234,6 +235,9 @@ func readBoards(t *testing.T) (list []panelQuery, panels int) {
 			t.Fatalf("%s: %v", file, err)
 		}
 		for _, p := range board.Panels {
+			if p.Type == "row" { // A row is only a heading. Its panels follow it in this list.
+				continue
+			}
 			panels++
 			if len(p.Targets) == 0 {
 				t.Errorf("%s, %s: no query", board.Title, p.Title)

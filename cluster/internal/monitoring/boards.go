@@ -11,6 +11,14 @@ type Board struct {
 	// Proof says that the reader chooses a circuit family, which queries have as $proof.
 	Proof  bool
 	Panels []Panel
+	// Rows follow the panels.
+	Rows []Row
+}
+
+// Row is a group of panels below a heading.
+type Row struct {
+	Title  string
+	Panels []Panel
 }
 
 // Panel shows queries: the latest value large if it is a figure, else lines over time.
@@ -129,5 +137,23 @@ func clusterBoard() Board {
 				Queries: line(rate("rpp_cluster_receipts_total", "", "outcome"), "{{outcome}}")},
 			{Title: "API requests", Unit: "reqps", Queries: line(rate("rpp_api_requests_total", "", "code"), "{{code}}")},
 		},
+		Rows: []Row{tenantsRow()},
 	}
+}
+
+// tenantsRow takes the maximum over the voters, because every voter exports the same totals.
+func tenantsRow() Row {
+	byTenant := func(expr string) []Query { return line("max by (tenant) ("+expr+")", "{{tenant}}") }
+	growth := func(counter string) string { return "rate(" + counter + "[" + interval + "])" }
+	return Row{Title: "Tenants", Panels: []Panel{
+		{Title: "Devices in use by tenant", Unit: "short", Description: "Device time per second, including attempts that gave no proof.",
+			Queries: byTenant(growth("rpp_tenant_device_seconds_total"))},
+		{Title: "Jobs accepted by tenant", Unit: "ops", Queries: byTenant(growth("rpp_tenant_jobs_total"))},
+		{Title: "Unfinished jobs by tenant", Unit: "short", Queries: byTenant("rpp_tenant_unfinished_jobs")},
+		{Title: "Witness and proof bytes by tenant", Unit: "Bps", Description: "The witnesses of accepted jobs, and the released proofs.",
+			Queries: byTenant(growth("rpp_tenant_witness_bytes_total") + " + " + growth("rpp_tenant_proof_bytes_total"))},
+		{Title: "Stored bytes by tenant", Unit: "bytes", Description: "Space that is used or reserved on each voter.", Queries: byTenant("rpp_tenant_stored_bytes")},
+		{Title: "Use of the storage limit by tenant", Unit: "percentunit", Limit: 1, Description: "At 100 %, the tenant's new work is refused.",
+			Queries: byTenant("rpp_tenant_stored_bytes / (rpp_tenant_stored_limit_bytes > 0)")},
+	}}
 }

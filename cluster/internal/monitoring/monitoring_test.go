@@ -39,6 +39,9 @@ func TestMetricsExist(t *testing.T) {
 		all = append(all, a.Expr)
 	}
 	for _, b := range Boards() {
+		for _, r := range b.Rows {
+			b.Panels = append(b.Panels, r.Panels...)
+		}
 		for _, p := range b.Panels {
 			for _, q := range p.Queries {
 				all = append(all, q.Expr)

@@ -36,6 +36,12 @@ func board(b monitoring.Board) (dashboard.Dashboard, error) {
 	for _, p := range b.Panels {
 		d.WithPanel(panel(p))
 	}
+	for _, r := range b.Rows {
+		d.WithRow(dashboard.NewRowBuilder(r.Title))
+		for _, p := range r.Panels {
+			d.WithPanel(panel(p))
+		}
+	}
 	return d.Build()
 }
 
