@@ -51,6 +51,7 @@ func TestConsoleGate(t *testing.T) {
 	}
 	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{
 		"Job/List": Answer(crowdList), "Aggregate/List": Answer(crowdAggregations), "Aggregate/Get": Answer(crowdAggregation), "Aggregate/ListHistories": Answer(crowdHistories),
+		"Aggregate/GetHistory": Answer(crowdHeads), "Tenant/List": Answer(crowdTenants), "Tenant/Usage": Answer(crowdUsage),
 	}}
 	WithHistory(crowdHistory)(&door)
 	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
@@ -74,8 +75,8 @@ func TestConsoleGate(t *testing.T) {
 	size := compressedKB(t)
 	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f first_paint_ratio=%.2f update_ratio=%.2f idle_ratio=%.2f\n",
 		views, faults, leader, size, paint.measured, update.measured, idle.measured, paint.ratio(), update.ratio(), idle.ratio())
-	if views != 10 || faults > 0 || size >= sizeLimitKB {
-		t.Errorf("want 10 views, no fault, and less than %d KB", sizeLimitKB)
+	if views != 12 || faults > 0 || size >= sizeLimitKB {
+		t.Errorf("want 12 views, no fault, and less than %d KB", sizeLimitKB)
 	}
 	inTime := leader <= leaderLimitMS && paint.ratio() <= paintLimit && update.ratio() <= updateLimit && idle.ratio() <= idleLimit
 	if testenv.FullSize(t) && !inTime {

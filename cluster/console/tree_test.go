@@ -120,5 +120,15 @@ func crowdAggregations(context.Context, *rppv1.ListAggregationsRequest) (*rppv1.
 }
 
 func crowdHistories(context.Context, *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error) {
-	return &rppv1.ListHistoriesResponse{}, nil
+	chain := &rppv1.AggregateHistory{Tenant: "acme", Name: "chain", Head: &rppv1.Job{Id: jobID(3)}, Leaves: 30, UpdatedMs: time.Now().UnixMilli()}
+	return &rppv1.ListHistoriesResponse{Histories: []*rppv1.AggregateHistory{chain}}, nil
+}
+
+// crowdHeads gives every history three heads.
+func crowdHeads(_ context.Context, req *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error) {
+	h := &rppv1.AggregateHistory{Tenant: req.Tenant, Name: req.Name}
+	for n := int64(3); n > 0; n-- {
+		h.Heads = append(h.Heads, &rppv1.HistoryHead{Job: jobID(n), Appends: uint64(n), Leaves: uint32(10 * n), AppendedMs: time.Now().UnixMilli() - (4-n)*6e5})
+	}
+	return &rppv1.GetHistoryResponse{History: h}, nil
 }

@@ -35,11 +35,12 @@ export async function judge(page: Page, name: string) {
   for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}: ${v.id}: ${v.nodes[0]?.html}`);
 }
 
-/** A phone shows a view's content without scrolling, below a header of two rows. */
+/** A phone shows a view's content without scrolling, below a short header. */
 async function checkFirstScreen(page: Page, name: string, content: string) {
   await page.setViewportSize(phone);
   await page.evaluate("scrollTo(0, 0)");
   await drawn(page);
+  if (await page.locator("nav").evaluate((nav) => nav.scrollWidth > nav.clientWidth)) faults.push(`${name}: on a phone, a part of the navigation is hidden`);
   for (const [what, most] of [["header", 90], [content, phone.height]] as const) {
     const { y, height } = (await page.locator(what).first().boundingBox())!;
     if (y + height > most) faults.push(`${name}: on a phone, ${what} ends at ${y + height} px, want at most ${most}`);

@@ -65,7 +65,7 @@ export async function underLoad(address: string) {
   let count = 0;
   tools.on("Network.eventSourceMessageReceived", () => count++);
   await tools.send("Network.enable");
-  for (const view of ["Now", "Cluster", "Jobs", "Capacity", ...(full ? ["Aggregation"] : [])]) {
+  for (const view of ["Now", "Cluster", "Jobs", "Tenants", "Capacity", ...(full ? ["Aggregation"] : [])]) {
     await page.setViewportSize(desk);
     await (view === "Aggregation" ? openTree(page, 1024) : go(page, view));
     await sleep(full ? 3e3 : 500);

@@ -8,6 +8,7 @@ import type { Page } from "playwright-core";
 import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, sees, shot } from "./browser.mjs";
 import { idleUse, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
+import { checkCancelAll, checkManyTenants, checkTenants } from "./tenants.mjs";
 import { checkTrees } from "./trees.mjs";
 
 const markup = `<img src=x onerror="document.title='owned'">`;
@@ -40,6 +41,7 @@ async function download(page: Page, button: string): Promise<string> {
 
 const costs = await underLoad(process.env.SIMULATED!);
 await checkTrees(process.env.SIMULATED!);
+await checkManyTenants(process.env.SIMULATED!);
 await found();
 operator("validator", "proofs", "preload", "--wait");
 
@@ -121,6 +123,8 @@ await sees(acme, "height-903627");
 await go(acme, "Aggregations");
 await acme.getByRole("row", { name: /^votes acme 2 / }).waitFor();
 await inspect(acme, "aggregations", "tbody td");
+await acme.getByText("Earlier heads").press("Enter");
+await sees(acme, "The cluster keeps no earlier head.");
 assert.match(run("verify", await download(acme, "Download")), /^verified an aggregate of 2 proofs/);
 await go(op, "Aggregations");
 await op.getByRole("button", { name: "Remove…" }).click();
@@ -129,7 +133,7 @@ await op.getByLabel("Type votes").fill("votes");
 await op.getByRole("button", { name: "Remove votes permanently" }).click();
 await sees(acme, "There is no history.");
 await op.keyboard.press("Escape");
-await op.getByLabel("Tenant").fill("rival");
+await op.getByLabel("Tenant", { exact: true }).fill("rival");
 await sees(op, "No aggregation matches.");
 
 // A tenant sees its own circuits with their jobs. Names stay text, and another tenant's circuit is not found.
@@ -168,6 +172,8 @@ await sees(op, "their-secret");
 await op.getByLabel("Name, fingerprint or tenant").fill("acme");
 await op.getByText("their-secret").waitFor({ state: "detached" });
 await sees(op, markup);
+
+await checkTenants(op, acme, pageOf("voter-2"), markup);
 
 // An operator drains a worker, and finds that in the audit log.
 await go(op, "Cluster");
@@ -222,6 +228,7 @@ await sees(door, "no device takes work");
 await shot(door, "staged-2");
 await door.close();
 operator("cluster", "drain", "worker-1", "--undo");
+await checkCancelAll(op, "worker-1");
 
 // The leader dies: the console says who leads, and its own page that it is stale.
 await go(op, "Now");

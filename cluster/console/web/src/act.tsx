@@ -9,6 +9,8 @@ import { Field, Trouble } from "./parts";
 interface Action<K extends keyof Calls> {
   live: Live;
   label: string;
+  /** The heading of the dialog, if the label and the name to type do not form a phrase. */
+  title?: string;
   effect: string;
   /** The arguments of the equivalent command line. */
   command: string[];
@@ -24,13 +26,14 @@ function Confirm<K extends keyof Calls>({ action, close }: { action: Action<K>; 
   const [state, set] = useState<{ busy?: boolean; done?: string; problem?: Problem }>({});
   const [typed, setTyped] = useState("");
   const sure = !action.destroys || typed.trim() === action.destroys;
+  const title = action.title ?? `${action.label} ${action.destroys ?? ""}`;
   const go = () => {
     set({ busy: true });
     call(action.name, action.request).then((answer) => set({ done: action.said?.(answer) ?? "Done." }), (error) => set({ problem: problemOf(error) }));
   };
   return (
     <>
-      <h2>{action.label} {action.destroys}</h2>
+      <h2>{title}</h2>
       {action.destroys ? <p class="trouble"><b>This cannot be undone.</b> {visible(action.effect)}</p> : <p>{visible(action.effect)}</p>}
       <p class="quiet">The equivalent command is:</p>
       <pre>{visible(`rpp-node ${action.command.map(shellWord).join(" ")}${action.live.viewer.flags}`)}</pre>
@@ -41,7 +44,7 @@ function Confirm<K extends keyof Calls>({ action, close }: { action: Action<K>; 
         <button disabled={state.busy} onClick={close}>Close</button>
         {!state.done && (
           <button class={action.destroys ? "primary danger" : "primary"} disabled={state.busy || !sure} onClick={go}>
-            {state.problem ? "Try again" : action.destroys ? `${action.label} ${action.destroys} permanently` : "Confirm"}
+            {state.problem ? "Try again" : action.destroys ? `${title} permanently` : "Confirm"}
           </button>
         )}
       </div>

@@ -14,6 +14,7 @@ import { Cluster } from "./views/cluster";
 import { Job } from "./views/job";
 import { Jobs } from "./views/jobs";
 import { Now } from "./views/now";
+import { Tenant, Tenants } from "./views/tenants";
 
 // A detail view shows one item. Links lead to it, and the navigation does not.
 const views: { path: string; title: string; needs: keyof Calls; detail?: boolean; View: ComponentType<{ live: Live; id: string }> }[] = [
@@ -25,6 +26,8 @@ const views: { path: string; title: string; needs: keyof Calls; detail?: boolean
   { path: "aggregation", title: "Aggregation", needs: "Aggregate/Get", detail: true, View: Aggregation },
   { path: "circuits", title: "Circuits", needs: "Circuit/List", View: Circuits },
   { path: "circuit", title: "Circuit", needs: "Circuit/Get", detail: true, View: Circuit },
+  { path: "tenants", title: "Tenants", needs: "Tenant/List", View: Tenants },
+  { path: "tenant", title: "Tenant", needs: "Tenant/List", detail: true, View: Tenant },
   { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },
   { path: "audit", title: "Audit and incidents", needs: "Console/Audit", View: Audit },
 ];

@@ -12,10 +12,10 @@ export const Card = ({ title, wide, late, children }: { title: string; wide?: bo
 
 const tones: Record<string, string> = Object.fromEntries(
   Object.entries({
-    good: "healthy alive ready released",
+    good: "healthy alive active ready released",
     busy: "note accepted running assembled fetching",
     none: "waiting expired unstarted",
-    bad: "unhealthy dead failed quarantined corrupt frozen",
+    bad: "unhealthy dead failed quarantined corrupt frozen suspended",
   }).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone])),
 );
 
@@ -23,7 +23,7 @@ const tones: Record<string, string> = Object.fromEntries(
 export const Mark = ({ is }: { is: string }) => <span class={`mark ${tones[is] ?? "warn"}`}>{is}</span>;
 
 /** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
-export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" }) {
+export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" }) {
   if (!rows?.length) return <p class="quiet">{rows ? none : "Waiting for the cluster to respond."}</p>;
   return (
     <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>
@@ -79,6 +79,7 @@ function Link({ view, id }: { view: string; id: string }) {
 
 export const JobLink = ({ id }: { id: string }) => <Link view="job" id={id} />;
 export const AggregationLink = ({ id }: { id: string }) => <Link view="aggregation" id={id} />;
+export const TenantLink = ({ name }: { name: string }) => <a href={`#tenant/${name}`}>{visible(name)}</a>;
 
 export const pageRows = 20;
 

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
-import type { Aggregation, Problem } from "../contracts";
+import type { AggregateHistory, Aggregation, Problem } from "../contracts";
 import { Download } from "../download";
 import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import type { Live } from "../live";
@@ -18,6 +18,21 @@ export const AggregationTable = ({ of, nowMs, none }: { of?: Aggregation[]; nowM
     ])} />
 );
 
+/** The heads are read only while the list is open. */
+function EarlierHeads({ live, of: { tenant, name } }: { live: Live; of: AggregateHistory }) {
+  const [open, setOpen] = useState(false);
+  const { answer, problem } = useCall("Aggregate/GetHistory", open && { tenant, name }, live.status.commitIndex);
+  const earlier = answer?.history?.heads.slice(1);
+  return (
+    <details onToggle={(e) => setOpen(e.currentTarget.open)}>
+      <summary>Earlier heads</summary>
+      <Trouble problem={problem} />
+      {earlier?.length === 0 && <p class="quiet">The cluster keeps no earlier head.</p>}
+      <ul>{earlier?.map((h) => <li><JobLink id={h.job} /><p>{h.leaves} {h.leaves === 1 ? "proof" : "proofs"}, {clock(h.appendedMs, live.status.nowMs)}</p></li>)}</ul>
+    </details>
+  );
+}
+
 function Histories({ live, tenant }: { live: Live; tenant: string }) {
   const [first, setFirst] = useState(0);
   const [failed, setFailed] = useState<Problem>();
@@ -28,7 +43,12 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
       <Table heads={["History", "Tenant", "Proofs covered", "Head", "Updated", "Actions"]} none="There is no history. A history is a named aggregate that grows with each aggregation."
         rows={answer?.histories.slice(first, first + pageRows).map((h) => [
           h.name, h.tenant, h.leaves,
-          <>{h.head ? <JobLink id={h.head.id} /> : "none yet"}{h.appending && <p>appending <AggregationLink id={h.appending} /></p>}</>, clock(h.updatedMs, live.status.nowMs),
+          <div>
+            {h.head ? <JobLink id={h.head.id} /> : "none yet"}
+            {h.appending && <p>appending <AggregationLink id={h.appending} /></p>}
+            {h.head && <EarlierHeads key={`${h.tenant}/${h.name}`} live={live} of={h} />}
+          </div>,
+          clock(h.updatedMs, live.status.nowMs),
           <div class="row">
             {h.head && <Download live={live} label="Download" name="Console/Proof" id={h.head.id} file={`${hex(h.head.id).slice(0, 12)}.aggregate`} failed={setFailed} />}
             <Act live={live} label="Remove" destroys={h.name} name="Aggregate/RemoveHistory" request={{ tenant: h.tenant, name: h.name }}

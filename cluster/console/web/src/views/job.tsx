@@ -47,7 +47,8 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       </Card>
       <Card title="Request and soundness">
         <Facts of={[
-          ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Scheduler", job.decision], ["Device", job.device],
+          ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Deadline", moment(job.deadlineMs)], ["Priority", job.priority || ""],
+          ["Scheduler", job.decision], ["Device", job.device],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           node ? ["Merkle hash", job.spec?.hash] : ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
           ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],

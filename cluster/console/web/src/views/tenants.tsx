@@ -1,0 +1,120 @@
+import { useMemo, useState } from "preact/hooks";
+import { Act } from "../act";
+import { useCall } from "../client";
+import type { Problem, Tenant as TenantState, User } from "../contracts";
+import { moment, person, size, visible } from "../format";
+import { jobStamp, type Live, may } from "../live";
+import { Card, Facts, Field, Mark, Pages, pageRows, Table, TenantLink, Trouble } from "../parts";
+import { Usage } from "./usage";
+
+const tooOld = (problem?: Problem) => problem?.code === "C506-version";
+
+const ListTrouble = ({ problem }: { problem?: Problem }) => (
+  <Trouble problem={problem && tooOld(problem) ? {
+    code: problem.code, message: "This cluster runs an older version, which does not report its tenants.",
+    remedy: "upgrade every voter, then run 'rpp-node cluster finalise'",
+  } : problem} />
+);
+
+/** Shows how much of a limit is used. A limit of 0 means that there is no limit. */
+const Use = ({ used, limit = 0, unit = String }: { used: number; limit?: number; unit?: (value: number) => string }) => (
+  <div class="use">
+    <span class="whole">{unit(used)}</span> <span class="quiet whole">{limit ? `of ${unit(limit)}` : "(no limit)"}</span> {limit > 0 && used >= limit && <Mark is="full" />}
+    {limit > 0 && <i style={{ backgroundSize: `${Math.min((100 * used) / limit, 100)}% 100%` }} />}
+  </div>
+);
+
+const figureNames = ["State", "Weight", "Unfinished jobs", "Devices", "Stored"];
+const figuresOf = (t: TenantState) => [
+  <Mark is={t.suspended ? "suspended" : "active"} />, t.limits?.weight, <Use used={t.unfinishedJobs} limit={t.limits?.jobs} />,
+  <Use used={t.devices} limit={t.limits?.devices} />, <Use used={+t.storedBytes} limit={+(t.limits?.storedBytes ?? 0)} unit={size} />,
+];
+
+function Users({ title, users }: { title: string; users: User[] }) {
+  const [first, setFirst] = useState(0);
+  return (
+    <Card title={title} wide>
+      <Table heads={["User", "Role", "Joined"]} none="There are no users."
+        rows={users.slice(first, first + pageRows).map((u) => [u.name, <span class="whole">{u.role}</span>, moment(u.joinedMs)])} />
+      <Pages first={first} count={users.length} set={setFirst} />
+    </Card>
+  );
+}
+
+function Actions({ live, of: { name: tenant, suspended } }: { live: Live; of: TenantState }) {
+  const [typed, setTyped] = useState("");
+  const reason = typed.trim();
+  return (
+    <div class="row wide">
+      {!suspended && may(live, "Tenant/Suspend") && <Field label="Reason for a suspension" value={typed} set={setTyped} />}
+      {suspended ? (
+        <Act live={live} label="Resume" name="Tenant/Suspend" request={{ tenant, resume: true }} command={["cluster", "tenants", "resume", tenant]}
+          effect={`The cluster will accept new work from ${tenant} again. If dual control is on, this action needs approval.`} />
+      ) : (
+        <Act live={live} label="Suspend" disabled={!reason} name="Tenant/Suspend" request={{ tenant, reason }} command={["cluster", "tenants", "suspend", tenant, `--reason=${reason}`]}
+          effect={`The cluster will refuse new jobs, aggregations and circuits of ${tenant}, and give your reason in each refusal. Accepted jobs continue.`} />
+      )}
+      <Act live={live} label="Cancel all jobs" title={`Cancel all jobs of ${tenant}`} destroys={tenant} name="Tenant/CancelJobs" request={{ tenant }} command={["cluster", "tenants", "cancel", tenant]}
+        effect={`This cancels all unfinished jobs and aggregations of ${tenant}. A job that another tenant has also requested continues for that tenant.`}
+        said={({ cancelled }) => `Jobs cancelled: ${cancelled}.`} />
+    </div>
+  );
+}
+
+/** One tenant. The ID is its name. */
+export function Tenant({ live, id }: { live: Live; id: string }) {
+  const { answer, problem } = useCall("Tenant/List", { tenant: id }, jobStamp(live));
+  const t = answer?.tenants.find((one) => one.name === id);
+  if (!answer || !t) return <ListTrouble problem={problem} />;
+  const bytes = { Witnesses: t.witnessBytes, Proofs: t.proofBytes, Circuits: t.circuitBytes, Reserved: t.reservedBytes };
+  return (
+    <>
+      <Facts large of={[["Name", t.name], ...figuresOf(t).map((figure, i): [string, typeof figure] => [figureNames[i]!, figure])]} />
+      <ListTrouble problem={problem} />
+      {t.suspended && <p class="trouble wide">Suspended at {moment(t.suspendedMs)} by {visible(person(t.suspendedBy))}. The reason is: {visible(t.suspendedReason)}</p>}
+      <Actions live={live} of={t} />
+      <Usage tenant={id} nowMs={live.status.nowMs} />
+      <Users title="Users" users={answer.users} />
+      <Card title="Stored on each voter" wide><Facts of={Object.entries(bytes).map(([name, value]) => [name, size(+value)])} /></Card>
+    </>
+  );
+}
+
+function AllTenants({ live }: { live: Live }) {
+  const [search, setSearch] = useState("");
+  const [first, setFirst] = useState(0);
+  const { answer, problem } = useCall("Tenant/List", {}, jobStamp(live));
+  const words = search.trim().toLowerCase();
+  const found = answer?.tenants.filter((t) => t.name.includes(words)), shown = found?.slice(first, first + pageRows);
+  const staff = answer?.users.filter((u) => !u.tenant);
+  // Most updates change nothing in these tables.
+  const table = useMemo(() => (
+    <Table layout="tiled" heads={["Tenant", ...figureNames, "Users"]} none={words ? "No tenant matches." : "There is no tenant. A tenant exists as soon as a validator joins under its name."}
+      rows={shown?.map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />
+  ), [JSON.stringify(shown), words]);
+  const users = useMemo(() => staff && <Users title="Operators and auditors" users={staff} />, [JSON.stringify(staff)]);
+  if (tooOld(problem)) return <ListTrouble problem={problem} />;
+  return (
+    <>
+      <Card title="Tenants and their limits" wide>
+        {(search || (answer?.tenants.length ?? 0) > pageRows) && (
+          <search class="row">
+            <Field label="Name" value={search} set={(text) => {
+              setSearch(text);
+              setFirst(0);
+            }} />
+          </search>
+        )}
+        <Trouble problem={problem} />
+        {table}
+        <Pages first={first} count={found?.length ?? 0} set={setFirst} />
+        <p class="quiet">A tenant's page has its users and actions. <code>rpp-node cluster tenants set</code> changes weights and limits.</p>
+      </Card>
+      <Usage tenant="" nowMs={live.status.nowMs} />
+      {users}
+    </>
+  );
+}
+
+/** A validator sees its own tenant in place of the list. */
+export const Tenants = ({ live }: { live: Live }) => (live.viewer.tenant ? <Tenant live={live} id={live.viewer.tenant} /> : <AllTenants live={live} />);
