@@ -184,3 +184,17 @@ func TestViewShowsSlowRatesOfConnectedWorkers(t *testing.T) {
 		t.Errorf("a rate of %g is shown", rate)
 	}
 }
+
+// A worker that still hears the leader would obey a revocation, and discard its progress.
+func TestExpiryOfALongPartEndsTheSession(t *testing.T) {
+	r := newRig(t)
+	s, job := r.join("a"), submission("t", "long")
+	job.Cells = 1 << 33
+	r.commit(job)
+	g := r.granted(s)
+	r.say(s, heartbeatMessage(&internalv1.Heartbeat{Devices: []*internalv1.DeviceState{{Name: g.Device, Running: g.Fence}}}))
+	r.wait(r.config.Lease)
+	none(t, sent(r, s, (*internalv1.LeaderMessage).GetRevoke))
+	one(t, take[Close](r))
+	one(t, r.kept(r.join("a", resident(g))))
+}
