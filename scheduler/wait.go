@@ -15,7 +15,8 @@ type workKey struct {
 	rate  int
 }
 
-// predictWait is zero if a suitable device is idle. Less urgent classes do not count.
+// predictWait is zero if a suitable device is idle, except before grants begin, when all devices are idle whatever
+// waits for them. Less urgent classes do not count.
 func (s *Scheduler) predictWait(a Ask) time.Duration {
 	t := s.tenants[a.Tenant]
 	if t == nil {
@@ -31,7 +32,7 @@ func (s *Scheduler) predictWait(a Ask) time.Duration {
 			}
 		}
 	}
-	if idle > t.reserved || len(suitable) == 0 {
+	if idle > t.reserved && !s.now.Before(s.holdUntil) || len(suitable) == 0 {
 		return 0
 	}
 	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memory, e.memory) }))

@@ -37,7 +37,7 @@ func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
 		w.violate("%s: %s is within its share, but is refused: %s", s.t.v.name, a.Tenant, verdict.Reason)
 	}
 	for _, d := range v.Devices {
-		if v.Reserved == 0 && a.Level == 0 && s.idleFor(v, d, a.Tenant, a.MemoryBytes) {
+		if v.Reserved == 0 && !v.HeldOff && a.Level == 0 && s.idleFor(v, d, a.Tenant, a.MemoryBytes) {
 			w.violate("%s: a job of %s is refused while %s is idle: %s", s.t.v.name, a.Tenant, d.ID, verdict.Reason)
 		}
 	}
