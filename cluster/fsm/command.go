@@ -105,6 +105,7 @@ const (
 	kindDeleteJobs        kind = 174
 	kindRecordUsage       kind = 175
 	kindRenameCircuit     kind = 176
+	kindFailInvalid       kind = 177
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -151,6 +152,7 @@ var later = map[kind]uint8{
 	kindDeleteJobs:       6,
 	kindRecordUsage:      6,
 	kindRenameCircuit:    6,
+	kindFailInvalid:      6,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -219,6 +221,7 @@ var commands = map[kind]func() Command{
 	kindDeleteJobs:        func() Command { return new(DeleteJobs) },
 	kindRecordUsage:       func() Command { return new(RecordUsage) },
 	kindRenameCircuit:     func() Command { return new(RenameCircuit) },
+	kindFailInvalid:       func() Command { return new(FailInvalid) },
 	kindSubmitExtended:    func() Command { return &encodedSubmit{as: kindSubmitExtended} },
 }
 

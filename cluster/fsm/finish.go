@@ -62,7 +62,9 @@ func (c *FailJob) walk(w *wire.Coder) {
 	walkVerdict(w, &c.Code, &c.Reason)
 }
 
-func (c *FailJob) apply(t *change) *fault.Error {
+func (c *FailJob) apply(t *change) *fault.Error { return c.fail(t, nil) }
+
+func (c *FailJob) fail(t *change, v *Violation) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
 	case j == nil:
@@ -80,7 +82,7 @@ func (c *FailJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j
-	next.Code, next.Reason = c.Code, c.Reason
+	next.Code, next.Reason, next.Violation = c.Code, c.Reason, v
 	t.finish(j, &next, Failed)
 	t.result.Job = t.jobs[c.Job].clone()
 	return nil
@@ -141,21 +143,37 @@ func (t *change) finish(old, next *Job, state JobState) {
 
 // trimFinished forgets the finished jobs beyond the configured number, oldest first. Pinned jobs do
 // not count. After the number was lowered, it takes several rounds.
+//
+// From TenantsVersion on, the jobs of a tenant that has less than an equal share of the number go last, so that no
+// tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
 func (t *change) trimFinished() {
+	limit := int(t.config.FinishedJobsMax)
+	excess := min(len(t.jobs)-t.count[Accepted]-len(t.pins)-limit, maxForgotten)
+	if excess > 0 && t.inForce() >= TenantsVersion {
+		share := limit / len(t.space)
+		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
+			return !slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return t.space[s.Tenant].jobs <= share })
+		})
+	}
+	t.forgetOldest(excess, func(*Job) bool { return true })
+}
+
+// forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
+func (t *change) forgetOldest(count int, chosen func(*Job) bool) int {
 	var oldest []*Job
-	excess := min(len(t.jobs)-t.count[Accepted]-len(t.pins)-int(t.config.FinishedJobsMax), maxForgotten)
 	for j := range t.ended.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
-		if len(oldest) >= excess || j.FinishIndex == t.applied && t.inForce() >= AggregatesVersion {
+		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.inForce() >= AggregatesVersion {
 			break
 		}
-		if !t.pinned(j.ID) {
+		if !t.pinned(j.ID) && chosen(j) {
 			oldest = append(oldest, j)
 		}
 	}
 	for _, j := range oldest {
 		t.forget(j)
 	}
+	return len(oldest)
 }
 
 // forget removes a finished job.

@@ -125,6 +125,7 @@ type Job struct {
 	FinishIndex uint64
 	Code        fault.Code // why a job failed or was quarantined
 	Reason      string
+	Violation   *Violation // of an invalid witness, if it is known
 
 	Epoch         uint64 // of its family's keys; 0 if it was accepted before version 2 of the log
 	Revived       uint32
@@ -216,6 +217,7 @@ func (j *Job) walk(w *wire.Coder, version uint32) {
 	if version >= TenantsVersion {
 		lastInterest = WithdrawnByDeadline
 		w.U64(&j.ProofBytesMax, "proof bytes")
+		walkViolation(w, &j.Violation)
 	}
 	j.Statement.walk(w)
 	j.Demand.walk(w)

@@ -125,6 +125,7 @@ const (
 
 	maxTenantSettings = 4096
 	maxUsage          = 1 << 19
+	trimBatches       = 1000 // in the limit on finished jobs
 
 	// familyProofBytes is reserved for the proof of a job whose size is not known, and registeredProofBytes
 	// if that job is of a registered circuit.

@@ -136,6 +136,7 @@ func tenantSamples() []Command {
 		&SetTenant{Name: "zeta", TenantLimits: TenantLimits{Weight: 3, Jobs: 50, StoredBytes: 1 << 40}},
 		&SuspendTenant{Name: "acme", Reason: "unpaid"},
 		urgent, bounded, late, &Expire{}, first, second, &CancelTenantJobs{Tenant: "omega"}, &DeleteJobs{Tenant: "omega", Jobs: []JobID{job(43)}},
+		submitCircuit(45, "zeta", 1), &FailInvalid{FailJob{Job: JobIDOf(submitCircuit(45, "zeta", 1).Spec), Code: fault.CodeInvalidWitness}, Violation{Table: "a\nb", Row: 7, Constraint: 2}},
 		&RecordUsage{Batch: 7, Times: []DeviceTime{{"zeta", 1500}}},
 		&RenameCircuit{Tenant: "zeta", Name: "fibonacci", Fingerprint: circuitID(1)},
 		&SubmitAggregation{Layout: start}, &RewindHistory{Tenant: "zeta", Name: start.History, To: job(30)},

@@ -273,7 +273,7 @@ func (t *change) accept(j *Job) {
 	j.State = Accepted
 	j.AcceptedMS, j.AcceptIndex = t.nowMS, t.applied
 	j.FinishedMS, j.FinishIndex = 0, 0
-	j.Code, j.Reason = "", ""
+	j.Code, j.Reason, j.Violation = "", "", nil
 }
 
 // subscription finds a subscription's place, or -1.

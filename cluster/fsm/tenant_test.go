@@ -140,6 +140,30 @@ func TestTenantsDivideASharedJob(t *testing.T) {
 	}
 }
 
+func TestTenantCannotDisplaceOtherTenantsProofs(t *testing.T) {
+	l := newLab()
+	l.accept(t, &Configure{Configuration: Configuration{100, 100, 10, 3_600_000}})
+	l.leaves(t, "modest", 0, 1)
+	for i := 2; i < 30; i++ {
+		l.leaves(t, "greedy", i)
+	}
+	l.sound(t)
+	l.wantJobs(t, Released, job(0), job(1), job(22), job(29))
+	l.wantJobs(t, 0, job(21))
+}
+
+func TestViolationLastsUntilTheJobIsRevived(t *testing.T) {
+	l, want := newLab(), Violation{Table: "cpu", Row: 7, Bus: "memory", Unbalanced: true}
+	l.accept(t, submit(0, "a", "k"), &FailInvalid{*fail(0), want})
+	s, err := ReadSnapshot(bytesOf(t, l.s))
+	if err != nil || *s.jobs[job(0)].Violation != want {
+		t.Fatalf("the snapshot has lost the violation: %v", err)
+	}
+	if l.accept(t, submit(0, "a", "k")); l.s.jobs[job(0)].Violation != nil {
+		t.Error("the revived job has a violation")
+	}
+}
+
 func TestDeleteJobs(t *testing.T) {
 	remove := func(tenant string, jobs ...JobID) Command { return &DeleteJobs{Tenant: tenant, Jobs: jobs} }
 	l, p := newLab(), planFor("a", "h", JobID{}, 2)

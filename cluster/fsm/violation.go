@@ -1,0 +1,51 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// Violation is the first place at which a job's traces break its circuit. A record is never modified.
+type Violation struct {
+	Table, Bus      string
+	Row, Constraint uint32
+	Unbalanced      bool // the row has a message on Bus that does not balance; otherwise Constraint fails
+}
+
+func (v *Violation) walk(w *wire.Coder) {
+	for _, name := range []*string{&v.Table, &v.Bus} { // A tenant's names may contain control characters.
+		b := []byte(*name)
+		if w.Bytes(&b, maxReasonBytes, "name"); w.Reading() {
+			*name = string(b)
+		}
+	}
+	w.U32(&v.Row, "row")
+	w.U32(&v.Constraint, "constraint")
+	w.Bool(&v.Unbalanced, "unbalanced")
+}
+
+// walkViolation walks a violation that may be nil.
+func walkViolation(w *wire.Coder, v **Violation) {
+	known := *v != nil
+	if w.Bool(&known, "violation"); known && w.Reading() {
+		*v = new(Violation)
+	}
+	if known {
+		(*v).walk(w)
+	}
+}
+
+// FailInvalid is FailJob for an invalid witness whose violation is known.
+type FailInvalid struct {
+	FailJob
+	Violation Violation
+}
+
+func (*FailInvalid) kind() kind { return kindFailInvalid }
+
+func (c *FailInvalid) walk(w *wire.Coder) {
+	c.FailJob.walk(w)
+	c.Violation.walk(w)
+}
+
+func (c *FailInvalid) apply(t *change) *fault.Error { return c.fail(t, &c.Violation) }
