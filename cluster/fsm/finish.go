@@ -96,8 +96,10 @@ func (t *change) withdraw(j *Job, why Interest, reason string, match func(Subscr
 	changed := false
 	for i, s := range next.Subscriptions {
 		if s.Interest == Active && match(s) {
-			next.Subscriptions[i].Interest = why
-			changed = true
+			next.Subscriptions[i].Interest, changed = why, true
+			if t.inForce() >= TenantsVersion {
+				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
+			}
 		}
 	}
 	switch {

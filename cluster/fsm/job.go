@@ -168,6 +168,7 @@ type Subscription struct {
 	Key      string
 	SinceMS  int64
 	Interest Interest
+	EndedMS  int64 // when it was withdrawn; zero before TenantsVersion
 	Urgency
 }
 
@@ -239,6 +240,7 @@ func (j *Job) walk(w *wire.Coder, version uint32) {
 		w.Millis(&s.SinceMS, "since")
 		wire.Enum(w, &s.Interest, Active, lastInterest, "interest")
 		if version >= TenantsVersion {
+			w.Millis(&s.EndedMS, "withdrawn")
 			s.Urgency.walk(w)
 		}
 	})

@@ -44,7 +44,7 @@ func (s *State) ByKey(tenant, key string) (*Job, bool) {
 // Filter chooses jobs; what is zero chooses all.
 type Filter struct {
 	Tenant string
-	State  JobState
+	State  JobState // as the tenant sees it, if one is named
 	Family string
 	// Search, in lower case, is the beginning of an identifier or a part of a key: of the tenant, if one is named.
 	Search string
@@ -53,7 +53,7 @@ type Filter struct {
 }
 
 func (f *Filter) matches(j *Job) bool {
-	return (f.State == 0 || j.State == f.State) && (f.Family == "" || j.Family == f.Family) &&
+	return (f.State == 0 || j.SeenBy(f.Tenant).State == f.State) && (f.Family == "" || j.Family == f.Family) &&
 		(f.Circuit == Digest{} || j.IsRegistered() && j.Fingerprint == f.Circuit) &&
 		(f.Tenant == "" || j.Known(f.Tenant)) && (f.Search == "" || f.finds(j))
 }

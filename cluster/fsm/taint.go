@@ -15,7 +15,7 @@ func (s *State) checkWanted(l *Layout) *fault.Error {
 	for place := len(l.Inputs) - len(l.requested()); place < len(l.Inputs); place++ {
 		j := s.jobs[l.Inputs[place].Job]
 		if !j.Wanted(l.Tenant) {
-			return fault.New(fault.CodeChildFailed, "%s", l.blame(place, j.seenBy(l.Tenant)))
+			return fault.New(fault.CodeChildFailed, "%s", l.blame(place, j.SeenBy(l.Tenant)))
 		}
 		witness := j.WitnessDigest
 		if j.IsNode() {
@@ -29,13 +29,6 @@ func (s *State) checkWanted(l *Layout) *fault.Error {
 		}
 	}
 	return nil
-}
-
-// seenBy returns a copy of the record with the state that a tenant sees.
-func (j *Job) seenBy(tenant string) *Job {
-	seen := *j
-	seen.State, seen.Code, seen.Reason = j.StateFor(tenant)
-	return &seen
 }
 
 // containing returns the jobs whose proofs cover a chosen witness, each with such a witness. It follows
@@ -81,7 +74,7 @@ func (t *change) failUnwanted(before, after *Job) {
 		if place < 0 || !before.Wanted(a.Tenant) || after.Wanted(a.Tenant) {
 			return JobID{}, nil
 		}
-		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.blame(place, after.seenBy(a.Tenant)))
+		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.blame(place, after.SeenBy(a.Tenant)))
 	})
 }
 

@@ -80,8 +80,8 @@ func TestDeadlineEndsOnlyItsOwnSubscription(t *testing.T) {
 		state  JobState
 		code   fault.Code
 	}{{0, "a", Failed, fault.CodeDeadline}, {1, "a", Failed, fault.CodeDeadline}, {1, "b", Accepted, ""}, {2, "a", Released, ""}} {
-		if state, code, _ := l.s.jobs[job(c.job)].StateFor(c.tenant); state != c.state || code != c.code {
-			t.Errorf("%+v: got %s %s", c, state, code)
+		if j := l.s.jobs[job(c.job)].SeenBy(c.tenant); j.State != c.state || j.Code != c.code || j.Live() != (j.FinishedMS == 0) {
+			t.Errorf("%+v: got %+v", c, j)
 		}
 	}
 	l.accept(t, submit(0, "a", "a"+job(0).String()))

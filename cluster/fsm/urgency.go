@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"rpp-node/cluster/fault"
@@ -56,21 +57,23 @@ func (j *Job) latestOf(tenant string) (latest Subscription) {
 	return latest
 }
 
-// StateFor returns the state, the code and the reason that a tenant sees. For a tenant whose subscriptions
+// SeenBy returns the record that a tenant sees, which must not be modified. For a tenant whose subscriptions
 // have all ended, the job has ended in the same way, even if it goes on for another tenant.
-func (j *Job) StateFor(tenant string) (JobState, fault.Code, string) {
+func (j *Job) SeenBy(tenant string) *Job {
 	if j.Wanted(tenant) || !j.Known(tenant) {
-		return j.State, j.Code, j.Reason
+		return j
 	}
-	switch why := j.latestOf(tenant).Interest; {
-	case why == WithdrawnByCancel:
-		return Cancelled, "", ""
-	case why == WithdrawnByDeadline:
-		return Failed, fault.CodeDeadline, deadlineReason
-	case j.State == Quarantined:
-		return j.State, j.Code, j.Reason
+	last, seen := j.latestOf(tenant), *j
+	seen.Release, seen.Violation, seen.FinishedMS = nil, nil, cmp.Or(last.EndedMS, j.FinishedMS)
+	switch {
+	case last.Interest == WithdrawnByCancel:
+		seen.State, seen.Code, seen.Reason = Cancelled, "", ""
+	case last.Interest == WithdrawnByDeadline:
+		seen.State, seen.Code, seen.Reason = Failed, fault.CodeDeadline, deadlineReason
+	case j.State != Quarantined:
+		seen.State, seen.Code, seen.Reason = Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
 	}
-	return Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
+	return &seen
 }
 
 // firstDeadline returns the earliest deadline of a live job's active subscriptions, or zero.

@@ -13,5 +13,6 @@ type Bodies interface {
 
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
+	Reserve(tenant string, bytes uint64) (done func(), err error)
 	StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error
 }

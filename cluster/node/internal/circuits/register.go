@@ -35,6 +35,11 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	var former fsm.Circuit
 	svc.Machine.View(func(s *fsm.State) { former, _ = s.Circuit(req.Tenant, blobs.Fingerprint) })
 	if former.CircuitBlobs != blobs { // the same blobs take no more space
+		unreserve, err := svc.Replica.Reserve(req.Tenant, blobs.Bytes())
+		if err != nil {
+			return nil, err
+		}
+		defer unreserve()
 		if err := svc.budget.charge(req.Tenant, blobs.Bytes(), svc.Now()); err != nil {
 			return nil, err
 		}

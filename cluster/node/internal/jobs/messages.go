@@ -61,19 +61,10 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 // messageFor is Message for a tenant, for which a shared job may have ended earlier than for the others. An empty tenant
 // stands for a caller who sees the job of all tenants.
 func (js *Service) messageFor(ctx context.Context, j *fsm.Job, tenant string) *rppv1.Job {
-	seen := *j
-	if seen.State, seen.Code, seen.Reason = j.StateFor(tenant); seen.State != j.State {
-		seen.Release, seen.FinishedMS = nil, 0
-	}
-	m := js.Message(ctx, &seen)
+	m := js.Message(ctx, j.SeenBy(tenant))
 	u := j.UrgencyFor(cmp.Or(tenant, soleTenant(j)))
 	m.DeadlineMs, m.Priority = u.DeadlineMS, u.Priority
 	return m
-}
-
-func stateFor(j *fsm.Job, tenant string) fsm.JobState {
-	state, _, _ := j.StateFor(tenant)
-	return state
 }
 
 // soleTenant returns the tenant of a job, or an empty string if several tenants have submitted the job.

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -133,9 +132,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	filter := fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search)}
 	copy(filter.Circuit[:], req.CircuitFingerprint)
 	var list []*fsm.Job
-	js.Machine.View(func(s *fsm.State) {
-		list, page = jobsFor(s, filter, page, limit)
-	})
+	js.Machine.View(func(s *fsm.State) { list, page = s.Jobs(filter, page, limit) })
 	resp := &rppv1.ListResponse{}
 	for _, job := range list {
 		m := js.messageFor(ctx, job, req.Tenant)
@@ -151,23 +148,6 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		resp.NextPage = strconv.FormatUint(page, 10)
 	}
 	return resp, nil
-}
-
-// jobsFor is State.Jobs with the states that the filter's tenant sees.
-func jobsFor(s *fsm.State, f fsm.Filter, page uint64, limit int) (list []*fsm.Job, next uint64) {
-	want := f.State
-	if f.Tenant == "" || want == 0 {
-		return s.Jobs(f, page, limit)
-	}
-	if want != fsm.Accepted && want != fsm.Released { // the job may be in any state for the other tenants
-		f.State = 0
-	}
-	list, next = s.Jobs(f, page, api.ListCountMax)
-	list = slices.DeleteFunc(list, func(j *fsm.Job) bool { return stateFor(j, f.Tenant) != want })
-	if len(list) > limit {
-		return list[:limit], list[limit-1].AcceptIndex
-	}
-	return list, next
 }
 
 // stored maps an API job state to the job state in the state machine.
@@ -248,7 +228,7 @@ func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.Watc
 	defer events.Close()
 	var job *fsm.Job
 	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
-	if job == nil || stateFor(job, caller.Tenant) != fsm.Accepted {
+	if job == nil || !job.SeenBy(caller.Tenant).Live() {
 		// A job that is unfinished here may have ended under another leader. In that case this node is no longer
 		// the leader, and the stream ends. Every other answer needs a linearizable read.
 		var err error

@@ -35,6 +35,7 @@ type proofsCmd struct {
 	Watch     proofsWatchCmd     `cmd:"" help:"Print each change of a job's state until the job ends."`
 	List      proofsListCmd      `cmd:"" help:"List jobs, newest first."`
 	Cancel    proofsCancelCmd    `cmd:"" help:"Cancel your request for a proof."`
+	Delete    proofsDeleteCmd    `cmd:"" help:"Delete finished jobs with their proofs and witnesses, to free your disk space."`
 	Fetch     proofsFetchCmd     `cmd:"" help:"Download the released proof of a job."`
 	Verify    proofsVerifyCmd    `cmd:"" help:"Ask a node to verify a proof file, a bundle or an aggregate. The exit code is 1 if the node rejects it."`
 	Preload   proofsPreloadCmd   `cmd:"" help:"Load the keys of all or some circuit families onto every node in advance."`
