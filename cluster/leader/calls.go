@@ -28,12 +28,6 @@ func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
 	return n
 }
 
-// Violation is leaderstate.Term's.
-func (l *Leader) Violation(ctx context.Context, id fsm.JobID) (v *rppv1.Violation) {
-	_ = l.do(ctx, func(t *term) { v = t.Violation(id) }) // without a term, the place is unknown
-	return v
-}
-
 // Timeline is that of a job, until it is stored; nil otherwise.
 func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) (line *rppv1.Timeline) {
 	_ = l.do(ctx, func(t *term) {

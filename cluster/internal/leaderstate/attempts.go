@@ -2,7 +2,7 @@ package leaderstate
 
 import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/definition"
 )
@@ -44,17 +44,24 @@ func (t *Term) Attempts(id fsm.JobID) int {
 }
 
 // noteViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
-// for the job's reason. Only known fields of bounded size are kept.
+// for the job's reason. Names that no circuit can have are dropped.
 func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
 	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.known[id] == 0 {
 		return
 	}
-	var kept *rppv1.Violation
+	var kept *fsm.Violation
 	if v := r.Violation; v != nil && max(len(v.Table), len(v.Bus)) <= definition.MaxNameBytes {
-		kept = &rppv1.Violation{Table: v.Table, Row: v.Row, Constraint: v.Constraint, Unbalanced: v.Unbalanced, Bus: v.Bus}
+		kept = &fsm.Violation{Table: v.Table, Row: v.Row, Constraint: v.Constraint, Unbalanced: v.Unbalanced, Bus: v.Bus}
 	}
 	t.violations.add(id, kept)
 }
 
-// Violation returns where a worker has found a job's witness invalid in this term, or nil. It must not be changed.
-func (t *Term) Violation(id fsm.JobID) *rppv1.Violation { return t.violations.of[id] }
+// withViolation adds the reported place to the verdict on an invalid witness, if the log has room for it.
+func (t *Term) withViolation(c *fsm.FailJob) fsm.Command {
+	v, allowed := t.violations.of[c.Job], false
+	t.cfg.State.View(func(s *fsm.State) { allowed = s.Allows(&fsm.FailInvalid{}) == nil })
+	if v == nil || !allowed || c.Code != fault.CodeInvalidWitness {
+		return c
+	}
+	return &fsm.FailInvalid{FailJob: *c, Violation: *v}
+}

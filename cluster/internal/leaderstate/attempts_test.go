@@ -5,10 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/definition"
 )
@@ -40,7 +39,17 @@ func TestViolationOfALeaseHolderIsKept(t *testing.T) {
 		p.Violation = &rppv1.Violation{Table: "t", Row: 3, Constraint: 2, Unbalanced: true, Bus: "b"}
 		change(p)
 		r.hand(a, p)
-		if got := r.Violation(fsm.JobID(g.Job)); proto.Equal(got, p.Violation) != (name == "kept") {
+		verdict := &fsm.FailJob{Job: fsm.JobID(g.Job), Code: fault.CodeInvalidWitness}
+		if r.withViolation(verdict) != fsm.Command(verdict) {
+			t.Errorf("%s: the verdict needs a log version that is not in force", name)
+		}
+		for _, v := range r.voters {
+			r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.TenantsVersion})
+		}
+		r.commit(&fsm.Finalise{Version: fsm.TenantsVersion})
+		r.commit(r.withViolation(verdict))
+		got, want := r.job(verdict.Job).Violation, fsm.Violation{Table: "t", Row: 3, Constraint: 2, Unbalanced: true, Bus: "b"}
+		if (got != nil) != (name == "kept") || got != nil && *got != want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

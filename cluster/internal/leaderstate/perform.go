@@ -100,5 +100,5 @@ func (t *Term) failJob(a scheduler.Fail) {
 		}
 		t.refusedInput(what, c.Job)
 	}
-	t.propose(c)
+	t.propose(t.withViolation(c))
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
@@ -45,7 +44,7 @@ type Term struct {
 	wake       time.Time         // when the scheduler wants a tick, zero if it does not
 	asking     time.Time         // when a voter is to be asked again, zero if none is
 	attempts   recent[int]
-	violations recent[*rppv1.Violation]
+	violations recent[*fsm.Violation]
 	known      map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions   map[scheduler.WorkerID]*Session
 	tracked    map[scheduler.Fence]*part // granted or adopted, and not yet taken

@@ -40,8 +40,8 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	if !j.Live() && js.Leader != nil {
 		m.Attempts = uint32(js.Leader.Attempts(ctx, j.ID))
 	}
-	if j.Code == fault.CodeInvalidWitness && js.Leader != nil {
-		m.Violation = js.Leader.Violation(ctx, j.ID)
+	if v := j.Violation; v != nil {
+		m.Violation = &rppv1.Violation{Table: v.Table, Row: v.Row, Constraint: v.Constraint, Unbalanced: v.Unbalanced, Bus: v.Bus}
 	}
 	if j.State == fsm.Released {
 		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader

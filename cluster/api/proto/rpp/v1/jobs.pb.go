@@ -663,7 +663,7 @@ type Job struct {
 	// Set while a lease of an attached job waits for its traces.
 	Feed *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
 	// For a job with an invalid witness: the place that the reason names. It is absent if no single row fails, if the
-	// worker or the leader runs version 0.3.0 or older, or if the leader has changed since the job ended.
+	// worker runs version 0.3.0 or older, or if the upgrade from that version was not finalised.
 	Violation *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
 	// Set if the bits of a registered circuit's job may not hold, as with a weakened Poseidon2. proven_bits is then 0.
 	SecurityWarning string `protobuf:"bytes,23,opt,name=security_warning,json=securityWarning,proto3" json:"security_warning,omitempty"`
