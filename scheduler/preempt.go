@@ -75,9 +75,17 @@ func (l *lease) killable() bool {
 	})
 }
 
+func (s *Scheduler) mayPause(l *lease) bool { return l.paused < max(pausedMin, l.ran(s.now)) }
+
+// preemptible tells whether some consensus job might pre-empt the device's running part.
+func (s *Scheduler) preemptible(d *device) bool {
+	l := s.longHead(d)
+	return l != nil && d.guest() == nil && (d.pauses && s.mayPause(l) || l.killable())
+}
+
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (s *Scheduler) preempt(j *job) bool {
-	if j.Class != Consensus || j.alone || j.wanted > 1 || j.attached() || !s.urgent(j.owner) {
+	if j.alone || j.wanted > 1 || j.attached() || !s.urgent(j.owner) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
@@ -98,7 +106,7 @@ func (s *Scheduler) preempt(j *job) bool {
 			likely = min(likely, d.guest().predict())
 		case d.held() >= s.config.QueueDepth:
 		case l.pausableFor(j):
-			if l.paused < max(pausedMin, l.ran(s.now)) && (pause == nil || d.run(j) < pause.device.run(j)) {
+			if s.mayPause(l) && (pause == nil || d.run(j) < pause.device.run(j)) {
 				pause = l
 			}
 		case l.killable() && (kill == nil || l.ran(s.now) < kill.ran(s.now)):

@@ -64,7 +64,8 @@ type Scheduler struct {
 	allotted *allotment // nil among devices that are alike
 	arrived  time.Time  // the latest job
 
-	pass      uint64 // stamps what one round of placing has found blocked
+	pass      uint64    // stamps what one round of placing has found blocked
+	opened    []*device // the buffer of assign
 	wakeAt    time.Time
 	out       []Action
 	counters  Counters
