@@ -47,7 +47,7 @@
 //     waiting.
 //   - A report is accepted only with the fence of its lease and from the device of its lease.
 //   - A part that a worker announces is adopted only if the job was leased to that device in this
-//     term, or if the term has just begun and the worker was already a member.
+//     term, or if the worker was already a member and is reconnecting after the election.
 //   - An attached job is granted only while its caller is present. It is never split, hedged, stolen or
 //     given to the reference.
 //   - A device holds at most Config.QueueDepth leases.

@@ -54,6 +54,8 @@ type job struct {
 	parked   bool
 	// orphaned is since when a worker without a lease may be proving it; zero if none can be.
 	orphaned time.Time
+	// inherited: it was accepted before this term.
+	inherited bool
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job.
 	lostWorkers []workerProcess
 	// round are the results since the job was last queued anew, results the latest of all.
@@ -209,7 +211,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		flowAt: -1, classAt: -1, caller: caller{heapAt: -1},
 	}
 	if asked == nil && s.now.Before(s.holdUntil) { // An earlier leader may have granted it.
-		j.orphaned = s.now
+		j.orphaned, j.inherited = s.now, true
 	}
 	if j.attached() {
 		j.Shards = 1 // every participant of a split would need the whole witness

@@ -53,6 +53,9 @@ func (s *Scheduler) joined(e WorkerJoined) {
 			idle = false
 		}
 	}
+	if !w.newcomer {
+		s.greeted[w.id] = true
+	}
 	if idle {
 		s.do(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
@@ -182,7 +185,7 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the device may not receive work"
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
-	case !j.wasWith(d) && !s.fromEarlierTerm(w, r):
+	case !j.wasWith(d) && !s.fromEarlierTerm(j, d, r):
 		return "the job was not granted to this device"
 	case j.attached() && (r.Helps || r.Conducts):
 		return "an attached job is never split"
@@ -204,7 +207,9 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 
 // fromEarlierTerm tells whether an earlier leader can have granted the part. This leader has only
 // the worker's word for that, so it accepts the word only from members of that time, and only
-// while workers are reconnecting after the election.
-func (s *Scheduler) fromEarlierTerm(w *worker, r Resident) bool {
-	return r.Fence.Term < s.term && !w.newcomer && s.now.Before(s.adoptUntil)
+// while workers are reconnecting after the election. A worker that was cut off for longer may still bring the progress
+// of a long job of that time, in its first session.
+func (s *Scheduler) fromEarlierTerm(j *job, d *device, r Resident) bool {
+	late := j.inherited && (r.Started || r.Finished) && s.long(j, d) && !s.greeted[d.worker.id]
+	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)
 }

@@ -43,7 +43,14 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 	return !s.now.Before(s.disbelieveAt(l)) && s.replaceable(l)
 }
 
-func (s *Scheduler) disbelieveAt(l *lease) time.Time { return s.lateAt(l).Add(s.config.Lease) }
+// disbelieveAt is when an untrusted device loses its part. A tenant's circuit may be far from its prediction on any
+// device, so it gets its whole time limit.
+func (s *Scheduler) disbelieveAt(l *lease) time.Time {
+	if l.job.registered() {
+		return l.start.Add(l.timeLimit + s.config.Lease)
+	}
+	return s.lateAt(l).Add(s.config.Lease)
+}
 
 // replaceable tells whether the part is with a device that is not trusted, and nowhere else, and
 // one that is trusted could have it.

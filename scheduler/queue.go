@@ -140,7 +140,7 @@ func (s *Scheduler) dequeue(j *job) {
 
 // flow finds or makes the job's flow.
 func (l *lane) flow(j *job) *flow {
-	like := likeness{j.alone, j.attached(), len(j.avoided) > 0, bits.Len64(j.MemoryBytes), j.Level, j.Needs, j.rate}
+	like := likeness{j.alone, j.attached(), len(j.avoided) > 0 || j.wanted > 1, bits.Len64(j.MemoryBytes), j.Level, j.Needs, j.rate}
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
 		return l.flows[at]
 	}

@@ -38,6 +38,7 @@ type Scheduler struct {
 	deviceTime map[string]time.Duration // by tenant, since TakeDeviceTime
 
 	workers map[WorkerID]*worker
+	greeted map[WorkerID]bool // the members of the term's beginning that have had a session
 	byID    map[DeviceID]*device
 	// devices is in the order of their IDs: whatever looks at all of them walks it.
 	devices []*device
@@ -87,6 +88,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		deviceTime:   map[string]time.Duration{},
 		specs:        map[specKey][]*job{},
 		workers:      map[WorkerID]*worker{},
+		greeted:      map[WorkerID]bool{},
 		byID:         map[DeviceID]*device{},
 		leases:       map[Fence]*lease{},
 		rates:        newRates(),

@@ -210,3 +210,28 @@ func TestConsensusFloodGetsOnlyItsShare(t *testing.T) {
 		t.Errorf("%+v", used)
 	}
 }
+
+func TestShortJobPassesAJobThatWaitsForAFasterDevice(t *testing.T) {
+	w := worldOf(10_000, 1000)
+	w.queue(20, "t", time.Second)
+	w.run(time.Minute, w.allDone)
+	w.queue(2, "t", 10*time.Minute)
+	w.run(time.Second, nil)
+	id := w.queue(1, "t", time.Second)[0]
+	if w.run(5*time.Second, nil); !w.jobs[id].done {
+		t.Error("the short job waits beside an idle device")
+	}
+}
+
+func TestNewDeviceKeepsACircuitThatIsSlowerThanPredicted(t *testing.T) {
+	w := worldOf(1000)
+	w.queue(1, "t", time.Second)
+	w.run(time.Minute, w.allDone)
+	w.queue(1, "t", 30*time.Minute)
+	w.add("new", &modelDevice{rate: 1000})
+	id := w.queue(1, "t", time.Minute)[0]
+	w.jobs[id].spec.Cells *= 5
+	if w.run(6*time.Minute, nil); !w.jobs[id].released {
+		t.Error("the proof was discarded")
+	}
+}

@@ -45,7 +45,7 @@ func (s *Scheduler) predictWait(a Ask) time.Duration {
 
 // unused tells whether the device has no live lease, and is not kept for a job.
 func (d *device) unused() bool {
-	return d.reserved == nil && len(d.incoming) == 0 && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over })
+	return d.reserved == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over })
 }
 
 // queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the

@@ -39,7 +39,7 @@ type spec struct {
 	unliftable    bool          // a node refuses its proof, although the voters accept it
 	starts        int           // how often a device has begun the whole proof
 	proofs, kills int           // how often a device has finished it, and was pre-empted
-	ended         bool          // it has ended or was quarantined at some time
+	ended         bool          // it has ended, or was quarantined or frozen, at some time
 	tenant        string        // in a mixed run
 	asked         time.Duration // when, in a mixed run
 }

@@ -70,10 +70,15 @@ func (s *watch) checkWaiting() {
 		return
 	}
 	patient := map[string]bool{} // tenants whose next job finishes earlier on a faster device
-	for _, j := range s.t.v.state.LiveJobs() {
+	live := s.t.v.state.LiveJobs()
+	for _, j := range live {
+		if job, _ := s.Job(scheduler.JobID(j.ID)); strings.HasPrefix(job.Decision, "waiting: the busy") || strings.Contains(job.Decision, "more suitable") {
+			patient[job.Tenant] = true
+		}
+	}
+	for _, j := range live {
 		id := scheduler.JobID(j.ID)
 		job, _ := s.Job(id)
-		patient[job.Tenant] = patient[job.Tenant] || strings.HasPrefix(job.Decision, "waiting: the busy") || strings.Contains(job.Decision, "more suitable")
 		failed := job.Attempts > 0 && !strings.Contains(job.Decision, "pre-empted") // It may avoid the idle device.
 		if job.State != scheduler.JobQueued || failed || patient[job.Tenant] || j.Attached || j.IsAggregate() {
 			continue
@@ -115,6 +120,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 			w.violate("job %x starves: it was pre-empted %d times", p.Job[:4], sp.kills)
 		}
 	case x.ran[p] <= w.config.Lease || p.Crew != nil || sp.kind != good:
+	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
 	default:
@@ -134,6 +140,11 @@ func (s *watch) checkDrained(g scheduler.Grant) {
 
 // checkMeasures is rule 4 for the replicated state. It also notes the jobs and workers that rule 3 no longer protects.
 func (o *oracle) checkMeasures(s *fsm.State, c fsm.Command, r fsm.Result) {
+	if _, freezes := c.(*fsm.FreezeFamily); freezes {
+		for _, sp := range o.w.specs {
+			sp.ended = sp.ended || sp.statement.Family == family
+		}
+	}
 	changed := false
 	for _, e := range r.Changes {
 		changed = changed || e.Kind == fsm.QuarantineChanged || e.Kind == fsm.MembersChanged
