@@ -91,8 +91,8 @@ func (s *State) checkPins() error {
 	for key, h := range s.histories {
 		fresh.replaceHistory(key, h)
 	}
-	if !maps.Equal(fresh.pins, s.pins) {
-		return errors.New("index: pinned jobs")
+	if !maps.Equal(fresh.pins, s.pins) || !maps.Equal(fresh.nodesAhead, s.nodesAhead) {
+		return errors.New("index: pinned jobs, or nodes that are not submitted")
 	}
 	live := s.LiveAggregations()
 	for j := range s.live.jobs() {

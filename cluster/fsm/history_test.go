@@ -190,3 +190,15 @@ func TestLeaderRefusesAQuarantinedInputBeforeTheUpgradeIsFinalised(t *testing.T)
 	}
 	l.accept(t, p.submit())
 }
+
+func TestRestoreFailsTheAggregationOfAQuarantinedInput(t *testing.T) {
+	backup, present, p := newLab(), newLab(), plan("a", 0)
+	backup.leaves(t, "a", 0)
+	backup.accept(t, p.submit())
+	backup.accept(t, backup.node(p, 0))
+	present.accept(t, &QuarantineWitness{Witness: spec(0).WitnessDigest})
+	if err := backup.s.Succeed(present.s); err != nil {
+		t.Fatal(err)
+	}
+	backup.wantAggregation(t, p, Failed)
+}

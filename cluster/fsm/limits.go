@@ -120,6 +120,8 @@ const (
 	MaxDeleted = 1024
 	// MaxUsageTimes bounds the tenants of one RecordUsage.
 	MaxUsageTimes = 512
+	// NodeProofBytes is reserved for the proof of a node until the node is submitted.
+	NodeProofBytes = 512 << 10
 	// HourlyUsage is how long usage is kept by the hour, and DailyUsage how long it is kept by the day.
 	HourlyUsage, DailyUsage = 3 * 24 * time.Hour, 400 * 24 * time.Hour
 

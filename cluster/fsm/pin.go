@@ -32,10 +32,12 @@ func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
 	if old := s.aggregations[id]; old != nil {
 		delete(s.aggregations, id)
 		old.pinJobs(s, -1)
+		s.countNodesAhead(old, -1)
 	}
 	if next != nil {
 		s.aggregations[id] = next
 		next.pinJobs(s, 1)
+		s.countNodesAhead(next, 1)
 	}
 }
 

@@ -14,7 +14,7 @@ type Space struct {
 	Witnesses uint64 // of live jobs, and of jobs that ended recently
 	Proofs    uint64
 	Circuits  uint64
-	Reserved  uint64 // for the proofs of live jobs
+	Reserved  uint64 // for the proofs of live jobs and aggregations
 }
 
 // Total is what counts against the tenant's limit.
@@ -89,8 +89,26 @@ func (u *jobSpace) equal(other *jobSpace) bool {
 	return u.Space == other.Space && u.jobs == other.jobs && maps.Equal(u.ended, other.ended)
 }
 
-// ReservedBytes is the disk space for the proofs of all live jobs.
-func (s *State) ReservedBytes() uint64 { return s.reserved }
+// countNodesAhead adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
+func (s *State) countNodesAhead(a *Aggregation, sign int) {
+	for _, id := range a.Jobs {
+		if a.Live() && id == (JobID{}) {
+			s.nodesAhead[a.Tenant] += sign
+		}
+	}
+	if s.nodesAhead[a.Tenant] == 0 {
+		delete(s.nodesAhead, a.Tenant)
+	}
+}
+
+// ReservedBytes is the disk space for the proofs of all live jobs, and of the nodes that live aggregations will submit.
+func (s *State) ReservedBytes() uint64 {
+	bytes := s.reserved
+	for _, nodes := range s.nodesAhead { // a sum: any order
+		bytes += uint64(nodes) * NodeProofBytes
+	}
+	return bytes
+}
 
 // SpaceOf returns what a tenant occupies at a time, on a voter that keeps witnesses for that long after their job's end.
 func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration) (total Space) {
@@ -103,6 +121,7 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 			}
 		}
 	}
+	total.Reserved += uint64(s.nodesAhead[tenant]) * NodeProofBytes
 	for _, d := range s.discarded {
 		if d.tenant != tenant || d.AtMS+discardMS <= nowMS {
 			continue
@@ -205,6 +224,8 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 	case s.pinned(id):
 		err = fault.New(fault.CodeFinal, "an aggregation or a history needs job %s", id)
 		err.Remedy = "wait until the aggregation has expired, or remove the history"
+	case j.HasWitness() && s.WitnessQuarantined(j.WitnessDigest): // Only the job shows which aggregates cover the witness.
+		err = s.checkNotQuarantined(j.WitnessDigest)
 	default: // An incident may have to recheck the proof.
 		if err = s.notFrozen(j.Family); err == nil && len(j.Families) > 0 {
 			err = s.checkLeaves(j.Families)

@@ -37,7 +37,8 @@ type State struct {
 
 	aggregations map[AggregationID]*Aggregation
 	histories    map[historyKey]*History
-	pins         map[JobID]int // computed from both; see pin.go
+	pins         map[JobID]int  // computed from both; see pin.go
+	nodesAhead   map[string]int // by tenant; computed from the aggregations
 
 	settings   map[string]*Tenant
 	usage      map[usageKey]*Usage
@@ -72,6 +73,7 @@ func New(cluster string) *State {
 		aggregations: map[AggregationID]*Aggregation{},
 		histories:    map[historyKey]*History{},
 		pins:         map[JobID]int{},
+		nodesAhead:   map[string]int{},
 		settings:     map[string]*Tenant{},
 		usage:        map[usageKey]*Usage{},
 	}

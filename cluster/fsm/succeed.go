@@ -136,5 +136,7 @@ func (s *State) succeedQuarantine(present *State) {
 			}
 		}
 	}
-	(&change{State: s}).failTainted()
+	if len(s.LiveAggregations()) > 0 {
+		s.outsideLog().failTainted()
+	}
 }

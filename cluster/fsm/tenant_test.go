@@ -164,6 +164,25 @@ func TestViolationLastsUntilTheJobIsRevived(t *testing.T) {
 	}
 }
 
+func TestAggregationReservesItsNodes(t *testing.T) {
+	l, p := newLab(), plan("a", 0, 1)
+	l.leaves(t, "a", 0, 1)
+	for _, c := range []struct {
+		command func() Command
+		want    uint64
+	}{
+		{func() Command { return p.submit() }, 3 * NodeProofBytes},
+		{func() Command { return l.node(p, 0) }, 2*NodeProofBytes + familyProofBytes},
+		{func() Command { return p.cancel() }, 0},
+	} {
+		l.accept(t, c.command())
+		l.sound(t)
+		if got := l.s.SpaceOf("a", l.nowMS, 0).Reserved; got != c.want || l.s.ReservedBytes() != c.want {
+			t.Errorf("%d bytes are reserved for the tenant and %d in all, want %d", got, l.s.ReservedBytes(), c.want)
+		}
+	}
+}
+
 func TestDeleteJobs(t *testing.T) {
 	remove := func(tenant string, jobs ...JobID) Command { return &DeleteJobs{Tenant: tenant, Jobs: jobs} }
 	l, p := newLab(), planFor("a", "h", JobID{}, 2)
@@ -172,7 +191,9 @@ func TestDeleteJobs(t *testing.T) {
 	l.refuse(t, remove("b", job(0)), fault.CodeNoJob, "has no job")
 	l.refuse(t, remove("a", job(0), job(3)), fault.CodeFinal, "has not ended")
 	l.refuse(t, remove("a", job(2)), fault.CodeFinal, "needs job")
-	l.accept(t, &FreezeFamily{Family: "pruning"})
+	l.accept(t, &QuarantineWitness{Witness: spec(0).WitnessDigest, Reason: "forged"})
+	l.refuse(t, remove("a", job(0)), fault.CodeQuarantined, "forged")
+	l.accept(t, &QuarantineWitness{Witness: spec(0).WitnessDigest, Lift: true}, &FreezeFamily{Family: "pruning"})
 	l.refuse(t, remove("a", job(0)), fault.CodeFrozen, "pruning")
 	l.accept(t, &UnfreezeFamily{Family: "pruning"})
 	if r := l.do(remove("a", job(0), job(1), job(0))); r.Err != nil || r.Count != 2 {

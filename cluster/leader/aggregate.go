@@ -10,9 +10,6 @@ import (
 	"rpp-node/prover/aggregate"
 )
 
-// nodeProofBytes is about the size of the proof of a node.
-const nodeProofBytes = 512 << 10
-
 // Aggregate is a tenant's request for an aggregation, and the means to have it accepted.
 type Aggregate struct {
 	Tenant  string
@@ -61,13 +58,11 @@ func (l *Leader) Aggregate(ctx context.Context, r Aggregate) (*fsm.Result, error
 	if err := l.try(ctx, func(t *term) error { return t.AdmitAggregation(&c.Layout, tree) }); err != nil {
 		return nil, err
 	}
-	if l.cfg.Reserve != nil {
-		unreserve, err := l.cfg.Reserve(r.Tenant, uint64(len(tree.Nodes))*nodeProofBytes)
-		if err != nil {
-			return nil, err
-		}
-		defer unreserve()
+	unreserve, err := l.cfg.Quota.Reserve(r.Tenant, uint64(len(tree.Nodes))*fsm.NodeProofBytes)
+	if err != nil {
+		return nil, err
 	}
+	defer unreserve()
 	return r.commit(c)
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // Config is what a Leader is made of. All of it is needed, but for Observer, Since,
-// OutboundOnly, Reserve and Shelve.
+// OutboundOnly, Quota and Shelve.
 type Config struct {
 	Name         string
 	ChainID      uint64
@@ -30,11 +30,24 @@ type Config struct {
 	Observer     leaderstate.Observer
 	Since        func(fsm.VariantID) uint32 // as in leaderstate.Config
 	OutboundOnly func(fsm.NodeID) bool      // as in leaderstate.Config
-	// Reserve refuses bytes that a tenant may not store. Otherwise it counts them until done is called.
-	Reserve func(tenant string, bytes uint64) (done func(), err error)
+	Quota        Quota
 	// Shelve stores the timeline of a job that has ended.
 	Shelve func(*fsm.Job, *rppv1.Timeline)
 }
+
+// Quota limits the bytes that a tenant stores.
+type Quota interface {
+	// Reserve refuses bytes that the tenant may not store. Otherwise it counts them until done is called.
+	Reserve(tenant string, bytes uint64) (done func(), err error)
+	// SetStray counts an artifact to which no job refers, for as long as the voters keep it. Zero bytes end that.
+	SetStray(tenant string, artifact fsm.Digest, bytes uint64)
+}
+
+// unlimited is the Quota of a configuration that has none.
+type unlimited struct{}
+
+func (unlimited) Reserve(string, uint64) (func(), error) { return func() {}, nil }
+func (unlimited) SetStray(string, fsm.Digest, uint64)    {}
 
 // Raft is the log of commands.
 type Raft interface {

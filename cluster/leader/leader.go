@@ -17,7 +17,12 @@ type Leader struct {
 }
 
 // New makes a leader that does nothing until it runs.
-func New(cfg Config) *Leader { return &Leader{cfg: cfg} }
+func New(cfg Config) *Leader {
+	if cfg.Quota == nil {
+		cfg.Quota = unlimited{}
+	}
+	return &Leader{cfg: cfg}
+}
 
 // Run leads whenever the node does, until ctx ends.
 func (l *Leader) Run(ctx context.Context) {

@@ -22,20 +22,35 @@ type Submission struct {
 	Propose func() (*fsm.Result, error)
 }
 
-// Submit takes a job through the steps of release.Submit.
+// Submit takes a job through the steps of release.Submit. A job that is already released needs neither
+// its witness nor disk space.
 func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error) {
+	var released bool
+	l.cfg.Machine.View(func(s *fsm.State) {
+		old, ok := s.Job(fsm.JobIDOf(job.Command.Spec))
+		released = ok && old.State == fsm.Released
+	})
+	result, err := l.submit(ctx, job, released)
+	if released && err == nil && result.Job.Live() { // The released job was forgotten meanwhile, so the new job lacks its witness.
+		return l.submit(ctx, job, false)
+	}
+	return result, err
+}
+
+func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fsm.Result, error) {
 	// Who is cut off from the others hears from none of them for long, and need not wait for it.
 	leading, done := l.While(ctx)
 	defer done()
-	voters := l.cfg.Raft.Voters()
+	c, voters := job.Command, l.cfg.Raft.Voters()
 	s, stored := release.NewSubmit(len(voters)), make(chan error, len(voters))
-	if jobspec.KindOfJob(&job.Command.Statement).Witness == jobspec.FromCaller {
+	if released || jobspec.KindOfJob(&c.Statement).Witness == jobspec.FromCaller {
 		s = release.NewAttachedSubmit()
 	}
+	storing := false
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:
-			unreserve, err := l.admit(ctx, job)
+			unreserve, err := l.admit(ctx, job, released)
 			if err == nil {
 				defer unreserve()
 			}
@@ -44,7 +59,7 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })
 			}
-			next = release.Wait
+			next, storing = release.Wait, true
 		case release.Wait:
 			select {
 			case err := <-stored:
@@ -55,16 +70,22 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 		case release.Propose:
 			next = s.Proposed(job.Propose())
 		case release.Forget:
-			l.forget(ctx, job.Command)
+			l.forget(ctx, c)
 			next = release.Answer
 		}
 	}
-	return s.Outcome()
+	result, err := s.Outcome()
+	if storing && err != nil { // The voters keep the witness, even if its caller has gone.
+		l.cfg.Quota.SetStray(c.Tenant, c.WitnessDigest, c.WitnessBytes)
+	} else if storing {
+		l.cfg.Quota.SetStray(c.Tenant, c.WitnessDigest, 0)
+	}
+	return result, err
 }
 
 // admit reserves the job's place in the queue and its disk space. It also asks the replicated state,
 // so that no witness is stored for a job that the log would refuse.
-func (l *Leader) admit(ctx context.Context, job Submission) (unreserve func(), err error) {
+func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unreserve func(), err error) {
 	c := job.Command
 	err = l.try(ctx, func(t *term) error {
 		t.FitMemory(c, job.FrugalBytes)
@@ -82,8 +103,8 @@ func (l *Leader) admit(ctx context.Context, job Submission) (unreserve func(), e
 		}
 	})
 	unreserve = func() {}
-	if err == nil && l.cfg.Reserve != nil {
-		unreserve, err = l.cfg.Reserve(c.Tenant, c.StoredBytes()+c.ReservedBytes(c.VariantID))
+	if err == nil && !released {
+		unreserve, err = l.cfg.Quota.Reserve(c.Tenant, c.StoredBytes()+c.ReservedBytes(c.VariantID))
 	}
 	if err != nil {
 		l.forget(ctx, c)

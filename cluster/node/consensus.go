@@ -118,7 +118,7 @@ func (n *Node) openLeader() error {
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
 		},
 		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),
-		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Reserve: n.replica.Reserve, Shelve: p.timelines.Store,
+		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Quota: n.replica, Shelve: p.timelines.Store,
 	})
 	n.view.Follow(n.raft, n.leader)
 	n.identity.RefreshWith(func(ctx context.Context) bool { return n.commit.CatchUp(ctx) == nil })

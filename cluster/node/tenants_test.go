@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 
@@ -9,6 +10,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/leader"
 	"rpp-node/store/artifact"
 )
 
@@ -22,7 +24,7 @@ func TestTenantAtItsLimitMakesRoomByDeleting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 1)
 		one, two, operator := w.validator("one"), w.validator("two"), w.callAt(w.operatorDir())
-		first, second := w.witness(), w.witness()
+		first, second, other := w.witness(), w.witness(), w.witness()
 		job, proof := w.release(ctx, one, first)
 		limit := uint64(len(second) + 1<<20)
 		set, err := operator.Tenants.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "one", StoredBytes: &limit}))
@@ -35,15 +37,48 @@ func TestTenantAtItsLimitMakesRoomByDeleting(t *testing.T) {
 		if w.stores(second) {
 			t.Error("the refused witness is stored")
 		}
-		w.release(ctx, two, second)
+		_, err = submit(ctx, w.callAt(w.data("one")), first, "a released job takes no space")
+		check(t, err)
+		w.release(ctx, two, other)
 
 		_, err = two.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
 		wantCode(t, "deleting another tenant's job", err, fault.CodeNoJob)
 		_, err = one.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
 		check(t, err)
 		w.release(ctx, one, second) // A patient caller waits for the space.
-		if w.stores(first) || w.stores(proof) || !w.stores(second) {
+		if w.stores(first) || w.stores(proof) || !w.stores(other) {
 			t.Error("the voter has kept the deleted job's data, or has deleted another job's data")
+		}
+	})
+}
+
+func TestAbandonedWitnessCountsUntilItsJobIsAccepted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		n, witness := w.leader(), w.witness()
+		job, _ := w.release(ctx, w.validator("one"), witness)
+		var command fsm.SubmitJob
+		n.machine.View(func(s *fsm.State) {
+			j, _ := s.Job(fsm.JobID(job.Id))
+			command = fsm.SubmitJob{Tenant: "two", IdempotencyKey: "key", Statement: j.Statement, Demand: j.Demand}
+			command.Spec = []byte("another job")
+		})
+		for _, gone := range []bool{true, false} {
+			calling, hangUp := context.WithCancel(ctx)
+			_, err := n.leader.Submit(calling, leader.Submission{
+				Command: &command, Propose: func() (*fsm.Result, error) { return n.commit.ProposeAs(ctx, "test", &command) },
+				Store: func(_ fsm.NodeID, done func(error)) {
+					if gone {
+						hangUp()
+					} else {
+						done(nil)
+					}
+				},
+			})
+			hangUp()
+			if got := n.replica.Allowance("two").Witnesses; (err != nil) != gone || got != uint64(len(witness)) {
+				t.Errorf("the caller has gone: %v; the error is %v, and %d bytes count", gone, err, got)
+			}
 		}
 	})
 }

@@ -104,13 +104,14 @@ func (n *Node) Restore(ctx context.Context, r io.Reader) error {
 	if err != nil {
 		return fault.New(fault.CodeBackup, "%w", err)
 	}
-	if n.conf.CheckBackup != nil {
-		if err := n.conf.CheckBackup(bytes.NewReader(state)); err != nil {
-			return fault.New(fault.CodeBackup, "%w", fmt.Errorf("%w: %w", ErrBackup, err))
-		}
+	if err := n.checkState(state); err != nil {
+		return err
 	}
 	if n.conf.Adapt != nil {
 		if state, err = n.conf.Adapt(state); err != nil {
+			return err
+		}
+		if err := n.checkState(state); err != nil { // Raft cannot take back a state that no voter can read.
 			return err
 		}
 		meta.Size = int64(len(state))
@@ -119,6 +120,16 @@ func (n *Node) Restore(ctx context.Context, r io.Reader) error {
 		return answer{err: n.raft.Restore(meta, bytes.NewReader(state), untilDeadline(ctx)), proposed: true}
 	})
 	return err
+}
+
+func (n *Node) checkState(state []byte) error {
+	if n.conf.CheckBackup == nil {
+		return nil
+	}
+	if err := n.conf.CheckBackup(bytes.NewReader(state)); err != nil {
+		return fault.New(fault.CodeBackup, "%w", fmt.Errorf("%w: %w", ErrBackup, err))
+	}
+	return nil
 }
 
 // Backup is what Node.Backup wrote, read and checked.

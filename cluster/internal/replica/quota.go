@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/store"
+	"rpp-node/store/artifact"
 )
 
 // Allowance is a tenant's use of this voter's disk, and its limit.
@@ -24,6 +25,54 @@ type arrivals struct {
 	byTenant map[string]uint64
 }
 
+// strays are the artifacts that tenants have stored recently, and to which the replicated state may not refer.
+type strays struct {
+	mu       sync.Mutex
+	byTenant map[string]map[fsm.Digest]stray
+}
+
+type stray struct {
+	bytes uint64
+	since time.Time
+}
+
+// SetStray counts an artifact for a tenant, for as long as the voters keep an artifact that nothing refers to.
+// The fingerprint of a circuit counts only while the tenant has no such circuit. Zero bytes end the count.
+func (rep *Replica) SetStray(tenant string, d fsm.Digest, bytes uint64) {
+	all := &rep.strays
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if bytes == 0 {
+		delete(all.byTenant[tenant], d)
+		return
+	}
+	if all.byTenant == nil {
+		all.byTenant = map[string]map[fsm.Digest]stray{}
+	}
+	if all.byTenant[tenant] == nil {
+		all.byTenant[tenant] = map[fsm.Digest]stray{}
+	}
+	all.byTenant[tenant][d] = stray{bytes, rep.Now()}
+}
+
+// strayBytes sums a tenant's strays, and forgets those that have expired.
+func (rep *Replica) strayBytes(s *fsm.State, tenant string) (bytes uint64) {
+	all, now := &rep.strays, rep.Now()
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for d, x := range all.byTenant[tenant] {
+		if now.Sub(x.since).Abs() > artifact.DefaultPin {
+			delete(all.byTenant[tenant], d)
+		} else if _, registered := s.Circuit(tenant, d); !registered {
+			bytes += x.bytes
+		}
+	}
+	if len(all.byTenant[tenant]) == 0 {
+		delete(all.byTenant, tenant)
+	}
+	return bytes
+}
+
 // Allowance returns what a tenant uses and may use.
 //
 // The default limit is a part of the space that the tenant has or that is still free. However much the other
@@ -33,7 +82,7 @@ func (rep *Replica) Allowance(tenant string) (a Allowance) {
 	sole := false
 	rep.Machine.View(func(s *fsm.State) {
 		a.Space, a.LimitBytes = s.SpaceOf(tenant, rep.Now().UnixMilli(), rep.KeepWitnesses), s.LimitsOf(tenant).StoredBytes
-		sole = s.SoleTenant(tenant)
+		a.Witnesses, sole = a.Witnesses+rep.strayBytes(s, tenant), s.SoleTenant(tenant)
 	})
 	if a.Default = a.LimitBytes == 0; a.Default && known {
 		share := defaultShare

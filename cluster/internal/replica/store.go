@@ -38,6 +38,7 @@ type Replica struct {
 
 	suspects suspects
 	arrivals arrivals
+	strays   strays
 }
 
 // Observer counts the events of a Replica.

@@ -126,6 +126,28 @@ func TestConcurrentUploadsCountAgainstTheLimit(t *testing.T) {
 	v.check(err)
 }
 
+func TestStraysCountUntilTheyExpire(t *testing.T) {
+	v, circuit := finalised(t, 1<<30), fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 100}
+	want := func(when string, bytes uint64) {
+		t.Helper()
+		if got := v.Allowance("a").Total(); got != bytes {
+			t.Errorf("%s: %d bytes, want %d", when, got, bytes)
+		}
+	}
+	v.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
+	v.SetStray("a", circuit.Fingerprint, 100)
+	v.commit(&fsm.PutCircuit{Tenant: "a", CircuitBlobs: circuit})
+	want("registered", 100)
+	v.commit(&fsm.DropCircuit{Tenant: "a", Fingerprint: circuit.Fingerprint})
+	want("removed", 100)
+	v.SetStray("a", fsm.Digest{2}, 10)
+	want("abandoned", 110)
+	v.SetStray("a", fsm.Digest{2}, 0)
+	want("accepted after all", 100)
+	v.Now = func() time.Time { return time.Now().Add(artifact.DefaultPin + time.Minute) }
+	want("expired", 0)
+}
+
 // Earlier releases cannot open a store that has a record of version 3.
 func TestWitnessesKeepTheirOldRecordUntilTheUpgradeIsFinalised(t *testing.T) {
 	v := newVoter(t, 1<<30)

@@ -14,5 +14,6 @@ type Bodies interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Reserve(tenant string, bytes uint64) (done func(), err error)
+	SetStray(tenant string, artifact fsm.Digest, bytes uint64)
 	StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error
 }

@@ -44,6 +44,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 			return nil, err
 		}
 	}
+	svc.Replica.SetStray(req.Tenant, blobs.Fingerprint, blobs.Bytes()) // The blobs outlast a failure or a removal.
 	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
