@@ -14,8 +14,9 @@ func (b *Books) admitGuest(d *Device) {
 	if !d.Pauses || host.given || host.preempts || host.Alone || host.Crew != nil {
 		return
 	}
+	taken := max(host.peakBytes, d.ResidentBytes.Load())
 	at := slices.IndexFunc(d.queue, func(p *Part) bool {
-		return p.preempts && p.fetched && (d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-host.peakBytes)
+		return p.preempts && p.fetched && (d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-taken)
 	})
 	if at < 0 {
 		return

@@ -87,6 +87,18 @@ func TestDeviceThatCannotPauseKeepsItsPart(t *testing.T) {
 	}
 }
 
+func TestGuestMustFitBesideResidentMemory(t *testing.T) {
+	for resident, want := range map[int64]bool{60: true, 61: false} {
+		b := newBench(t, true)
+		host := b.add(&Part{fetched: true, peakBytes: 10})
+		b.Effects()
+		host.Device.ResidentBytes.Store(resident)
+		if guest := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: guest, Pauses: host}) != want {
+			t.Errorf("beside %d resident bytes, the guest begins: %v", resident, !want)
+		}
+	}
+}
+
 func TestLongPartWaitsForTheDownloadOfAShortPart(t *testing.T) {
 	b := newBench(t, false)
 	short, long := b.add(&Part{predicted: time.Second}), b.add(&Part{predicted: time.Hour, fetched: true})
