@@ -70,6 +70,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 
 func (s *Scheduler) extend(l *lease) {
 	l.expires, l.forsaken = s.now.Add(s.config.Lease), false
+	l.wasHost, l.wasGuest = false, false
 	s.expiries.moved(l)
 }
 

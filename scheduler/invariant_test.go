@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 )
 
 // checkAll recounts everything that a scheduler keeps twice and panics with the first
@@ -66,11 +67,16 @@ func checkAll(s *Scheduler) {
 	for name, t := range s.tenants {
 		must(t.jobs == tenants[name], "tenant %s has %d jobs, counted %d", name, t.jobs, tenants[name])
 		held := map[*device]int{}
+		var prepaid, consensusPrepaid time.Duration
 		for _, l := range s.leases {
 			if !l.over && l.job.owner == t {
 				held[l.device]++
+				if prepaid += l.prepaid; l.job.Class == Consensus {
+					consensusPrepaid += l.prepaid
+				}
 			}
 		}
+		must(prepaid == t.prepaid && consensusPrepaid == t.consensusPrepaid, "tenant %s has prepaid %v, counted %v", name, t.prepaid, prepaid)
 		must(maps.Equal(held, t.devices), "tenant %s is on %d devices, counted %d", name, len(t.devices), len(held))
 		must(t.jobs+t.reserved > 0, "tenant %s is empty", name)
 	}

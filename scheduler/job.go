@@ -73,8 +73,8 @@ type job struct {
 	timedOut bool       // an attempt has reached its time limit
 	// alone: suspected, so that it runs with nothing beside it.
 	alone       bool
-	attempts    int // that count against AttemptsMax
-	kills       int // for consensus jobs
+	attempts    int           // that count against AttemptsMax
+	killed      time.Duration // the progress that kills for consensus jobs have cost it
 	grants      int
 	reserved    *device
 	passed      time.Time // when an allotment first had it wait

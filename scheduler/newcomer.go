@@ -7,7 +7,8 @@ import (
 
 // Until a proof of a device is released, its worker's word is all that is known of its speed.
 // One that boasts is chosen first for every job; so it holds one part, nobody waits for it, and
-// it loses a part that others would have proved long ago.
+// it loses a short part that others would have proved long ago. A long part is hedged like any late part, and is taken
+// away only after its time limit.
 
 // trusted tells whether the device's speed is more than its worker's word.
 func (s *Scheduler) trusted(d *device) bool { return d.verified || s.config.TrustClaims }
@@ -44,18 +45,21 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 }
 
 // disbelieveAt is when an untrusted device loses its part. A tenant's circuit may be far from its prediction on any
-// device, so it gets its whole time limit.
+// device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
 func (s *Scheduler) disbelieveAt(l *lease) time.Time {
-	if l.job.registered() {
+	if l.job.registered() || l.costly() {
 		return l.start.Add(l.timeLimit + s.config.Lease)
 	}
 	return s.lateAt(l).Add(s.config.Lease)
 }
 
-// replaceable tells whether the part is with a device that is not trusted, and nowhere else, and
-// one that is trusted could have it.
+// costly tells whether the part is predicted to be long, or was long when this leader adopted it.
+func (l *lease) costly() bool { return max(l.predicted, l.earlier) > longPart }
+
+// replaceable tells whether the part is with a device that is not trusted, and a trusted device could have it.
+// A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 || l.job.wanted != 1 || l.helps || l.job.attached() {
+	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.wanted != 1 || l.helps || l.job.attached() {
 		return false
 	}
 	for _, d := range s.devices {

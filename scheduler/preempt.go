@@ -17,8 +17,8 @@ const (
 	pauseAfter = 500 * time.Millisecond
 	// A part may be paused for as long as it has run, and for at least pausedMin.
 	pausedMin = time.Minute
-	// killsMax is how often a job may be killed for consensus jobs.
-	killsMax = 2
+	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
+	killMin = time.Second
 	// guestMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
 	guestMargin = 16
 )
@@ -68,9 +68,23 @@ func (l *lease) pausableFor(j *job) bool {
 	return d.pauses && !l.alone && !l.split() && need <= d.memory-d.memory/guestMargin
 }
 
-// killable tells whether the part may be killed. An attached job needs its caller for another feed.
-func (l *lease) killable() bool {
-	return l.job.kills < killsMax && !l.job.caller.absent && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+// length is how long the whole part takes, as far as is known.
+func (l *lease) length(now time.Time) time.Duration {
+	return max(min(l.predicted, l.timeLimit), l.ran(now))
+}
+
+// loss is the progress that a kill of the part counts as. An attached job also loses its feed.
+func (l *lease) loss(now time.Time) time.Duration {
+	if l.job.attached() {
+		return max(l.ran(now), (l.length(now)+1)/2)
+	}
+	return max(l.ran(now), killMin)
+}
+
+// killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
+// thus loses less than two whole attempts. An attached job needs its caller for another feed.
+func (l *lease) killable(now time.Time) bool {
+	return l.job.killed < l.length(now) && !l.job.caller.absent && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.over && (other.job.attached() || other.job.Class == Consensus)
 	})
 }
@@ -80,7 +94,7 @@ func (s *Scheduler) mayPause(l *lease) bool { return l.paused < max(pausedMin, l
 // preemptible tells whether some consensus job might pre-empt the device's running part.
 func (s *Scheduler) preemptible(d *device) bool {
 	l := s.longHead(d)
-	return l != nil && d.guest() == nil && (d.pauses && s.mayPause(l) || l.killable())
+	return l != nil && d.guest() == nil && (d.pauses && s.mayPause(l) || l.killable(s.now))
 }
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
@@ -109,7 +123,7 @@ func (s *Scheduler) preempt(j *job) bool {
 			if s.mayPause(l) && (pause == nil || d.run(j) < pause.device.run(j)) {
 				pause = l
 			}
-		case l.killable() && (kill == nil || l.ran(s.now) < kill.ran(s.now)):
+		case l.killable(s.now) && (kill == nil || l.ran(s.now) < kill.ran(s.now)):
 			kill = l
 		}
 		if l != nil {
@@ -145,10 +159,11 @@ func (s *Scheduler) killFor(j *job, victim *lease) {
 	d := victim.device
 	s.takeTurn(j)
 	s.counters.Preemptions++
-	if victim.job.kills++; victim.conducts {
+	if victim.job.killed += victim.loss(s.now); victim.conducts {
 		victim.job.splits = splitsMax
 	}
 	s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: d.id, Fence: victim.fence, Reason: fmt.Sprintf("%s after %s", reason, brief(victim.ran(s.now)))})
+	s.compensate(victim, j)
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
 		if !l.over {
 			s.cancel(l, reason)
@@ -156,6 +171,22 @@ func (s *Scheduler) killFor(j *job, victim *lease) {
 		}
 	}
 	s.grant(j, d, "grant", fmt.Sprintf("consensus: job %s was stopped for this job", victim.job.ID))
+}
+
+// compensate moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
+func (s *Scheduler) compensate(victim *lease, j *job) {
+	lost := []*lease{victim}
+	if victim.conducts {
+		lost = append(lost, victim.job.helpers...)
+	}
+	for _, l := range lost {
+		if !l.over {
+			s.meter(l.device)
+			s.charge(j, l.used)
+			s.credit(l.job, l.used)
+			l.used = 0
+		}
+	}
 }
 
 // watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if

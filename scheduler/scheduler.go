@@ -32,7 +32,7 @@ type Scheduler struct {
 
 	settings TenantsChanged
 	weights  int   // of all tenants
-	virtual  turns // the greatest tags at which a turn was taken
+	virtual  turns // the tags at which a tenant that arrives starts
 	// debts has the turns of tenants that were ahead when their last job ended.
 	debts      map[string]turns
 	deviceTime map[string]time.Duration // by tenant, since TakeDeviceTime

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 )
 
 // TenantLimits are an operator's settings for a tenant. A zero field is not set.
@@ -23,6 +24,8 @@ type tenant struct {
 	lanes          [classCount]*lane
 	coming         map[workKey]uint64 // the cells of its reservations
 	devices        map[*device]int    // its live leases on each device that has some
+	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.
+	prepaid, consensusPrepaid time.Duration
 	turns
 }
 
@@ -123,6 +126,7 @@ func (s *Scheduler) jobChanged(e JobChanged) {
 		for _, l := range slices.Concat(j.leases, j.helpers) {
 			s.meter(l.device)
 			s.refund(l)
+			l.used = 0
 		}
 		s.disown(j)
 		j.Tenant = e.Tenant

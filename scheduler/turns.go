@@ -10,7 +10,7 @@ import (
 // Tenants take turns by start-time fair queueing. A tenant's tag is the device time that it has used, in seconds,
 // divided by its weight, and the tenant with the least tag is served next. A grant is paid for in advance by its
 // predicted time. The payment is then corrected by the leader's clock, because a tenant's circuit can be far from its
-// prediction.
+// prediction. A tenant that arrives starts at the virtual tag, which therefore contains no payment in advance.
 
 const (
 	// creditMax is how far a tag may lag while its tenant finds no suitable device, or is at its limit.
@@ -47,20 +47,27 @@ func (s *Scheduler) arrive(t *tenant, c Class) {
 	if c == Consensus {
 		t.consensusTag = max(t.consensusTag, s.virtual.consensusTag)
 	}
-	if !slices.ContainsFunc(t.lanes[State:], func(l *lane) bool { return l != nil && l.count > 0 }) {
+	if !waitsIn(t.lanes[State:]...) {
 		t.tag = max(t.tag, s.virtual.tag)
 	}
 }
+
+func waitsIn(lanes ...*lane) bool {
+	return slices.ContainsFunc(lanes, func(l *lane) bool { return l != nil && l.count > 0 })
+}
+
+// cost is how far some device time moves the tenant's tags.
+func (t *tenant) cost(d time.Duration) float64 { return d.Seconds() / float64(t.limits.Weight) }
 
 // takeTurn records that a queued job is about to be granted.
 func (s *Scheduler) takeTurn(j *job) {
 	t := j.owner
 	if j.Class == Consensus {
-		s.virtual.consensusTag = max(s.virtual.consensusTag, t.consensusTag)
+		s.virtual.consensusTag = max(s.virtual.consensusTag, t.consensusTag-t.cost(t.consensusPrepaid))
 		debt := max(t.consensusPaid.Sub(s.now), 0) + scale(float64(s.nominal(j))*float64(s.weights)/float64(t.limits.Weight))
 		t.consensusPaid = s.now.Add(min(debt, 2*burstSteps*s.config.AgeStep))
 	} else {
-		s.virtual.tag = max(s.virtual.tag, t.tag)
+		s.virtual.tag = max(s.virtual.tag, t.tag-t.cost(t.prepaid))
 		s.charge(j, scale(max(s.virtual.tag-creditMax.Seconds()-t.tag, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
 	}
 	s.overtake(j)
@@ -74,7 +81,7 @@ func (s *Scheduler) urgent(t *tenant) bool {
 // charge moves the job's tenant behind the others by some device time, which is negative for a refund.
 func (s *Scheduler) charge(j *job, d time.Duration) {
 	t := j.owner
-	cost := d.Seconds() / float64(t.limits.Weight)
+	cost := t.cost(d)
 	if t.tag += cost; j.Class == Consensus {
 		t.consensusTag += cost
 	}
@@ -87,14 +94,37 @@ func (s *Scheduler) charge(j *job, d time.Duration) {
 
 // prepay charges a new lease's predicted time.
 func (s *Scheduler) prepay(l *lease) {
-	l.prepaid = min(l.predict(), l.timeLimit)
+	l.addPrepaid(min(l.predict(), l.timeLimit))
 	s.charge(l.job, l.prepaid)
+}
+
+// addPrepaid changes what is paid in advance for the lease, and its tenant's sums.
+func (l *lease) addPrepaid(d time.Duration) {
+	t := l.job.owner
+	l.prepaid += d
+	if t.prepaid += d; l.job.Class == Consensus {
+		t.consensusPrepaid += d
+	}
 }
 
 // refund gives back what a lease has not used of its predicted time.
 func (s *Scheduler) refund(l *lease) {
-	s.charge(l.job, -l.prepaid)
-	l.prepaid = 0
+	s.credit(l.job, l.prepaid)
+	l.addPrepaid(-l.prepaid)
+}
+
+// credit gives device time back to the job's tenant. If that tenant has a queue, the virtual tags follow it down, so
+// that a tenant that arrives does not wait until the credit is spent.
+func (s *Scheduler) credit(j *job, d time.Duration) {
+	t := j.owner
+	s.charge(j, -d)
+	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.cost(d))) }
+	if waitsIn(t.lanes[State:]...) {
+		s.virtual.tag = follow(s.virtual.tag, t.tag)
+	}
+	if j.Class == Consensus && waitsIn(t.lanes[Consensus]) {
+		s.virtual.consensusTag = follow(s.virtual.consensusTag, t.consensusTag)
+	}
 }
 
 // settle closes the accounts of a lease that is about to end. The time of a feed is no device time, but it costs turns.
@@ -125,8 +155,9 @@ func (s *Scheduler) meter(d *device) {
 // use accounts time that a live lease has had on its device.
 func (s *Scheduler) use(l *lease, d time.Duration) {
 	s.deviceTime[l.job.Tenant] += d
+	l.used += d
 	covered := min(d, l.prepaid)
-	if l.prepaid -= covered; d > covered {
+	if l.addPrepaid(-covered); d > covered {
 		s.charge(l.job, d-covered)
 	}
 }

@@ -16,11 +16,15 @@ const (
 )
 
 // vanished ends a lease whose worker has disappeared, and counts that against the job. An announced shutdown does not count.
+// During a pause, it counts against the guest and not against the paused part.
 func (s *Scheduler) vanished(l *lease, reason string) {
 	j, d, w := l.job, l.device, l.device.worker
 	announced := w.drained || w.draining || !w.reclaimAt.IsZero()
 	ran := l.running || l.begun && l.start.Before(s.now) // The next part seems to begin when the running part expires.
-	counts := ran && !l.over && !l.revoking && !l.helps && !l.finished && !announced && !j.sampling()
+	if guest := d.guest(); guest != nil {                // The two leases end separately, and the pause ends with the first.
+		d.head().wasHost, guest.wasGuest = true, true
+	}
+	counts := (ran || l.wasGuest) && !l.wasHost && !l.over && !l.revoking && !l.helps && !l.finished && !announced && !j.sampling()
 	s.lose(l, reason)
 	if !counts {
 		return

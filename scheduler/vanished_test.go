@@ -76,3 +76,38 @@ func TestInnocentJobSurvivesBesideAJobThatKillsWorkers(t *testing.T) {
 		t.Errorf("the killer is %s, and the innocent job is %s: %s", killer.state, innocent.state, innocent.decision)
 	}
 }
+
+func TestGuestIsBlamedInsteadOfThePausedJob(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		for _, listed := range []bool{false, true} {
+			s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
+			join, long, urgent := joinOf("w", 1), jobNumber(0), jobNumber(1)
+			join.Devices[0].Pauses, long.Cells, urgent.Class = true, 100_000, Consensus
+			s.Step(now, join)
+			s.Step(now, JobAccepted{Job: long})
+			host := s.jobs[long.ID]
+			state := DeviceState{Device: join.Devices[0].ID, Running: host.leases[0].fence}
+			s.Step(now, Heartbeat{Worker: "w", Devices: []DeviceState{state}})
+			now = now.Add(time.Second)
+			s.Step(now, JobAccepted{Job: urgent})
+			guest := s.jobs[urgent.ID]
+			if s.counters.Pauses != 1 {
+				t.Fatal("the long job is not paused")
+			}
+			if listed {
+				state.Waiting = []Fence{guest.leases[0].fence}
+				s.Step(now, Heartbeat{Worker: "w", Devices: []DeviceState{state}})
+			}
+			s.Step(now, WorkerLost{Worker: "w"})
+			if join.Process++; restarts {
+				s.Step(now.Add(time.Second), join)
+			} else {
+				s.Step(now.Add(time.Minute), Tick{})
+			}
+			checkAll(s)
+			if len(host.lostWorkers) != 0 || len(guest.lostWorkers) != 1 {
+				t.Errorf("restarts %v, listed %v: the paused job is blamed %d times, and the guest %d times", restarts, listed, len(host.lostWorkers), len(guest.lostWorkers))
+			}
+		}
+	}
+}

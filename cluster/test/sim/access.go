@@ -25,6 +25,8 @@ type tenure struct {
 // leased notes a grant.
 func (s *watch) leased(g scheduler.Grant) {
 	s.checkDrained(g)
+	sp := s.t.w.spec(fsm.JobID(g.Job))
+	sp.longest = max(sp.longest, g.Predicted)
 	s.begin(tenure{place{g.Job, g.Device}, g.Fence, s.t.joined[g.Worker], true})
 }
 

@@ -39,6 +39,8 @@ type spec struct {
 	unliftable    bool          // a node refuses its proof, although the voters accept it
 	starts        int           // how often a device has begun the whole proof
 	proofs, kills int           // how often a device has finished it, and was pre-empted
+	killed        time.Duration // the progress that pre-emption has discarded
+	longest       time.Duration // the most that an attempt was predicted to take, or has run before it was pre-empted
 	ended         bool          // it has ended, or was quarantined or frozen, at some time
 	tenant        string        // in a mixed run
 	asked         time.Duration // when, in a mixed run

@@ -116,8 +116,9 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	switch reason := x.revoked[p.Fence()]; {
 	case strings.Contains(reason, "pre-empted"):
 		w.hit(seenPreemption)
-		if sp.kills++; sp.kills > killsMost*len(w.leaders) {
-			w.violate("job %x starves: it was pre-empted %d times", p.Job[:4], sp.kills)
+		sp.kills, sp.killed, sp.longest = sp.kills+1, sp.killed+max(x.ran[p], time.Second), max(sp.longest, x.ran[p])
+		if most := killsMost * len(w.leaders); sp.kills > most && sp.killed > time.Duration(most)*sp.longest {
+			w.violate("job %x starves: it was pre-empted %d times, and has lost %v", p.Job[:4], sp.kills, sp.killed)
 		}
 	case x.ran[p] <= w.config.Lease || p.Crew != nil || sp.kind != good:
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
@@ -128,7 +129,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	}
 }
 
-// killsMost is how often one leader may kill a job for consensus jobs.
+// killsMost is how many whole attempts one leader's kills for consensus jobs may cost a job.
 const killsMost = 2
 
 // checkDrained is rule 4 for a grant.
