@@ -52,8 +52,9 @@ func (w *world) enrol(at int, next *worker, key []byte, remove bool) {
 			next.open()
 			w.plan(event{at: w.now + w.upTo(3*time.Second), do: func() { old.crash(true) }})
 			return
-		case stays && remove && was.Pool != "":
+		case stays && remove && was.Pool != "" && w.seams.retires(v.state, old.nodeID):
 			w.hit(seenRetired)
+			w.oracle.retiring[old.nodeID] = measuresOf(v.state)
 			w.operate(&fsm.RetireWorkers{Workers: []fsm.NodeID{old.nodeID}})
 		case stays && remove:
 			w.operate(&fsm.RemoveMember{NodeID: old.nodeID})

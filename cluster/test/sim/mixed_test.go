@@ -16,6 +16,37 @@ func TestMixedSeeds(t *testing.T) {
 	runMode(t, max(gateSeeds(t)/25, 12), Seams{Mixed: true}, "-sim.mixed", seenPause, hitsCount)
 }
 
+// A tenant cancels jobs that it has paid for in advance, and keeps a queue of short jobs. A tenant without a backlog
+// must then wait only for the jobs that the devices already hold.
+func TestModestTenantWaitsBriefly(t *testing.T) {
+	for seed := range uint64(5) {
+		var modest *request
+		m := &mix{workers: 2, tenants: []fsm.TenantLimits{{Weight: 1}}, length: 10 * time.Minute, urgent: 1000 * time.Hour, heartbeat: 2 * time.Second, audit: 5 * time.Second}
+		m.setUp = func(w *world) {
+			w.config.TimeLimitMax, w.config.WaitMax, w.config.SplitMax = 4*time.Hour, 24*time.Hour, 1
+			at := func(d time.Duration, do func()) { w.client.after(d, do) }
+			at(20*time.Second, func() {
+				for range m.workers {
+					long := w.request("cancels", w.nextSpec(3, 50*time.Minute, 1<<30))
+					at(20*time.Second, func() { w.cancel(long, 3) })
+				}
+			})
+			for i := range time.Duration(60) {
+				at(25*time.Second+i*100*time.Millisecond, func() { w.ask("cancels", 3, 5*time.Second, 1<<30) })
+			}
+			at(45*time.Second, func() { modest = w.request("modest", w.nextSpec(3, time.Second, 1<<30)) })
+			at(75*time.Second, func() {
+				if modest.spec.proofs == 0 {
+					w.violate("the modest tenant has waited for 30 s")
+				}
+			})
+		}
+		if o := Run(seed, Seams{mixed: m}, nil); len(o.Violations) > 0 {
+			t.Errorf("seed %d: %q", seed, o.Violations)
+		}
+	}
+}
+
 // day has 200 workers and 20 tenants with a standing queue. 5 % of the workers are reclaimed each hour, and the leader
 // changes ten times. A small day is shorter, and has fewer of everything.
 func day(small bool) (m *mix, elections int) {

@@ -112,6 +112,9 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			}
 			return e
 		}), says("it is drained")},
+		{"drained and quarantined pool workers are retired", 120, func() Seams {
+			return Seams{Retires: func(*fsm.State, fsm.NodeID) bool { return true }}
+		}, says("RetireWorkers ends")},
 		{"housekeeping lifts quarantines", 53, func() Seams { return Seams{Apply: forgiving} }, says("ends the quarantine")},
 	} {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {

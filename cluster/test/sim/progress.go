@@ -156,11 +156,7 @@ func (o *oracle) checkMeasures(s *fsm.State, c fsm.Command, r fsm.Result) {
 	if !changed {
 		return
 	}
-	var now []string
 	for _, q := range s.Quarantine() {
-		if q.Kind == fsm.QuarantinedDevice || q.Kind == fsm.QuarantinedNode {
-			now = append(now, "the quarantine of "+q.Subject)
-		}
 		for _, x := range o.w.workers {
 			x.distrusted = x.distrusted || x.nodeID == q.Node
 		}
@@ -168,19 +164,38 @@ func (o *oracle) checkMeasures(s *fsm.State, c fsm.Command, r fsm.Result) {
 			sp.ended = sp.ended || q.Subject == sp.witnessDigest.String() || q.Subject == sp.id.String()
 		}
 	}
-	for _, m := range s.Members() {
-		if m.Draining {
-			now = append(now, "the drain of "+m.Name)
-		}
-	}
-	switch c.(type) {
-	case *fsm.LiftQuarantine, *fsm.Drain, *fsm.RemoveMember, *fsm.RetireWorkers: // Here, only the operator retires workers.
-	default:
-		for _, measure := range o.measures {
-			if !slices.Contains(now, measure) {
-				o.w.violate("%T ends %s", c, measure)
-			}
+	now := measuresOf(s)
+	for _, measure := range o.measures {
+		if !slices.Contains(now, measure) && !o.mayEnd(c, measure) {
+			o.w.violate("%T ends %s", c, measure)
 		}
 	}
 	o.measures = now
+}
+
+// mayEnd tells whether a command may end a measure. A retirement may end only a measure that came after the leader
+// had chosen the worker.
+func (o *oracle) mayEnd(c fsm.Command, measure string) bool {
+	switch c := c.(type) {
+	case *fsm.LiftQuarantine, *fsm.Drain, *fsm.RemoveMember:
+		return true
+	case *fsm.RetireWorkers:
+		return !slices.ContainsFunc(c.Workers, func(id fsm.NodeID) bool { return slices.Contains(o.retiring[id], measure) })
+	}
+	return false
+}
+
+// measuresOf lists the quarantines and drains of workers.
+func measuresOf(s *fsm.State) (list []string) {
+	for _, q := range s.Quarantine() {
+		if q.Kind == fsm.QuarantinedDevice || q.Kind == fsm.QuarantinedNode {
+			list = append(list, "the quarantine of "+q.Subject)
+		}
+	}
+	for _, m := range s.Members() {
+		if m.Draining {
+			list = append(list, "the drain of "+m.Name)
+		}
+	}
+	return list
 }

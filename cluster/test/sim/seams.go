@@ -26,6 +26,8 @@ type Seams struct {
 	AckEarly bool
 	// MayRead is leaderstate.Term's, with the live jobs.
 	MayRead func(t *leaderstate.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error
+	// Retires says whether the leader retires a pool worker that is gone. Otherwise it is removed and revoked.
+	Retires func(*fsm.State, fsm.NodeID) bool
 	// Plan changes the tree of an aggregation before it is proposed.
 	Plan func(*fsm.Layout)
 
@@ -58,6 +60,13 @@ func (s *Seams) apply(voter int, state *fsm.State, index uint64, c fsm.Command) 
 		return fsm.Apply(state, index, c)
 	}
 	return s.Apply(voter, state, index, c)
+}
+
+func (s *Seams) retires(state *fsm.State, id fsm.NodeID) bool {
+	if s.Retires == nil {
+		return !state.Restricted(id)
+	}
+	return s.Retires(state, id)
 }
 
 func (s *Seams) verify(honest bool) bool {
