@@ -52,21 +52,26 @@ func (s *signals) await(e *cli.Env, n runningNode, f *runFlags) error {
 		n.Reclaim(time.Now().Add(f.Notice))
 		notices = nil // A repeated signal does not extend the notice.
 	}
+	draining := func() { fmt.Fprintf(e.Err, "%s: draining; send the signal again to exit immediately\n", n.Name()) }
 	select {
 	case <-n.Faulted():
 		return fmt.Errorf("the node cannot continue: %w", n.Fault())
 	case <-s.end:
-		fmt.Fprintf(e.Err, "%s: draining; send the signal again to exit immediately\n", n.Name())
+		draining()
 	case <-notices:
 		reclaim()
 		limit = f.Notice
 	}
 	// From here on the node may hang: on a device, on the disk, in its farewell to others.
-	go func() {
+	go func(reclaimed bool) {
+		if reclaimed { // An orchestrator answers the same notice with SIGTERM, which is only the first signal to stop.
+			<-s.end
+			draining()
+		}
 		<-s.end
 		fmt.Fprintf(e.Err, "%s: exiting immediately\n", n.Name())
 		e.Exit(exit.Runtime)
-	}()
+	}(notices == nil)
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	drained := make(chan error)

@@ -46,3 +46,17 @@ func TestReclaimNoticeSetsTheTimeForDraining(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyASecondStopSignalEndsAReclaimNotice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &signals{end: make(chan os.Signal, 1), reclaim: make(chan os.Signal, 1)}
+		s.reclaim <- reclaimSignals["USR1"]
+		time.AfterFunc(time.Second, func() { s.end <- os.Interrupt })
+		time.AfterFunc(time.Minute, func() { s.end <- os.Interrupt })
+		start, exited := time.Now(), make(chan time.Duration, 1)
+		err := s.await(&cli.Env{Err: io.Discard, Exit: func(int) { exited <- time.Since(start) }}, new(busyNode), &runFlags{Notice: 2 * time.Minute})
+		if after := <-exited; err != nil || after != time.Minute {
+			t.Errorf("the process exited after %s: %v", after, err)
+		}
+	})
+}
