@@ -22,6 +22,9 @@ type View struct {
 	CallerAbsent, Unfed int
 	// OldestUnproven is the age of the oldest job without a proof. Jobs that wait for their caller do not count.
 	OldestUnproven time.Duration
+	// OldestUnserved also leaves out the jobs of a tenant's own circuits while a device works for that tenant, because
+	// such jobs are meant to queue.
+	OldestUnserved time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
 	WaitingWork time.Duration
 	// BusyWorkers counts the workers that hold a part and are not draining.
@@ -122,7 +125,7 @@ func (s *Scheduler) View() View {
 		Reserved: s.reservations.count(), Backlog: s.backlog(classCount - 1),
 		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.viewTenants(),
 	}
-	oldest := s.now
+	oldest, unserved := s.now, s.now
 	for _, j := range s.jobs { // sums and a minimum: any order
 		switch j.state {
 		case JobQueued:
@@ -139,10 +142,17 @@ func (s *Scheduler) View() View {
 		case JobEnded:
 			v.Ended++
 		}
-		if j.state.unproved() && !j.waitsForCaller() && j.Accepted.Before(oldest) {
+		if !j.state.unproved() || j.waitsForCaller() {
+			continue
+		}
+		if j.Accepted.Before(oldest) {
 			oldest = j.Accepted
 		}
+		if j.Accepted.Before(unserved) && (!j.registered() || j.parked || len(j.owner.devices) == 0) {
+			unserved = j.Accepted
+		}
 	}
+	v.OldestUnserved = s.now.Sub(unserved)
 	v.OldestUnproven, v.WaitingWork, v.BusyWorkers = s.now.Sub(oldest), s.waitingWork(), s.busyWorkers()
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)

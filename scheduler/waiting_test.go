@@ -70,3 +70,19 @@ func TestRunningJobIsNoWaitingWork(t *testing.T) {
 		t.Errorf("%d jobs run on %d workers, and the waiting work is %v", v.Leased, v.BusyWorkers, v.WaitingWork)
 	}
 }
+
+func TestQueueOfAServedTenantIsNotUnserved(t *testing.T) {
+	c := DefaultConfig()
+	c.HoldOff = 0
+	s := New(c, 1, start)
+	s.Step(start, joinOf("w", 1))
+	for i, tenant := range []string{"served", "served", "waiting"} {
+		j := jobNumber(i)
+		j.Tenant, j.RateKey, j.Cells, j.Accepted = tenant, "registered/koalabear/keccak", 600*j.Cells, start.Add(time.Duration(i)*time.Second)
+		s.Step(j.Accepted, JobAccepted{Job: j})
+	}
+	s.Step(start.Add(3*time.Second), Tick{})
+	if v := s.View(); v.Leased != 1 || v.OldestUnproven != 3*time.Second || v.OldestUnserved != time.Second {
+		t.Errorf("%d jobs run; the oldest job is %s old, and the oldest unserved job %s", v.Leased, v.OldestUnproven, v.OldestUnserved)
+	}
+}

@@ -34,6 +34,7 @@ type queue struct {
 	waiting         *prometheus.GaugeVec
 	running, leases prometheus.Gauge
 	oldest, work    prometheus.Gauge
+	unserved        prometheus.Gauge
 	wait            *prometheus.HistogramVec
 	jobs, events    *prometheus.CounterVec
 	receipts        *prometheus.CounterVec
@@ -46,13 +47,15 @@ var waitSeconds = []float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300}
 
 func (m *Metrics) newQueue() queue {
 	q := queue{
-		waiting:  m.gauges("rpp_cluster_queue_jobs", "Number of accepted jobs that are not yet assigned to a device.", "class"),
-		running:  m.gauge("rpp_cluster_running_jobs", "Number of jobs that are assigned to a device."),
-		leases:   m.gauge("rpp_cluster_leases", "Number of active leases."),
-		oldest:   m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
-		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs, except stranded jobs. To autoscale, add workers for it to rpp_cluster_busy_workers."),
-		wait:     m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
-		jobs:     m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome.", "state"),
+		waiting: m.gauges("rpp_cluster_queue_jobs", "Number of accepted jobs that are not yet assigned to a device.", "class"),
+		running: m.gauge("rpp_cluster_running_jobs", "Number of jobs that are assigned to a device."),
+		leases:  m.gauge("rpp_cluster_leases", "Number of active leases."),
+		oldest:  m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
+		work:    m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs, except stranded jobs. To autoscale, add workers for it to rpp_cluster_busy_workers."),
+		wait:    m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
+		jobs:    m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome.", "state"),
+		unserved: m.gauge("rpp_cluster_oldest_unserved_seconds",
+			"Age of the oldest accepted job without a proof, apart from the jobs of a tenant's own circuits while a device works for that tenant."),
 		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
 		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
 		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
@@ -86,6 +89,9 @@ func (m *Metrics) SetRunning(jobs, leases int, oldest time.Duration) {
 // SetWaitingWork says how long one average worker would need for the jobs that wait.
 func (m *Metrics) SetWaitingWork(work time.Duration) { m.queue.work.Set(work.Seconds()) }
 
+// SetUnserved sets the age of the oldest job that is not meant to queue.
+func (m *Metrics) SetUnserved(age time.Duration) { m.queue.unserved.Set(age.Seconds()) }
+
 // SetBusyWorkers says how many workers have a job.
 func (m *Metrics) SetBusyWorkers(count int) { m.queue.busy.Set(float64(count)) }
 
@@ -111,7 +117,7 @@ func (m *Metrics) Jobs(state string, total uint64) {
 
 // LeaseEvents says how often the scheduler has decided so since it began: grant, adoption,
 // steal, steal-abandoned, hedge, expiry, suspicion, dispute, device-quarantined, spec-quarantined,
-// feed, feed-failed or caller-absent. A new leader's scheduler begins at zero; the metric goes on.
+// feed, feed-failed, caller-absent, pause or preemption. A new leader's scheduler begins at zero; the metric goes on.
 func (m *Metrics) LeaseEvents(event string, total uint64) {
 	e := leaseEvents.of(event)
 	m.queue.events.WithLabelValues(e).Add(m.totals.grown("lease", e, float64(total)))
@@ -172,6 +178,7 @@ func (m *Metrics) LeadsNot() {
 	m.SetRunning(0, 0, 0)
 	m.SetWaitingWork(0)
 	m.SetBusyWorkers(0)
+	m.SetUnserved(0)
 	m.SetAttached(0, 0)
 	m.SetSessions(0)
 	for _, c := range classes {

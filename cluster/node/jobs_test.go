@@ -88,8 +88,11 @@ func TestCancelAndRevive(t *testing.T) {
 			t.Fatal(err)
 		}
 		j, err := cancelJob(ctx, acme, id)
-		if err != nil || api.Final(j.State) {
+		if err != nil || j.State != rppv1.JobState_JOB_STATE_CANCELLED || j.FinishedMs == 0 {
 			t.Fatalf("one of two subscriptions taken back: %v, %v", j, err)
+		}
+		if seen, err := other.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id})); err != nil || api.Final(seen.Msg.Job.State) {
+			t.Fatalf("the job of the other tenant: %v, %v", seen, err)
 		}
 		if j, err = cancelJob(ctx, other, id); err != nil || j.State != rppv1.JobState_JOB_STATE_CANCELLED {
 			t.Fatalf("both taken back: %v, %v", j, err)

@@ -46,7 +46,7 @@ groups:
           runbook_url: docs/runbook.md#prover-failures
       - alert: RppJobsWait
         expr: |
-          max(rpp_cluster_oldest_unproven_seconds) > 300
+          max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) > 300
         for: 1m
         labels:
           severity: warning

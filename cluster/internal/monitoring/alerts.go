@@ -84,7 +84,7 @@ func proofAlerts(p Pace) []Alert {
 		},
 		{
 			Name: "RppJobsWait", Severity: Warning, For: time.Minute, Section: "jobs-wait",
-			Expr:        "max(rpp_cluster_oldest_unproven_seconds) > 300",
+			Expr:        "max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) > 300", // Version 0.3.0 has only the second metric.
 			Summary:     "a job has waited too long for its proof",
 			Description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old.",
 		},

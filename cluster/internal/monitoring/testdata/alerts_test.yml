@@ -161,6 +161,17 @@ tests:
       - eval_time: 8m
         alertname: RppJobsWait
         exp_alerts: []
+  # A tenant has queued many long jobs, and the workers prove them.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_oldest_unproven_seconds{instance="a"}'
+        values: '0+15x50'
+      - series: 'rpp_cluster_oldest_unserved_seconds{instance="a"}'
+        values: '0x50'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: RppJobsWait
+        exp_alerts: []
   # A node goes away and comes back.
   - interval: 15s
     input_series:

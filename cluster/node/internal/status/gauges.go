@@ -110,12 +110,13 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		"grant": k.Grants, "adoption": k.Adoptions, "steal": k.Steals, "steal-abandoned": k.StealsAbandoned, "hedge": k.Hedges,
 		"expiry": k.Expiries, "suspicion": k.Suspicions, "dispute": k.Disputes, "split": k.Splits, "recall": k.Recalls,
 		"device-quarantined": k.DevicesQuarantined, "spec-quarantined": k.SpecsQuarantined,
-		"feed": k.Feeds, "feed-failed": k.FailedFeeds, "caller-absent": k.AbsentCallers,
+		"feed": k.Feeds, "feed-failed": k.FailedFeeds, "caller-absent": k.AbsentCallers, "pause": k.Pauses, "preemption": k.Preemptions,
 	} {
 		m.LeaseEvents(event, total)
 	}
 	m.SetRunning(v.Leased, v.Leased, v.OldestUnproven)
 	m.SetWaitingWork(v.WaitingWork)
+	m.SetUnserved(v.OldestUnserved)
 	m.SetBusyWorkers(v.BusyWorkers)
 	m.SetAttached(v.CallerAbsent, v.Unfed)
 	m.SetSessions(len(v.Workers))
