@@ -62,7 +62,8 @@ export async function inspect(page: Page, name: string, content: string) {
 
 /** Does a deed by keyboard, and returns the command line that was shown for it. */
 export async function confirm(page: Page, label: string, outcome = /^Done/, within: Page | Locator = page): Promise<string> {
-  await within.getByRole("button", { name: `${label}…`, exact: true }).press("Enter");
+  // A key press does not wait until the page has enabled the button.
+  await within.getByRole("button", { name: `${label}…`, exact: true, disabled: false }).press("Enter");
   const dialog = page.getByRole("dialog"), command = await dialog.locator("pre").innerText();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
