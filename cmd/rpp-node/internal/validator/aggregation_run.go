@@ -98,7 +98,11 @@ func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregatio
 	if accepted.Existing {
 		known = ", already submitted"
 	}
-	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is %s%s: %s\n%s", a.Id, StateName(a.State), known, aggregationProgress(a), r.appended.line())
+	progress := aggregationProgress(a)
+	if r.appended != nil { // Scripts cut the ID from this output, so it stays one line.
+		progress += "; " + r.appended.describe()
+	}
+	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is %s%s: %s\n", a.Id, StateName(a.State), known, progress)
 	return err
 }
 
@@ -126,7 +130,10 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 	if err := AggregationError(a); err != nil || r.JSON {
 		return err
 	}
-	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is released after %s; its root is job %x\n%s", a.Id, time.Duration(a.FinishedMs-a.AcceptedMs)*time.Millisecond, a.Root, r.appended.line())
+	if r.appended != nil {
+		fmt.Fprintln(r.env.Err, r.appended.describe())
+	}
+	_, err = fmt.Fprintf(r.env.Out, "aggregation %x is released after %s; its root is job %x\n", a.Id, time.Duration(a.FinishedMs-a.AcceptedMs)*time.Millisecond, a.Root)
 	if err != nil || result.Aggregate == nil {
 		return err
 	}

@@ -54,15 +54,13 @@ func appendOf(history string, a *caller.Aggregation) *appendResult {
 	}
 }
 
-// line is the result as a line of text. It is empty if there is no history.
-func (a *appendResult) line() string {
+// describe returns the result as a sentence.
+func (a *appendResult) describe() string {
 	switch {
-	case a == nil:
-		return ""
 	case a.Repeated:
-		return fmt.Sprintf("nothing was appended: history %q already has these inputs; the result is the head after that append, and a newer head may exist\n", a.Name)
+		return fmt.Sprintf("nothing was appended: history %q already has these inputs; the result is the head after that append, and a newer head may exist", a.Name)
 	case a.Created:
-		return fmt.Sprintf("the aggregation creates the new history %q\n", a.Name)
+		return fmt.Sprintf("the aggregation creates the new history %q", a.Name)
 	}
-	return fmt.Sprintf("the aggregation extends history %q from the head %s\n", a.Name, a.PreviousHead)
+	return fmt.Sprintf("the aggregation extends history %q from the head %s", a.Name, a.PreviousHead)
 }
