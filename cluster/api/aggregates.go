@@ -7,6 +7,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
 )
 
@@ -22,6 +23,10 @@ type Aggregates interface {
 	ListHistories(context.Context, Caller, *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error)
 	GetHistory(context.Context, Caller, *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error)
 	RemoveHistory(context.Context, Caller, *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error)
+}
+
+// HistoryRewinder is the optional method of an Aggregates backend that can rewind a history.
+type HistoryRewinder interface {
 	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
 
@@ -78,9 +83,13 @@ func (a aggregates) RemoveHistory(ctx context.Context, req *connect.Request[rppv
 }
 
 func (a aggregates) RewindHistory(ctx context.Context, req *connect.Request[rppv1.RewindHistoryRequest]) (*connect.Response[rppv1.RewindHistoryResponse], error) {
+	backend, ok := a.s.Aggregates.(HistoryRewinder)
+	if !ok {
+		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot rewind a history"))
+	}
 	return answer(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
 		return first(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), ownTenant(ctx, &r.Tenant, true))
-	}, a.s.Aggregates.RewindHistory)
+	}, backend.RewindHistory)
 }
 
 func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
