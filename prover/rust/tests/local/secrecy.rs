@@ -64,6 +64,7 @@ fn a_prover_does_not_show_its_seed() {
     assert_eq!(
         format!("{prover:?}"),
         "Prover { cluster: None, replay: Some(Replay { .. }), \
-         limits: Limits { time: None, cancellation: None } }"
+         limits: Limits { time: None, cancellation: None, local_deadline: None, \
+         job_deadline: None, priority: 0 } }"
     );
 }
