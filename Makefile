@@ -59,8 +59,9 @@ compare-rust: build ## time the Rust crate against tuned and default builds of P
 	scripts/compare_rust.sh time --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
-compare-shards: ## time state/block-512 on one worker, shared among one-core workers, and as a bundle (variable: PAIRS)
-	@export PAIRS=$(PAIRS); .ci/gate $@ sharing ./cluster/local 'Test(Sharing|Bundle)Speed'
+compare-shards: ## time state/block-512 on one worker, split and as a bundle; measure two heavy proofs on up to 16 workers (needs cargo and 12 GiB; variable: PAIRS)
+	@export PAIRS=$(PAIRS); .ci/gate $@ sharing ./cluster/local 'Test(Sharing|Bundle)Speed' \
+		split-heavy ./cluster/test/process TestHeavySplitSpeed
 
 ##### Check
 
@@ -186,7 +187,8 @@ gate-process: ## run real processes with kills, pauses, partitions, full disks a
 	@.ci/gate $@ process ./cluster/test/process TestProcessGate
 
 gate-shards: ## share proofs among workers while shards move, rows are corrupted and each role is killed (needs root)
-	@.ci/gate $@ shards ./cluster/test/process TestShardsGate
+	@.ci/gate $@ shards ./cluster/test/process TestShardsGate \
+		heavy-faults ./cluster/test/process TestHeavyFaultsGate
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console
 	@.ci/gate $@ console ./cluster/console TestConsoleGate

@@ -25,8 +25,16 @@ type Grant struct {
 	Reason string
 	// Crew is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
 	// same step. Resumes says that they go on from what they made for a conductor that was lost.
-	Crew    []Seat
-	Resumes bool
+	Crew     []Seat
+	Resumes  bool
+	Division Division
+}
+
+// Division says into which shards a proof is cut. Participants can use earlier results only under the same division.
+type Division struct {
+	LogShards int
+	// Accelerated says that a GPU takes part. The quotient and the openings then lie with the first shards.
+	Accelerated bool
 }
 
 // Seat is a device's place in a proof that is split.
@@ -34,6 +42,7 @@ type Seat struct {
 	Worker WorkerID
 	Device DeviceID
 	Fence  Fence
+	Shards int // with which it begins; 0 if the group resumes
 }
 
 // Revoke takes a lease back. With IfUnstarted the worker gives the part up only if it has

@@ -18,6 +18,9 @@ type Ask struct {
 	Cells       uint64
 	MemoryBytes uint64
 	Level       uint32
+	Needs       uint64
+	Shape       Shape
+	DevicesMax  int
 	More        bool // jobs are about to come, so that this one is not split
 }
 
@@ -33,7 +36,7 @@ type Verdict struct {
 	Oversized bool
 }
 
-// Admit decides whether a job may be accepted: nothing of it is quarantined, some device
+// Admit decides whether a job may be accepted: nothing of it is quarantined, some device or group
 // can hold it, counts are within bounds, and its tenant's work before it leaves it a bearable
 // wait. A job of a tenant's own circuit may wait for any time.
 func (s *Scheduler) Admit(now time.Time, a Ask) Verdict {
@@ -90,8 +93,9 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	}
 	fits, some := s.roomiest(a.MemoryBytes, a.Level)
 	expected := s.now.Before(s.joinUntil) || s.config.DeviceWait > 0
-	if !fits && (some || !expected) {
-		return Verdict{Code: CodeNoDevice, Reason: s.lack(a.MemoryBytes), RetryAfter: s.config.Lease, Oversized: some && !s.Holds(a.MemoryBytes, 0)}
+	j := Job{Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Level: a.Level, Needs: a.Needs, Shape: a.Shape.bounded(), DevicesMax: a.DevicesMax}
+	if !fits && (some || !expected) && !s.groupHolds(&j) {
+		return Verdict{Code: CodeNoDevice, Reason: s.lack(&j), RetryAfter: s.config.Lease, Oversized: some && !s.Holds(a.MemoryBytes, 0)}
 	}
 	if v := s.counts(a.Tenant, a.Class); !v.OK {
 		return v
@@ -108,13 +112,13 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	return Verdict{OK: true}
 }
 
-// lack says why no device holds a job that takes so much memory.
-func (s *Scheduler) lack(memory uint64) string {
-	switch roomy, some := s.roomiest(memory, 0); {
+// lack says why neither a device nor a group holds a job.
+func (s *Scheduler) lack(j *Job) string {
+	switch roomy, some := s.roomiest(j.MemoryBytes, 0); {
 	case roomy:
 		return "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 	case some:
-		return fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory", memory>>20)
+		return fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory%s", j.MemoryBytes>>20, s.groupRemedy(j))
 	}
 	return s.whyNoDevice()
 }
@@ -141,7 +145,7 @@ func (s *Scheduler) counts(tenant string, c Class) Verdict {
 // Devices of workers whose session broke count while their leases run.
 func (s *Scheduler) roomiest(memory uint64, level uint32) (fits, some bool) {
 	for _, d := range s.devices {
-		if d.quarantined || d.drained || d.worker.drained || d.worker.draining {
+		if d.withdrawn() {
 			continue
 		}
 		some = true

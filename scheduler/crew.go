@@ -8,7 +8,7 @@ import (
 )
 
 // The scheduler leases the devices of a proof that is split; which of them has which shard is the
-// conductor's business. Nothing that goes wrong in a crew is held against the job.
+// conductor's business. Nothing that goes wrong in a crew is held against a job that one device can prove.
 
 const (
 	// splitsMax is how often a job is split: once, and once more if the conductor is lost.
@@ -39,15 +39,26 @@ func (s seat) whole(took time.Duration) time.Duration {
 	return scale(float64(took) / s.share)
 }
 
-// split grants the job to a crew.
-func (s *Scheduler) split(j *job, crew []*device, share float64, reason string) {
+// split grants the job to a new group.
+func (s *Scheduler) split(j *job, g *group, reason string) {
+	j.division = Division{g.cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
+	s.grantSeats(j, g, false, reason)
+}
+
+// resumeGroup grants the job to devices that keep the division of its last group, and any results that they have of it.
+func (s *Scheduler) resumeGroup(j *job, devices []*device, reason string) {
+	s.grantSeats(j, &group{devices: devices, cut: Cut{Shares: make([]int, len(devices))}}, true, reason)
+}
+
+func (s *Scheduler) grantSeats(j *job, group *group, resumes bool, reason string) {
 	var seats []Seat
 	j.crew = nil
-	for i, d := range crew {
-		seats = append(seats, Seat{d.worker.id, d.id, s.attach(j, d, seat{conducts: i == 0, helps: i > 0, share: share}).fence})
+	for i, d := range group.devices {
+		l := s.attach(j, d, seat{conducts: i == 0, helps: i > 0, share: group.share})
+		seats = append(seats, Seat{d.worker.id, d.id, l.fence, group.cut.Shares[i]})
 	}
 	g := s.attempt(s.leases[seats[0].Fence], "split", reason)
-	g.Crew, g.Resumes = seats, j.splits > 0
+	g.Crew, g.Resumes, g.Division = seats, resumes, j.division
 	for _, at := range seats {
 		g.Worker, g.Device, g.Fence = at.Worker, at.Device, at.Fence
 		s.do(g)
@@ -57,10 +68,18 @@ func (s *Scheduler) split(j *job, crew []*device, share float64, reason string) 
 	s.counters.Splits++
 }
 
+// arbitrates tells whether the device is to repeat a spoiled proof with the same steps, for a third journal. Two
+// participants cannot outvote each other, and no voter repeats an attached or heavy job.
+func (s *Scheduler) arbitrates(j *job, d *device) bool {
+	return j.spoiled && j.splits == splitsMax && len(j.crew) == 1 && !j.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
+		!j.alone && j.wanted == 1 && s.seats(d, j) && d.room(j) == j.Shape.Blocks
+}
+
 // vacate follows the end of a lease that has brought nothing. Helpers go with their conductor; a
 // conductor without one of them may take as long as it would alone.
 func (s *Scheduler) vacate(l *lease, reason string) {
 	if l.conducts {
+		s.holdHelpers(l.job, 2*s.config.Lease)
 		s.disband(l.job, "the coordinator is gone: "+reason)
 	}
 	for _, c := range l.job.leases {
@@ -76,28 +95,57 @@ func (s *Scheduler) disband(j *job, reason string) {
 	}
 }
 
+func (s *Scheduler) mayTakeOver(j *job) bool {
+	return j.splits > 0 && j.splits < splitsMax && !j.alone && j.wanted == 1
+}
+
+// holdHelpers keeps other jobs off the devices that may take over from a coordinator, for at most that long.
+func (s *Scheduler) holdHelpers(j *job, most time.Duration) {
+	for _, id := range j.crew {
+		d := s.byID[id]
+		if d == nil || !s.mayTakeOver(j) || !s.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j }) {
+			continue
+		}
+		if k := s.heldFor(d); k == nil || k == j {
+			d.hold, j.holds = hold{j, s.now.Add(most)}, true
+		}
+	}
+}
+
+// worthHolding tells whether a helper's results are worth more than its device is to the jobs that wait.
+func (s *Scheduler) worthHolding(j *job, helper *device) bool {
+	return s.long(j, helper) || s.oversized(j)
+}
+
 // takeOver gives a job whose conductor is lost to its helpers, who have most of it made. It waits
 // for them to let their former seats go; or, early in a term, for the conductor that they still have.
 func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 	if !s.now.Before(s.joinUntil) && len(j.leases) == 0 && j.splits < splitsMax {
 		s.disband(j, "the coordinator did not reconnect")
 	}
-	if j.splits == 0 || j.splits >= splitsMax || j.alone || j.wanted > 1 || s.othersWait() {
+	if !s.mayTakeOver(j) {
+		return false, false
+	}
+	if s.othersWait() && !slices.ContainsFunc(j.crew, func(id DeviceID) bool { return s.byID[id] != nil && s.worthHolding(j, s.byID[id]) }) {
 		return false, false
 	}
 	if slices.ContainsFunc(j.helpers, func(l *lease) bool { return s.usable(l.device) }) {
 		return false, true
 	}
 	var crew []*device
+	room := 0
 	for _, id := range j.crew {
 		if d := s.byID[id]; d != nil && len(crew) < j.owner.spareDevices() && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
-			crew = append(crew, d)
+			crew, room = append(crew, d), room+d.room(j)
 		}
 	}
-	if crew == nil {
+	if crew == nil || overload*room < j.Shape.Blocks {
+		if j.splits = splitsMax; s.forming != j { // their seats would be gone before another chance
+			s.endHolds(j)
+		}
 		return false, false
 	}
-	s.split(j, crew, 0, "the coordinator is lost: the helpers continue with the results that they have")
+	s.resumeGroup(j, crew, "the coordinator is lost: the helpers continue with the results that they have")
 	s.dequeue(j)
 	return true, false
 }
@@ -124,10 +172,11 @@ func (s *Scheduler) conducted(l *lease, r Report) bool {
 	if r.Outcome != Crashed || r.Spoiled {
 		j.splits = splitsMax
 	}
-	if r.Outcome != Crashed && r.Outcome != OutOfMemory && r.Outcome != TimeLimit {
+	oversized := s.oversized(j)
+	if r.Outcome != Crashed && r.Outcome != OutOfMemory && r.Outcome != TimeLimit && (r.Outcome != Declined || !oversized) {
 		return false
 	}
-	j.timedOut = j.timedOut || r.Outcome == TimeLimit
+	j.timedOut, j.spoiled = j.timedOut || r.Outcome == TimeLimit, j.spoiled || r.Spoiled
 	j.avoid(l.device)
 	s.setApart(l.device.id)
 	for _, id := range j.crew {
@@ -137,8 +186,21 @@ func (s *Scheduler) conducted(l *lease, r Report) bool {
 		}
 	}
 	s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	s.again(j, reason)
+	s.holdHelpers(j, 2*s.config.Lease)
+	s.groupFailed(j, reason)
 	return true
+}
+
+// groupFailed queues the job of a failed group again. Its next attempt is whole and has the usual limits, unless the
+// job is oversized. In that case, the attempts of its groups count.
+func (s *Scheduler) groupFailed(j *job, reason string) {
+	if s.oversized(j) {
+		if j.attempts++; j.attempts >= s.config.AttemptsMax {
+			s.fail(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.attempts, s.config.AttemptsMax))
+			return
+		}
+	}
+	s.again(j, reason)
 }
 
 // helped takes a helper's report.
@@ -156,6 +218,7 @@ func (s *Scheduler) helped(l *lease, r Report) {
 	for _, c := range slices.Clone(l.job.leases) {
 		if c.conducts && r.Outcome == Orphaned {
 			c.forsaken = true
+			s.holdHelpers(l.job, s.config.SilentAfter) // the leader may be about to lose the coordinator too
 			s.mourn(c)
 			s.releaseWorker(c.device.worker)
 		}
@@ -201,6 +264,9 @@ func (s *Scheduler) recall() {
 	}
 	for _, d := range s.devices {
 		l := d.head()
+		if l == nil {
+			l = d.unfed()
+		}
 		if wanted <= 0 || l == nil || !l.helps || l.dismissed || !s.usable(d) {
 			continue
 		}
@@ -219,7 +285,10 @@ func (s *Scheduler) displaces(j *job, helper *lease) bool {
 	if j == helper.job && s.waiting() == 1 || !s.suits(helper.device, j) || !j.owner.mayUse(helper.device) {
 		return false
 	}
-	return j.Class < helper.job.Class || helper.remaining(s.now) > helper.predicted/2
+	if !s.survivesWithout(helper) || s.oversized(helper.job) && j.Class != Consensus {
+		return false
+	}
+	return j.Class < helper.job.Class || !helper.begun || helper.remaining(s.now) > helper.predicted/2
 }
 
 // relieveHelpers frees those of a conductor that is late even for a whole proof, if no device is left to
@@ -227,7 +296,7 @@ func (s *Scheduler) displaces(j *job, helper *lease) bool {
 func (s *Scheduler) relieveHelpers() {
 	for _, d := range s.devices {
 		l := d.head()
-		if l == nil || !l.conducts || len(l.job.leases) > 1 {
+		if l == nil || !l.conducts || !l.begun || len(l.job.leases) > 1 || s.oversized(l.job) {
 			continue
 		}
 		if s.now.Sub(l.start) > s.patience(d.run(l.job))+s.config.Lease && s.idleFor(l.job) == nil {

@@ -46,7 +46,7 @@ func (f *fleet) step(e Event) (grants []Grant) {
 }
 
 func cuttable(id byte, c Class, cells uint64) JobAccepted {
-	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, Shards: 4, SeatBytes: 3 << 29, Accepted: start}}
+	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, Shape: AssumedShape(4, 3<<29, cells), Accepted: start}}
 }
 
 func reportOf(g Grant, o Outcome) Report {

@@ -137,7 +137,7 @@ func (s *Scheduler) proofRejected(e ProofRejected) {
 		s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		return
 	}
-	if j.attached() { // it is fed to one worker at a time; the release of another proof says whom to blame
+	if j.attached() || s.oversized(j) { // it has one attempt at a time; the release of another proof says whom to blame
 		if d := s.byID[j.assembled.device]; d != nil {
 			j.avoid(d)
 		}

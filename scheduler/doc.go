@@ -43,13 +43,13 @@
 //     JobCancelled remove it.
 //   - A job has at most one live attempt. It may have two during a hedge, or while two devices
 //     repeat a proof that the voters rejected. The two attempts are never on the same device.
-//   - A proving group is granted in one step, to idle devices, and only while no other job is
-//     waiting.
+//   - A proving group is granted in one step, to idle devices. While other jobs wait, only a job
+//     that fits no single device gets a new group (see form.go).
 //   - A report is accepted only with the fence of its lease and from the device of its lease.
 //   - A part that a worker announces is adopted only if the job was leased to that device in this
 //     term, or if the worker was already a member and is reconnecting after the election.
-//   - An attached job is granted only while its caller is present. It is never split, hedged, stolen or
-//     given to the reference.
+//   - An attached job is granted only while its caller is present. It is never hedged, stolen or
+//     given to the reference. The helpers of its group get the witness from each other.
 //   - A device holds at most Config.QueueDepth leases.
 //   - A step costs O(devices + log jobs) for each flow of like jobs that it tries to place.
 //     Only View, a survey every few seconds, and events that add

@@ -17,9 +17,9 @@ type Job struct {
 	Class       Class
 	Cells       uint64
 	MemoryBytes uint64
-	// Shards is into how many the proof is cut if it is split, SeatBytes what each device must then have.
-	Shards    int
-	SeatBytes uint64
+	Shape       Shape
+	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
+	DevicesMax int
 	// InputBytes is what each helper of a split must download before it begins, if that is much.
 	InputBytes uint64
 	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
@@ -77,6 +77,7 @@ type Resident struct {
 	Finished bool
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
 	Helps, Conducts bool
+	Division        Division
 	// Fed says that the part is attached, and that the worker has its witness.
 	Fed bool
 	// Preempts is as in the part's Grant.
@@ -103,11 +104,12 @@ type JobAccepted struct {
 	Reservation uint64
 }
 
-// JobChanged gives an accepted job another tenant or priority.
+// JobChanged gives an accepted job another tenant, priority or limit on its devices.
 type JobChanged struct {
-	ID       JobID
-	Tenant   string
-	Priority int32
+	ID         JobID
+	Tenant     string
+	Priority   int32
+	DevicesMax int
 }
 
 // TenantsChanged replaces the settings of all tenants. Default applies to those that Own does not name.
@@ -202,6 +204,8 @@ type Report struct {
 	PeakBytes   uint64
 	// Wrong says that the worker's processor contradicts the device.
 	Wrong bool
+	// LinkRate is the bytes a second that the worker has sent to other workers during the part, or 0 if it has sent too little to tell.
+	LinkRate float64
 	// Of a conductor: Spoiled says that the participants' results together were no proof, Unreached
 	// which helpers it could not call, Moved that shards have changed hands.
 	Moved     bool
@@ -234,8 +238,8 @@ type ReferenceResult struct {
 	InvalidWitness bool
 }
 
-// Audited: the reference has made the steps of a proof that a crew has spoiled. False are the devices
-// whose own journals it contradicts.
+// Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own
+// journals are contradicted by the reference, or by two other workers.
 type Audited struct{ Crew, False []DeviceID }
 
 // DeviceQuarantined: Raft holds the quarantine, ours or an operator's. Device is the name of a device or of a

@@ -30,7 +30,7 @@ func (d *device) unfed() *lease {
 func (s *Scheduler) mayFeed(tenant string) bool {
 	feeds := 0
 	for _, d := range s.devices {
-		if l := d.unfed(); l != nil && l.job.Tenant == tenant {
+		if l := d.unfed(); l != nil && !l.helps && l.job.Tenant == tenant {
 			feeds++
 		}
 	}
@@ -99,8 +99,9 @@ func (s *Scheduler) followFeeds(d *device, state DeviceState) {
 		switch held := s.now.Sub(l.granted); {
 		case l.unfed() && held > s.feedLimit(l.job):
 			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, brief(held))
-			s.cancel(l, reason)
-			s.stalled(l, reason)
+			if s.cancel(l, reason); !l.helps {
+				s.stalled(l, reason)
+			}
 		case l.fed && l == d.head() && s.now.Sub(l.start) > l.timeLimit+2*s.config.Lease:
 			s.overran(l)
 		}

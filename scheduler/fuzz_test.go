@@ -109,7 +109,7 @@ func (b *bytesOf) event(now time.Time) Event {
 			})
 		}
 		for range b.next() % 4 {
-			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, b.flag(), b.flag()})
+			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, Division{}, b.flag(), b.flag()})
 		}
 		return e
 	case 7:

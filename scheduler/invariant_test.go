@@ -42,7 +42,7 @@ func checkAll(s *Scheduler) {
 			must(j.flow.jobs.items[j.flowAt] == j && s.classes[j.Class].jobs.items[j.classAt] == j, "job %s is not where it says", id)
 			must(j.flow.alone == j.alone, "job %s lies in the wrong flow", id)
 		}
-		must(!j.attached() || len(j.leases) <= 1 && len(j.helpers) == 0 && s.disputes[id] == nil, "attached job %s is repeated", id)
+		must(!j.attached() || len(j.leases) <= 1 && s.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
 		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))

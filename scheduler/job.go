@@ -47,6 +47,10 @@ type job struct {
 	crew    []DeviceID
 	splits  int
 	more    bool // see Ask
+	// division is that of its latest group. It has been spoiled if a group has given an invalid proof.
+	division Division
+	spoiled  bool
+	holds    bool // devices may be held for it
 	// holders are the devices that have had a lease of it in this term, latest last.
 	holders []holder
 	// stranded is since when no device can hold it; zero if one can.
@@ -195,6 +199,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
 	spec.Cells = min(max(spec.Cells, 1), cellsLimit)
+	spec.Shape = spec.Shape.bounded()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // replayed
@@ -214,7 +219,6 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		j.orphaned, j.inherited = s.now, true
 	}
 	if j.attached() {
-		j.Shards = 1 // every participant of a split would need the whole witness
 		s.awaitCaller(j)
 	}
 	s.jobs[spec.ID], s.arrived = j, s.now

@@ -125,7 +125,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	j, d := s.jobs[r.Job], s.byID[r.Device]
 	l := s.attach(j, d, seat{helps: r.Helps, conducts: r.Conducts})
 	if l.split() {
-		j.splits = max(j.splits, 1)
+		j.splits, j.division = max(j.splits, 1), r.Division
 	}
 	if r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
@@ -187,15 +187,13 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the fence is from a later term"
 	case !j.wasWith(d) && !s.fromEarlierTerm(j, d, r):
 		return "the job was not granted to this device"
-	case j.attached() && (r.Helps || r.Conducts):
-		return "an attached job is never split"
 	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
 		return "the job does not need this helper"
 	case !r.Helps && j.need() <= 0 && !s.hasHeadStart(j, d, r):
 		return "the job is " + j.state.String() + " without this device"
 	case j.on(d):
 		return "the device already has the job"
-	case !d.fits(j):
+	case !d.fits(j) && !((r.Helps || r.Conducts) && s.roomOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"

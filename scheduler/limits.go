@@ -35,8 +35,11 @@ const (
 	cellsLimit  = 1 << 40
 )
 
-// SeatsMax bounds the devices that share one proof: no profile has more cosets.
-const SeatsMax = 4
+// SeatsMax bounds the devices that share one proof.
+const SeatsMax = 16
+
+// AuditCellsMax is the most work that a voter repeats to find the wrong participant of a split.
+const AuditCellsMax = 1 << 26
 
 // clip bounds what somebody else wrote.
 func clip(reason string) string {

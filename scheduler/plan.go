@@ -4,32 +4,40 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 )
 
-// The model of a proof that is split, by measurements of state/block-512 (docs/performance.md).
 const (
-	// repeatedShare of a proof's time is not shared: expansion, interpolation, lookup columns, the crown.
-	repeatedShare = 0.16
-	// wireBytes for each cell go between the conductor and each helper.
-	wireBytes = 0.5
-	// splitGain is how much of the time a split must save, seatGain each further device.
-	splitGain, seatGain = 0.3, 0.05
+	// SplitGain is the fraction of the time that a split must save. SeatGain is the fraction of a group's time that
+	// a larger group must save.
+	SplitGain, SeatGain = 0.3, 0.08
 	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
 	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
 	// half; a helper that does take twice as long has a shard stolen.
 	alike = 2
+	// linkMemory is how long the measured speed of a worker's link counts. A slow link would never be measured again.
+	linkMemory = time.Hour
 )
 
-// plan says which devices are to share a job that would be granted to first, and in what share of
-// its time; none if it stays whole. why is for the grant's reason.
-func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, why string) {
-	whole := first.run(j)
-	kept := func(reason string) ([]*device, float64, string) { return nil, 0, "; not split: " + reason }
+// group is the devices that are to share a job, the coordinator first.
+type group struct {
+	devices []*device
+	cut     Cut
+	wire    time.Duration
+	share   float64 // of the coordinator's time for the whole proof; 0 if that is not known
+}
+
+// plan says which devices are to share a job that would be granted to first. The group is nil if the job stays whole.
+// why is for the grant's reason.
+func (s *Scheduler) plan(j *job, first *device) (_ *group, why string) {
+	kept := func(reason string) (*group, string) { return nil, "; not split: " + reason }
 	switch {
-	case s.config.SplitMax < 2 || j.Shards < 2:
-		return nil, 0, ""
+	case s.config.SplitMax < 2 || j.Shape.Blocks < 2:
+		return nil, ""
+	case j.DevicesMax == 1:
+		return kept("its tenant allows only one worker")
 	case j.Cells < s.config.SplitCells:
-		return kept(fmt.Sprintf("the job takes %s, which is too short to gain from a split", brief(whole)))
+		return kept(fmt.Sprintf("the job takes %s, which is too short to gain from a split", brief(first.run(j))))
 	case j.splits > 0 || j.alone || j.wanted > 1 || len(j.avoided) > 0 || len(j.helpers) > 0:
 		return kept("an attempt has failed")
 	case j.more || s.othersWait():
@@ -37,28 +45,105 @@ func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, 
 	case !s.seats(first, j):
 		return kept("the device is busy or does not take part in splits")
 	}
-	idle := []*device{first}
-	for _, d := range s.devices {
-		if d != first && s.seats(d, j) && s.linked(first.worker, d.worker) && !slices.ContainsFunc(idle, d.sharesGPU) {
-			idle = append(idle, d)
-		}
-	}
+	idle := s.withIdle(j, []*device{first})
 	if len(idle) == 1 {
 		return kept("no idle device can help")
 	}
-	slices.SortStableFunc(idle[1:], func(a, b *device) int { return cmp.Compare(slowness(a, first, j), slowness(b, first, j)) })
-	bar := 1 - splitGain
-	for k := 2; k <= min(len(idle), j.Shards, s.config.SplitMax, j.owner.spareDevices()); k++ {
-		busiest := float64((j.Shards+k-1)/k) / float64(j.Shards)
-		wire := (float64(wireBytes*float64(j.Cells)) + float64(j.InputBytes)) * float64(k-1) / s.config.SplitBandwidth
-		if t := (repeatedShare+(1-repeatedShare)*busiest)*slowness(idle[k-1], first, j) + wire/whole.Seconds(); t <= bar {
-			crew, share, bar = idle[:k], t, t-seatGain
+	g := s.enlarge(j, idle, &group{devices: idle[:1]}, 1-SplitGain)
+	if len(g.devices) == 1 {
+		return kept(fmt.Sprintf("the job takes %s, and %s, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j)))
+	}
+	return g, fmt.Sprintf("%s, split over %d devices: %s instead of %s; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), s.explain(j, g))
+}
+
+// withIdle appends the idle devices that could help the first device, the fastest and roomiest first.
+func (s *Scheduler) withIdle(j *job, devices []*device) []*device {
+	first, given := devices[0], len(devices)
+	for _, d := range s.devices {
+		if !slices.Contains(devices, d) && s.seats(d, j) && s.linked(first.worker, d.worker) && !slices.ContainsFunc(devices, d.sharesGPU) {
+			devices = append(devices, d)
 		}
 	}
-	if crew == nil {
-		return kept(fmt.Sprintf("the job takes %s, and the network or slower devices would cancel the gain", brief(whole)))
+	slices.SortStableFunc(devices[given:], func(a, b *device) int {
+		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.room(j), a.room(j)))
+	})
+	return devices
+}
+
+// enlarge returns the best group that begins the list of devices. A group replaces g if its share is at most bar.
+//
+// Links are mostly faster than assumed. Until the coordinator's link is measured, a larger group that computes faster is
+// therefore chosen even if the assumed network would cancel that gain, unless it would make the group clearly slower.
+func (s *Scheduler) enlarge(j *job, devices []*device, g *group, bar float64) *group {
+	least := g.share
+	for k := len(g.devices) + 1; k <= min(len(devices), s.seatsMax(j.DevicesMax), j.owner.spareDevices()); k++ {
+		larger := s.groupOf(j, devices[:k])
+		if larger == nil {
+			continue
+		}
+		hopeful := !s.measured(devices[0].worker) && larger.cut.Time <= g.cut.Time*(1-SeatGain) && larger.share <= min(least*(1+SeatGain), 1-SplitGain)
+		if larger.share <= bar || hopeful {
+			g, least = larger, min(cmp.Or(least, larger.share), larger.share)
+			bar = least * (1 - SeatGain)
+		}
 	}
-	return crew, share, fmt.Sprintf("%s, split over %d devices: %s instead of %s", kind(j.RateKey, j.Class), len(crew), brief(scale(float64(whole)*share)), brief(whole))
+	return g
+}
+
+// groupOf divides the job among the devices. It returns nil if they lack the memory.
+func (s *Scheduler) groupOf(j *job, devices []*device) *group {
+	members := make([]Member, len(devices))
+	for i, d := range devices {
+		members[i] = Member{Room: d.room(j), Slowness: slowness(d, devices[0], j)}
+	}
+	cut, ok := j.Shape.Cut(members)
+	if !ok {
+		return nil
+	}
+	// The coordinator sends to all helpers over its own link. They download a stored witness from the leader.
+	helpers, bandwidth := float64(len(devices)-1), s.bandwidth(devices[0].worker)
+	seconds := float64(helpers*float64(j.Shape.WireBytes))/bandwidth + float64(helpers*float64(j.InputBytes))/s.config.SplitBandwidth
+	for _, d := range devices[1:] {
+		seconds = max(seconds, float64(j.Shape.WireBytes+j.AttachedBytes)/s.bandwidth(d.worker)-float64(j.AttachedBytes)/bandwidth)
+	}
+	return &group{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
+}
+
+func (g *group) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
+
+// explain gives the terms of a group's predicted time.
+func (s *Scheduler) explain(j *job, g *group) string {
+	w, source := g.devices[0].worker, "assumed"
+	if s.measured(w) {
+		source = "measured"
+	}
+	return fmt.Sprintf("%d shards, at most %d on one device; %s, and %s on the network (%s: %.0f Mbit/s)",
+		1<<g.cut.LogShards, slices.Max(g.cut.Shares), repeats(j), brief(g.wire), source, s.bandwidth(w)*8/1e6)
+}
+
+func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.Shape.Repeated) }
+
+// bandwidth is the bytes a second that a worker can send to other workers.
+func (s *Scheduler) bandwidth(w *worker) float64 {
+	if s.measured(w) {
+		return w.linkRate
+	}
+	return s.config.SplitBandwidth
+}
+
+func (s *Scheduler) measured(w *worker) bool {
+	return w.linkRate > 0 && s.now.Sub(w.linkMeasured) < linkMemory
+}
+
+// measureLink takes a worker's word for the speed of its link.
+func (s *Scheduler) measureLink(w *worker, bytesPerSecond float64) {
+	if !(bytesPerSecond >= 1 && bytesPerSecond <= rateLimit) {
+		return
+	}
+	if s.measured(w) {
+		bytesPerSecond = (bytesPerSecond + w.linkRate) / 2
+	}
+	w.linkRate, w.linkMeasured = bytesPerSecond, s.now
 }
 
 // slowness is how many times the conductor's time a helper takes, by the kinder of what is known
@@ -79,12 +164,32 @@ func (s *Scheduler) othersWait() bool {
 	})
 }
 
-// seats tells whether the device can have a seat in the job's proof. It must run the cluster's
-// build, which is the reference's.
-func (s *Scheduler) seats(d *device, j *job) bool {
-	return s.idle(d) && d.worker.shares && !d.worker.outbound && d.build == s.config.Build && d.holds(j.SeatBytes, j.Level) && d.supports(j) &&
-		d.worker.reclaimAt.IsZero() && !s.now.Before(d.apartUntil)
+// seatsMax is the size of the largest group for a job with that Job.DevicesMax.
+func (s *Scheduler) seatsMax(devicesMax int) int {
+	return min(s.config.SplitMax, cmp.Or(devicesMax, SeatsMax))
 }
+
+// seats tells whether the device can have a seat in the job's proof now.
+func (s *Scheduler) seats(d *device, j *job) bool {
+	return d.held() == 0 && d.reserved == nil && (s.heldFor(d) == nil || d.hold.job == j) && s.usable(d) && d.worker.reclaimAt.IsZero() &&
+		s.roomOf(d, &j.Job) > 0 && !s.now.Before(d.apartUntil)
+}
+
+// roomOf is the number of the job's blocks that the device can hold in a group, whatever it does at the moment. It must run
+// the cluster's build, which is the reference's.
+func (s *Scheduler) roomOf(d *device, j *Job) int {
+	if !d.worker.shares || d.worker.outbound || d.build != s.config.Build || !reaches(d.worker.level, j.Level) || j.Needs&^d.features != 0 {
+		return 0
+	}
+	if d.accelerated() && j.MemoryBytes > d.memory { // a GPU extends whole matrices
+		return 0
+	}
+	return j.Shape.Room(d.memory, d.threads)
+}
+
+func (d *device) room(j *job) int { return j.Shape.Room(d.memory, d.threads) }
+
+func (d *device) accelerated() bool { return IsGPU(d.kind) && !d.aside }
 
 func (s *Scheduler) linked(a, b *worker) bool {
 	return !s.now.Before(a.cutOff[b.id]) && !s.now.Before(b.cutOff[a.id])

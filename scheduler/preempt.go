@@ -112,8 +112,10 @@ func (s *Scheduler) preempt(j *job) bool {
 		}
 		l, wait := s.longHead(d), s.freeAt(d).Sub(s.now)
 		switch head := d.head(); {
-		case head != nil && head.helps: // It is recalled.
-			sure = 0
+		case head != nil && head.helps:
+			if s.survivesWithout(head) { // It is recalled.
+				sure = 0
+			}
 		case l == nil:
 			sure = min(sure, wait)
 		case d.guest() != nil:

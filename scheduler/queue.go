@@ -120,7 +120,7 @@ func (s *Scheduler) dequeue(j *job) {
 		j.reserved.reserved = nil
 		j.reserved = nil
 	}
-	if !j.queued {
+	if s.endHolds(j); !j.queued {
 		return
 	}
 	c, l := s.classes[j.Class], j.lane()

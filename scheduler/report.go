@@ -22,6 +22,7 @@ func (s *Scheduler) report(r Report) {
 		s.deviceTime[j.Tenant] += s.believable(l, r.Wall)
 	}
 	s.free(l)
+	s.measureLink(d.worker, r.LinkRate)
 	if r.Wrong { // a worker's word is enough against its own device
 		s.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))
 	}
@@ -166,7 +167,7 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 		s.fail(j, CodeInvalidWitness, reason+"; a second worker agrees")
 	case j.need() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.avoids(l.device) }):
 		// Another worker is at it already.
-	case s.another(j):
+	case s.another(j) || s.oversized(j) && len(j.invalid) < invalidMax:
 		s.again(j, reason+"; another worker will check the witness")
 	case j.attached():
 		s.fail(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")

@@ -62,6 +62,10 @@ type Scheduler struct {
 	hedges                    int
 	grantedCells, hedgedCells uint64
 
+	// forming is the oversized job for whose group devices are held, and formedAt is when all of them should be free.
+	forming  *job
+	formedAt time.Time
+
 	allotted *allotment // nil among devices that are alike
 	arrived  time.Time  // the latest job
 
@@ -112,6 +116,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.handle(e)
 	s.checkCallers()
 	s.findStranded(e)
+	s.form()
 	s.allot()
 	s.assign()
 	s.recall()

@@ -21,7 +21,7 @@ const surveyEvery = 5 * time.Second
 func (s *Scheduler) findStranded(e Event) {
 	due := !s.now.Before(s.surveyAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinUntil))
 	switch e.(type) {
-	case WorkerJoined, Drain, DeviceLifted, WorkerLifted:
+	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged:
 		due = due || s.parked > 0
 	}
 	if !due {
@@ -32,7 +32,7 @@ func (s *Scheduler) findStranded(e Event) {
 	affected, lacks := s.strandedJobs()
 	failed := 0
 	for _, j := range affected {
-		lack := lacks[j.demand()]
+		lack := lacks[s.demand(j)]
 		s.park(j, lack != "" && anyDevice && len(j.round) == 0 && len(j.helpers) == 0)
 		if lack == "" {
 			j.stranded = time.Time{}
@@ -48,13 +48,18 @@ func (s *Scheduler) findStranded(e Event) {
 	}
 }
 
-// demand is what decides whether a device holds a job.
+// demand is what decides whether a device or a group holds a job.
 type demand struct {
 	memory uint64
 	level  uint32
+	needs  uint64
+	shape  Shape
+	seats  int
 }
 
-func (j *job) demand() demand { return demand{j.MemoryBytes, j.Level} }
+func (s *Scheduler) demand(j *job) demand {
+	return demand{j.MemoryBytes, j.Level, j.Needs, j.Shape, s.groupLimit(&j.Job)}
+}
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says
 // why no device holds it; that text is empty if a device does.
@@ -64,12 +69,12 @@ func (s *Scheduler) strandedJobs() (affected []*job, lacks map[demand]string) {
 		if j.state != JobQueued {
 			continue
 		}
-		lack, known := lacks[j.demand()]
+		lack, known := lacks[s.demand(j)]
 		if !known {
-			if !s.Holds(j.MemoryBytes, j.Level) {
-				lack = s.lack(j.MemoryBytes)
+			if !s.Holds(j.MemoryBytes, j.Level) && !s.groupHolds(&j.Job) {
+				lack = s.lack(&j.Job)
 			}
-			lacks[j.demand()] = lack
+			lacks[s.demand(j)] = lack
 		}
 		if lack != "" || !j.stranded.IsZero() {
 			affected = append(affected, j)
@@ -119,5 +124,5 @@ func (s *Scheduler) viewParked(v *View) {
 			oldest = j
 		}
 	}
-	v.Stranded, v.StrandedReason = s.parked, s.lack(oldest.MemoryBytes)
+	v.Stranded, v.StrandedReason = s.parked, s.lack(&oldest.Job)
 }

@@ -117,7 +117,10 @@ func (s *Scheduler) countJob(j *job, n int) {
 // jobChanged gives a job another tenant or priority. Its leases continue.
 func (s *Scheduler) jobChanged(e JobChanged) {
 	j := s.jobs[e.ID]
-	if j == nil || j.Tenant == e.Tenant && j.Priority == e.Priority {
+	if j == nil {
+		return
+	}
+	if j.DevicesMax = e.DevicesMax; j.Tenant == e.Tenant && j.Priority == e.Priority {
 		return
 	}
 	queued := j.queued

@@ -33,7 +33,9 @@ func (s *Scheduler) overran(l *lease) {
 	s.cancel(l, "the job exceeded its time limit")
 	if l.split() {
 		l.job.splits, l.job.timedOut = splitsMax, true
-		s.again(l.job, "a participant exceeded its time limit")
+		if l.conducts {
+			s.groupFailed(l.job, "the coordinator exceeded its time limit")
+		}
 		return
 	}
 	s.outOfTime(l, "the worker did not stop the job")

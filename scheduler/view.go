@@ -74,23 +74,26 @@ type DeviceView struct {
 const (
 	standingRests   = "rests after a failure"
 	standingEmpties = "empties for a suspected job"
+	// StandingHeld is that of a device that is held for a proving group.
+	StandingHeld = "held for a proving group"
 )
 
 // Usable reports whether the device gets work, now or after a short pause.
 func (v DeviceView) Usable() bool {
-	return v.Standing == "" || v.Standing == standingRests || v.Standing == standingEmpties
+	return v.Standing == "" || v.Standing == standingRests || v.Standing == standingEmpties || v.Standing == StandingHeld
 }
 
 // JobView is what is known of one job.
 type JobView struct {
-	State    JobState
-	Tenant   string // whose quota it counts against
-	Priority int32
-	Devices  []DeviceID
-	Helpers  []DeviceID // beside its conductor
-	Attempts int        // leases granted
-	Alone    bool
-	Decision string // the latest about it
+	State      JobState
+	Tenant     string // whose quota it counts against
+	Priority   int32
+	DevicesMax int
+	Devices    []DeviceID
+	Helpers    []DeviceID // beside its conductor
+	Attempts   int        // leases granted
+	Alone      bool
+	Decision   string // the latest about it
 	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
 	// zero if no lease waits.
 	Unfed   Fence
@@ -103,7 +106,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	if j == nil {
 		return JobView{}, false
 	}
-	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
+	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 		if l.unfed() {
@@ -215,6 +218,8 @@ func (s *Scheduler) standingReason(d *device) string {
 		return standingRests
 	case d.reserved != nil:
 		return standingEmpties
+	case s.heldFor(d) != nil:
+		return StandingHeld
 	}
 	return ""
 }

@@ -27,7 +27,7 @@ func (s *Scheduler) predictWait(a Ask) time.Duration {
 	for _, d := range s.devices {
 		if d.standing() && d.holds(a.MemoryBytes, a.Level) {
 			suitable = append(suitable, d)
-			if s.usable(d) && t.mayUse(d) && d.unused() {
+			if s.usable(d) && t.mayUse(d) && d.unused() && s.heldFor(d) == nil {
 				idle++
 			}
 		}

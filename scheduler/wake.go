@@ -29,6 +29,9 @@ func (s *Scheduler) wake() {
 	}
 	idle := !s.now.Before(s.holdUntil) && s.anyIdle()
 	for _, d := range s.devices {
+		if waiting {
+			sooner(d.hold.expires, "a device is no longer held for a group")
+		}
 		if d.failures > 0 {
 			sooner(d.restUntil, "a device's pause after a failure ends")
 		}

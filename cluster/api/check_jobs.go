@@ -1,6 +1,8 @@
 package api
 
 import (
+	"math"
+
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 )
@@ -29,6 +31,8 @@ func checkUrgency(r *rppv1.SubmitRequest) error {
 		return badField("deadline_in_ms", "%d is not between 0 and %d; it is a duration, not a point in time", r.DeadlineInMs, DeadlineMax.Milliseconds())
 	case r.Priority < -PriorityMax || r.Priority > PriorityMax:
 		return badField("priority", "%d is not between %d and %d", r.Priority, -PriorityMax, PriorityMax)
+	case r.MaxWorkers > math.MaxUint8:
+		return badField("max_workers", "%d is above %d; use 0 for no limit", r.MaxWorkers, math.MaxUint8)
 	}
 	return nil
 }

@@ -11,18 +11,20 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// Urgency says how soon a tenant wants a proof.
+// Urgency says how soon a tenant wants a proof, and how many workers may see its witness.
 type Urgency struct {
 	// Deadline is the time, by this machine's clock, at which the job fails unless it is released. Zero means never.
 	Deadline time.Time
 	// Priority orders the tenant's own jobs, higher first.
 	Priority int32
+	// MaxWorkers limits the workers that share the proof. Zero is no limit.
+	MaxWorkers uint32
 }
 
 // Apply puts the urgency into a request that is about to be sent. The request states the time that is left, so the
 // clocks of the caller and the leader do not have to agree. Apply returns an error if no time is left.
 func (u Urgency) Apply(req *rppv1.SubmitRequest) error {
-	if req.Priority = u.Priority; u.Deadline.IsZero() {
+	if req.Priority, req.MaxWorkers = u.Priority, u.MaxWorkers; u.Deadline.IsZero() {
 		return nil
 	}
 	if req.DeadlineInMs = time.Until(u.Deadline).Milliseconds(); req.DeadlineInMs <= 0 {
@@ -33,7 +35,7 @@ func (u Urgency) Apply(req *rppv1.SubmitRequest) error {
 
 // urgencyOf is the inverse of Apply.
 func urgencyOf(req *rppv1.SubmitRequest) Urgency {
-	u := Urgency{Priority: req.Priority}
+	u := Urgency{Priority: req.Priority, MaxWorkers: req.MaxWorkers}
 	if req.DeadlineInMs != 0 {
 		u.Deadline = time.Now().Add(time.Duration(req.DeadlineInMs) * time.Millisecond)
 	}
@@ -52,7 +54,7 @@ func (c *Caller) prepareUrgency(ctx context.Context, u Urgency, req *rppv1.Submi
 			return err
 		}
 		if status.Msg.LogVersion < fsm.TenantsVersion {
-			refusal := fault.New(fault.CodeNotFinalised, "the cluster does not support deadlines and priorities yet, so the job was not submitted")
+			refusal := fault.New(fault.CodeNotFinalised, "the cluster does not support deadlines, priorities and limits on workers yet, so the job was not submitted")
 			refusal.Remedy = "submit the job without them, or ask the operator to upgrade the cluster and to run 'rpp-node cluster finalise'"
 			return refusal
 		}

@@ -54,15 +54,16 @@ type CircuitRequest struct {
 	Delivery Delivery
 	// Progress, if it is not nil, is called while attached traces are sent. They are sent again if a worker is lost.
 	Progress func(Feeding)
-	// Deadline and Priority are optional, as in Request.
-	Deadline time.Time
-	Priority int32
+	// Deadline, Priority and MaxWorkers are optional, as in Request.
+	Deadline   time.Time
+	Priority   int32
+	MaxWorkers uint32
 }
 
 func (r *CircuitRequest) forCaller() caller.CircuitRequest {
 	return caller.CircuitRequest{
 		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: r.Name, IdempotencyKey: r.Key,
-		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority},
+		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority, MaxWorkers: r.MaxWorkers},
 	}
 }
 

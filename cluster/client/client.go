@@ -54,6 +54,9 @@ type Request struct {
 	// submitted under its key changes neither Deadline nor Priority. A cluster that does not support them yet refuses the
 	// request with fault.CodeNotFinalised.
 	Priority int32
+	// MaxWorkers limits the workers that share the proof, each of which sees the witness. 1 forbids a split, and 0 is no
+	// limit. It is sent and refused like Priority.
+	MaxWorkers uint32
 }
 
 func (c *Client) submission(r Request) (*rppv1.SubmitRequest, error) {
@@ -61,7 +64,7 @@ func (c *Client) submission(r Request) (*rppv1.SubmitRequest, error) {
 		Family: r.Family, Witness: r.Witness, Profile: r.Profile, Hash: r.Hash,
 		ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
 	}
-	return req, caller.Urgency{Deadline: r.Deadline, Priority: r.Priority}.Apply(req)
+	return req, caller.Urgency{Deadline: r.Deadline, Priority: r.Priority, MaxWorkers: r.MaxWorkers}.Apply(req)
 }
 
 // ID identifies a job. It is the digest of the job's spec.

@@ -124,8 +124,8 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.tenant_jobs", "%d: must be between 1 and limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
 	case l.GPURepeat < 0 || l.GPURepeat > 1_000_000:
 		return wrong("limits.gpu_repeat_every", "%d: want 0 to 1000000", l.GPURepeat)
-	case l.SplitMax < 1 || l.SplitMax > 4:
-		return wrong("limits.split_max", "%d: want 1 to 4", l.SplitMax)
+	case l.SplitMax < 1 || l.SplitMax > 16:
+		return wrong("limits.split_max", "%d: want 1 to 16", l.SplitMax)
 	case l.SplitCells < 0:
 		return wrong("limits.split_cells", "%d: must not be negative", l.SplitCells)
 	case l.SplitMbit < 1 || l.SplitMbit > 10_000_000:

@@ -59,9 +59,9 @@ type Limits struct {
 	QueueWait  Duration `toml:"queue_wait" comment:"If a tenant's own jobs would keep a new job waiting for longer than this, such as 30s, the client is told to retry later. Jobs of users' circuits may wait for any time."`
 	Bodies     Bytes    `toml:"request_bytes" comment:"Maximum total size of the request bodies in memory at one time."`
 	KeyGrace   Duration `toml:"key_grace" comment:"How long jobs and leases of the previous key epoch remain valid after 'keys rotate', such as 1h. 0s ends them immediately."`
-	SplitMax   int      `toml:"split_max" comment:"Maximum number of idle devices that may share one proof, from 1 to 4. 1 disables splitting."`
+	SplitMax   int      `toml:"split_max" comment:"Maximum number of idle devices that may share one proof, from 1 to 16. 1 disables splitting."`
 	SplitCells int      `toml:"split_cells" comment:"Minimum number of trace cells that a proof must have to be split."`
-	SplitMbit  int      `toml:"split_network_mbit" comment:"Bandwidth between two workers, in megabits per second. A proof is not split if the transfer would take more time than splitting saves."`
+	SplitMbit  int      `toml:"split_network_mbit" comment:"Bandwidth between two workers until it has been measured, and from the leader to a worker, in megabits per second. A proof is not split if the transfer would take more time than splitting saves."`
 	GPURepeat  int      `toml:"gpu_repeat_every" comment:"One in this many GPU proofs is repeated by a second worker, and the results are compared. 0 disables the check."`
 
 	WaitForWorker Duration `toml:"wait_for_worker" comment:"How long a job may wait while no worker can prove it, such as 15m. This lets a fleet scale from zero. With 0s, jobs are refused while there is no worker."`
@@ -110,7 +110,7 @@ func Default() Config {
 		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute), CircuitTimeLimit: Duration(time.Hour)},
 		Limits: Limits{
 			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
-			GPURepeat: 1000, SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000, PoolTimeout: Duration(2 * time.Minute),
+			GPURepeat: 1000, SplitMax: 16, SplitCells: 1 << 23, SplitMbit: 1000, PoolTimeout: Duration(2 * time.Minute),
 		},
 		Store: Store{
 			MinFree: 1 << 30, MinFreeShare: 0.1, Ballast: 64 << 20, Cache: 64 << 20, KeyCache: 1 << 30,

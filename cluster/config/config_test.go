@@ -67,7 +67,7 @@ func TestErrorsNameTheKey(t *testing.T) {
 	for text, key := range map[string]string{
 		"[node]\nname = \"Node A\"":                   "node.name",
 		"[node]\ndata = \"\"":                         "node.data",
-		"[limits]\nsplit_max = 5":                     "limits.split_max",
+		"[limits]\nsplit_max = 17":                    "limits.split_max",
 		"[limits]\nsplit_network_mbit = 0":            "limits.split_network_mbit",
 		"[limits]\nwait_for_worker = \"1ms\"":         "limits.wait_for_worker",
 		"[limits]\nqueue_wait = \"0s\"":               "limits.queue_wait",

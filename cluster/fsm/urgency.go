@@ -11,10 +11,11 @@ import (
 // deadlineReason is the verdict on a job whose deadline has passed.
 const deadlineReason = "the job's deadline passed before its proof was released"
 
-// Urgency is how soon a tenant wants a proof. It belongs to a subscription, because tenants can share a job.
+// Urgency is how soon a tenant wants a proof, and how many workers may see its witness. It belongs to a subscription, because tenants can share a job.
 type Urgency struct {
 	DeadlineMS int64 // when the subscription ends without a proof; zero for never
 	Priority   int32 // among the tenant's jobs, higher first
+	WorkersMax uint8 // that may share the proof; zero for no limit
 }
 
 func (u *Urgency) walk(w *wire.Coder) {
@@ -26,9 +27,23 @@ func (u *Urgency) walk(w *wire.Coder) {
 	if u.Priority < -MaxPriority || u.Priority > MaxPriority {
 		w.Fail("priority", "out of range")
 	}
+	w.U8(&u.WorkersMax, "workers")
 }
 
-// UrgencyFor returns the highest priority and the last deadline of a tenant's active subscriptions. If none
+// WorkersMax is the strictest limit of the job's active subscriptions, or zero.
+func (j *Job) WorkersMax() (most uint8) {
+	for _, s := range j.Subscriptions {
+		if s.Interest == Active {
+			most = stricter(most, s.WorkersMax)
+		}
+	}
+	return most
+}
+
+// stricter returns the lower of two limits, of which zero is no limit.
+func stricter(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
+// UrgencyFor returns the highest priority, the last deadline and the strictest limit of a tenant's active subscriptions. If none
 // is active, it returns those of the tenant's latest subscription.
 func (j *Job) UrgencyFor(tenant string) Urgency {
 	if !j.Wanted(tenant) {
@@ -38,6 +53,7 @@ func (j *Job) UrgencyFor(tenant string) Urgency {
 	for _, s := range j.Subscriptions {
 		if s.Tenant == tenant && s.Interest == Active {
 			u.Priority, u.DeadlineMS = max(u.Priority, s.Priority), max(u.DeadlineMS, s.DeadlineMS)
+			u.WorkersMax = stricter(u.WorkersMax, s.WorkersMax)
 			endless = endless || s.DeadlineMS == 0
 		}
 	}

@@ -55,7 +55,7 @@ var (
 	}
 	attachedKind = Kind{
 		Description: "for a registered circuit", Witness: FromCaller, Key: RegisteredKey, LogVersion: fsm.CircuitsVersion,
-		Untrusted: true,
+		Splittable: true, Untrusted: true,
 	}
 	nodeKind = Kind{
 		Description: "a node of an aggregation", Witness: FromChildren, Key: CompiledKey, LogVersion: fsm.AggregatesVersion,

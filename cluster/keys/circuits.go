@@ -9,7 +9,6 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
@@ -32,10 +31,16 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) 
 	if len(values) != 0 {
 		blobs.ValuesDigest = fsm.DigestOf(values)
 	}
-	if driver.Splittable(s) {
+	if splitsWithoutShape(s) {
 		blobs.Shards = 1 << s.FRI.LogBlowup
 	}
 	return blobs, s, nil
+}
+
+// splitsWithoutShape reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
+// that were accepted without a shape, and a leader of that release may still read them.
+func splitsWithoutShape(s *system.System) bool {
+	return !s.Hides() && capability.Needs(s)&(capability.Degree8|capability.WideQuotient) == 0
 }
 
 func openBody(body []byte) (*system.System, error) {

@@ -78,6 +78,6 @@ type Witnesses interface {
 // Reference proves a job once more, on the portable kernels of this node's CPU.
 type Reference interface {
 	Prove(ctx context.Context, job *fsm.Job) (fileDigest fsm.Digest, err error)
-	// Audit proves it as a conductor without helpers.
-	Audit(ctx context.Context, job *fsm.Job) (*internalv1.Journal, error)
+	// Audit proves it as a conductor without helpers, in the shards of a group.
+	Audit(ctx context.Context, job *fsm.Job, group *internalv1.Crew) (*internalv1.Journal, error)
 }

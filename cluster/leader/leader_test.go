@@ -368,4 +368,6 @@ func TestWhile(t *testing.T) {
 	})
 }
 
-func (*lab) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) { return nil, io.EOF }
+func (*lab) Audit(context.Context, *fsm.Job, *internalv1.Crew) (*internalv1.Journal, error) {
+	return nil, io.EOF
+}

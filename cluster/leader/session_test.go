@@ -215,4 +215,6 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 	}
 }
 
-func (silence) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) { return nil, io.EOF }
+func (silence) Audit(context.Context, *fsm.Job, *internalv1.Crew) (*internalv1.Journal, error) {
+	return nil, io.EOF
+}

@@ -96,7 +96,7 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 	}
 	l.cfg.Machine.View(func(s *fsm.State) {
 		if s.CommandVersion() < fsm.TenantsVersion {
-			c.ProofBytesMax = 0
+			c.ProofBytesMax, c.Shape = 0, fsm.Shape{}
 		}
 		if refusal := s.AdmitJob(c, l.cfg.Now().UnixMilli()); refusal != nil {
 			err = refusal

@@ -89,7 +89,7 @@ func (t *term) perform() time.Duration {
 			})
 		case leaderstate.Audit:
 			t.workers.Go(func() {
-				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job)
+				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job, e.Crew)
 				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
 			})
 		case leaderstate.Plan:

@@ -3,7 +3,6 @@ package worker
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"time"
@@ -23,9 +22,10 @@ const (
 
 // arrival is the result of an attached part's feeds. Worker.mu guards it.
 type arrival struct {
-	file   *os.File // the checked witness; nil until it is here
-	err    error    // why it will not come
-	broken int
+	spool    *spool // nil unless the witness is arriving or complete
+	complete bool   // the witness has been checked and sealed
+	err      error  // why it will not come
+	broken   int
 }
 
 // Feed serves a connection on which a caller with a verified identity sends the witness of an attached
@@ -44,7 +44,7 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 	}
 	stop := context.AfterFunc(p.ctx, func() { c.Close() })
 	began := w.cfg.Now()
-	file, err := receiveWitness(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness})
+	s, err := w.receiveWitness(c, r, p)
 	stop()
 	args := []any{"job", p.Spec.ID(), "caller", caller.Short(), "bytes", p.Attached.Bytes, "ms", w.cfg.Now().Sub(began).Milliseconds()}
 	if err == nil {
@@ -52,7 +52,7 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 	} else {
 		w.cfg.Log.Warn("traces not received", append(args, "error", err)...)
 	}
-	w.update(func() { w.endFeed(p, file, err) })
+	w.update(func() { w.endFeed(p, s, err) })
 	feed.Answer(c, err)
 }
 
@@ -85,28 +85,36 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 }
 
 // receiveWitness receives a feed into a new memory file, which nobody can change afterwards.
-func receiveWitness(c net.Conn, r feed.Request, want feed.Witness) (*os.File, error) {
-	file, err := newMemoryFile(want.Size)
+func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, error) {
+	s, err := w.newSpool(p)
 	if err != nil {
-		return nil, fmt.Errorf("memory file: %w", err)
-	}
-	if err = feed.Receive(c, r, want, file, feed.DefaultPace); err == nil {
-		err = seal(file)
-	}
-	if err != nil {
-		file.Close()
 		return nil, err
 	}
-	return file, nil
+	if err = feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace); err == nil {
+		err = seal(s.file)
+	}
+	if err != nil {
+		w.update(func() { p.arrival.spool = nil })
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// newSpool returns the file for a part's witness, which the later seats of its group can read from now on.
+func (w *Worker) newSpool(p *part) (*spool, error) {
+	s, err := newSpool(p.Attached.Bytes)
+	w.update(func() { p.arrival.spool = s })
+	return s, err
 }
 
 // endFeed records the result of a feed. The books are locked.
-func (w *Worker) endFeed(p *part, file *os.File, err error) {
-	switch {
+func (w *Worker) endFeed(p *part, s *spool, err error) {
+	switch p.arrival.spool = nil; {
 	case p.ctx.Err() != nil:
-		file.Close() // it may be nil
+		s.Close()
 	case err == nil:
-		p.arrival.file = file
+		p.arrival.spool, p.arrival.complete = s, true
 		w.books.Fed(p.Part)
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
@@ -134,10 +142,15 @@ func (w *Worker) awaitWitness(p *part) (*os.File, error) {
 		a, awaits, fence, changed := p.arrival, w.books.AwaitsFeed(p.Part), p.Fence(), w.changed
 		w.mu.Unlock()
 		switch {
-		case a.file != nil || a.err != nil:
-			return a.file, a.err
+		case a.complete:
+			return a.spool.file, nil
+		case a.err != nil:
+			return nil, a.err
 		case p.ctx.Err() != nil:
 			return nil, p.ctx.Err()
+		case p.Helps():
+			w.pullWitness(p)
+			continue
 		case awaits:
 			w.offer(p, fence)
 			continue

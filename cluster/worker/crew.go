@@ -68,7 +68,18 @@ func (w *Worker) dial(p *part, to *internalv1.Seat) (Link, error) {
 	if _, err := l.Receive(); err != nil {
 		return nil, err
 	}
-	return l, nil
+	return meteredLink{p.meter.wrap(l, w.cfg.Now), l}, nil
+}
+
+// CutOf is how a group's devices are to divide its proof. c may be nil.
+func CutOf(c *internalv1.Crew) device.Cut {
+	cut := device.Cut{LogShards: uint8(c.GetLogShards()), Accelerated: c.GetAccelerated()}
+	if c.GetSeat() == 0 && !c.GetResumes() {
+		for _, s := range c.GetSeats() {
+			cut.Shares = append(cut.Shares, uint8(s.Shards))
+		}
+	}
+	return cut
 }
 
 // roleOf is what a device is told of its crew. A conductor without any helper, and with nothing to go on
@@ -100,16 +111,20 @@ func (nowhere) Send(*internalv1.Piece) error        { return io.ErrClosedPipe }
 func (nowhere) Receive() (*internalv1.Piece, error) { return nil, io.EOF }
 func (nowhere) Close()                              {}
 
-// Help serves a node whose certificate names it, if a grant of this worker names it as the conductor.
+// Help serves a node whose certificate names it, if a grant of this worker names it as the conductor, or
+// as a later seat that asks for the attached traces.
 // It sends nothing after it has returned; a Receive that waits must fail then.
 func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error {
 	first, err := stream.Receive()
 	if err != nil {
 		return err
 	}
-	p, err := w.seat(ctx, caller, workerstate.FenceOf(first.Seat))
+	p, err := w.seat(ctx, caller, first)
 	if err != nil {
 		return err
+	}
+	if first.Traces {
+		return w.passWitness(ctx, p, int64(min(first.Offset, uint64(p.Attached.Bytes))), stream)
 	}
 	l := &served{Pieces: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
@@ -129,15 +144,19 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	}
 }
 
-// seat waits for the part that a conductor calls for.
-func (w *Worker) seat(ctx context.Context, caller [32]byte, f workerstate.Fence) (*part, error) {
+// seat waits for the part that the first piece of a stream asks for.
+func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
+	f, find := workerstate.FenceOf(first.Seat), w.books.Seat
+	if first.Traces {
+		find = w.books.Source
+	}
 	ctx, cancel := context.WithTimeout(ctx, grantWait)
 	defer cancel()
 	for {
 		w.mu.Lock()
-		p, changed := w.parts[w.books.Seat(caller, f)], w.changed
-		free := p != nil && !p.called
-		if free {
+		p, changed := w.parts[find(caller, f)], w.changed
+		free := p != nil && (first.Traces || !p.called)
+		if free && !first.Traces {
 			p.called = true
 		}
 		w.mu.Unlock()
@@ -147,7 +166,7 @@ func (w *Worker) seat(ctx context.Context, caller [32]byte, f workerstate.Fence)
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates", f)
+			return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates or needs the traces of", f)
 		}
 	}
 }

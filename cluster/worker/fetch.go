@@ -19,6 +19,7 @@ import (
 // fetch gets what a part is proved from, while earlier parts run.
 func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
+	w.adoptKept(p)
 	calls := w.call(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
 	var err error
@@ -36,6 +37,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	links, unreached, lost := calls()
 	if err = cmp.Or(err, lost); err == nil {
 		in.task.Role, in.task.Links = roleOf(p.Crew, links)
+		in.task.Cut = CutOf(p.Crew)
 	}
 	in.err = err
 	w.update(func() {

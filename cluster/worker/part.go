@@ -16,6 +16,7 @@ type part struct {
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
 	arrival arrival // of an attached part
+	meter   meter   // of what it sends to its group
 
 	// Of a helper: its link, once.
 	conductor chan Link

@@ -31,7 +31,7 @@ type Stream interface {
 
 // Peers are the other workers.
 type Peers interface {
-	// Conduct opens a link to the worker of a seat, within ctx.
+	// Conduct opens a link to the worker of a seat, within ctx. It also serves to get attached traces from that worker.
 	Conduct(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 
@@ -135,6 +135,7 @@ type Task struct {
 	// Of a proof that is split: Links lead to the helpers, or to the conductor.
 	Role  device.Role
 	Links []Link
+	Cut   device.Cut
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte

@@ -56,7 +56,8 @@ func (w *Worker) attempt(p *part, guest bool) {
 	}
 	p.Device.ResidentBytes.Store(dev.ResidentBytes())
 	w.update(func() {
-		w.forget(p)
+		w.forget(p, err == nil)
+		p.LinkRate = p.meter.rate()
 		w.books.Ended(p.Part, result, err)
 	})
 }

@@ -59,7 +59,8 @@ type Worker struct {
 
 	mu      sync.Mutex
 	books   *workerstate.Books
-	parts   map[*workerstate.Part]*part // waiting or running
+	parts   map[*workerstate.Part]*part         // waiting or running
+	kept    map[*workerstate.Device]keptWitness // guarded by mu
 	changed chan struct{}
 
 	calibrated bool                    // guarded by mu
@@ -91,7 +92,7 @@ func New(cfg Config) (*Worker, error) {
 	for _, d := range b.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*workerstate.Part]*part{}, changed: make(chan struct{})}, nil
+	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*workerstate.Part]*part{}, kept: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
 }
 
 // predictor returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
@@ -161,17 +162,15 @@ func (w *Worker) perform(e workerstate.Effect) {
 		if p := w.parts[e.Part]; e.Running {
 			p.cancel() // its device still reads the witness
 		} else if p != nil {
-			w.forget(p)
+			w.forget(p, false)
 		}
 	}
 }
 
-// forget ends a part that does not run. The books are locked.
-func (w *Worker) forget(p *part) {
+// forget ends a part that does not run, with or without success. The books are locked.
+func (w *Worker) forget(p *part, succeeded bool) {
 	p.cancel()
 	p.inputs.wipe()
-	if file := p.arrival.file; file != nil {
-		w.tasks.Go(func() { file.Close() }) // Freeing gigabytes takes too long for the lock.
-	}
+	w.releaseWitness(p, !succeeded)
 	delete(w.parts, p.Part)
 }

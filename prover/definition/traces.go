@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 )
@@ -80,6 +81,8 @@ type TraceFile struct {
 	// Read does not check that mapped words are below the modulus, because that would be one more
 	// pass over the memory. Other words give an invalid proof, and cause no other harm.
 	Map func(offset int64, words, capacity int) []uint32
+	// NoRoom leaves out the room for the extension, for a prover that holds only a part of it.
+	NoRoom bool
 }
 
 // Read returns the traces of a statement with the given heights, which have been checked. Their
@@ -91,7 +94,7 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 		return nil, err
 	}
 	room := s.LogRoom()
-	if s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
+	if f.NoRoom || s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
 		room = 0
 	}
 	var traces []matrix.Matrix
@@ -185,7 +188,7 @@ func (f TraceFile) fill(base *field.Field, trace matrix.Matrix, offset int64, ea
 				first.Do(func() { err = failure })
 				return
 			}
-			if !reduced(base, piece) {
+			if !wire.Reduced(base, piece) {
 				row := (at + slices.IndexFunc(piece, func(w field.Elem) bool { return uint32(w) >= base.Modulus() })) / trace.Width
 				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus, in row %d", ErrFile, row) })
 				return

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/system"
 )
 
@@ -72,7 +73,7 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 	} else if err != nil {
 		return nil, err
 	}
-	if !reduced(s.Ext.Base, values) {
+	if !wire.Reduced(s.Ext.Base, values) {
 		return nil, fmt.Errorf("%w: %s: a preprocessed word is not below the modulus", ErrFile, s.Circuit.TableLabel(table))
 	}
 	return values, nil

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/wire"
 )
 
 const (
@@ -135,7 +136,7 @@ func (r *reader) elems(f *field.Field, what string, most int) []field.Elem {
 	}
 	out := make([]field.Elem, n)
 	copy(field.Bytes(out), r.take(what, n*field.WordBytes))
-	if !reduced(f, out) {
+	if !wire.Reduced(f, out) {
 		r.fail(ErrFile, "%s: a word is not below the modulus %d", what, f.Modulus())
 	}
 	return out
@@ -147,25 +148,6 @@ func (r *reader) end() error {
 		r.fail(ErrFile, "%d bytes follow the last field", len(r.rest))
 	}
 	return r.err
-}
-
-// reduced reports whether every word is below the modulus. Whole traces pass through here.
-func reduced(f *field.Field, v []field.Elem) bool {
-	// The modulus is below 2^31. So a word that is not below it has its highest bit set, either
-	// as it is or after gap is added. Only a word of the first kind can carry into its neighbour.
-	gap := 1<<31 - uint64(f.Modulus())
-	gap |= gap << 32
-	var seen uint64
-	b := field.Bytes(v)
-	for ; len(b) >= 32; b = b[32:] {
-		w, x := binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
-		y, z := binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])
-		seen |= (w | x | y | z) | (w + gap) | (x + gap) | (y + gap) | (z + gap)
-	}
-	for _, e := range v[len(v)-len(b)/field.WordBytes:] {
-		seen |= uint64(e) | (uint64(e) + gap)
-	}
-	return seen&(1<<63|1<<31) == 0
 }
 
 // writer appends the fields of a file.

@@ -28,7 +28,8 @@ const (
 	Local
 	// Tenant is for a user's circuit in a cluster, which may have no proof although every row is right. The
 	// voters would blame the device for that, so every proof is verified and every failure is diagnosed and repeated.
-	// Proving is deterministic: a second failure is ErrUnprovable, and a success shows an ErrFault.
+	// Proving is deterministic: a second failure is ErrUnprovable, and a success shows an ErrFault. A split proof
+	// is an ErrFault at once if its participants differ, or if it does not fit one process.
 	Tenant
 )
 
@@ -57,6 +58,9 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if first.differ || m.Split && !j.fitsAlone() {
+		return nil, fault(first.spoiled, m, satisfied)
+	}
 	if j.Policy == Local { // the user has seen the stages once
 		o.Begin = nil
 	}
@@ -81,6 +85,11 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		return last.proof, nil
 	}
 	return nil, BlameGPU(first.spoiled)
+}
+
+// fitsAlone reports whether this process could repeat the proof without its group.
+func (j *Job) fitsAlone() bool {
+	return j.Shape == nil || Fits(j.Shape.Choose(Mode{}, j.MemoryLimit).Footprint.Peak, j.MemoryLimit)
 }
 
 // diagnose checks the rows if they may explain a failure. It reports whether it has found them all valid.

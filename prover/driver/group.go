@@ -19,6 +19,7 @@ var ErrKey = errors.New("proving: the key does not match the spec")
 type Group struct {
 	Seat    *Seat        // empty or of this very proof; it stays the caller's
 	Helpers []*crew.Link // if this participant is the coordinator
+	Shares  []int        // if it is not nil, each participant's number of shards, the coordinator's first
 	Clock   *crew.Clock
 	// Invitation names the key and the chain, and may contain the witness. The driver adds the plan.
 	Invitation crew.Invitation
@@ -29,7 +30,7 @@ type Group struct {
 // Seat is what a participant holds of one proof. The zero value is an empty seat.
 type Seat struct {
 	crew.Seat
-	witness *stark.Witness
+	witness *stark.Witness // the participant uses its traces up, so only their shapes are valid
 }
 
 // Release gives the buffers back, and leaves an empty seat.
@@ -42,9 +43,6 @@ func (s *Seat) Release() {
 func (s *Seat) vacate() {
 	if s.Part != nil {
 		s.Part.Release()
-	}
-	if s.witness != nil {
-		PutTraces(s.witness.Traces)
 	}
 	s.Job, s.witness = nil, nil
 }
@@ -60,20 +58,38 @@ func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.witness = w; j.Group.Expanded != nil {
+	if j.Group.Expanded != nil {
 		j.Group.Expanded(w.Traces)
 	}
 	heights := LogHeights(w.Traces)
-	if err := k.Sys.CheckHeights(heights); err != nil {
+	if err = k.Sys.CheckHeights(heights); err == nil && k.Sys.Hides() && w.Masks == nil {
+		err = stark.ErrNoMasks
+	}
+	if err != nil {
+		PutTraces(w.Traces)
 		return nil, err
 	}
-	s.Job = shard.NewJob(k.Sys, k.Prep, k.Programs, heights, w.Publics, o.Plan)
-	s.Job.Periodic = w.Periodic
-	s.Part = shard.NewParticipant(s.Job, w.Traces, o.Device, shard.Part{Accelerator: o.Accelerator})
+	job := shard.NewJob(k.Sys, k.Prep, k.Programs, heights, w.Publics, o.Plan)
+	job.Periodic, job.Masks, s.witness = w.Periodic, w.Masks, w
+	s.Take(job, w.Traces, o.Device, shard.Part{Consume: !j.SeatBorrows, Blocks: j.room(o.Plan), Accelerator: o.Accelerator})
 	return w, nil
 }
 
-// cut completes the plan for the group. The shards are the cosets of the trace domain, which are
+// room is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
+func (j *Job) room(p shard.Plan) int {
+	if j.SeatSize == nil || j.MemoryLimit == 0 {
+		return 0
+	}
+	return j.SeatSize(p.LogShards).Room(j.MemoryLimit)
+}
+
+// seated completes the mode of a split with its plan.
+func (j *Job) seated(m Mode, p shard.Plan) Mode {
+	m.GPU, m.LogShards, m.Blocks = m.GPU && !p.Even, p.LogShards, j.room(p)
+	return m
+}
+
+// cut completes a plan without shards for the group. The shards are the cosets of the trace domain, which are
 // independent of each other, unless there are more participants than cosets.
 func (j *Job) cut(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
@@ -81,7 +97,8 @@ func (j *Job) cut(o *stark.Options) error {
 		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
 	}
 	if o.Plan.LogShards == 0 {
-		o.Plan.LogShards = max(j.Key.Sys.FRI.LogBlowup, bits.Len(uint(helpers)))
+		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
+		o.Plan.Even = o.Accelerator == nil
 	}
 	if err := o.Plan.Validate(); err != nil {
 		return err
@@ -92,54 +109,41 @@ func (j *Job) cut(o *stark.Options) error {
 	return nil
 }
 
-// invite completes the plan, and asks the helpers into the proof. The caller must dismiss them.
-func (j *Job) invite(o *stark.Options) (*crew.Crew, error) {
-	if err := j.cut(o); err != nil {
-		return nil, err
-	}
+// invite asks the helpers into the proof. The caller must dismiss them.
+func (j *Job) invite(p shard.Plan) *crew.Crew {
 	in := j.Group.Invitation
-	in.Plan = o.Plan
-	return crew.Invite(j.Group.Helpers, &in, j.Group.Clock), nil
+	in.Plan = p
+	return crew.Invite(j.Group.Helpers, &in, j.Group.Clock)
 }
 
 // sendHelpersAway frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
-func (j *Job) sendHelpersAway(o stark.Options) error {
-	helpers, err := j.invite(&o)
-	if err == nil {
-		helpers.Dismiss()
-		j.Group.Seat.vacate()
-	}
-	return err
+func (j *Job) sendHelpersAway(p shard.Plan) {
+	j.invite(p).Dismiss()
+	j.Group.Seat.vacate()
 }
 
 // Accept waits for an invitation to a proof with the group's key and chain.
-func (g *Group) Accept(l *crew.Link, maxWitnessBytes int) (*crew.Invitation, error) {
-	var held []int
-	if g.Seat.Part != nil {
-		held = g.Seat.Part.Holds()
-	}
-	in, err := crew.Accept(l, maxWitnessBytes, held)
+// room is as for crew.Seat.Accept.
+func (g *Group) Accept(l *crew.Link, maxWitnessBytes int, room func(shard.Plan) int) (*crew.Invitation, error) {
+	in, err := g.Seat.Accept(l, maxWitnessBytes, room)
 	if err == nil && (in.Fingerprint != g.Invitation.Fingerprint || in.ChainID != g.Invitation.ChainID) {
 		err = fmt.Errorf("%w: the coordinator asked for key %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
 	return in, err
 }
 
-// Help takes part in the proof that the other end of a stream makes with Prove and the same plan.
+// Help takes part in the proof that the other end of a stream makes with Prove. The coordinator chooses the shards.
 func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
-	if err := j.cut(&o); err != nil {
-		return err
-	}
 	link := &crew.Link{Stream: stream}
-	switch in, err := j.Group.Accept(link, 0); {
-	case err != nil:
+	in, err := j.Group.Accept(link, 0, j.room)
+	if err != nil {
 		return err
-	case in.Plan != o.Plan: // the memory is predicted for our plan
-		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
-	case !Splittable(j.Key.Sys):
-		return crew.Decline(link)
 	}
-	mode := Mode{GPU: j.choose(Mode{GPU: o.Accelerator != nil}).GPU, Split: true}
+	if o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even; in.Plan != o.Plan { // the memory is predicted for our crown
+		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
+	}
+	mode := j.choose(j.seated(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
+	mode = j.seated(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
 	_, tidy, err := j.load(mode, mode.apply(o))
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/verifier"
 )
@@ -21,12 +20,17 @@ type Job struct {
 	// MemoryLimit require. Without a shape, the caller has chosen the mode.
 	Shape       *Shape
 	MemoryLimit int64
+	// SeatSize, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
+	// then holds only as many rows as MemoryLimit allows.
+	SeatSize func(logShards int) SeatSize
 
 	// Witness returns a new copy of the traces for an attempt, which uses them up.
 	Witness func(Mode) (*stark.Witness, error)
 	// Borrowed says that the traces stay the caller's instead, so that Witness can return them again.
 	// It cannot be combined with a Group.
 	Borrowed bool
+	// SeatBorrows says that the traces of a split lie in the caller's memory, which must not be written to or given back.
+	SeatBorrows bool
 	// Admit makes room in the process for an attempt, before its traces exist. A job that needs to see
 	// the traces first has AdmitWitness instead.
 	Admit        func(Mode) (Tidy, error)
@@ -41,17 +45,23 @@ type Tidy = func(stark.Stage)
 // Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to
 // blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin sees unless the policy is Local.
 func (j *Job) Prove(o stark.Options) ([]byte, error) {
-	mode := j.choose(Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil})
-	if j.Group != nil && !mode.Split {
-		if err := j.sendHelpersAway(o); err != nil {
+	want, alone := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}, o
+	if want.Split {
+		if err := j.cut(&o); err != nil {
 			return nil, err
 		}
+		want, alone.Plan.LogShards, alone.Plan.Even = j.seated(want, o.Plan), 0, false
+	}
+	mode := j.choose(want)
+	if want.Split && !mode.Split {
+		j.sendHelpersAway(o.Plan)
+		o = alone
 	}
 	first, err := j.attempt(mode, o, mode.GPU || mode.Split || j.Policy == Tenant)
 	if err != nil || first.spoiled == nil {
 		return first.proof, err
 	}
-	return j.blame(mode, first, o)
+	return j.blame(mode, first, alone)
 }
 
 func (j *Job) choose(want Mode) Mode {
@@ -65,15 +75,30 @@ func (j *Job) choose(want Mode) Mode {
 type outcome struct {
 	proof   []byte // also if the verifier has rejected it
 	spoiled error  // why there is no valid proof, or nil
+	differ  bool   // two participants gave different results for one step, so the witness is not the only cause
 }
 
 // attempt proves once, and verifies the proof if verify is set.
 func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
-	run := j.proveAlone
-	if m.Split {
-		run = j.conduct
+	if o = m.apply(o); !m.Split {
+		proof, st, err := j.proveAlone(m, o)
+		return j.check(proof, st, err, o, verify)
 	}
-	proof, st, err := run(m, m.apply(o))
+	helpers := j.invite(o.Plan) // they load their traces while this process does
+	defer helpers.Dismiss()
+	w, tidy, err := j.load(m, o)
+	if err != nil {
+		return outcome{}, err
+	}
+	helpers.Conduct(&j.Group.Seat.Seat, j.Group.Shares)
+	proof, st, err := j.run(helpers.Prove, w, tidy, o)
+	made, err := j.check(proof, st, err, o, verify)
+	made.differ = made.spoiled != nil && helpers.Compare()
+	return made, err
+}
+
+// check turns what the prove function has returned into an outcome.
+func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Options, verify bool) (outcome, error) {
 	if spoils(err) {
 		return outcome{spoiled: err}, nil
 	}
@@ -82,7 +107,7 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	}
 	if err := verifier.VerifyBytesOn(o.Device.For, j.Key.Sys, st, proof, maxProofBytes[j.Policy]); err != nil {
 		// The error is not wrapped, because callers would report it as the rejection of a user's file.
-		return outcome{proof, fmt.Errorf("%v", err)}, nil
+		return outcome{proof: proof, spoiled: fmt.Errorf("%v", err)}, nil
 	}
 	return outcome{proof: proof}, nil
 }
@@ -99,7 +124,7 @@ func (j *Job) proveAlone(m Mode, o stark.Options) ([]byte, *verifier.Statement, 
 	if err != nil {
 		return nil, nil, err
 	}
-	return j.run(w, tidy, o)
+	return j.run(ProveUnchecked, w, tidy, o)
 }
 
 // load admits an attempt and returns its witness, even if AdmitWitness refuses that witness.
@@ -121,26 +146,11 @@ func (j *Job) load(m Mode, o stark.Options) (w *stark.Witness, tidy Tidy, err er
 	return w, tidy, err
 }
 
-// conduct proves as the coordinator of the group. The helpers load their traces while this process does.
-func (j *Job) conduct(m Mode, o stark.Options) ([]byte, *verifier.Statement, error) {
-	helpers, err := j.invite(&o)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer helpers.Dismiss()
-	w, tidy, err := j.load(m, o)
-	if err != nil {
-		return nil, nil, err
-	}
-	seat := j.Group.Seat
-	helpers.Conduct(&seat.Seat)
-	o.Own, o.Runner = seat.Part, func(*shard.Job, *shard.Participant) shard.Runner { return helpers }
-	o.Accelerator, o.Consume = nil, false // the seat has the GPU and the traces
-	return j.run(w, tidy, o)
-}
+// proveFunc calls the prove function, alone or with a group, and encodes the proof.
+type proveFunc = func(*stark.Key, *stark.Witness, stark.Options) ([]byte, error)
 
 // run calls the prove function, and returns the proof with the statement that it proves.
-func (j *Job) run(w *stark.Witness, tidy Tidy, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
+func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
 	defer func() {
 		if cause := recover(); cause == challenger.ErrUnsolvable {
 			err = challenger.ErrUnsolvable
@@ -157,7 +167,7 @@ func (j *Job) run(w *stark.Witness, tidy Tidy, o stark.Options) (proof []byte, s
 			begin(s)
 		}
 	}
-	proof, err = ProveUnchecked(j.Key, w, o)
+	proof, err = prove(j.Key, w, o)
 	return proof, st, err
 }
 

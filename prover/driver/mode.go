@@ -12,7 +12,11 @@ import (
 )
 
 // Mode is how an attempt is made. No mode changes the bytes of the proof.
-type Mode struct{ Frugal, GPU, Split bool }
+type Mode struct {
+	Frugal, GPU, Split bool
+	// Of a split: the plan has 2^LogShards shards, and this participant holds so many blocks of rows, or all if that is 0.
+	LogShards, Blocks int
+}
 
 // apply returns the options for an attempt in this mode.
 func (m Mode) apply(o stark.Options) stark.Options {
@@ -28,6 +32,8 @@ type Shape struct {
 	Statement  *verifier.Statement
 	Workers    int
 	OtherBytes int64 // the memory that the process needs beside the proof
+	// BorrowsTraces says that a participant of a split reads the traces from memory that OtherBytes includes.
+	BorrowsTraces bool
 }
 
 // Choice is a chosen mode with its footprint.
@@ -49,11 +55,13 @@ func (s Shape) Choose(want Mode, limits ...int64) Choice {
 	}
 	var notices []string
 	if want.GPU {
-		if err := s.checkGPU(room); err != nil {
+		if err := s.checkGPU(want, room); err != nil {
 			want.GPU, notices = false, append(notices, OnCPU(err.Error()))
 		}
 	}
-	want.Split = want.Split && Splittable(s.Sys) && Fits(s.Footprint(want).Peak, room)
+	if want.Split && !Fits(s.Footprint(want).Peak, room) {
+		return s.Choose(Mode{GPU: want.GPU}, room)
+	}
 	f := s.Footprint(want)
 	if want == (Mode{}) && !Fits(f.Peak, room) {
 		if less := s.Footprint(Mode{Frugal: true}); less.Peak < f.Peak {
@@ -67,11 +75,11 @@ func (s Shape) Choose(want Mode, limits ...int64) Choice {
 }
 
 // checkGPU returns the reason why the proof cannot use a GPU, or nil.
-func (s Shape) checkGPU(room int64) error {
+func (s Shape) checkGPU(m Mode, room int64) error {
 	if err := capability.GPU.Check(s.Sys); err != nil {
 		return err
 	}
-	if need := s.Footprint(Mode{GPU: true}).Peak; !Fits(need, room) {
+	if need := s.Footprint(Mode{GPU: true}).Peak; !m.Split && !Fits(need, room) {
 		return fmt.Errorf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available", Mebibytes(need), room>>20)
 	}
 	return nil
@@ -79,17 +87,6 @@ func (s Shape) checkGPU(room int64) error {
 
 // OnCPU is the notice for a proof that the CPU makes although the user has chosen a GPU.
 func OnCPU(reason string) string { return "the proof is made on the CPU, not on the GPU: " + reason }
-
-// Splittable reports whether helpers can share the proofs of a circuit. The messages between participants
-// cannot carry masks, an extension of degree 8, or a quotient with more chunks than the blow-up.
-func Splittable(s *system.System) bool {
-	for i := range s.Circuit.Tables {
-		if s.LogExtension(i) > s.LogCosets() {
-			return false
-		}
-	}
-	return !s.Ext.Wide() && !s.Hides()
-}
 
 // Mebibytes converts bytes to MiB, rounding up.
 func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
@@ -101,21 +98,13 @@ func Fits(need, limit int64) bool { return limit == 0 || Mebibytes(need) <= limi
 // can have long periodic columns, and can itself be large.
 func (s Shape) Footprint(m Mode) stark.Footprint {
 	heights := s.Statement.LogHeights
-	f := BaseFootprint(&stark.Key{Sys: s.Sys}, heights, s.Workers, m)
-	var periods, extended int64 // of the periodic columns
-	for i, columns := range s.Statement.Periodic {
-		longest := 0
-		for _, column := range columns {
-			longest = max(longest, len(column))
-		}
-		period := int64(field.WordBytes * len(columns) * longest)
-		periods, extended = max(periods, period), max(extended, period<<s.Sys.Layout.Tables[i].LogChunks)
+	if m.Split {
+		return s.SeatSize(m.LogShards).Footprint(m.Blocks)
 	}
-	// The proof exists as values and as bytes, and the bytes are copied as they grow.
-	const proofCopies = 4
-	heap := periods + proofCopies*s.Sys.LeastProofBytes(heights)
+	f := BaseFootprint(&stark.Key{Sys: s.Sys}, heights, s.Workers, m)
+	extended, heap := s.extraBytes(false)
 	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
-	if m.GPU && !m.Split {
+	if m.GPU {
 		values := s.takeoverBytes()
 		f.Peak += values
 		for stage := range f.Mapped {
@@ -123,6 +112,35 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 		}
 	}
 	return f
+}
+
+// SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
+func (s Shape) SeatSize(logShards int) SeatSize {
+	z := SeatSizeOf(s.Sys, s.Statement.LogHeights, s.Workers, logShards)
+	extended, heap := s.extraBytes(true)
+	if z.Other += extended + heap + s.OtherBytes; s.BorrowsTraces {
+		z.Traces = 0
+	}
+	return z
+}
+
+// extraBytes is the memory of the periodic columns and of the proof itself, outside the Go heap and inside it.
+func (s Shape) extraBytes(split bool) (extended, heap int64) {
+	var periods int64
+	for i, columns := range s.Statement.Periodic {
+		longest := 0
+		for _, column := range columns {
+			longest = max(longest, len(column))
+		}
+		period := int64(field.WordBytes * len(columns) * longest)
+		periods, extended = max(periods, period), max(extended, period<<s.Sys.Layout.Tables[i].LogChunks)
+		if split { // the shards evaluate constraints on every coset
+			extended = max(extended, period<<s.Sys.LogCosets())
+		}
+	}
+	// The proof exists as values and as bytes, and the bytes are copied as they grow.
+	const proofCopies = 4
+	return extended, periods + proofCopies*s.Sys.LeastProofBytes(s.Statement.LogHeights)
 }
 
 // takeoverBytes is the size of the values from which the commitments are extended. The CPU keeps these
@@ -144,11 +162,14 @@ func (s Shape) takeoverBytes() (n int64) {
 
 // BaseFootprint predicts the memory that the proof of any circuit takes, if its traces lie outside the Go heap.
 func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Footprint {
+	if m.Split {
+		return SeatSizeOf(k.Sys, logHeights, workers, m.LogShards).Footprint(m.Blocks)
+	}
 	f := k.Footprint(logHeights, workers, true, true)
 	if m.Frugal {
 		f = k.FrugalFootprint(logHeights, workers)
 	}
-	if m.Split || m.GPU { // this CPU may have to take over
+	if m.GPU { // this CPU may have to take over
 		var cells int64
 		for i, h := range logHeights {
 			cells += int64(k.Sys.Circuit.Tables[i].Width) << h
@@ -161,5 +182,5 @@ func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Fo
 	return f
 }
 
-// SeatBytes bounds the memory of a participant, given the memory and the trace cells of the same proof made alone.
+// SeatBytes bounds the memory of a participant that holds all shards and the traces, given the memory and the trace cells of the same proof made alone.
 func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

@@ -34,6 +34,7 @@ func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, 
 		release = seat.Release
 	}
 	g = seat.group(fingerprint, chainID, o.Clock)
+	g.Shares = o.Shares
 	for _, h := range o.Helpers {
 		g.Helpers = append(g.Helpers, &h.link)
 	}
@@ -46,7 +47,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 	defer stream.Close()
 	link, g := &crew.Link{Stream: stream}, new(Seat).group(k.VK.Fingerprint(), chainID, nil)
 	for {
-		in, err := g.Accept(link, circuit.MaxWitnessBytes)
+		in, err := g.Accept(link, circuit.MaxWitnessBytes, nil)
 		if err == io.EOF {
 			return nil
 		} else if err != nil {

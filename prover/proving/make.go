@@ -47,6 +47,9 @@ type Options struct {
 	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
 	// helper's false result that spoils it is an ErrFault. Not with Frugal.
 	Helpers []*Helper
+	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
+	// the numbers are equal.
+	Shares []int
 	// HelpersHaveWitness says that they run Seat.Help, not Help.
 	HelpersHaveWitness bool
 	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
@@ -145,7 +148,10 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 // job describes the proof to the driver. The heights, and so the memory, are known only from the traces.
 func (p *Prepared) job(k *Keys, g *driver.Group, o *Options) *driver.Job {
 	return &driver.Job{
-		Key: k.PK, Policy: driver.BuiltIn, Group: g,
+		Key: k.PK, Policy: driver.BuiltIn, Group: g, MemoryLimit: o.MemoryLimit,
+		SeatSize: func(logShards int) driver.SeatSize {
+			return seatSize(k.PK.Sys, p.Variant.Heights, o.Device.Workers(), logShards)
+		},
 		Witness: func(m driver.Mode) (*stark.Witness, error) {
 			return p.expand(k, o.Device, m.GPU && !m.Split && shard.FillsPermutations(o.Accelerator, k.PK.Sys.Ext.Base))
 		},
@@ -159,11 +165,8 @@ func (p *Prepared) job(k *Keys, g *driver.Group, o *Options) *driver.Job {
 // describe checks the statement and the security of the expanded witness, and records both in made.
 func (p *Prepared) describe(made *Made, k *Keys, w *stark.Witness, want [][]field.Elem, o *Options) (err error) {
 	if want != nil && !slices.EqualFunc(w.Publics, want, slices.Equal) {
-		for table, d := range w.Deferred {
-			d.Complete(w.Traces[table], o.Device.For)
-		}
-		if err := k.PK.Sys.Circuit.Check(w.Traces, w.Publics); err != nil {
-			return &InvalidWitness{Broken: true, Err: err}
+		if err := p.diagnose(k.PK.Sys.Circuit); err != nil {
+			return err
 		}
 		return &InvalidWitness{Err: fmt.Errorf("witness: its public values differ from those in the spec")}
 	}

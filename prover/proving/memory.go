@@ -35,8 +35,8 @@ func footprint(pk *stark.Key, heights []int, workers int, m driver.Mode) stark.F
 	return f
 }
 
-// SeatBytes bounds the memory of a participant of a proof that takes so much alone. Any of them may be
-// left with all shards; beside these it keeps what they are made of, and what is on its way.
+// SeatBytes bounds the memory of a participant that holds all shards of a proof that takes so much alone.
+// With Options.MemoryLimit, a participant can do with less.
 func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone, cells) }
 
 func (o *Options) admit(f stark.Footprint) (begin func(stark.Stage), err error) {
@@ -44,6 +44,24 @@ func (o *Options) admit(f stark.Footprint) (begin func(stark.Stage), err error) 
 		return admitRoomy(f, o.MemoryLimit)
 	}
 	return Admit(f, o.MemoryLimit)
+}
+
+// seatSize predicts the memory of a participant in any proof of a variant with these possible heights.
+func seatSize(s *system.System, heights [][]int, workers, logShards int) driver.SeatSize {
+	z := driver.SeatSizeOf(s, tallest(heights), workers, logShards)
+	z.Other += witnessBytes
+	return z
+}
+
+// tallest returns each table's greatest log height among those that a variant may have.
+func tallest(heights [][]int) []int {
+	most := slices.Clone(heights[0])
+	for _, h := range heights[1:] {
+		for i := range most {
+			most[i] = max(most[i], h[i])
+		}
+	}
+	return most
 }
 
 // PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
@@ -83,6 +101,7 @@ func (o *Options) fitsAny(pk *stark.Key, heights [][]int, m driver.Mode) error {
 		return nil
 	}
 	var err error
+	m.LogShards, m.Blocks = min(pk.Sys.FRI.LogBlowup, driver.MaxLogShards), 1 // the least that a split needs
 	for _, h := range heights {
 		if err = CheckMemory(footprint(pk, h, o.Device.Workers(), m).Peak, o.MemoryLimit); err == nil {
 			return nil

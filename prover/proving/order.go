@@ -22,18 +22,22 @@ type Order struct {
 	Spec      *spec.Spec
 	Statement *verifier.Statement
 	Traces    definition.TraceFile
-	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides
+	// TracesInMemory, if set, holds the same file. A participant of a split then needs no copy of the traces,
+	// but the file must stay as it is until the seat is released.
+	TracesInMemory []byte
+	Seed           *[mask.SeedBytes]byte // of the masks, if the circuit hides
 	// OtherBytes is the memory that the process needs for the job beside CustomFootprint.
 	OtherBytes int64
 }
 
-// Splittable reports whether helpers can share the proofs of a user's circuit. The messages between
-// participants cannot carry masks, an extension of degree 8, or a quotient with more chunks than the blow-up.
-func Splittable(s *system.System) bool { return driver.Splittable(s) }
+// Splittable reports whether helpers can share the proofs of a user's circuit.
+//
+// Deprecated: they can share the proofs of every circuit.
+func Splittable(*system.System) bool { return true }
 
 // Make returns the proof, which it has verified as a voter will. It uses the accelerator of the options
 // if a GPU supports the circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only
-// that fits the memory limit. It dismisses the helpers if the proof cannot be split. If the job itself
+// that fits the memory limit. It dismisses the helpers if its part of a split does not fit. If the job itself
 // rules a valid proof out, the error is an *InvalidWitness that contains no cell's value, and the
 // accelerator is not blamed.
 func (r *Order) Make(o Options) ([]byte, error) {
@@ -50,7 +54,7 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	job := r.job(group, &o)
 	job.Diagnose = func() error {
 		restoreHeap()
-		traces, err := r.read(&o)
+		traces, err := r.read(&o, false)
 		if err != nil {
 			return err
 		}
@@ -74,11 +78,17 @@ func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
 // job describes the order to the driver.
 func (r *Order) job(g *driver.Group, o *Options) *driver.Job {
 	shape := &driver.Shape{Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), OtherBytes: r.OtherBytes}
+	shape.BorrowsTraces = g != nil && g.Expanded == nil && driver.CanBorrow(r.TracesInMemory)
 	return &driver.Job{
-		Key: r.Key.Key, Policy: driver.Tenant, Group: g, Shape: shape, MemoryLimit: o.MemoryLimit,
+		SeatBorrows: shape.BorrowsTraces,
+		Key:         r.Key.Key, Policy: driver.Tenant, Group: g, Shape: shape, MemoryLimit: o.MemoryLimit, SeatSize: shape.SeatSize,
 		Admit: func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape.Footprint(m), o) },
-		Witness: func(driver.Mode) (*stark.Witness, error) {
-			traces, err := r.read(o)
+		Witness: func(m driver.Mode) (*stark.Witness, error) {
+			read := func() ([]matrix.Matrix, error) { return r.read(o, !m.Split && !m.Frugal) }
+			if m.Split && shape.BorrowsTraces {
+				read = func() ([]matrix.Matrix, error) { return r.borrow(o) }
+			}
+			traces, err := read()
 			if err != nil {
 				return nil, err
 			}
@@ -102,11 +112,21 @@ func (r *Order) admit(m driver.Mode, f stark.Footprint, o *Options) (driver.Tidy
 	return o.admit(f)
 }
 
-// read returns a new copy of the traces.
-func (r *Order) read(o *Options) ([]matrix.Matrix, error) {
-	traces, err := r.Traces.Read(r.Key.Sys, r.Statement.LogHeights, o.Device.For)
+// read returns a new copy of the traces, with or without room for their whole extension.
+func (r *Order) read(o *Options, room bool) ([]matrix.Matrix, error) {
+	file := r.Traces
+	file.NoRoom = !room
+	traces, err := file.Read(r.Key.Sys, r.Statement.LogHeights, o.Device.For)
 	if err != nil {
 		return nil, &InvalidWitness{Err: err}
 	}
 	return traces, nil
+}
+
+// borrow returns the traces where they lie.
+func (r *Order) borrow(o *Options) ([]matrix.Matrix, error) {
+	if traces, valid := driver.Borrow(r.TracesInMemory, r.Key.Sys, r.Statement.LogHeights, o.Device.For); valid {
+		return traces, nil
+	}
+	return r.read(o, false) // for its error
 }

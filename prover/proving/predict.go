@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
@@ -54,6 +55,17 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (Cost, error) {
 		c.PeakBytes = max(c.PeakBytes, PeakBytes(sh.sys, heights, workers))
 	}
 	return c, nil
+}
+
+// Split models the split of a proof of the spec.
+func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) {
+	sh, err := p.shape(shapeName{s.Family, s.Variant, s.Profile, s.Hash})
+	if err != nil {
+		return driver.Split{}, err
+	}
+	return driver.SplitOf(sh.sys, tallest(sh.heights), func(workers, logShards int) driver.SeatSize {
+		return seatSize(sh.sys, sh.heights, workers, logShards)
+	}), nil
 }
 
 func (p *Predictor) shape(n shapeName) (*shape, error) {

@@ -85,6 +85,14 @@ func plannedBytes(s *system.System, in *outline) (normal, least int64) {
 	return normal, least
 }
 
+// splitOf models the split of a job. A device maps attached traces, which are therefore aligned; a stored witness may have to be copied.
+func splitOf(s *system.System, in *outline, attached bool) driver.Split {
+	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.SeatSize {
+		shape := driver.Shape{Sys: s, Statement: in.statement, Workers: workers, OtherBytes: otherBytes(s, in, workers), BorrowsTraces: attached}
+		return shape.SeatSize(logShards)
+	})
+}
+
 // proverBytes is peakBytes without otherBytes.
 func proverBytes(s *system.System, in *outline, workers int) (normal, least int64) {
 	f := proving.CustomFootprint(s, in.statement, workers, false)

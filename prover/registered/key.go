@@ -109,11 +109,16 @@ func (k *Key) MakeChecked(sp *spec.Spec, witness []byte, o proving.Options) (*pr
 	}}, nil
 }
 
-// Help is proving.Seat.Help for a registered circuit.
+// Help is proving.Seat.Help for a registered circuit. The witness must stay as it is until the seat is released.
 func (k *Key) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
 	if err := checkDigest(sp, witness); err != nil {
 		return err
 	}
+	return k.HelpChecked(seat, stream, sp, witness, o)
+}
+
+// HelpChecked is Help for a witness that is known to have the digest in the spec.
+func (k *Key) HelpChecked(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
 	order, _, err := k.order(sp, witness, o.Device.Workers())
 	if err != nil {
 		return err
@@ -142,5 +147,5 @@ func (k *Key) order(sp *spec.Spec, witness []byte, workers int) (*proving.Order,
 	if blake3.Sum256(in.statementFile) != sp.Statement || !slices.Equal(in.statement.LogHeights, sp.LogHeights) {
 		return nil, nil, &proving.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
 	}
-	return &proving.Order{Key: k.custom, Spec: sp, Statement: in.statement, Traces: in.traces, Seed: in.seed, OtherBytes: otherBytes(s, &in.outline, workers)}, in, nil
+	return &proving.Order{Key: k.custom, Spec: sp, Statement: in.statement, Traces: in.traces, TracesInMemory: in.file, Seed: in.seed, OtherBytes: otherBytes(s, &in.outline, workers)}, in, nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
@@ -42,9 +41,6 @@ func TestProofsEqualPlonky3s(t *testing.T) {
 			if err != nil || !bytes.Equal(made.File.Proof, want) {
 				t.Fatalf("the split proof differs from Plonky3's (%v)", err)
 			}
-			if !driver.Splittable(task.sys) && len(helped) > 0 {
-				t.Errorf("the helper did %d steps of a proof that cannot be split", len(helped))
-			}
 			shared += min(len(helped), 1)
 		})
 	}
@@ -54,20 +50,17 @@ func TestProofsEqualPlonky3s(t *testing.T) {
 }
 
 func TestSplitGivesTheSameBytes(t *testing.T) {
-	cases := map[string]struct {
-		change func(*scene)
-		shared bool
-	}{
-		"degree 8":                      {func(sc *scene) { sc.degree = 8 }, false},
-		"more chunks than the blow-up":  {func(sc *scene) { sc.tables[0].LogChunks = 2 }, false},
-		"hiding":                        {(*scene).hide, false},
-		"fewer chunks than the blow-up": {func(sc *scene) { sc.fri.LogBlowup = 2 }, true},
+	cases := map[string]func(*scene){
+		"degree 8":                      func(sc *scene) { sc.degree = 8 },
+		"more chunks than the blow-up":  func(sc *scene) { sc.tables[0].LogChunks = 2 },
+		"hiding":                        (*scene).hide,
+		"fewer chunks than the blow-up": func(sc *scene) { sc.fri.LogBlowup = 2 },
 	}
-	for name, c := range cases {
+	for name, change := range cases {
 		t.Run(name, func(t *testing.T) {
 			sc := newScene(6)
-			c.change(sc)
-			checkSplit(t, sc.blobs().accept(t), c.shared)
+			change(sc)
+			checkSplit(t, sc.blobs().accept(t))
 		})
 	}
 	// The schemes of the golden cases, on a table that is tall enough for every step to be shared.
@@ -79,12 +72,12 @@ func TestSplitGivesTheSameBytes(t *testing.T) {
 			kind := sc.protocol.Kind
 			sc.degree, sc.hash, sc.protocol, sc.statement.Start = from.sys.Ext.D, from.sys.Hash, from.sys.Protocol(), from.job.Statement.Start
 			sc.protocol.Kind = kind
-			checkSplit(t, sc.blobs().accept(t), true)
+			checkSplit(t, sc.blobs().accept(t))
 		})
 	}
 }
 
-func checkSplit(t *testing.T, task *task, shared bool) {
+func checkSplit(t *testing.T, task *task) {
 	t.Helper()
 	want, err := task.whole()
 	if err != nil {
@@ -94,8 +87,8 @@ func checkSplit(t *testing.T, task *task, shared bool) {
 	if err != nil || !bytes.Equal(got.File.Encode(), want.File.Encode()) {
 		t.Fatalf("the split proof differs from the whole one (%v)", err)
 	}
-	if driver.Splittable(task.sys) != shared || shared != (len(helped) > 0) {
-		t.Errorf("Splittable is %t and the helper did %d steps, want a split: %t", driver.Splittable(task.sys), len(helped), shared)
+	if len(helped) == 0 {
+		t.Error("the helper did no step")
 	}
 }
 

@@ -34,6 +34,8 @@ type Job struct {
 	// FrugalBytes is the least memory in which a device makes the proof, which takes longer then. It
 	// does not exceed Cost.PeakBytes.
 	FrugalBytes int64
+	// Split says how the work and the memory divide among devices.
+	Split driver.Split
 	// WitnessBytes is the exact size of the witness.
 	WitnessBytes int64
 	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.
@@ -98,6 +100,7 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
 		Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
+		Split:         splitOf(s, in, sp.Attached),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
 }
@@ -127,6 +130,7 @@ type outline struct {
 type inputs struct {
 	outline
 	traces definition.TraceFile
+	file   []byte                // the traces file
 	seed   *[mask.SeedBytes]byte // nil unless the circuit hides
 }
 
@@ -140,7 +144,7 @@ func readWitness(s *system.System, witness []byte) (*inputs, error) {
 		return nil, blame(err)
 	}
 	tracesFile := rest[:max(0, len(rest)-seedBytes(s))]
-	in := &inputs{outline: outline{statementFile, st, int64(len(witness))}, traces: definition.TraceFile{Data: bytes.NewReader(tracesFile), Size: int64(len(tracesFile))}}
+	in := &inputs{outline: outline{statementFile, st, int64(len(witness))}, file: tracesFile, traces: definition.TraceFile{Data: bytes.NewReader(tracesFile), Size: int64(len(tracesFile))}}
 	if err := in.traces.CheckHeader(s, st.LogHeights); err != nil {
 		return nil, blame(err)
 	}

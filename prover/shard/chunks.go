@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
@@ -30,7 +31,8 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 
 // chunksOf makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
 // results lack they are empty. They may lie in the results' Values.
-func chunksOf[T field.Element](j *Job, results []ResultOf[T]) (chunks []matrix.Matrix) {
+func chunksOf[T field.Element](j *Job, each tree.For, results []ResultOf[T]) (chunks []matrix.Matrix) {
+	results = inChunkOrder(j, each, results)
 	for _, m := range j.Round(system.Quotient).Mats {
 		chunks = append(chunks, CodewordRowsOf(field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
 	}
@@ -40,7 +42,7 @@ func chunksOf[T field.Element](j *Job, results []ResultOf[T]) (chunks []matrix.M
 func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
 	if !p.part.Alone {
-		p.chunks = chunksOf(j, results)
+		p.chunks = chunksOf(j, p.dev.For, results)
 		return slices.Clone(p.chunks)
 	}
 	mats := j.Round(system.Quotient).Mats
@@ -60,7 +62,7 @@ func (p *participant[T]) restoreChunks() {
 	for shard := range results {
 		results[shard] = p.evaluate(shard)
 	}
-	for i, chunk := range chunksOf(p.job, results) {
+	for i, chunk := range chunksOf(p.job, p.dev.For, results) {
 		if len(p.chunks[i].Values) == 0 {
 			p.chunks[i] = chunk
 		}

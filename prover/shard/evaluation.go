@@ -46,7 +46,7 @@ func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.El
 		count += columns + 3
 	}
 	powers := x.Powers(alpha, count)
-	out := make([][]field.Elem, 1<<l.LogChunks)
+	out := make([][]field.Elem, 1<<j.logEvaluated(table))
 	for c := range out {
 		inv := domain.vanishingInv(c)
 		for k := range count {

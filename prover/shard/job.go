@@ -76,9 +76,10 @@ func (j *Job) Trees(id TreeID) fri.Trees {
 }
 
 // EvaluatedByShards reports whether the shards evaluate a table's quotient. The conductor evaluates
-// those of the tables that are not cut, and those whose domain is larger than the committed one.
+// those of the tables that are not cut. Unless the plan is even, it also evaluates those whose domain is
+// larger than the committed domain.
 func (j *Job) EvaluatedByShards(table int) bool {
-	return j.Sharded(&j.Round(system.Main).Mats[table]) && j.Sys.LogExtension(table) == j.Sys.LogCosets()
+	return j.Sharded(&j.Round(system.Main).Mats[table]) && (j.Plan.Even || j.Sys.LogExtension(table) == j.Sys.LogCosets())
 }
 
 // LogQuotient is the log of the number of points on which a table's quotient is evaluated.
@@ -163,4 +164,10 @@ func (j *Job) LogMax() int {
 		m = max(m, h)
 	}
 	return m + j.Sys.LogCosets()
+}
+
+// point is the point of a row among 2^log committed rows.
+func (j *Job) point(log, row int) field.Elem {
+	f := j.Sys.Ext.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(row, log))))
 }

@@ -66,7 +66,7 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 }
 
 // permutation makes one table's running sum and fractions: rows of the trace domain in
-// natural order, in a buffer with room for their extension.
+// natural order, in a buffer with room for their extension if the participant is alone.
 func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 	if p.away != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
 		terminal, err := p.away.Terminal(&p.ch, i)
@@ -76,7 +76,11 @@ func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 	s := p.job.Sys
 	x, l := p.x, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D
-	columns := matrix.GetWithin(1<<log, 1<<(log+s.LogRoom()), l.Width()*d)
+	room := 1 << log
+	if p.part.Alone {
+		room <<= s.LogRoom()
+	}
+	columns := matrix.GetWithin(1<<log, room, l.Width()*d)
 	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.PeriodicMatrix(i)
 	var failed atomic.Bool

@@ -66,17 +66,25 @@ func (k masker) trace(dst, trace matrix.Matrix, kind system.RoundKind, mat int) 
 // then becomes q + Z·t for a random t of degree below N. The t of the last chunk is the negated sum
 // of the others. The masks then cancel in the quotient, because all chunks have the same Lagrange
 // constant. dst[c] receives the values on the coset of 2N points through s, in bit-reversed order.
+// If the chunks are coefficients, so is dst.
 func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 	f, mats := k.Sys.Ext.Base, k.Round(system.Quotient).Mats[first:]
 	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
-	last := matrix.GetZero(n, width)
+	coefficients, last := k.samplesQuotient(mats[0].Table), matrix.GetZero(n, width)
 	defer last.Put()
 	for c, chunk := range chunks {
 		low, high, shift := dst[c].Rows(0, n), dst[c].Rows(n, 2*n), k.chunkShift(&mats[c])
 		columns := k.random(n, width-chunk.Width, stream(mask.Columns, system.Quotient, first+c))
+		if coefficients && columns.Width > 0 {
+			ntt.Interpolate(f, k.dev.For, columns.Values, columns.Values, columns.Width, log, ntt.Natural, shift)
+		}
 		for r := range n {
+			from := r
+			if !coefficients {
+				from = field.ReverseBits(r, log)
+			}
 			copy(low.Row(r), chunk.Row(r))
-			copy(low.Row(r)[chunk.Width:], columns.Row(field.ReverseBits(r, log)))
+			copy(low.Row(r)[chunk.Width:], columns.Row(from))
 		}
 		columns.Put()
 		t := last
@@ -84,19 +92,23 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 			t = k.random(n, width, stream(mask.Quotient, system.Quotient, first+c))
 			f.SubVec(last.Values, last.Values, t.Values)
 		}
-		// The second half of the points is s·w·H with w^N = -1, where Z is -2.
-		ntt.Interpolate(f, k.dev.For, high.Values, low.Values, width, log, ntt.Reversed, shift)
-		f.SubVec(high.Values, high.Values, t.Values)
-		f.SubVec(high.Values, high.Values, t.Values)
-		ntt.Evaluate(f, k.dev.For, high.Values, high.Values, width, log, f.Mul(shift, f.Root(log+1)), log)
+		if coefficients {
+			f.SubVec(low.Values, low.Values, t.Values)
+			f.ScaleVec(high.Values, t.Values, f.Inv(f.Exp2(shift, log)))
+		} else { // The second half of the points is s·w·H with w^N = -1, where Z is -2.
+			ntt.Interpolate(f, k.dev.For, high.Values, low.Values, width, log, ntt.Reversed, shift)
+			f.SubVec(high.Values, high.Values, t.Values)
+			f.SubVec(high.Values, high.Values, t.Values)
+			ntt.Evaluate(f, k.dev.For, high.Values, high.Values, width, log, f.Mul(shift, f.Root(log+1)), log)
+		}
 		if c < len(chunks)-1 {
 			t.Put()
 		}
 	}
 }
 
-// masked returns the masked matrices of a commitment, and makes them at the first call. For a
-// participant that is alone they have room for their extension, and they replace their source.
+// masked returns the masked matrices of a commitment, and makes them at the first call. They replace
+// their source, and for a participant that is alone they have room for their extension.
 // The matrices that an accelerator makes stay empty, because the participant may not have their source.
 func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
@@ -129,7 +141,7 @@ func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 			k.quotient(out[i:end], source[i:end], i)
 		}
 	}
-	if p.part.Alone && last {
+	if p.away == nil && last {
 		putAll(source)
 		clear(source)
 	}

@@ -4,6 +4,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
@@ -83,7 +84,7 @@ func (j *Job) Opens(s *Step, m *system.Mat, shard int) (from, to int) {
 
 // Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
 // in the results' Values, and are empty for a table that the results lack.
-func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, results) }
+func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, tree.Sequential, results) }
 
 // Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
 func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {

@@ -16,18 +16,27 @@ func (p *participant[T]) open(s *StepOf[T], shard int) ResultOf[T] {
 		for i := range r.Mats {
 			m := &r.Mats[i]
 			if from, to := j.opens(s.Spread, m, shard); from < to && s.Seen.has(r.Kind) {
-				rows := p.shardRows(r.Kind, i, shard)
+				rows, sum := p.shardRows(r.Kind, i, shard), OpenSumOf[T]{Round: r.Kind, Mat: i}
 				first := shard * rows.Height()
-				out.Sums = append(out.Sums, OpenSumOf[T]{Round: r.Kind, Mat: i, Points: o.sums(m, rows.Rows(from-first, to-first), from)})
+				if rows = rows.Rows(from-first, to-first); j.sampled(m.LogHeight, j.LDELog(m)) {
+					sum.Points = o.openSample(m, rows, shard)
+				} else {
+					sum.Points = o.sums(m, rows, from, m.LogHeight)
+				}
+				out.Sums = append(out.Sums, sum)
 			}
 		}
 	}
 	return out
 }
 
-// opens returns the committed rows of a matrix whose sums a shard gives in an Open step: those that it has of
+// opens returns the committed rows of a matrix whose sums a shard gives in an Open step: its sample, or those that it has of
 // one coset. Matrices of one height share their weights, so they share the coset.
 func (j *Job) opens(spread bool, m *system.Mat, shard int) (from, to int) {
+	if j.Sharded(m) && j.sampled(m.LogHeight, j.LDELog(m)) {
+		rows := j.sample(m.LogHeight, j.LDELog(m), shard)
+		return rows.from, rows.to
+	}
 	coset := 0
 	if spread {
 		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
@@ -49,8 +58,8 @@ type OpenerOf[T field.Element] struct {
 }
 
 type weightsKey struct {
-	log, from, n int
-	next         bool
+	logHeight, log, from, n int
+	next                    bool
 }
 
 // NewOpenerOf prepares to open at zeta.
@@ -65,18 +74,18 @@ func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 	if n <= 0 {
 		return nil
 	}
-	return o.sums(m, rows.Rows(0, n), from)
+	return o.sums(m, rows.Rows(0, n), from, m.LogHeight)
 }
 
-// sums is Sums for rows that lie within any one coset.
-func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
+// sums is Sums for rows that lie within any one coset of 2^log points, and for the polynomials through that coset.
+func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][]T {
 	x, n := field.Over[T](o.j.Sys.Ext), rows.Height()
 	var weights [][]T
 	for k, z := range points(o.j, m, o.zeta) {
-		key := weightsKey{m.LogHeight, from, n, k == 1}
+		key := weightsKey{m.LogHeight, log, from, n, k == 1}
 		w, ok := o.weights[key]
 		if !ok {
-			w = o.rowWeights(m.LogHeight, from, n, z)
+			w = o.rowWeights(o.j.LDELog(m), log, from, n, z)
 			o.weights[key] = w
 		}
 		weights = append(weights, w)
@@ -121,10 +130,9 @@ const openRows = 256
 // rowWeights returns the weights of committed rows [from, from+n) for the value at z. z is
 // never in the domain: ζ lies outside every trace domain and the cosets of the base field
 // alike, but for a chance of 2^-100, which the verifier would refuse.
-func (o *OpenerOf[T]) rowWeights(log, from, n int, z T) []T {
+func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
-	b := o.j.Sys.FRI.LogBlowup
-	shift := f.Mul(f.Generator(), f.Exp(f.Root(log+b), uint64(field.ReverseBits(from>>log, b))))
+	shift := o.j.point(logRows, from>>log<<log)
 	from %= 1 << log
 	w := make([]T, n)
 	o.each((n+reduceRows-1)/reduceRows, func(a, b int) {

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -38,7 +39,10 @@ type participant[T field.Element] struct {
 	words        map[wordKey][]T // as committed to
 	direct       map[int]int     // by log height, the shard whose reduced openings the others' are extended from
 
-	held    int                // the shard of the traces that a frugal participant holds
+	slots  map[int]int     // by block
+	blocks map[rowsKey]int // which block each slot of each matrix holds now
+
+	held    int                // the shard whose rows a frugal participant, or the shared slot, has held last
 	arities []int              // of the job, unless tasks say otherwise
 	told    map[int]*SeenOf[T] // by shard, what tasks have said
 	named   map[TreeID]TreeID  // what tasks have called the trees of folding
@@ -57,6 +61,9 @@ type Part struct {
 	// Frugal has one that is alone hold a single shard of the traces' extension, and turn that into
 	// the next. It counts only where there are as many shards as the blow-up.
 	Frugal bool
+	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
+	// coset of the traces' height if that is larger. The participant computes the rows of further shards again in every step.
+	Blocks int
 	// Accelerator, if set, does the steps. Such a participant is not Alone.
 	Accelerator Accelerator
 }
@@ -67,6 +74,9 @@ type treeKey struct {
 }
 
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
+	if j.Plan.Even {
+		part.Accelerator, part.Alone = nil, false
+	}
 	if j.Sys.Hides() || !FillsPermutations(part.Accelerator, j.Sys.Ext.Base) {
 		j.complete(traces, dev)
 	}
@@ -81,6 +91,8 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		topsAway:     map[treeKey][]merkle.Digest{},
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
 		rows:         map[rowsKey]matrix.Matrix{},
+		slots:        map[int]int{},
+		blocks:       map[rowsKey]int{},
 		trees:        map[treeKey]*tree.Tree{},
 		reduced:      map[wordKey][]T{},
 		words:        map[wordKey][]T{},
@@ -127,6 +139,8 @@ func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 	if p.part.Alone {
 		p.extendAll(system.Main) // by now committed to, but for a step out of order
 		p.dropTraces()
+	} else if p.part.Consume && p.away == nil {
+		p.dropExtendedTraces()
 	}
 	return nil
 }
@@ -145,13 +159,12 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	if p.keptAway && p.away == nil && p.chunks != nil {
 		p.restoreChunks()
 	}
-	if s.Kind == Commit && !p.part.Alone && p.away == nil {
-		p.extendShards(s.Tree.Round, shards) // together, they share an interpolation
+	order := p.heldFirst(shards)
+	if s.Kind == Commit && !p.part.Alone && p.away == nil && len(shards) > 0 {
+		p.extendShards(s.Tree.Round, slices.Concat(shards[order[0]:], shards[:order[0]])) // together, they share an interpolation
 	}
 	out := make([]ResultOf[T], len(shards))
-	first := max(0, slices.Index(shards, p.held))
-	for k := range shards {
-		i := (first + k) % len(shards)
+	for _, i := range order {
 		var err error
 		if out[i], err = p.do(s, shards[i]); p.sendsAway(s.Kind) && p.fallBack(err) {
 			return p.Do(s, shards...)
@@ -197,8 +210,8 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	case Query:
 		r, err = p.query(s, shard), p.confirmTop(s, shard)
 	case Grind:
-		from, to := j.Nonces(s.Batch, shard)
-		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, j.Sys.FRI.QueryPoWBits, from, to, p.dev.Workers())
+		from, to := j.NoncesOf(s.Bits, s.Batch, shard)
+		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, cmp.Or(s.Bits, j.Sys.FRI.QueryPoWBits), from, to, p.dev.Workers())
 	default:
 		err = fmt.Errorf("shard: unknown task %d", s.Kind)
 	}

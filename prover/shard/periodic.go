@@ -38,7 +38,7 @@ func (p *participant[T]) extendPeriodic(table int) periodicRows {
 		return periodicRows{}
 	}
 	rows := periodicRows{
-		Matrix: matrix.Get(period.Height()<<j.Sys.Layout.Tables[table].LogChunks, period.Width),
+		Matrix: matrix.Get(period.Height()<<j.logEvaluated(table), period.Width),
 		shift:  j.LogHeights[table] - ntt.Log(period.Height()),
 	}
 	p.dev.Extend(f, []device.Extension{{

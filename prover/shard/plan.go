@@ -10,6 +10,9 @@ type Plan struct {
 	LogShards int // 2^LogShards shards
 	LogCrown  int // the conductor owns all levels of at most 2^LogCrown nodes
 	LogGather int // codewords of at most 2^LogGather values are folded by the conductor
+	// Even gives every shard an equal part of each quotient, each opening and each long proof of work. The
+	// shards' results then differ from those of the same plan without it. No participant is alone or uses an accelerator.
+	Even bool
 }
 
 // DefaultPlan is one shard, with a crown and a gathering point that keep small work whole.

@@ -7,22 +7,27 @@ import (
 	"rpp-node/prover/system"
 )
 
-// evaluate computes the quotient values of the shard: for each table that is cut, those
-// of its rows that lie in the quotient domain, the first Q·N committed rows.
+// evaluate computes the shard's values of the quotient of each table that is cut.
 func (p *participant[T]) evaluate(shard int) ResultOf[T] {
 	j := p.job
 	out := ResultOf[T]{Values: map[int][]T{}}
 	for i := range j.Sys.Circuit.Tables {
-		m := &j.Round(system.Main).Mats[i]
-		if from, to := j.Among(m, j.LogQuotient(i), shard); from < to && j.EvaluatedByShards(i) {
-			out.Values[i] = p.Quotient(i, from, to)
+		for k, rows := range j.evaluates(i, shard) {
+			if values := p.Quotient(i, rows.from, rows.to); k == 0 {
+				out.Values[i] = values
+			} else {
+				out.Values[i] = append(out.Values[i], values...)
+			}
+		}
+		if j.samplesQuotient(i) {
+			p.interpolateSample(i, shard, out.Values[i])
 		}
 	}
 	return out
 }
 
 func (p *participant[T]) Quotient(table, from, to int) []T {
-	q := p.newQuotient(table)
+	q := p.newQuotient(table, span{from, to})
 	defer q.close()
 	q.prefetch(from, to)
 	out := make([]T, to-from)
@@ -53,7 +58,7 @@ type quotientJob[T field.Element] struct {
 	periodic periodicRows
 }
 
-func (p *participant[T]) newQuotient(table int) *quotientJob[T] {
+func (p *participant[T]) newQuotient(table int, rows span) *quotientJob[T] {
 	var terminal *T
 	if p.terminals != nil {
 		terminal = p.terminals[table]
@@ -61,7 +66,7 @@ func (p *participant[T]) newQuotient(table int) *quotientJob[T] {
 	e := constraints(p.job, table, &p.ch, terminal)
 	return &quotientJob[T]{
 		p: p, domain: p.job.quotientDomain(table), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
-		main: p.newSource(system.Main, table), perm: p.newSource(system.Permutation, table), prep: p.newSource(system.Preprocessed, table),
+		main: p.newSource(system.Main, table, rows), perm: p.newSource(system.Permutation, table, rows), prep: p.newSource(system.Preprocessed, table, rows),
 		periodic: p.extendPeriodic(table),
 	}
 }

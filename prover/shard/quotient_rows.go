@@ -1,10 +1,11 @@
 package shard
 
 import (
+	"math/bits"
+
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
 
@@ -16,13 +17,14 @@ type source[T field.Element] struct {
 	cut   bool
 	shift int // log of a shard's rows
 	parts map[int]matrix.Matrix
-	// wider holds the rows of the whole quotient domain, where that exceeds the committed one.
+	// wider holds rows of the quotient domain from the row first on, if some of them are not committed rows.
 	wider matrix.Matrix
+	first int
 }
 
 // newSource returns the rows of a table in a commitment, or nil if it has none there.
 // Shards are fetched by prefetch, before workers start.
-func (p *participant[T]) newSource(k system.RoundKind, table int) *source[T] {
+func (p *participant[T]) newSource(k system.RoundKind, table int, rows span) *source[T] {
 	r := p.job.Round(k)
 	if r == nil {
 		return nil
@@ -33,8 +35,8 @@ func (p *participant[T]) newSource(k system.RoundKind, table int) *source[T] {
 				p: p, kind: k, mat: i, cut: p.job.Sharded(m),
 				shift: p.job.LDELog(m) - p.job.Plan.LogShards, parts: map[int]matrix.Matrix{},
 			}
-			if log := p.job.Sys.LogExtension(table); log > p.job.Sys.LogCosets() {
-				s.widen(m, log)
+			if rows.to > 1<<p.job.LDELog(m) {
+				s.widen(m, rows)
 			}
 			return s
 		}
@@ -42,13 +44,14 @@ func (p *participant[T]) newSource(k system.RoundKind, table int) *source[T] {
 	return nil
 }
 
-// widen extends the first coset of the committed rows to 2^log cosets of the trace domain.
-func (s *source[T]) widen(m *system.Mat, log int) {
-	f := s.p.job.Sys.Ext.Base
-	s.wider = matrix.Get(1<<(s.p.job.LogHeights[m.Table]+log), m.Width)
-	s.p.dev.Extend(f, []device.Extension{{
-		Rows: s.wider, Values: s.p.firstCoset(s.kind, s.mat), Order: ntt.Reversed, From: f.Generator(), Shift: f.Generator(),
-	}})
+// widen extends the matrix to the smallest coset that holds the given rows of the quotient domain.
+func (s *source[T]) widen(m *system.Mat, rows span) {
+	j := s.p.job
+	log := max(m.LogHeight, bits.Len(uint(rows.from^(rows.to-1))))
+	s.first, s.wider = rows.from>>log<<log, matrix.Get(1<<log, m.Width)
+	e := s.p.origin(s.kind, s.mat).Extension
+	e.Rows, e.Shift = s.wider, j.point(j.LogQuotient(m.Table), s.first)
+	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e})
 	s.cut, s.parts[whole] = false, s.wider
 }
 
@@ -63,7 +66,7 @@ func (s *source[T]) prefetch(row int) {
 // locate returns a row's shard and place there.
 func (s *source[T]) locate(row int) (shard, at int) {
 	if !s.cut {
-		return whole, row
+		return whole, row - s.first
 	}
 	return row >> s.shift, row & (1<<s.shift - 1)
 }

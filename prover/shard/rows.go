@@ -10,11 +10,11 @@ import (
 )
 
 type rowsKey struct {
-	round      system.RoundKind
-	mat, shard int
+	round     system.RoundKind
+	mat, slot int
 }
 
-// whole is the shard number under which matrices are kept that are not cut, and all
+// whole is the shard and slot number under which matrices are kept that are not cut, and all
 // matrices of a participant that is alone.
 const whole = -1
 
@@ -46,9 +46,10 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 			p.hold(shard)
 			return all
 		}
+	case shard == whole:
+		return p.wholeRows(k, mat)
 	default:
-		p.extendMatrix(k, mat, []int{shard})
-		return p.rows[rowsKey{k, mat, shard}]
+		return p.blockRows(k, mat, shard)
 	}
 	if shard == whole {
 		return all
@@ -57,8 +58,7 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	return all.Rows(shard*h, min((shard+1)*h, all.Height())) // a compact key has only the first rows
 }
 
-// values are what the matrices of a commitment extend, and whether that is the last use of them
-// for a participant that is alone.
+// values are what the matrices of a commitment extend, and whether their first extension is the last use of them.
 func (p *participant[T]) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	if p.job.Sys.Hides() {
 		return p.masked(k), true
@@ -94,10 +94,7 @@ func (p *participant[T]) extension(k system.RoundKind, mat int) device.Extension
 }
 
 // shift is the first point of a shard of 2^log committed rows in all.
-func (j *Job) shift(log, shard int) field.Elem {
-	f := j.Sys.Ext.Base
-	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(shard, j.Plan.LogShards))))
-}
+func (j *Job) shift(log, shard int) field.Elem { return j.point(log, shard<<(log-j.Plan.LogShards)) }
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
 func (p *participant[T]) extendAll(k system.RoundKind) {
@@ -149,55 +146,6 @@ func (p *participant[T]) hold(shard int) {
 	p.dev.Extend(j.Sys.Ext.Base, list)
 	memory.Shed()
 	p.held = shard
-}
-
-// extendShards makes some shards of every matrix of a commitment that is cut.
-func (p *participant[T]) extendShards(k system.RoundKind, shards []int) {
-	for i, m := range p.job.Round(k).Mats {
-		if p.job.Sharded(&m) {
-			p.extendMatrix(k, i, shards)
-		}
-	}
-}
-
-// extendMatrix makes those of some shards of a matrix that are missing.
-func (p *participant[T]) extendMatrix(k system.RoundKind, mat int, shards []int) {
-	j := p.job
-	f, m, e := j.Sys.Ext.Base, &j.Round(k).Mats[mat], p.extension(k, mat)
-	var cosets [][]field.Elem // of the trace's height; nil for those that are not wanted
-	var coeffs matrix.Matrix  // for lower shards, and for devices with transforms of their own
-	for _, shard := range shards {
-		key, log := rowsKey{k, mat, shard}, j.LDELog(m)-j.Plan.LogShards
-		if _, ok := p.rows[key]; ok {
-			continue
-		}
-		if shard == whole {
-			shard, log = 0, j.LDELog(m)
-		} else {
-			p.made.RowsExtended += 1 << log
-		}
-		if _, cpu := p.dev.(*device.CPU); log < m.LogHeight || !cpu {
-			if coeffs.Values == nil {
-				coeffs = matrix.Get(1<<m.LogHeight, m.Width)
-				copy(coeffs.Values, e.Values.Values)
-				p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
-			}
-			p.rows[key] = p.dev.Evaluate(f, coeffs, f.Mul(j.shift(j.LDELog(m), shard), f.Inv(e.From)), log)
-			continue
-		}
-		if cosets == nil {
-			cosets = make([][]field.Elem, 1<<j.Sys.FRI.LogBlowup)
-		}
-		rows, n := matrix.Get(1<<log, m.Width), 1<<(log-m.LogHeight)
-		for c := range n {
-			cosets[shard*n+c] = rows.Rows(c<<m.LogHeight, (c+1)<<m.LogHeight).Values
-		}
-		p.rows[key] = rows
-	}
-	coeffs.Put()
-	if cosets != nil {
-		p.extendCosets(cosets, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From, e.Shift)
-	}
 }
 
 // extendCosets is ntt.ExtendCosets on the workers of the device.

@@ -30,6 +30,7 @@ type StepOf[T field.Element] struct {
 
 	Puzzle challenger.Puzzle // Grind
 	Batch  int               // Grind: see Job.Nonces
+	Bits   int               // Grind, if the plan is even: the difficulty, or 0 for the proof of work before the queries
 }
 
 // SeenOf is what the conductor has decided so far. Each part is set once.
@@ -65,7 +66,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 	case Reduce, Fold, Gather:
 		ok = claimed
 	case Grind:
-		ok = s.Batch >= 0 && s.Batch < j.Batches()
+		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
 	case Commit, CommitFold, Query:
 		switch id := s.Tree; id {
 		case TreeID{Round: system.Main}, TreeID{Round: system.Random}:
@@ -104,16 +105,31 @@ func within[T field.Element](j *Job, s *StepOf[T]) bool {
 // Owner is the shard in which a node lies, of a level that is at least as wide as there are shards.
 func (j *Job) Owner(n tree.Node) int { return n.Index / (n.Width >> j.Plan.LogShards) }
 
-// logBatch is the log of the witnesses that all shards try in one step: a sixteenth of those
-// that are tried on average, so that a thirty-second is tried in vain.
-func (j *Job) logBatch() int { return max(j.Sys.FRI.QueryPoWBits-4, j.Plan.LogShards) }
+// MaxPuzzle is the most words of the puzzle of a step that has Bits.
+const MaxPuzzle = 1 << 10
 
-// Batches is how many steps of grinding try every element of the field.
-func (j *Job) Batches() int { return int(j.Sys.Ext.Base.Modulus()-1)>>j.logBatch() + 1 }
+// logBatch is the log of the witnesses that all shards try in one step, for a Step.Bits. Before the queries, that is a
+// sixteenth of those that are tried on average, so that a thirty-second is tried in vain. The other proofs of work
+// are many and shorter, so they take fewer steps.
+func (j *Job) logBatch(bits int) int {
+	if bits == 0 {
+		return max(j.Sys.FRI.QueryPoWBits-4, j.Plan.LogShards)
+	}
+	return max(bits-1, j.Plan.LogShards)
+}
 
-// Nonces are the witnesses that a shard tries in a batch. They ascend with both.
-func (j *Job) Nonces(batch, shard int) (from, to uint32) {
-	n, p := uint32(1)<<(j.logBatch()-j.Plan.LogShards), j.Sys.Ext.Base.Modulus()
+// Batches is how many steps of grinding before the queries try every element of the field.
+func (j *Job) Batches() int { return j.BatchesOf(0) }
+
+// BatchesOf is Batches for any Step.Bits.
+func (j *Job) BatchesOf(bits int) int { return int(j.Sys.Ext.Base.Modulus()-1)>>j.logBatch(bits) + 1 }
+
+// Nonces are the witnesses that a shard tries in a batch before the queries. They ascend with both.
+func (j *Job) Nonces(batch, shard int) (from, to uint32) { return j.NoncesOf(0, batch, shard) }
+
+// NoncesOf is Nonces for any Step.Bits.
+func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {
+	n, p := uint32(1)<<(j.logBatch(bits)-j.Plan.LogShards), j.Sys.Ext.Base.Modulus()
 	from = uint32(batch<<j.Plan.LogShards+shard) * n
 	return min(from, p), min(from+n, p)
 }

@@ -80,7 +80,11 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 		// Draw the bus challenges, and commit to the LogUp permutation traces (§10).
 		c.begin(StageLookup)
 		if protocol.Format == system.Format08 {
-			p.LookupPoW = new(c.grindHere("lookup-pow", protocol.LookupPoWBits))
+			nonce, err := c.grind(lookupPoW, protocol.LookupPoWBits)
+			if err != nil {
+				return nil, err
+			}
+			p.LookupPoW = &nonce
 		}
 		c.seen.Lookups = s.Lookup(c.t)
 		if err := c.commit(system.Permutation); err != nil {
@@ -115,7 +119,9 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 		s.Random(c.t, p.Random)
 	}
 	if protocol.Format == system.Format08 {
-		p.OODPoW = c.grindHere("ood-pow", protocol.OODPoWBits)
+		if p.OODPoW, err = c.grind("ood-pow", protocol.OODPoWBits); err != nil {
+			return nil, err
+		}
 	}
 	c.seen.Zeta = s.OutOfDomain(c.t)
 	// Evaluate every committed polynomial at ζ, and at the next row where needed (§9, §10).

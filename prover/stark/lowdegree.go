@@ -28,7 +28,10 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 	messages.Claims(c.t, opened)
 	var batchPoW field.Elem
 	if messages.V08 {
-		batchPoW = c.grindHere("batch-pow", messages.BatchPoWBits)
+		var err error
+		if batchPoW, err = c.grind("batch-pow", messages.BatchPoWBits); err != nil {
+			return nil, err
+		}
 	}
 	alpha := messages.Alpha(c.t, j.Arities, j.LogMax())
 	// Combine the openings into one codeword for each height (docs/protocol.md §7, reduced openings).
@@ -52,7 +55,7 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 	// Find the proof of work that precedes the queries (§6, §7).
 	c.begin(StageGrind)
 	p := &f.proof
-	if p.QueryPoW, err = c.grind(); err != nil {
+	if p.QueryPoW, err = c.grind(queryPoW, j.Sys.FRI.QueryPoWBits); err != nil {
 		return nil, err
 	}
 	// Draw the query indices, and open the Merkle trees at them (§7, query data; §5).
@@ -67,40 +70,6 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 // ErrResult is wrapped by Prove's error where a Runner has returned what is plainly false. Not
 // every false result is noticed: whoever does not trust the participants verifies the proof.
 var ErrResult = errors.New("stark: the result of a shard is wrong")
-
-// grindHere finds a proof of work on the conductor's device.
-func (c *conductor[T]) grindHere(label string, bits int) field.Elem {
-	if live, ok := c.t.(*challenger.Live); ok {
-		return live.GrindOn(label, bits, c.dev.For)
-	}
-	return c.t.Grind(label, bits, c.dev.Workers())
-}
-
-// grind finds the proof of work before the queries, with the shards if they have other devices.
-func (c *conductor[T]) grind() (field.Elem, error) {
-	const label = "query-pow"
-	j, bits := c.job, c.job.Sys.FRI.QueryPoWBits
-	live, ok := c.t.(*challenger.Live)
-	if !ok || !c.shared || bits == 0 {
-		return c.grindHere(label, bits), nil
-	}
-	for batch := range j.Batches() {
-		results, err := c.step(true, shard.StepOf[T]{Kind: shard.Grind, Puzzle: live.Puzzle(), Batch: batch})
-		if err != nil {
-			return 0, err
-		}
-		for i, res := range results {
-			if _, end := j.Nonces(batch, i); res.Nonce == end {
-				continue
-			}
-			if w := j.Sys.Ext.Base.FromUint(uint64(res.Nonce)); live.CheckWitness(label, bits, w) {
-				return w, nil
-			}
-			return 0, fmt.Errorf("%w: nonce %d from shard %d is not a valid proof of work", ErrResult, res.Nonce, i)
-		}
-	}
-	return 0, fmt.Errorf("%w: no shard found a proof of work", ErrResult)
-}
 
 // reduce has the shards make their codewords, and returns those that are not cut, by log height.
 func (c *conductor[T]) reduce() (map[int][]T, error) {
@@ -187,7 +156,11 @@ func (f *folding[T]) round(a int) error {
 	f.rounds = append(f.rounds, r)
 	f.proof.Commits = append(f.proof.Commits, r.cap())
 	f.t.ObserveCap("fri-commit", r.cap())
-	f.proof.CommitPoW = append(f.proof.CommitPoW, f.grindHere("commit-pow", j.Sys.FRI.CommitPoWBits))
+	nonce, err := f.grind("commit-pow", j.Sys.FRI.CommitPoWBits)
+	if err != nil {
+		return err
+	}
+	f.proof.CommitPoW = append(f.proof.CommitPoW, nonce)
 	beta := challenger.Draw[T](f.t, "beta")
 	f.cur -= a
 	input := f.words[f.cur] // after a round of the shards, one in the crown: then it was their last

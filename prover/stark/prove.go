@@ -73,6 +73,15 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) { return ProveOf
 
 // ProveOf is Prove for the element type of any extension. Options.Runner is possible only with field.E.
 func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T], error) {
+	runner, _ := any(o.Runner).(func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T])
+	own, _ := any(o.Own).(*shard.ParticipantOf[T])
+	return ConductOf(k, w, o, own, runner)
+}
+
+// ConductOf is ProveOf with arguments of any element type in place of Options.Own and Options.Runner.
+func ConductOf[T field.Element](
+	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+) (*codec.ProofOf[T], error) {
 	s := k.Sys
 	var kept []matrix.Matrix // to be put back here
 	if o.Consume {
@@ -86,8 +95,7 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	if err := o.Plan.Validate(); err != nil {
 		return nil, err
 	}
-	runner, ok := any(o.Runner).(func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T])
-	if !field.Holds[T](s.Ext) || o.Runner != nil && !ok {
+	if !field.Holds[T](s.Ext) || o.Runner != nil && runner == nil {
 		return nil, field.ErrElementType
 	}
 	if s.Hides() && w.Masks == nil {
@@ -113,8 +121,9 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	if o.Begin == nil {
 		o.Begin = func(Stage) {}
 	}
-	sole := o.Participants <= 1 && o.Runner == nil
+	sole := o.Participants <= 1 && runner == nil
 	alone := sole && o.Accelerator == nil // others need the traces to the end
+	o.Plan.Even = o.Plan.Even && !sole
 	if o.Frugal && alone {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
@@ -134,13 +143,13 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	}
 	c := &conductor[T]{
 		job: job, sys: system.Over[T](s), dev: o.Device, runner: local, own: parts[0], t: transcript, begin: o.Begin, force: o.Force, stop: o.Stop,
-		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil || o.Accelerator != nil, sole: sole,
+		trees: map[system.RoundKind]*cutTree{}, shared: runner != nil || o.Accelerator != nil, sole: sole,
 	}
 	if o.Transcript != nil {
 		c.t = o.Transcript(c.t)
 	}
-	if o.Runner != nil {
-		c.own = cmp.Or(any(o.Own).(*shard.ParticipantOf[T]), c.own)
+	if runner != nil {
+		c.own = cmp.Or(own, c.own)
 		c.runner = runner(job, c.own)
 	}
 	defer c.release()

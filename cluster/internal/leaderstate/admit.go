@@ -13,7 +13,9 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
 		return nil
 	}
+	shape, needs := t.shapeOf(&fsm.Job{Statement: c.Statement, Demand: c.Demand, Subscriptions: []fsm.Subscription{{Tenant: c.Tenant}}})
 	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
+		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: job, RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
 		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
 	})

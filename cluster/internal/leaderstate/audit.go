@@ -1,42 +1,118 @@
 package leaderstate
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
 )
 
-// A proof that a crew has spoiled is made whole elsewhere. Meanwhile the reference makes its steps, and
-// each participant is judged by its own journal, never by another's: a conductor can't have an honest
-// helper blamed. One who lies in its journal too is not found; its crew gets whole jobs for a while.
+// The participants of a spoiled proof repeat each other's results before they report. Each participant is judged by its own
+// journal, never by another's: a conductor can't have an honest helper blamed. A result is false if two other workers agree on
+// another result. If the voters have the witness and the job is light, the reference makes the steps too, which also finds
+// a fault in the crown. A participant that lies in its journal is not found; its crew gets whole jobs for a while.
 
 // audit is the journals of a job's participants.
 type audit struct {
-	journals map[scheduler.DeviceID]*internalv1.Journal
-	asked    bool
+	journals map[scheduler.DeviceID]*account
+	crew     *internalv1.Crew // that has spoiled the proof; nil until then
+	asked    bool             // the reference was called
 }
 
-// testify keeps a journal, and calls the reference if it is of a proof that is spoiled.
+type account struct {
+	*internalv1.Journal
+	worker  scheduler.WorkerID
+	accused bool
+}
+
+// testify keeps a journal, and looks for the wrong participant if the proof is spoiled.
 func (t *Term) testify(p *part, journal *internalv1.Journal) {
 	if journal == nil || p.crew == nil || t.known[p.job] == 0 || t.sessions[p.worker].hello.Build != t.cfg.Scheduler.Build {
 		return
 	}
 	a := t.audits[p.job]
 	if a == nil {
-		a = &audit{journals: map[scheduler.DeviceID]*internalv1.Journal{}}
+		a = &audit{journals: map[scheduler.DeviceID]*account{}}
 		t.audits[p.job] = a
 	}
-	a.journals[p.device] = journal
-	if j := t.job(p.job); j != nil && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && journal.Spoiled && p.crew.Seat == 0 && !a.asked && t.auditing < auditsMax {
-		a.asked = true
-		t.auditing++
-		t.cfg.Log.Error("a split proof is invalid: the reference prover recomputes its steps to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
-		t.do(Audit{j, a})
+	a.journals[p.device] = &account{Journal: journal, worker: p.worker}
+	if j := t.job(p.job); j != nil && journal.Spoiled && p.crew.Seat == 0 {
+		a.crew = p.crew
+		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
+		if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && j.Cells <= scheduler.AuditCellsMax && !a.asked && t.auditing < auditsMax {
+			a.asked = true
+			t.auditing++
+			t.do(Audit{Job: j, Crew: p.crew, of: a})
+		}
 	}
+}
+
+// compareJournals blames the participants of a job's spoiled proof whose results are outvoted.
+func (t *Term) compareJournals(job fsm.JobID) {
+	a := t.audits[job]
+	if a == nil || a.crew == nil {
+		return
+	}
+	votes := map[task]map[string][]scheduler.WorkerID{} // by result
+	for _, j := range a.journals {                      // any order
+		for e := range j.own() {
+			at := task{string(e.Step), e.Shard}
+			if votes[at] == nil {
+				votes[at] = map[string][]scheduler.WorkerID{}
+			}
+			if voters := votes[at][string(e.Result)]; !slices.Contains(voters, j.worker) {
+				votes[at][string(e.Result)] = append(voters, j.worker)
+			}
+		}
+	}
+	outvoted := func(j *account) bool {
+		for e := range j.own() {
+			results := votes[task{string(e.Step), e.Shard}]
+			for _, voters := range results { // any order
+				if others := len(voters) - count(voters, j.worker); others >= 2 && others > len(results[string(e.Result)]) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	if e := a.verdict(outvoted); len(e.False) > 0 {
+		t.step(e)
+	}
+}
+
+func count(workers []scheduler.WorkerID, w scheduler.WorkerID) int {
+	if slices.Contains(workers, w) {
+		return 1
+	}
+	return 0
+}
+
+// own lists the results that a participant has computed itself.
+func (j *account) own() iter.Seq[*internalv1.JournalEntry] {
+	return func(yield func(*internalv1.JournalEntry) bool) {
+		for _, e := range j.Entries {
+			if e.Seat == 0 && !yield(e) {
+				return
+			}
+		}
+	}
+}
+
+// verdict names the wrong participants that have not been named before.
+func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
+	e := scheduler.Audited{Crew: slices.Sorted(maps.Keys(a.journals))}
+	for _, d := range e.Crew {
+		if j := a.journals[d]; !j.accused && wrong(j) {
+			j.accused, e.False = true, append(e.False, d)
+		}
+	}
+	return e
 }
 
 // Audited takes the reference's journal, or why there is none.
@@ -50,13 +126,7 @@ func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
 	for _, e := range reference.GetEntries() {
 		right[task{string(e.Step), e.Shard}] = string(e.Result)
 	}
-	e := scheduler.Audited{Crew: slices.Sorted(maps.Keys(a.of.journals))}
-	for _, d := range e.Crew {
-		if contradicts(right, a.of.journals[d]) {
-			e.False = append(e.False, d)
-		}
-	}
-	t.step(e)
+	t.step(a.of.verdict(func(j *account) bool { return contradicts(right, j.Journal) }))
 }
 
 // task is a step for one shard.

@@ -1,6 +1,7 @@
 package leaderstate
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
@@ -116,6 +118,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
 			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil, Fed: r.Fed, Preempts: r.Preempts,
+			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
 		})
 	}
 	return e, nil
@@ -168,7 +171,7 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
 		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
-		Wrong: r.Code == string(fault.CodeWrongResult), Spoiled: r.Journal.GetSpoiled(),
+		Wrong: r.Code == string(fault.CodeWrongResult), Spoiled: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
 		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}
 	job, ok := digestOf(r.Job)
@@ -189,24 +192,34 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 
 // schedulerJob is what the scheduler must know of a job.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
-	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one shard
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
 		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
 		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.Revived, Priority: j.UrgencyFor(tenantOf(j)).Priority,
-		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
+		DevicesMax: int(j.WorkersMax()),
 	}
-	if c := t.circuitOf(j); c.Tenant != "" {
-		job.Shards, job.Needs, job.InputBytes = int(c.Shards), c.Needs, j.WitnessBytes
-	}
-	kind := jobspec.KindOfJob(&j.Statement)
-	if !kind.Splittable {
-		job.Shards = 1
-	}
-	if kind.Witness == jobspec.FromCaller {
+	job.Shape, job.Needs = t.shapeOf(j)
+	switch kind := jobspec.KindOfJob(&j.Statement); {
+	case kind.Witness == jobspec.FromCaller:
 		job.AttachedBytes = max(j.WitnessBytes, 1)
+	case kind.Key == jobspec.RegisteredKey:
+		job.InputBytes = j.WitnessBytes
 	}
 	return job
+}
+
+// shapeOf says how a job divides among devices, and which features they need.
+func (t *Term) shapeOf(j *fsm.Job) (_ scheduler.Shape, needs uint64) {
+	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
+	switch {
+	case j.Shape != fsm.Shape{}:
+		return jobspec.SchedulerShape(j.Shape), circuit.Needs
+	case !kind.Splittable || kind.Witness == jobspec.FromCaller: // its caller could not limit the workers
+		return scheduler.Shape{}, circuit.Needs
+	}
+	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one block
+	blocks := cmp.Or(int(circuit.Shards), 1<<profile.LogBlowup)
+	return scheduler.AssumedShape(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
 // level is what a worker's release must know to prove a job of that key.

@@ -119,3 +119,35 @@ func TestOnlyASpoiledProofIsAudited(t *testing.T) {
 		})
 	}
 }
+
+// The job is too heavy for the reference, so only the journals of other workers can show a false result.
+func TestJournalsOutvoteTheLiar(t *testing.T) {
+	for name, c := range map[string]struct {
+		results [4]string // by seat
+		liars   []uint32
+	}{
+		"a helper":        {[4]string{"right", "false", "right", "right"}, []uint32{1}},
+		"the coordinator": {[4]string{"false", "right", "right", "right"}, []uint32{0}},
+		"no majority":     {[4]string{"right", "false", "other", "fourth"}, nil},
+	} {
+		r := newRig(t)
+		sessions := []*Session{r.join("a"), r.join("b"), r.join("c"), r.join("d")}
+		job := submission("t", "job")
+		job.Cells = 2 * scheduler.AuditCellsMax
+		r.commit(job)
+		var want, got []scheduler.DeviceID
+		for _, s := range sessions {
+			g := r.granted(s)
+			r.hand(s, testimony(g, journal(c.results[g.Crew.Seat], g.Crew.Seat == 0, 0)))
+			if slices.Contains(c.liars, g.Crew.Seat) {
+				want = append(want, scheduler.DeviceID(g.Device))
+			}
+		}
+		for _, e := range told[scheduler.Audited](r) {
+			got = append(got, e.False...)
+		}
+		if none(t, take[Audit](r)); !slices.Equal(got, want) {
+			t.Errorf("%s: %v are blamed, want %v", name, got, want)
+		}
+	}
+}

@@ -70,7 +70,9 @@ func (t *Term) grant(a scheduler.Grant) {
 	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
-			g.Feeders = append(g.Feeders, id[:])
+			if p.crew.GetSeat() == 0 { // the helpers get the witness from the group
+				g.Feeders = append(g.Feeders, id[:])
+			}
 		}
 	}
 	inline := kind.Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes
@@ -95,10 +97,10 @@ func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
 	if a.Crew == nil {
 		return nil
 	}
-	c := &internalv1.Crew{Resumes: a.Resumes}
+	c := &internalv1.Crew{Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated}
 	for i, at := range a.Crew {
 		node := t.nodeOf(at.Worker)
-		seat := &internalv1.Seat{Device: string(at.Device), Node: node[:], Fence: protoFence(at.Fence)}
+		seat := &internalv1.Seat{Device: string(at.Device), Node: node[:], Fence: protoFence(at.Fence), Shards: uint32(at.Shards)}
 		t.cfg.State.View(func(s *fsm.State) { seat.Address = s.APIAddress(node) })
 		if c.Seats = append(c.Seats, seat); at.Fence == a.Fence {
 			c.Seat = uint32(i)

@@ -87,7 +87,9 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	if proved {
 		t.keep(id, &arrival{node: s.node, file: file, digest: e.ProofDigest})
 	}
-	t.step(e)
+	if t.step(e); r.Journal != nil {
+		t.compareJournals(id)
+	}
 	if !proved {
 		t.taken(e.Fence)
 	}

@@ -24,12 +24,12 @@ func (t *Term) readTenants() {
 	t.step(e)
 }
 
-// followSubscriptions tells the scheduler if a job that it knows has another tenant or priority by now.
+// followSubscriptions tells the scheduler if a job that it knows has another tenant, priority or limit on workers by now.
 func (t *Term) followSubscriptions(j *fsm.Job) {
 	tenant := tenantOf(j)
-	priority := j.UrgencyFor(tenant).Priority
-	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority) {
-		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority})
+	priority, most := j.UrgencyFor(tenant).Priority, int(j.WorkersMax())
+	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority || v.DevicesMax != most) {
+		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority, DevicesMax: most})
 	}
 }
 

@@ -53,7 +53,7 @@ func (b *Books) Ended(p *Part, result *Result, err error) {
 	if r.Unreached = p.unreached; p.Helps() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
-	if r.StagesMs == nil {
+	if r.LinkBytesPerSecond = p.LinkRate; r.StagesMs == nil {
 		r.StagesMs = map[string]float64{}
 	}
 	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.granted), 0)), millis(max(p.began.Sub(p.fetchedAt), 0))

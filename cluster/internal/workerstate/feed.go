@@ -1,6 +1,7 @@
 package workerstate
 
 import (
+	"bytes"
 	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -16,7 +17,7 @@ type Attachment struct {
 
 // attachmentOf reads the attachment of a grant. It returns nil if a field is out of range.
 func attachmentOf(g *internalv1.Grant) *Attachment {
-	if g.WitnessBytes == 0 || g.WitnessBytes > registered.MaxAttachedBytes || g.Crew != nil {
+	if g.WitnessBytes == 0 || g.WitnessBytes > registered.MaxAttachedBytes {
 		return nil
 	}
 	a := &Attachment{Bytes: int64(g.WitnessBytes)}
@@ -65,7 +66,18 @@ func (b *Books) Feedable(caller, job [32]byte, f Fence) *Part {
 	return nil
 }
 
-// FeedBegan says that a feed of a part from Feedable has begun. Fed, FeedBroke or FeedFailed must
+// Source returns the attached part that was granted under a fence, if the caller has a later seat in its group.
+func (b *Books) Source(caller [32]byte, f Fence) *Part {
+	for _, p := range b.Parts() {
+		if c := p.Crew; p.Attached != nil && c != nil && FenceOf(c.Seats[c.Seat].Fence) == f &&
+			slices.ContainsFunc(c.Seats[c.Seat+1:], func(s *internalv1.Seat) bool { return bytes.Equal(s.Node, caller[:]) }) {
+			return p
+		}
+	}
+	return nil
+}
+
+// FeedBegan says that a feed of a part from Feedable has begun, or that a helper has begun to get its witness. Fed, FeedBroke or FeedFailed must
 // follow, unless the part ends.
 func (b *Books) FeedBegan(p *Part) { p.feed = feeding }
 

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -54,12 +55,13 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		}
 	}
 	if c := g.Crew; c != nil {
-		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax {
+		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax || c.LogShards > driver.MaxLogShards {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
 	}
-	if d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
+	// A participant holds as many shards as fit, and its device declines if it has no room for any.
+	if g.Crew == nil && d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
 		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
 		return nil, fault.CodeNoDevice, err.Error()
 	}

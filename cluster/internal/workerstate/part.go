@@ -18,7 +18,7 @@ const (
 	finished // its report waits to be taken
 )
 
-// Part is a lease to work on a job on a device. Its exported fields never change.
+// Part is a lease to work on a job on a device. Its exported fields never change, except for LinkRate.
 type Part struct {
 	Job       [32]byte
 	Spec      *spec.Spec
@@ -27,6 +27,9 @@ type Part struct {
 	Alone     bool
 	Crew      *internalv1.Crew // nil for a whole proof
 	Attached  *Attachment      // nil unless a caller feeds the witness
+
+	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.
+	LinkRate float64
 
 	cells     uint64
 	predicted time.Duration // by the leader

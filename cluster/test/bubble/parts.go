@@ -96,6 +96,6 @@ func (reference) Prove(_ context.Context, j *fsm.Job) (fsm.Digest, error) {
 	return blake3.Sum256(prove(j.ID)), nil
 }
 
-func (reference) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) {
+func (reference) Audit(context.Context, *fsm.Job, *internalv1.Crew) (*internalv1.Journal, error) {
 	return nil, errors.New("no proof is split here")
 }

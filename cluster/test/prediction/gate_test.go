@@ -19,6 +19,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/shapetest"
 )
 
 const (
@@ -43,20 +44,20 @@ func TestOverheadGate(t *testing.T) {
 // overheadCase is a proof of about a second.
 type overheadCase struct {
 	name string
-	design
+	shapetest.Design
 	flags []string
 }
 
 var (
 	// heavy has the parameters of the built-in families, and 16 MiB of traces.
-	heavy = design{
-		ext: field.KoalaBear5, hash: merkle.Poseidon2, logBlowup: 2, logArity: 2, grinding: 8,
-		tables: []table{{logRows: 16, free: 32, derived: 32, terms: 4, degree: 5, lookups: 16}},
+	heavy = shapetest.Design{
+		Ext: field.KoalaBear5, Hash: merkle.Poseidon2, LogBlowup: 2, LogArity: 2, Grinding: 8,
+		Tables: []shapetest.Table{{LogRows: 16, Free: 32, Derived: 32, Terms: 4, Degree: 5, Lookups: 16}},
 	}
 	// light has the parameters of Plonky3's benchmarks, and 82 MiB of traces that do not compress.
-	light = design{
-		ext: field.KoalaBear4, hash: merkle.Poseidon2, logBlowup: 1, logArity: 3, grinding: 8,
-		tables: []table{{logRows: 14, free: 656, derived: 656, terms: 4, degree: 3}},
+	light = shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 1, LogArity: 3, Grinding: 8,
+		Tables: []shapetest.Table{{LogRows: 14, Free: 656, Derived: 656, Terms: 4, Degree: 3}},
 	}
 	overheadCases = []overheadCase{{"stored", heavy, nil}, {"attached", heavy, []string{"--attach"}}, {"light", light, nil}}
 )
@@ -65,7 +66,7 @@ var (
 func (o overheadCase) check(t *testing.T, c *cluster, random *rand.Rand) {
 	var ratios, local, client, voters, worker []float64
 	for pair := range 1 + testenv.Scaled(t, 7) {
-		files := o.write(t, filepath.Join(c.dir, "job"), random)
+		files := write(o.Design, t, filepath.Join(c.dir, "job"), random)
 		_, alone := c.run(append([]string{"prove", "--threads", "1", "-o", "local.proof"}, files...)...)
 		votersBefore, workerBefore := c.cpuTime(c.voters...), c.cpuTime(c.worker)
 		command := c.prove(fmt.Sprint(o.name, "-", pair), append(files, o.flags...)...)
@@ -96,11 +97,11 @@ func TestPredictionGate(t *testing.T) {
 	var times, memories []float64 // as multiples of their predictions
 	for i, first := 0, random.IntN(1000); i < testenv.Scaled(t, 10); i++ {
 		d := draw(t, random, first+i, secondCells<<random.IntN(3))
-		job, err := d.job(d.system(t))
+		job, err := jobOf(d, d.System(t))
 		if err != nil {
 			t.Fatalf("%v: %v", d, err)
 		}
-		files, key := d.write(t, filepath.Join(c.dir, "job"), random), fmt.Sprint("unseen-", i)
+		files, key := write(d, t, filepath.Join(c.dir, "job"), random), fmt.Sprint("unseen-", i)
 		c.replaceWorker()
 		c.prove(key, files...)
 		l := c.lease(key)

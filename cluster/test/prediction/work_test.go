@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv/shapetest"
 )
 
 // TestWorkMatchesRecordedTimes compares the count of work with CPU times that were recorded on one AVX2 core. One kind of
@@ -19,26 +20,26 @@ func TestWorkMatchesRecordedTimes(t *testing.T) {
 	)
 	for name, c := range map[string]struct {
 		took time.Duration
-		design
+		shapetest.Design
 	}{
-		"more chunks than the blow-up": {5550 * time.Millisecond, design{
-			ext: field.KoalaBear5, hash: merkle.KeccakBytes, logBlowup: 2, logArity: 2, grinding: 18, tables: []table{
-				{logRows: 16, free: 24, derived: 24, terms: 4, degree: 2},
-				{logRows: 15, free: 395, derived: 396, terms: 2, degree: 7},
-				{logRows: 12, free: 177, derived: 178, terms: 4, degree: 5},
+		"more chunks than the blow-up": {5550 * time.Millisecond, shapetest.Design{
+			Ext: field.KoalaBear5, Hash: merkle.KeccakBytes, LogBlowup: 2, LogArity: 2, Grinding: 18, Tables: []shapetest.Table{
+				{LogRows: 16, Free: 24, Derived: 24, Terms: 4, Degree: 2},
+				{LogRows: 15, Free: 395, Derived: 396, Terms: 2, Degree: 7},
+				{LogRows: 12, Free: 177, Derived: 178, Terms: 4, Degree: 5},
 			},
 		}},
-		"lookups": {800 * time.Millisecond, design{
-			ext: field.BabyBear5, hash: merkle.KeccakBytes, logBlowup: 1, logArity: 2,
-			tables: []table{{logRows: 15, free: 83, derived: 83, terms: 2, degree: 2, lookups: 24}},
+		"lookups": {800 * time.Millisecond, shapetest.Design{
+			Ext: field.BabyBear5, Hash: merkle.KeccakBytes, LogBlowup: 1, LogArity: 2,
+			Tables: []shapetest.Table{{LogRows: 15, Free: 83, Derived: 83, Terms: 2, Degree: 2, Lookups: 24}},
 		}},
-		"narrow quotient chunks": {250 * time.Millisecond, design{
-			ext: field.KoalaBear4, hash: merkle.Poseidon2, logBlowup: 4, logArity: 3,
-			tables: []table{{logRows: 13, free: 8, derived: 9, terms: 2, degree: 7}},
+		"narrow quotient chunks": {250 * time.Millisecond, shapetest.Design{
+			Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 4, LogArity: 3,
+			Tables: []shapetest.Table{{LogRows: 13, Free: 8, Derived: 9, Terms: 2, Degree: 7}},
 		}},
 		"hashing": {1300 * time.Millisecond, light},
 	} {
-		job, err := c.job(c.system(t))
+		job, err := jobOf(c.Design, c.System(t))
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

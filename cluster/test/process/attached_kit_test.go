@@ -95,13 +95,19 @@ func (p *instance) proc(name string) string {
 }
 
 // figure reads a number from a file below /proc that has a name and a number in each line.
-func (f *fleet) figure(p *instance, file, name string) (n int64) {
-	b, err := os.ReadFile(p.proc(file))
-	f.must(err)
-	_, rest, _ := strings.Cut(string(b), "\n"+name+":")
-	_, err = fmt.Sscan(rest, &n)
+func (f *fleet) figure(p *instance, file, name string) int64 {
+	n, err := procFigure(p.proc(file), name)
 	f.must(err)
 	return n
+}
+
+func procFigure(file, name string) (n int64, err error) {
+	b, err := os.ReadFile(file)
+	if err == nil {
+		_, rest, _ := strings.Cut(string(b), "\n"+name+":")
+		_, err = fmt.Sscan(rest, &n)
+	}
+	return n, err
 }
 
 // watchVoters returns a function that reports the most by which a voter's resident memory has grown at any moment

@@ -39,6 +39,7 @@ type fleet struct {
 	t        *testing.T
 	ctx      context.Context
 	dir      string
+	bin      string // the program of its nodes
 	voters   []*instance
 	operator *caller.Caller
 }
@@ -57,15 +58,18 @@ type instance struct {
 	ended chan struct{}
 }
 
-func newFleet(ctx context.Context, t *testing.T) *fleet {
-	f := &fleet{t: t, ctx: ctx, dir: t.TempDir()}
+func newFleet(ctx context.Context, t *testing.T) *fleet { return newFleetOf(ctx, t, program(t)) }
+
+// newFleetOf starts the voters with a program, and with changes to their configuration.
+func newFleetOf(ctx context.Context, t *testing.T, bin string, changes ...func(*config.Config)) *fleet {
+	f := &fleet{t: t, ctx: ctx, dir: t.TempDir(), bin: bin}
 	for i := range voterCount {
 		s := f.newSlot(fmt.Sprint("voter-", i+1))
 		data := filepath.Join(f.dir, s.name)
-		f.must(f.configure(s, data))
+		f.must(f.configure(s, data, changes...))
 		args := []string{"start"}
 		if i == 0 {
-			cmd := exec.Command(program(t), "init", "--data", data, "--cluster", "fleet")
+			cmd := exec.Command(bin, "init", "--data", data, "--cluster", "fleet")
 			cmd.Env = append(os.Environ(), "RPP_PASSPHRASE=a passphrase for the fleet")
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Fatalf("init: %v\n%s", err, out)
@@ -137,7 +141,7 @@ func (f *fleet) start(s slot, data string, cmd *exec.Cmd) (*instance, error) {
 
 // launch runs a node and waits until it is ready.
 func (f *fleet) launch(s slot, data string, args ...string) (*instance, error) {
-	p, err := f.start(s, data, exec.Command(program(f.t), append(args, "--data", data)...))
+	p, err := f.start(s, data, exec.Command(f.bin, append(args, "--data", data)...))
 	if err != nil {
 		return nil, err
 	}

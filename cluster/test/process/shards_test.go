@@ -41,7 +41,7 @@ const stopsEnv = "RPP_PROCESSTEST_STOPS"
 // stopping makes a release whose conductors wait at a stage while the test says so, and of which a helper
 // makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
 var stopping = []patch{
-	{"cluster/worker/device/seat.go", "import (", "import (\n\"os\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
+	{"cluster/worker/device/seat.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
 	{"cluster/worker/device/seat.go", "kept := s.seat.Made()", `kept, notes := s.seat.Made(), os.Getenv("` + stopsEnv + `")+"/"
 	o.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }
 	began := time.Now()
@@ -51,8 +51,9 @@ var stopping = []patch{
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	s.seat.Expanded = func(traces []matrix.Matrix) {
-		if t.Role == Helps && os.Remove(notes+"lie") == nil {
+	if s.seat.Expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
+		s.seat.Expanded = func(traces []matrix.Matrix) {
+			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)
 			for _, m := range traces {
 				m.Values[0] ^= 1
 			}

@@ -118,12 +118,12 @@ func (o *oracle) seated(t *term, g scheduler.Grant, step []scheduler.Action) {
 	}
 	devices := map[scheduler.DeviceID]bool{}
 	for _, a := range step {
-		if h, ok := a.(scheduler.Grant); ok && slices.Contains(g.Crew, scheduler.Seat{Worker: h.Worker, Device: h.Device, Fence: h.Fence}) {
+		if h, ok := a.(scheduler.Grant); ok && slices.ContainsFunc(g.Crew, func(s scheduler.Seat) bool { return s.Device == h.Device && s.Fence == h.Fence }) {
 			devices[h.Device] = true
 		}
 	}
 	v := o.terms[t].View()
-	if waiting := v.Queued - v.CallerAbsent - v.Stranded; len(devices) != len(g.Crew) || waiting > 0 {
+	if waiting := v.Queued - v.CallerAbsent - v.Stranded; len(devices) != len(g.Crew) || waiting > 0 && !g.Resumes {
 		o.w.violate("%s: %d of %d seats of job %x are granted, and %d jobs wait", t.v.name, len(devices), len(g.Crew), g.Job[:4], waiting)
 	}
 }

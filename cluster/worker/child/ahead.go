@@ -86,7 +86,7 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 // send writes a task. The caller holds sending.
 func (p *process) send(t *worker.Task) error {
 	p.lastID++
-	m := &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Attached: t.WitnessFile != nil}
+	m := &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Cut: t.Cut, Attached: t.WitnessFile != nil}
 	if m.Attached {
 		if err := device.SendFile(p.files, t.WitnessFile); err != nil {
 			return err

@@ -32,12 +32,17 @@ func decode(k Kind, b []byte) (Message, error) {
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
-	case KindTask, KindSeat, KindAttached:
+	case KindTask, KindSeat, KindCutSeat, KindAttached:
 		t := &Task{ID: r.u64(), Attached: k == KindAttached}
-		if k == KindSeat {
+		if k == KindSeat || k == KindCutSeat {
 			t.Role, t.Links = Role(r.u8()), r.u8()
 			role := t.Role &^ Resumes
 			r.require(role == Conducts || role == Helps && t.Links == 1)
+		}
+		if k == KindCutSeat {
+			t.Attached, t.Cut = r.flag(), Cut{LogShards: r.u8(), Accelerated: r.flag()}
+			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
+			r.require(t.kind() == k)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		if !t.Attached {
@@ -97,6 +102,7 @@ func (r *reader) require(ok bool) bool {
 	return ok
 }
 
+func (r *reader) flag() bool  { return r.count(uint32(r.u8()), 1) == 1 }
 func (r *reader) u8() byte    { return r.take(1)[0] }
 func (r *reader) u16() uint16 { return binary.LittleEndian.Uint16(r.take(2)) }
 func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.take(4)) }

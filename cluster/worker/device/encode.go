@@ -16,6 +16,10 @@ func (m *Task) encode() (head, tail []byte) {
 	if m.Role != Whole {
 		head = append(head, byte(m.Role), m.Links)
 	}
+	if m.kind() == KindCutSeat {
+		head = append(head, flagByte(m.Attached), m.Cut.LogShards, flagByte(m.Cut.Accelerated), byte(len(m.Cut.Shares)))
+		head = append(head, m.Cut.Shares...)
+	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))
 	return append(head, m.Spec...), m.Witness
 }
@@ -70,6 +74,13 @@ func (m *Measured) encode() (head, tail []byte) { return m.Usage.append(nil), ni
 
 func (k *HeldKey) append(b []byte) []byte {
 	return append(binary.LittleEndian.AppendUint64(b, k.ChainID), k.Fingerprint[:]...)
+}
+
+func flagByte(set bool) byte {
+	if set {
+		return 1
+	}
+	return 0
 }
 
 // appendName writes a name, cut to what a reader takes.

@@ -1,9 +1,12 @@
 package device
 
 import (
+	"math"
+
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -26,9 +29,9 @@ const (
 	// MaxStages bounds the stages of a proof.
 	MaxStages = 32
 	// MaxPieceBytes bounds a piece of a stream between participants, maxUnreadBytes what waits in one:
-	// the quotient of the tallest proof.
+	// the quotient of the tallest proof that is split.
 	MaxPieceBytes  = 256 << 10
-	maxUnreadBytes = 256 << 20
+	maxUnreadBytes = driver.MaxWireBytes + 64<<20
 	// maxJournalBytes holds proving.MaxEntries.
 	maxJournalBytes = 1 << 20
 )
@@ -42,6 +45,7 @@ var maxPayload = map[Kind]int{
 	KindCircuit:   32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindCutSeat:   8 + 6 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindAttached:  8 + 4 + spec.MaxBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,
 	KindJournal:   maxJournalBytes,

@@ -20,6 +20,7 @@ const (
 	KindPiece     Kind = 7 // both ways
 	KindCircuit   Kind = 8
 	KindAttached  Kind = 9
+	KindCutSeat   Kind = 10
 
 	KindReady    Kind = 129
 	KindHeld     Kind = 130
@@ -66,9 +67,18 @@ type Task struct {
 	// Of a proof that is split; they tell the kind of the frame. A Journal goes before the answer.
 	Role  Role
 	Links uint8
-	// Attached means that the witness is in the memory file that SendFile has passed. It also tells the
-	// kind of the frame. Such a task is neither split nor dropped.
+	Cut   Cut
+	// Attached means that the witness is in the memory file that SendFile has passed. For a whole
+	// proof, it tells the kind of the frame. Such a task is not dropped.
 	Attached bool
+}
+
+// Cut is how a coordinator divides its proof.
+type Cut struct {
+	LogShards   uint8 // 0 lets the coordinator choose, and the other fields do not count
+	Accelerated bool  // a GPU takes part
+	// Shares has the number of shards of each participant, the coordinator's first. It is empty for equal numbers.
+	Shares []uint8
 }
 
 // Role is a device's in a proof. Only a conductor's answer has a proof file.
@@ -189,11 +199,14 @@ func (m *Load) kind() Kind {
 }
 
 func (m *Task) kind() Kind {
-	if m.Attached {
-		return KindAttached
+	if m.Role != Whole && (m.Attached || m.Cut.LogShards > 0) {
+		return KindCutSeat
 	}
 	if m.Role != Whole {
 		return KindSeat
+	}
+	if m.Attached {
+		return KindAttached
 	}
 	return KindTask
 }

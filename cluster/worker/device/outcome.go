@@ -9,6 +9,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -68,7 +69,7 @@ func failure(id uint64, u Usage, err error) *Failed {
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
 		f.Violation, _ = proto.Marshal(violationOf(err)) // the names of a circuit are valid UTF-8
-	case errors.As(err, &memory):
+	case errors.As(err, &memory), errors.Is(err, driver.ErrTooFew):
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
 	case errors.Is(err, proving.ErrSpec), errors.Is(err, spec.ErrSpec):
 		f.Outcome, f.Code = Declined, string(fault.CodeField)

@@ -37,6 +37,17 @@ func (k circuitKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proo
 	return encoded(k.Key.Make(sp, witness, o))
 }
 
+// attachedKey is circuitKey for a witness whose digest the worker has checked, and whose file it has sealed.
+type attachedKey struct{ circuitKey }
+
+func (k attachedKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
+	return encoded(k.MakeChecked(sp, witness, o))
+}
+
+func (k attachedKey) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
+	return k.HelpChecked(seat, stream, sp, witness, o)
+}
+
 // familyKeys is the prover of a built-in family's variant.
 type familyKeys struct{ *proving.Keys }
 

@@ -61,6 +61,12 @@ func (l *stream) Close() error {
 func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.Options) (made proof, err error) {
 	s.seatOf = sp.ID()
 	o.Seat, o.Clock, o.HelpersHaveWitness = &s.seat, &proving.Clock{Now: s.o.Now, After: time.After}, true
+	if o.Plan.LogShards = int(t.Cut.LogShards); t.Cut.LogShards > 0 {
+		o.Plan.Even = !t.Cut.Accelerated
+	}
+	for _, shards := range t.Cut.Shares {
+		o.Shares = append(o.Shares, int(shards))
+	}
 	kept := s.seat.Made()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}
@@ -85,7 +91,10 @@ func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.
 // leave gives the seat up.
 func (s *server) leave() {
 	s.seat.Release()
-	s.seatOf = spec.ID{}
+	for _, release := range s.seatWitnesses {
+		release()
+	}
+	s.seatOf, s.seatWitnesses = spec.ID{}, nil
 }
 
 func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {

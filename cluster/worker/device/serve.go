@@ -115,9 +115,11 @@ type server struct {
 	// fastest is the time of the fastest sample, and its work as driver.Cells counts it.
 	fastest Usage
 
-	seat    proving.Seat
-	seatOf  spec.ID    // zero while it is empty
-	writing sync.Mutex // guards out
+	seat   proving.Seat
+	seatOf spec.ID // zero while it is empty
+	// seatWitnesses release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
+	seatWitnesses []func()
+	writing       sync.Mutex // guards out
 }
 
 func (s *server) write(m Message) error {
@@ -160,7 +162,9 @@ func (s *server) prove(t *Task, links []*Queue) error {
 		// A pipe that is broken shows when the answer is written.
 		_ = s.write(&Stage{t.ID, string(stage)})
 	})
-	release()
+	if s.seatWitnesses = append(s.seatWitnesses, release); s.seatOf == (spec.ID{}) {
+		s.leave()
+	}
 	usage := meter.end()
 	if s.gpu != nil {
 		_ = s.write(s.gpu.work(t.ID)) // as above
@@ -200,11 +204,11 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
 	}
+	if circuit, ok := k.(circuitKey); ok && t.Attached {
+		k = attachedKey{circuit}
+	}
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, o)
-	}
-	if circuit, ok := k.(circuitKey); ok && t.Attached { // The worker has checked the digest and sealed the file.
-		return encoded(circuit.MakeChecked(sp, t.Witness, o))
 	}
 	return k.Make(sp, t.Witness, o)
 }

@@ -116,6 +116,7 @@ var purityExceptions = []exception{
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
 	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
+	{"prover/testenv/shapetest", "math/rand/v2", "fills traces from the caller's random source; only tests may import it"},
 	{"prover/testenv", "os", "reads GATE, SCALE and golden files for tests; testOnly keeps it out of the product"},
 	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
 	{"prover/testenv", "os/exec", "builds the CUDA stand-in for tests; testOnly keeps it out of the product"},

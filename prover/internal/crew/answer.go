@@ -14,14 +14,14 @@ import (
 
 // answer is the result of a step for one shard. It has no structure of its own: whoever asks knows every
 // length, and reads into a blank result.
-type answer struct {
+type answer[T field.Element] struct {
 	job    *shard.Job
-	result *shard.Result
+	result *shard.ResultOf[T]
 }
 
-func (m answer) visit(c *coder) {
+func (m answer[T]) visit(c *coder) {
 	x, most := m.job.Sys.Ext, uint32(math.MaxUint32)
-	if h := m.job.Sys.Hash; h == merkle.Poseidon2 || h == merkle.Poseidon2W16 {
+	if m.job.Sys.Hash.Algebraic() {
 		most = x.Base.Modulus() - 1
 	}
 	r := m.result
@@ -29,11 +29,11 @@ func (m answer) visit(c *coder) {
 		c.words(r.Digests[k][:], most)
 	}
 	for _, k := range slices.Sorted(maps.Keys(r.Values)) {
-		c.exts(x, r.Values[k])
+		exts(c, x, r.Values[k])
 	}
 	for _, sum := range r.Sums {
 		for _, point := range sum.Points {
-			c.exts(x, point)
+			exts(c, x, point)
 		}
 	}
 	for _, row := range slices.Concat(r.Opened...) {
@@ -43,24 +43,24 @@ func (m answer) visit(c *coder) {
 }
 
 // blank returns a result of the shape that a step has for a shard.
-func blank(j *shard.Job, s *shard.Step, i int) shard.Result {
-	r := shard.Result{Values: map[int][]field.E{}}
+func blank[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard.ResultOf[T] {
+	r := shard.ResultOf[T]{Values: map[int][]T{}}
 	switch s.Kind {
 	case shard.Commit, shard.CommitFold:
 		r.Digests = make([]merkle.Digest, 1<<min(j.CrownLog(), j.LogLeaves(s.Tree))/j.Shards())
 	case shard.Evaluate:
-		for table, m := range j.Round(system.Main).Mats {
-			if from, to := j.Among(&m, j.LogQuotient(table), i); from < to {
-				r.Values[table] = make([]field.E, to-from)
+		for table := range j.LogHeights {
+			if n := j.Evaluates(table, i); n > 0 {
+				r.Values[table] = make([]T, n)
 			}
 		}
 	case shard.Open:
-		r.Sums = blankSums(j, s, i)
+		r.Sums = blankSums[T](j, s.Spread, i)
 	case shard.Gather:
 		top := j.LogCodeword(len(s.Seen.Betas))
 		for _, h := range append(j.CutHeights(), top) {
 			if h <= top {
-				r.Values[h] = make([]field.E, 1<<h/j.Shards())
+				r.Values[h] = make([]T, 1<<h/j.Shards())
 			}
 		}
 	case shard.Query:
@@ -79,13 +79,13 @@ func blank(j *shard.Job, s *shard.Step, i int) shard.Result {
 	return r
 }
 
-func blankSums(j *shard.Job, s *shard.Step, i int) (sums []shard.OpenSum) {
+func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.OpenSumOf[T]) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
-			if from, to := j.Opens(s, &m, i); from < to {
-				sum := shard.OpenSum{Round: round.Kind, Mat: k}
-				for range j.Points(&m, field.E{}) {
-					sum.Points = append(sum.Points, make([]field.E, m.Width))
+			if from, to := j.Opens(&shard.Step{Spread: spread}, &m, i); from < to {
+				sum := shard.OpenSumOf[T]{Round: round.Kind, Mat: k}
+				for range points(&m) {
+					sum.Points = append(sum.Points, make([]T, m.Width))
 				}
 				sums = append(sums, sum)
 			}
@@ -106,4 +106,12 @@ func blankRows(j *shard.Job, id shard.TreeID) [][]field.Elem {
 		}
 	}
 	return rows
+}
+
+// points is the number of points at which a matrix is opened.
+func points(m *system.Mat) int {
+	if m.Next {
+		return 2
+	}
+	return 1
 }

@@ -3,49 +3,39 @@ package crew
 import (
 	"slices"
 	"time"
-
-	"rpp-node/prover/shard"
-	"rpp-node/prover/system"
 )
 
 // barrier is a step until every shard has a result.
 type barrier struct {
 	*Crew
-	step  *shard.Step
-	name  Digest
-	first bool // it makes the rows of the traces: shards are asked for one by one, so that the others can move
+	*step
 	began time.Time
-	out   []shard.Result
+	out   []any
 	done  []bool
 }
 
-// needsChunks reports whether helpers need the quotient for a step.
-func (c *Crew) needsChunks(s *shard.Step) bool { return s.Seen.Chunks != nil && c.quotient != nil }
+func (c *Crew) newBarrier(s *step) *barrier {
+	shards := c.seat.Job.Shards()
+	return &barrier{Crew: c, step: s, began: c.clock.now(), out: make([]any, shards), done: make([]bool, shards)}
+}
 
-// RunStep implements shard.Runner, for a conductor whose chunks are made of what this crew has evaluated.
-func (c *Crew) RunStep(s *shard.Step) ([]shard.Result, error) {
-	j, chunks := c.seat.Job, Digest{}
-	if s.Kind == shard.Evaluate {
-		c.quotient = newRelayed(j.Shards())
-	} else if c.needsChunks(s) {
-		chunks = chunksDigest(c.quotient.digests)
-	}
-	b := &barrier{
-		Crew: c, step: s, name: nameOf(j, s, chunks), first: s.Kind == shard.Commit && s.Tree.Round == system.Main,
-		began: c.clock.now(), out: make([]shard.Result, j.Shards()), done: make([]bool, j.Shards()),
-	}
-	own := c.members[0]
-	for slices.Contains(b.done, false) || own.owes != nil {
+// run returns the results of a step, by shard.
+func (c *Crew) run(s *step) ([]any, error) {
+	b, own := c.newBarrier(s), c.members[0]
+	s.by, s.digests = make([]*member, len(b.out)), make([]Digest, len(b.out))
+	for slices.Contains(b.done, false) && c.err == nil || own.owes != nil {
 		select {
 		case <-b.dispatch():
 		case r := <-c.replies:
-			if c.heard(r); r.err != nil && r.from == own {
-				return nil, r.err
-			} else if r.err == nil && r.barrier == b {
+			if c.heard(r); r.err == nil && r.barrier == b {
 				b.take(r)
 			}
 		}
 	}
+	if c.err != nil {
+		return nil, c.err
+	}
+	c.steps = append(c.steps, s)
 	return b.out, nil
 }
 
@@ -58,17 +48,19 @@ func (b *barrier) take(r *reply) {
 		if r.hedge {
 			b.moved[i] = Hedged
 		}
-		digest := r.frames[k].digest()
-		b.seat.note(Entry{
-			Name: label(b.step), Shard: i, Step: b.name, Result: digest, Conducted: true,
-			By: r.from.index, Moved: b.moved[i], From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
-		})
+		b.noteResult(b.label, r, k, b.moved[i])
 		b.out[i], b.done[i], b.owners[i], b.moved[i] = r.results[k], true, r.from, ""
-		r.sent, r.received = 0, 0
-		if q := b.quotient; b.step.Kind == shard.Evaluate {
-			q.digests[i], q.frames[i], q.by[i] = digest, r.frames[k], r.from
-		}
+		b.by[i], b.digests[i] = r.from, r.digests[k]
 	}
+}
+
+// noteResult enters one result of a reply in the journal. The first entry has the reply's bytes and CPU time.
+func (b *barrier) noteResult(name string, r *reply, k int, moved Move) {
+	b.seat.note(Entry{
+		Name: name, Shard: r.shards[k], Step: b.name, Result: r.digests[k], CPU: r.cpu, Conducted: true,
+		By: r.from.index, Moved: moved, From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
+	})
+	r.sent, r.received, r.cpu = 0, 0, 0
 }
 
 // dispatch gives work to who is idle, the conductor last, and says when to look again.
@@ -76,7 +68,7 @@ func (b *barrier) dispatch() <-chan time.Time {
 	var written []<-chan struct{}
 	again := time.Hour
 	for _, m := range slices.Backward(b.members) {
-		if m.owes != nil {
+		if m.owes != nil || b.err != nil {
 			continue
 		}
 		r := &reply{from: m, barrier: b, shards: slices.DeleteFunc(b.shardsOf(m), func(i int) bool { return b.done[i] })}
@@ -85,49 +77,56 @@ func (b *barrier) dispatch() <-chan time.Time {
 				continue
 			}
 		}
-		q := &request{job: b.seat.Job, shards: r.shards, step: *b.step}
+		var expected []int
 		if b.first {
-			q.expected, q.shards, r.shards = r.shards, r.shards[:1], r.shards[:1]
+			expected, r.shards = r.shards, r.shards[:1]
 		}
-		if m.link != nil {
-			written = append(written, b.ask(r, q))
-		} else {
-			b.flush(written)
-			b.work(r, q)
-		}
+		written = b.begin(r, expected, written)
 	}
 	return b.clock.after(again)
 }
 
-// ask has a helper work on a request.
-func (b *barrier) ask(r *reply, q *request) <-chan struct{} {
-	m := r.from
-	var frames []frame
-	if q.chunks = b.needsChunks(b.step) && !m.hasChunks; q.chunks {
-		q.missing, frames = b.quotient.missing(m)
-		m.hasChunks = true
+// begin has a member work on some shards. The conductor first waits for the requests that are being written.
+func (b *barrier) begin(r *reply, expected []int, written []<-chan struct{}) []<-chan struct{} {
+	if r.from.link != nil {
+		return append(written, b.ask(r, expected))
 	}
-	frames = slices.Insert(frames, 0, frameOf(q.visit))
-	for _, i := range r.shards {
-		r.results = append(r.results, blank(q.job, b.step, i))
+	b.flush(written)
+	b.work(r, expected)
+	return nil
+}
+
+// ask has a helper work on a request.
+func (b *barrier) ask(r *reply, expected []int) <-chan struct{} {
+	m := r.from
+	chunksFollow := b.hasChunks && !m.hasChunks
+	frames := []frame{b.task.request(r.shards, expected, chunksFollow)}
+	if chunksFollow {
+		frames, m.hasChunks = append(frames, b.chunks...), true
 	}
 	return b.call(r, frames, func() error {
-		for k := range r.results {
-			f, err := m.link.receiveAnswer(answer{q.job, &r.results[k]})
+		for _, i := range r.shards {
+			result, digest, err := b.task.receive(m.link, i)
 			if err != nil {
 				return err
 			}
-			r.frames = append(r.frames, f)
+			r.results, r.digests = append(r.results, result), append(r.digests, digest)
 		}
 		return nil
 	})
 }
 
 // work has the conductor work on a request.
-func (b *barrier) work(r *reply, q *request) {
+func (b *barrier) work(r *reply, expected []int) {
 	r.from.owes, r.began = r, b.clock.now()
+	var before time.Duration // its first entry includes loading the traces, as a helper's does
+	if b.worked {
+		before = b.clock.cpu()
+	}
+	b.worked = true
 	go func() {
-		r.results, r.frames, r.err = b.seat.do(q)
+		r.results, r.digests, r.err = b.task.compute(r.shards, expected)
+		r.cpu = b.clock.cpu() - before
 		b.replies <- r
 	}()
 }

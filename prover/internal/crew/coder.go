@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/shard"
 )
 
 type mode int
@@ -91,15 +90,24 @@ func (c *coder) words(v []uint32, most uint32) {
 
 func (c *coder) elems(x *field.Ext, v []field.Elem) { c.words(field.Words(v), x.Base.Modulus()-1) }
 
-func (c *coder) ext(x *field.Ext, v *field.E) { c.elems(x, v[:x.D]) }
+func ext[T field.Element](c *coder, x *field.Ext, v *T) { c.elems(x, field.Parts(v)[:x.D]) }
 
-func (c *coder) exts(x *field.Ext, v []field.E) {
-	if x.D == field.MaxDegree && len(v) > 0 { // their words lie side by side
-		c.elems(x, shard.CodewordRows(x, v, 0).Values)
+func exts[T field.Element](c *coder, x *field.Ext, v []T) {
+	c.strided(x, field.Flatten(v), field.Stride[T]())
+}
+
+// strided visits elements of the extension, each of which takes stride words of memory.
+func (c *coder) strided(x *field.Ext, v []field.Elem, stride int) {
+	if x.D == stride {
+		c.elems(x, v)
 		return
 	}
-	for i := range v {
-		c.ext(x, &v[i])
+	if c.mode == counting {
+		c.size += field.WordBytes * x.D * (len(v) / stride)
+		return
+	}
+	for at := 0; at < len(v); at += stride {
+		c.elems(x, v[at:at+x.D])
 	}
 }
 
@@ -111,6 +119,13 @@ func (c *coder) flag(is bool) bool {
 	}
 	number(c, &n, 1)
 	return n == 1
+}
+
+// boolean is flag for a field. Only reading writes to it, because several goroutines may encode one step.
+func (c *coder) boolean(v *bool) {
+	if is := c.flag(*v); c.mode == reading {
+		*v = is
+	}
 }
 
 func number[T ~int | ~uint32](c *coder, v *T, most T) {

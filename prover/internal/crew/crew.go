@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"rpp-node/prover/shard"
 )
 
 // How long a conductor waits for helpers: to take a request before it begins its own shards; to
@@ -18,13 +16,18 @@ const (
 
 // Crew is the participants of one proof, as its conductor sees them.
 type Crew struct {
-	clock    *Clock
-	seat     *Seat
-	members  []*member // the conductor, then the helpers that are left
-	replies  chan *reply
-	owners   []*member // by shard
-	moved    []Move    // by shard, until the journal has it
-	quotient *relayed  // nil if no table is cut
+	clock   *Clock
+	began   time.Time
+	seat    *Seat
+	members []*member // the conductor, then the helpers that are left
+	invited int       // the number of members at the start
+	replies chan *reply
+	owners  []*member // by shard
+	moved   []Move    // by shard, until the journal has it
+	chunks  []frame   // of the quotient, once a step has them
+	steps   []*step   // that have ended
+	worked  bool      // the conductor has begun a shard
+	err     error     // why the proof cannot go on
 }
 
 type member struct {
@@ -32,6 +35,8 @@ type member struct {
 	link       *Link  // nil for the conductor
 	owes       *reply // nil while it is idle
 	held       []int  // from an earlier conductor
+	room       int    // its shard.Part.Blocks, once it has answered the invitation
+	share      int    // its weight when shards are given out
 	hasChunks  bool
 	waitsFor   *barrier
 	waitsSince time.Time
@@ -46,28 +51,24 @@ type reply struct {
 	began   time.Time
 	hedge   bool
 
-	held           []int
-	results        []shard.Result
-	frames         []frame // of the results
+	ready          ready
+	results        []any
+	digests        []Digest // of the results
 	sent, received int64
+	cpu            time.Duration // of the conductor's own work
 	err            error
 }
 
 // Invite asks helpers into a proof; they expand its witness while the conductor does. Dismiss
 // must follow.
 func Invite(helpers []*Link, in *Invitation, clock *Clock) *Crew {
-	c := &Crew{clock: clock, members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
+	c := &Crew{clock: clock, began: clock.now(), invited: 1 + len(helpers), members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
 	invitation := frameOf(in.visit)
 	var written []<-chan struct{}
 	for i, l := range helpers {
-		r := &reply{from: &member{index: 1 + i, link: l}}
+		r := &reply{from: &member{index: 1 + i, link: l}, ready: ready{plan: in.Plan}}
 		c.members = append(c.members, r.from)
-		written = append(written, c.call(r, []frame{invitation}, func() error {
-			m := &ready{plan: in.Plan}
-			err := l.receive(4+4<<in.Plan.LogShards, m.visit)
-			r.held = m.held
-			return err
-		}))
+		written = append(written, c.call(r, []frame{invitation}, func() error { return l.receive(8+4<<in.Plan.LogShards, r.ready.visit) }))
 	}
 	c.flush(written)
 	return c
@@ -117,20 +118,25 @@ func (c *Crew) settle(late <-chan time.Time) {
 // heard frees a member. The shards of a helper who has failed go to the others.
 func (c *Crew) heard(r *reply) {
 	m := r.from
-	m.owes, m.held = nil, r.held
+	m.owes = nil
 	switch took := c.clock.now().Sub(r.began); {
 	case r.barrier == nil:
+		m.held, m.room = r.ready.held, r.ready.room
 	case r.barrier.first, r.hedge: // all that there is of one shard
 		m.perShard = max(m.perShard, took)
 	default:
 		m.perShard += took / time.Duration(len(r.shards))
+	}
+	if m.link == nil {
+		c.err = cmp.Or(c.err, r.err)
 	}
 	if r.err == nil || m.link == nil {
 		return
 	}
 	c.members = slices.DeleteFunc(c.members, func(x *member) bool { return x == m })
 	for _, i := range c.shardsOf(m) {
-		c.owners[i], c.moved[i] = c.leastBusy(), Inherited
+		c.bequeath(i)
+		c.moved[i] = Inherited
 	}
 }
 
@@ -152,35 +158,4 @@ func (c *Crew) Dismiss() {
 		}
 	}
 	c.settle(nil)
-}
-
-// Conduct gives the shards out. They stay with who has them from an earlier conductor; the others go
-// round, not in runs: the first ones have the quotient's rows.
-func (c *Crew) Conduct(s *Seat) {
-	c.seat = s
-	if c.members[0].held = s.Part.Holds(); c.members[0].held != nil || c.clock == nil {
-		c.settle(c.clock.after(resumePatience))
-	}
-	c.owners, c.moved = make([]*member, s.Job.Shards()), make([]Move, s.Job.Shards())
-	for _, m := range c.members {
-		for _, i := range m.held {
-			c.owners[i] = cmp.Or(c.owners[i], m)
-		}
-	}
-	for _, i := range c.shardsOf(nil) {
-		c.owners[i] = c.leastBusy()
-	}
-}
-
-func (c *Crew) shardsOf(m *member) (shards []int) {
-	for i, owner := range c.owners {
-		if owner == m {
-			shards = append(shards, i)
-		}
-	}
-	return shards
-}
-
-func (c *Crew) leastBusy() *member {
-	return slices.MinFunc(c.members, func(a, b *member) int { return len(c.shardsOf(a)) - len(c.shardsOf(b)) })
 }

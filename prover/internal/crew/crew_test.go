@@ -11,16 +11,17 @@ import (
 	"net"
 	"os"
 	"path"
-	"slices"
 	"sync"
 	"testing"
 
-	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/interop"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -46,9 +47,10 @@ func load(t testing.TB, circuit, instance string) *vector {
 	return &vector{stark.NewKey(s, device.NewCPU(1)), in, vectors.Bytes(t, "batch2/"+circuit+".bin")}
 }
 
-func (v *vector) participant(plan shard.Plan) (*shard.Job, *shard.Participant) {
-	j := shard.NewJob(v.key.Sys, v.key.Prep, v.key.Programs, v.in.LogHeights, v.in.Publics, plan)
-	return j, shard.NewParticipant(j, v.in.Traces, device.NewCPU(1), shard.Part{})
+func (v *vector) seat(plan shard.Plan) (*Seat, *participant[field.E]) {
+	s := new(Seat)
+	s.Take(shard.NewJob(v.key.Sys, v.key.Prep, v.key.Programs, v.in.LogHeights, v.in.Publics, plan), v.in.Traces, device.NewCPU(1), shard.Part{})
+	return s, s.Part.(*participant[field.E])
 }
 
 // tap is a direction of a stream. It keeps its frames, and may spoil one.
@@ -83,14 +85,17 @@ type helper struct {
 }
 
 // requests are those that it has got, each with its bytes.
-func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request, []byte] {
-	return func(yield func(*request, []byte) bool) {
+func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request[field.E], []byte] {
+	return func(yield func(*request[field.E], []byte) bool) {
 		for frames := h.down.frames[1:]; len(frames) > 0; {
-			r, b := &request{job: j}, frames[0][headerBytes:len(frames[0])-digestBytes]
+			r, b := &request[field.E]{job: j}, frames[0][headerBytes:len(frames[0])-digestBytes]
 			if err := decode(b, r.visit); err != nil {
 				t.Fatal(err)
 			}
-			if frames = frames[1+len(r.missing):]; !yield(r, b) {
+			if frames = frames[1:]; r.chunksFollow {
+				frames = frames[len(chunkFrames(j, blankChunks(j))):]
+			}
+			if !yield(r, b) {
 				return
 			}
 		}
@@ -108,11 +113,11 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 		links = append(links, &h.link)
 		all.Go(func() {
 			l := &Link{Stream: tapped{there, &h.up}}
-			in, err := Accept(l, 16, nil)
+			in, err := new(Seat).Accept(l, 16, nil)
 			if err == nil {
-				j, p := v.participant(in.Plan)
+				s, p := v.seat(in.Plan)
 				defer p.Release()
-				err = (&Seat{Job: j, Part: p}).Serve(l, nil)
+				err = s.Serve(l, nil)
 			}
 			if err != nil && h.down.spoil+h.up.spoil == 0 {
 				t.Errorf("%+v: %v", plan, err)
@@ -120,15 +125,13 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 		})
 	}
 	c := Invite(links, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")}, nil)
-	j, own := v.participant(plan)
+	s, own := v.seat(plan)
 	defer own.Release()
-	c.Conduct(&Seat{Job: j, Part: own})
-	p, err := stark.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{
-		Device: device.NewCPU(1), Plan: plan, Own: own, Runner: func(*shard.Job, *shard.Participant) shard.Runner { return c },
-	})
+	c.Conduct(s, nil)
+	p, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: plan})
 	c.Dismiss()
 	all.Wait()
-	if err != nil || !bytes.Equal(codec.Format{Ext: v.key.Sys.Ext, Hash: v.key.Sys.Hash}.Encode(nil, p), v.proof) {
+	if err != nil || !bytes.Equal(p, v.proof) {
 		t.Fatalf("%+v, %d helpers: not upstream's proof: %v", plan, len(helpers), err)
 	}
 	return own.Ran()
@@ -181,9 +184,9 @@ func TestHelperLost(t *testing.T) {
 
 func TestGolden(t *testing.T) {
 	h := &helper{}
-	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1}, h)
+	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1, Even: true}, h)
 	for name, tap := range map[string]tap{"conductor": h.down, "helper": h.up} {
-		name, got := fmt.Sprintf("testdata/%s_v3.bin", name), bytes.Join(tap.frames, nil)
+		name, got := fmt.Sprintf("testdata/%s_v4.bin", name), bytes.Join(tap.frames, nil)
 		if *update {
 			if err := os.WriteFile(name, got, 0o644); err != nil {
 				t.Fatal(err)
@@ -195,22 +198,55 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// A helper gets the quotient's values of the others' shards only, and refuses to go on without one.
+func blankChunks(j *shard.Job) (chunks []matrix.Matrix) {
+	for _, m := range j.Round(system.Quotient).Mats {
+		chunks = append(chunks, matrix.New(1<<j.LogHeights[m.Table], j.Sys.Ext.D))
+	}
+	return chunks
+}
+
+// A helper gets the quotient once, and refuses a step that needs it before then.
 func TestQuotientTravelsOnce(t *testing.T) {
 	v, h, plan := load(t, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(t, plan, h)
-	j, _ := v.participant(plan)
-	var missing []int
-	for r := range h.requests(t, j) {
-		missing = append(missing, r.missing...)
+	s, p := v.seat(plan)
+	defer p.Release()
+	sent := 0
+	for r := range h.requests(t, s.Job) {
+		if !r.chunksFollow {
+			continue
+		}
+		sent++
+		if _, _, err := p.do(r, Digest{}); !errors.Is(err, shard.ErrStep) {
+			t.Errorf("a step without its chunks: %v", err)
+		}
 	}
-	if !slices.Equal(missing, []int{0, 2}) {
-		t.Errorf("the values of shards %v were sent, want the conductor's", missing)
+	if sent != 1 {
+		t.Errorf("the chunks were sent %d times", sent)
 	}
-	here, _ := net.Pipe()
-	if _, err := newCollected(j.Shards()).complete(&Link{Stream: here}, j, nil); !errors.Is(err, ErrFrame) {
-		t.Errorf("chunks without values: %v", err)
+}
+
+// A coordinator that changes a challenge gets no answer from the rows that were made for the first challenge.
+func TestChangedChallengeIsRefused(t *testing.T) {
+	v, h, plan := load(t, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
+	v.prove(t, plan, h)
+	s, p := v.seat(plan)
+	defer p.Release()
+	for r := range h.requests(t, s.Job) {
+		if r.step.Tree.Round != system.Permutation {
+			continue
+		}
+		if _, _, err := p.do(r, Digest{}); err != nil {
+			t.Fatal(err)
+		}
+		r.step.Seen.Lookups = new(*r.step.Seen.Lookups)
+		r.step.Seen.Lookups.Beta[0]++
+		if _, _, err := p.do(r, Digest{}); !errors.Is(err, errContradicts) {
+			t.Fatalf("the second challenge: %v", err)
+		}
+		return
 	}
+	t.Error("the proof has no lookups")
 }
 
 // A frame above its limit is refused by its header.
@@ -218,7 +254,7 @@ func TestLimit(t *testing.T) {
 	here, there := net.Pipe()
 	sent := make(chan error)
 	go func() { sent <- (&Link{Stream: here}).send(frameOf((&Invitation{Witness: make([]byte, 17)}).visit)) }()
-	_, err := Accept(&Link{Stream: there}, 16, nil)
+	_, err := new(Seat).Accept(&Link{Stream: there}, 16, nil)
 	if cut := <-sent; !errors.Is(err, ErrFrame) || !errors.Is(cut, io.ErrClosedPipe) {
 		t.Errorf("read: %v; written: %v", err, cut)
 	}
@@ -228,19 +264,16 @@ func TestLimit(t *testing.T) {
 func FuzzRequest(f *testing.F) {
 	v, h, plan := load(f, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(f, plan, h)
-	j, _ := v.participant(plan)
-	for _, b := range h.requests(f, j) {
+	first, _ := v.seat(plan)
+	for _, b := range h.requests(f, first.Job) {
 		f.Add(b)
 	}
-	var values []shard.Result
-	for i := range j.Shards() {
-		values = append(values, blank(j, &shard.Step{Kind: shard.Evaluate}, i))
-	}
-	chunks := j.Chunks(values)
+	chunks := blankChunks(first.Job)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		j, p := v.participant(plan)
+		s, p := v.seat(plan)
 		defer p.Release()
-		r, again := &request{job: j}, &coder{mode: writing}
+		j := s.Job
+		r, again := &request[field.E]{job: j}, &coder{mode: writing}
 		if decode(b, r.visit) != nil {
 			return
 		}
@@ -248,9 +281,9 @@ func FuzzRequest(f *testing.F) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
 		r.step.Seen.Chunks = chunks
-		_, frames, _ := (&Seat{Job: j, Part: p}).do(r)
+		_, frames, _ := p.do(r, Digest{})
 		for k, got := range frames {
-			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer{j, &want}.visit)) {
+			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer[field.E]{j, &want}.visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])
 			}
 		}

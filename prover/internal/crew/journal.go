@@ -13,6 +13,9 @@ type Entry struct {
 	Shard        int
 	Step, Result Digest
 	Conducted    bool // the step is the participant's own, not a conductor's
+	// CPU is the time that this participant has spent on the result, by Clock.CPU. It stands with the first
+	// shard of a request, and the first entry includes loading the traces.
+	CPU time.Duration
 
 	// Of a step that it has conducted:
 	By             int  // 0 for itself, or a helper from 1
@@ -40,9 +43,11 @@ func (s *Seat) note(e Entry) {
 	}
 }
 
-func label(s *shard.Step) string {
-	if s.Kind == shard.Commit {
-		return "commit-" + map[system.RoundKind]string{system.Main: "trace", system.Permutation: "lookup", system.Quotient: "quotient"}[s.Tree.Round]
+var commitLabels = map[system.RoundKind]string{system.Main: "trace", system.Permutation: "lookup", system.Quotient: "quotient", system.Random: "random"}
+
+func label(k shard.Kind, id shard.TreeID) string {
+	if k == shard.Commit {
+		return "commit-" + commitLabels[id.Round]
 	}
-	return s.Kind.String()
+	return k.String()
 }

@@ -67,11 +67,6 @@ func (l *Link) receive(limit int, visit func(*coder)) error {
 	return err
 }
 
-// receiveAnswer fills in a blank result.
-func (l *Link) receiveAnswer(a answer) (frame, error) {
-	return l.receiveFrame(sizeOf(a.visit), a.visit)
-}
-
 func (l *Link) receiveFrame(limit int, visit func(*coder)) (frame, error) {
 	if l.Err != nil {
 		return nil, l.Err

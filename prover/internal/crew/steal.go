@@ -20,15 +20,15 @@ const (
 // it is hedged when waiting for it has cost as much as that would.
 func (b *barrier) relieve(r *reply) (again time.Duration) {
 	thief, again := r.from, time.Hour
-	if b.clock == nil {
+	if !b.clock.watches() {
 		return again
 	}
 	cost := max(cmp.Or(thief.perShard, b.members[0].perShard), b.seat.perShard)
 	for i, owner := range slices.Backward(b.owners) {
-		if b.done[i] || owner.owes == nil {
+		if b.done[i] || owner.owes == nil || !b.fits(thief, i, Overload) {
 			continue
 		}
-		steal := b.first && !b.at(owner, i) && thief.perShard > 0
+		steal := b.first && !b.at(owner, i) && thief.perShard > 0 && b.fits(thief, i, 1)
 		due := b.began.Add(cost*3/2 + stealSlack)
 		if !steal {
 			if owner.link == nil { // the conductor's participant is needed between steps anyway

@@ -202,41 +202,7 @@ macro_rules! declare {
                 Ok(Self { cluster, replay: None, limits: Limits::default() })
             }
 
-            /// [Ends](crate#ending-a-call-early) each call that takes longer with [`Error::TimedOut`].
-            #[must_use]
-            pub fn with_time_limit(mut self, limit: Duration) -> Self {
-                self.limits.time = Some(limit);
-                self
-            }
-
-            /// Makes the cluster fail each job that has no proof this long after the start of its call.
-            ///
-            /// The call, or the wait for its handle, then returns [`Error::TimedOut`]. Unlike a time limit, a
-            /// deadline also ends the cluster's work. For a local prover, it is a time limit.
-            #[must_use]
-            pub fn with_deadline(mut self, deadline: Duration) -> Self {
-                match self.cluster {
-                    Some(_) => self.limits.job_deadline = Some(deadline),
-                    None => self.limits.local_deadline = Some(deadline),
-                }
-                self
-            }
-
-            /// Orders this prover's jobs among those of its tenant: from -1000 to 1000, higher first.
-            ///
-            /// The default is 0. A local prover has no jobs, and ignores the priority.
-            #[must_use]
-            pub fn with_priority(mut self, priority: i32) -> Self {
-                self.limits.priority = priority;
-                self
-            }
-
-            /// Lets another thread [end](crate#ending-a-call-early) the calls with [`Error::Cancelled`].
-            #[must_use]
-            pub fn with_cancellation(mut self, cancellation: &Cancellation) -> Self {
-                self.limits.cancellation = Some(cancellation.clone());
-                self
-            }
+            crate::limits::declare_setters!();
 
             /// Proves one trace, as [`prove`] does.
             ///

@@ -53,7 +53,60 @@ pub(crate) struct Limits {
     /// The time from the start of a call within which a cluster must release its proof.
     pub job_deadline: Option<Duration>,
     pub priority: i32,
+    /// The most workers of a cluster that may share a proof, or 0 for no limit.
+    pub max_workers: u8,
 }
+
+/// Declares the methods of a `Prover` that set its limits.
+macro_rules! declare_setters {
+    () => {
+        /// [Ends](crate#ending-a-call-early) each call that takes longer with [`Error::TimedOut`].
+        #[must_use]
+        pub fn with_time_limit(mut self, limit: Duration) -> Self {
+            self.limits.time = Some(limit);
+            self
+        }
+
+        /// Makes the cluster fail each job that has no proof this long after the start of its call.
+        ///
+        /// The call, or the wait for its handle, then returns [`Error::TimedOut`]. Unlike a time limit, a
+        /// deadline also ends the cluster's work. For a local prover, it is a time limit.
+        #[must_use]
+        pub fn with_deadline(mut self, deadline: Duration) -> Self {
+            match self.cluster {
+                Some(_) => self.limits.job_deadline = Some(deadline),
+                None => self.limits.local_deadline = Some(deadline),
+            }
+            self
+        }
+
+        /// Orders this prover's jobs among those of its tenant: from -1000 to 1000, higher first.
+        ///
+        /// The default is 0. A local prover has no jobs, and ignores the priority.
+        #[must_use]
+        pub fn with_priority(mut self, priority: i32) -> Self {
+            self.limits.priority = priority;
+            self
+        }
+
+        /// Limits the workers of a cluster that share one proof. Each of them sees the traces.
+        ///
+        /// 1 forbids a split. The default is 0, which sets no limit. A local prover ignores this.
+        #[must_use]
+        pub fn with_max_workers(mut self, workers: u8) -> Self {
+            self.limits.max_workers = workers;
+            self
+        }
+
+        /// Lets another thread [end](crate#ending-a-call-early) the calls with [`Error::Cancelled`].
+        #[must_use]
+        pub fn with_cancellation(mut self, cancellation: &Cancellation) -> Self {
+            self.limits.cancellation = Some(cancellation.clone());
+            self
+        }
+    };
+}
+pub(crate) use declare_setters;
 
 impl Limits {
     /// Returns the deadline of a call that begins now.
@@ -79,14 +132,15 @@ impl Deadline {
         Limits::default().begin()
     }
 
-    /// Returns the milliseconds that a job of this call has left, or 0 for no deadline, and its priority.
+    /// Returns the milliseconds that a job of this call has left, or 0 for no deadline, its priority,
+    /// and its limit on workers.
     #[allow(dead_code, reason = "not every platform has an engine")]
-    pub(crate) fn urgency(&self) -> (u64, i32) {
+    pub(crate) fn urgency(&self) -> (u64, i32, u32) {
         let left = self.limits.job_deadline.map_or(0, |deadline| {
             let left = deadline.saturating_sub(self.start.elapsed()).as_millis();
             u64::try_from(left).unwrap_or(u64::MAX).max(1)
         });
-        (left, self.limits.priority)
+        (left, self.limits.priority, self.limits.max_workers.into())
     }
 
     /// Returns an error if the call must end. After one error, every later check fails too.

@@ -60,7 +60,7 @@ var (
 	errTooLarge = errors.New("the job is too large for a voter")
 )
 
-func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*worker.Result, error) {
+func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut device.Cut) (*worker.Result, error) {
 	kind := jobspec.KindOfJob(&j.Statement)
 	if kind.Untrusted {
 		done, err := ref.admit(ctx, j)
@@ -73,7 +73,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	if err != nil {
 		return nil, err
 	}
-	task := &worker.Task{Spec: s, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
+	task := &worker.Task{Spec: s, Role: role, Cut: cut, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
 	if kind.Untrusted {
 		task.TimeLimit = time.Duration(ref.Self.Config.Devices.CircuitTimeLimit)
 	}
@@ -107,16 +107,16 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 
 // Prove proves a job on a reference device and returns the digest of the proof file.
 func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
-	made, err := ref.run(ctx, j, device.Whole)
+	made, err := ref.run(ctx, j, device.Whole, device.Cut{})
 	if err != nil {
 		return fsm.Digest{}, err
 	}
 	return fsm.DigestOf(made.ProofFile), nil
 }
 
-// Audit proves a job on a reference device in the coordinator's role, and returns the journal of that run.
-func (ref *Reference) Audit(ctx context.Context, j *fsm.Job) (*internalv1.Journal, error) {
-	made, err := ref.run(ctx, j, device.Conducts)
+// Audit proves a job on a reference device with the shards of a group, and returns the journal of that run.
+func (ref *Reference) Audit(ctx context.Context, j *fsm.Job, group *internalv1.Crew) (*internalv1.Journal, error) {
+	made, err := ref.run(ctx, j, device.Conducts, worker.CutOf(group))
 	if err != nil {
 		return nil, err
 	}

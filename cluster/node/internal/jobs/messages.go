@@ -63,7 +63,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 func (js *Service) messageFor(ctx context.Context, j *fsm.Job, tenant string) *rppv1.Job {
 	m := js.Message(ctx, j.SeenBy(tenant))
 	u := j.UrgencyFor(cmp.Or(tenant, soleTenant(j)))
-	m.DeadlineMs, m.Priority = u.DeadlineMS, u.Priority
+	m.DeadlineMs, m.Priority, m.MaxWorkers = u.DeadlineMS, u.Priority, uint32(u.WorkersMax)
 	return m
 }
 

@@ -79,9 +79,9 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing}, nil
 }
 
-// urgencyOf returns the deadline and the priority of a request that arrived at the given time.
+// urgencyOf returns the deadline, the priority and the limit on workers of a request that arrived at the given time.
 func urgencyOf(req *rppv1.SubmitRequest, arrived time.Time) fsm.Urgency {
-	u := fsm.Urgency{Priority: req.Priority}
+	u := fsm.Urgency{Priority: req.Priority, WorkersMax: uint8(req.MaxWorkers)}
 	if req.DeadlineInMs > 0 {
 		u.DeadlineMS = arrived.UnixMilli() + req.DeadlineInMs
 	}
@@ -133,6 +133,7 @@ type order struct {
 	frugalBytes   int64  // for a registered circuit, the least memory that can prove the job
 	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
 	cost          proving.Cost
+	shape         fsm.Shape
 	class         scheduler.Class
 	security      verify.Security // recorded only for a registered circuit
 	// belowFloor refuses a new job of a registered circuit. A repeated submission still finds its job, which may
@@ -189,6 +190,11 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	if o.cost, err = js.predictor.Cost(o.spec, max(1, runtime.GOMAXPROCS(0))); err != nil {
 		return nil, err
 	}
+	split, err := js.predictor.Split(o.spec)
+	if err != nil {
+		return nil, err
+	}
+	o.shape = jobspec.ShapeOf(split)
 	return o, js.checkFloor(p, vk, o.cost)
 }
 
@@ -224,7 +230,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Demand: fsm.Demand{
 			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
-			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured, ProofBytesMax: o.proofBytesMax,
+			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured, ProofBytesMax: o.proofBytesMax, Shape: o.shape,
 		},
 		Urgency: urgency,
 	}

@@ -48,7 +48,7 @@ func demandOf(r *load.Recording) (*demand, error) {
 		profile, _ := soundness.ProfileByName(s.parts()[2]) // one that is unknown has one shard
 		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: scheduler.Job{
 			Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes,
-			Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
+			Shape: scheduler.AssumedShape(1<<profile.LogBlowup, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells),
 		}}})
 	}
 	return d, nil

@@ -25,8 +25,9 @@ import (
 // PipeCmd is the engine of the Rust crate.
 type PipeCmd struct {
 	// Unlike other commands, this one ignores RPP_IDENTITY, so that traces leave the machine only on request.
-	As  string   `help:"Directory of the identity whose cluster proves the jobs that the crate submits. The crate passes the value of RPP_AS. Default: no cluster." placeholder:"DIR" type:"path"`
-	API []string `name:"api" help:"With --as: API addresses of the nodes to call. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	As         string   `help:"Directory of the identity whose cluster proves the jobs that the crate submits. The crate passes the value of RPP_AS. Default: no cluster." placeholder:"DIR" type:"path"`
+	API        []string `name:"api" help:"With --as: API addresses of the nodes to call. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	MaxWorkers uint8    `env:"RPP_MAX_WORKERS" help:"Most workers of the cluster that may share one proof. Default: no limit." placeholder:"N"`
 }
 
 func (c *PipeCmd) Help() string {
@@ -52,7 +53,7 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	parent := os.Getppid()
 	server.Orphaned = func() bool { return os.Getppid() != parent }
 	if c.As != "" {
-		server.Cluster = &pipe.Cluster{Open: c.openCluster}
+		server.Cluster = &pipe.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers)}
 	}
 	if name := e.CircuitGPU(ctx); name != "" {
 		server.GPU = pipe.NewGPU(func() (pipe.Card, error) { return gpus.OpenChecked(name, host.AvailableMemory) })

@@ -26,6 +26,8 @@ type Cluster struct {
 	// Open returns a client for the identity. It is called at the first use, and again after the
 	// certificate has expired.
 	Open func(context.Context) (*caller.Caller, error)
+	// MaxWorkers limits the workers of every job, unless it is 0. A request can set a lower limit.
+	MaxWorkers uint32
 
 	mu        sync.Mutex // guards the following
 	client    *caller.Caller

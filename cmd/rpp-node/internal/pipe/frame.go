@@ -126,13 +126,13 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		q.deferred, b = b[0] == 1, b[4:]
 	}
 	if version >= version5 {
-		if len(b) < 12 {
+		if len(b) < 16 {
 			return nil, malformed
 		}
 		if ms := binary.LittleEndian.Uint64(b); ms != 0 {
 			q.urgency.Deadline = time.Now().Add(time.Duration(min(ms, uint64(api.DeadlineMax.Milliseconds()))) * time.Millisecond)
 		}
-		q.urgency.Priority, b = int32(binary.LittleEndian.Uint32(b[8:])), b[12:]
+		q.urgency.Priority, q.urgency.MaxWorkers, b = int32(binary.LittleEndian.Uint32(b[8:])), binary.LittleEndian.Uint32(b[12:]), b[16:]
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

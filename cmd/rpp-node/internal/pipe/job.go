@@ -69,6 +69,9 @@ func (c *call) submit(q *request) ([]byte, error) {
 		return nil, err
 	}
 	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces, Urgency: q.urgency}
+	if most := c.Cluster.MaxWorkers; most != 0 {
+		r.Urgency.MaxWorkers = min(cmp.Or(r.Urgency.MaxWorkers, most), most)
+	}
 	if q.seed != nil {
 		r.Seed = new(*q.seed) // the request's own copy is cleared when the call ends
 	}

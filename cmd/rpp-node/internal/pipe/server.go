@@ -17,7 +17,7 @@ import (
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
 // the jobs of a cluster, version 4 adds heartbeats and deferred traces, and version 5 adds the
-// deadline and the priority of a job.
+// deadline, the priority and the limit on workers of a job.
 const (
 	version1 = 1
 	version2 = 2

@@ -10,11 +10,11 @@ import (
 
 func TestRequestHasADeadlineAndAPriority(t *testing.T) {
 	head := string(requestOfVersion4(newJob(4, 3, 0), actionSubmit, 0))
-	q := must(decodeRequest([]byte(head+"\x80\xee\x36\x00\x00\x00\x00\x00"+"\xfe\xff\xff\xff"), version5))
-	if left := time.Until(q.urgency.Deadline); left > time.Hour || left < 50*time.Minute || q.urgency.Priority != -2 {
-		t.Errorf("got %+v, want an hour and -2", q.urgency)
+	q := must(decodeRequest([]byte(head+"\x80\xee\x36\x00\x00\x00\x00\x00"+"\xfe\xff\xff\xff"+"\x04\x00\x00\x00"), version5))
+	if left := time.Until(q.urgency.Deadline); left > time.Hour || left < 50*time.Minute || q.urgency.Priority != -2 || q.urgency.MaxWorkers != 4 {
+		t.Errorf("got %+v, want an hour, -2 and 4", q.urgency)
 	}
-	if q := must(decodeRequest(append([]byte(head), make([]byte, 12)...), version5)); q.urgency != (caller.Urgency{}) {
+	if q := must(decodeRequest(append([]byte(head), make([]byte, 16)...), version5)); q.urgency != (caller.Urgency{}) {
 		t.Errorf("zeros give %+v", q.urgency)
 	}
 	if _, err := decodeRequest([]byte(head), version5); !errors.Is(err, errProtocol) {

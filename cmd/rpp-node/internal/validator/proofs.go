@@ -160,6 +160,9 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if j.Priority != 0 {
 		t.Row("  priority", j.Priority)
 	}
+	if j.MaxWorkers != 0 {
+		t.Row("  most workers", j.MaxWorkers)
+	}
 	t.Row("  attempts", fmt.Sprintf("%d, revived %d times", j.Attempts, j.Revived))
 	if j.Device != "" {
 		t.Row("  device", j.Device)

@@ -26,7 +26,7 @@ const TRACES: u32 = 10;
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
 
-/// From this version of the protocol on, a job can have a deadline and a priority.
+/// From this version of the protocol on, a job can have a deadline, a priority and a limit on its workers.
 const URGENCY_VERSION: u8 = 5;
 
 const MAX_FRAME_BYTES: u64 = 1 << 30;
@@ -74,16 +74,17 @@ impl Request<'_> {
         if version >= DEFERRAL_VERSION {
             frame.word(u32::from(matches!(memory, Memory::Deferred(_))));
         }
-        let (left_ms, priority) = match self.action {
+        let (left_ms, priority, max_workers) = match self.action {
             Action::Submit => self.deadline.urgency(),
-            _ => (0, 0),
+            _ => (0, 0, 0),
         };
         if version >= URGENCY_VERSION {
             frame.extend(left_ms.to_le_bytes());
             frame.extend(priority.to_le_bytes());
-        } else if (left_ms, priority) != (0, 0) {
+            frame.word(max_workers);
+        } else if (left_ms, priority, max_workers) != (0, 0, 0) {
             return Err(Error::unavailable(
-                "this rpp-node is too old for deadlines and priorities, \
+                "this rpp-node is too old for deadlines, priorities and limits on workers, \
                  which need version 5 of the protocol",
             ));
         }

@@ -152,9 +152,12 @@ func (Order) EnumDescriptor() ([]byte, []int) {
 
 type Piece struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only in the first piece: the fence of the helper's grant.
-	Seat          *Fence `protobuf:"bytes,1,opt,name=seat,proto3" json:"seat,omitempty"`
-	Data          []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
+	// Only in the first piece: the fence of the grant of the worker that is called.
+	Seat *Fence `protobuf:"bytes,1,opt,name=seat,proto3" json:"seat,omitempty"`
+	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
+	// Only in the first piece: the caller asks for the attached traces, from the given byte on.
+	Traces        bool   `protobuf:"varint,3,opt,name=traces,proto3" json:"traces,omitempty"`
+	Offset        uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -201,6 +204,20 @@ func (x *Piece) GetData() []byte {
 		return x.Data
 	}
 	return nil
+}
+
+func (x *Piece) GetTraces() bool {
+	if x != nil {
+		return x.Traces
+	}
+	return false
+}
+
+func (x *Piece) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
 }
 
 type TimelineRequest struct {
@@ -2980,9 +2997,11 @@ type PartReport struct {
 	// The positions in the proving group whose workers the coordinator could not reach.
 	Unreached []uint32 `protobuf:"varint,16,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
 	// Where an invalid witness breaks the circuit, if the device has found the place.
-	Violation     *v1.Violation `protobuf:"bytes,17,opt,name=violation,proto3" json:"violation,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Violation *v1.Violation `protobuf:"bytes,17,opt,name=violation,proto3" json:"violation,omitempty"`
+	// How fast the worker has sent to the other workers of its group; 0 if it has sent too little to tell.
+	LinkBytesPerSecond float64 `protobuf:"fixed64,18,opt,name=link_bytes_per_second,json=linkBytesPerSecond,proto3" json:"link_bytes_per_second,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *PartReport) Reset() {
@@ -3132,6 +3151,13 @@ func (x *PartReport) GetViolation() *v1.Violation {
 		return x.Violation
 	}
 	return nil
+}
+
+func (x *PartReport) GetLinkBytesPerSecond() float64 {
+	if x != nil {
+		return x.LinkBytesPerSecond
+	}
+	return 0
 }
 
 // Journal records the results that one participant computed for a proof. A coordinator also records the
@@ -3939,7 +3965,11 @@ type Crew struct {
 	// The position in the group that this grant is for.
 	Seat uint32 `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`
 	// The devices have helped a coordinator that failed, and continue with the results that they have.
-	Resumes       bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
+	Resumes bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
+	// The proof has 2^log_shards shards. With 0, the coordinator chooses.
+	LogShards uint32 `protobuf:"varint,4,opt,name=log_shards,json=logShards,proto3" json:"log_shards,omitempty"`
+	// A GPU takes part, so the quotient and the openings lie with the first shards.
+	Accelerated   bool `protobuf:"varint,5,opt,name=accelerated,proto3" json:"accelerated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3995,12 +4025,28 @@ func (x *Crew) GetResumes() bool {
 	return false
 }
 
+func (x *Crew) GetLogShards() uint32 {
+	if x != nil {
+		return x.LogShards
+	}
+	return 0
+}
+
+func (x *Crew) GetAccelerated() bool {
+	if x != nil {
+		return x.Accelerated
+	}
+	return false
+}
+
 type Seat struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
-	Node          []byte                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
-	Address       string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
-	Fence         *Fence                 `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Device  string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Node    []byte                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
+	Address string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	Fence   *Fence                 `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
+	// The number of shards with which the device begins; 0 if the group resumes.
+	Shards        uint32 `protobuf:"varint,5,opt,name=shards,proto3" json:"shards,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4061,6 +4107,13 @@ func (x *Seat) GetFence() *Fence {
 		return x.Fence
 	}
 	return nil
+}
+
+func (x *Seat) GetShards() uint32 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
 }
 
 type Revoke struct {
@@ -4234,10 +4287,12 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"L\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"|\n" +
 	"\x05Piece\x12*\n" +
 	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
-	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\"#\n" +
+	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x16\n" +
+	"\x06traces\x18\x03 \x01(\bR\x06traces\x12\x16\n" +
+	"\x06offset\x18\x04 \x01(\x04R\x06offset\"#\n" +
 	"\x0fTimelineRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
 	"\x10TimelineResponse\x12\x1a\n" +
@@ -4464,7 +4519,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"running_ms\x18\x05 \x01(\x03R\trunningMs\x12%\n" +
 	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\x12(\n" +
-	"\x03fed\x18\a \x03(\v2\x16.rpp.internal.v1.FenceR\x03fed\"\x89\x05\n" +
+	"\x03fed\x18\a \x03(\v2\x16.rpp.internal.v1.FenceR\x03fed\"\xbc\x05\n" +
 	"\n" +
 	"PartReport\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
@@ -4486,7 +4541,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05epoch\x18\x0e \x01(\x04R\x05epoch\x122\n" +
 	"\ajournal\x18\x0f \x01(\v2\x18.rpp.internal.v1.JournalR\ajournal\x12\x1c\n" +
 	"\tunreached\x18\x10 \x03(\rR\tunreached\x12/\n" +
-	"\tviolation\x18\x11 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\x1a;\n" +
+	"\tviolation\x18\x11 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\x121\n" +
+	"\x15link_bytes_per_second\x18\x12 \x01(\x01R\x12linkBytesPerSecond\x1a;\n" +
 	"\rStagesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xe4\x01\n" +
@@ -4560,16 +4616,20 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\x12!\n" +
 	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\x12!\n" +
 	"\fpredicted_ms\x18\x14 \x01(\x03R\vpredictedMs\x12\x1a\n" +
-	"\bpreempts\x18\x15 \x01(\bR\bpreempts\"a\n" +
+	"\bpreempts\x18\x15 \x01(\bR\bpreempts\"\xa2\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
-	"\aresumes\x18\x03 \x01(\bR\aresumes\"z\n" +
+	"\aresumes\x18\x03 \x01(\bR\aresumes\x12\x1d\n" +
+	"\n" +
+	"log_shards\x18\x04 \x01(\rR\tlogShards\x12 \n" +
+	"\vaccelerated\x18\x05 \x01(\bR\vaccelerated\"\x92\x01\n" +
 	"\x04Seat\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\fR\x04node\x12\x18\n" +
 	"\aaddress\x18\x03 \x01(\tR\aaddress\x12,\n" +
-	"\x05fence\x18\x04 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\"q\n" +
+	"\x05fence\x18\x04 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
+	"\x06shards\x18\x05 \x01(\rR\x06shards\"q\n" +
 	"\x06Revoke\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12!\n" +

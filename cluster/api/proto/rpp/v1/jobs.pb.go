@@ -427,7 +427,10 @@ type SubmitRequest struct {
 	// A leader of version 0.3.0 or older drops both fields, so check them in the response.
 	DeadlineInMs int64 `protobuf:"varint,15,opt,name=deadline_in_ms,json=deadlineInMs,proto3" json:"deadline_in_ms,omitempty"`
 	// Orders the tenant's own jobs: from -1,000 to 1,000, higher first.
-	Priority      int32 `protobuf:"varint,16,opt,name=priority,proto3" json:"priority,omitempty"`
+	Priority int32 `protobuf:"varint,16,opt,name=priority,proto3" json:"priority,omitempty"`
+	// The most workers that may share the proof, each of which sees the witness. 1 forbids a split, and 0 sets no
+	// limit. A repeated submission does not change it. Version 0.3.0 and older drop this field, so check it in the response.
+	MaxWorkers    uint32 `protobuf:"varint,17,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -574,6 +577,13 @@ func (x *SubmitRequest) GetPriority() int32 {
 	return 0
 }
 
+func (x *SubmitRequest) GetMaxWorkers() uint32 {
+	if x != nil {
+		return x.MaxWorkers
+	}
+	return 0
+}
+
 type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -669,8 +679,10 @@ type Job struct {
 	SecurityWarning string `protobuf:"bytes,23,opt,name=security_warning,json=securityWarning,proto3" json:"security_warning,omitempty"`
 	// The tenant's deadline by the leader's clock, or 0, and its priority. A caller without a tenant sees them only if
 	// one tenant has submitted the job.
-	DeadlineMs    int64 `protobuf:"varint,24,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
-	Priority      int32 `protobuf:"varint,25,opt,name=priority,proto3" json:"priority,omitempty"`
+	DeadlineMs int64 `protobuf:"varint,24,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
+	Priority   int32 `protobuf:"varint,25,opt,name=priority,proto3" json:"priority,omitempty"`
+	// The tenant's limit on the workers that share the proof, or 0. It is visible like the priority.
+	MaxWorkers    uint32 `protobuf:"varint,26,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -876,6 +888,13 @@ func (x *Job) GetDeadlineMs() int64 {
 func (x *Job) GetPriority() int32 {
 	if x != nil {
 		return x.Priority
+	}
+	return 0
+}
+
+func (x *Job) GetMaxWorkers() uint32 {
+	if x != nil {
+		return x.MaxWorkers
 	}
 	return 0
 }
@@ -2512,7 +2531,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xec\x03\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\x8d\x04\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -2530,10 +2549,12 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x06traces\x18\r \x01(\fB\x03\x80\x01\x01R\x06traces\x12\x17\n" +
 	"\x04seed\x18\x0e \x01(\fB\x03\x80\x01\x01R\x04seed\x12$\n" +
 	"\x0edeadline_in_ms\x18\x0f \x01(\x03R\fdeadlineInMs\x12\x1a\n" +
-	"\bpriority\x18\x10 \x01(\x05R\bpriority\"K\n" +
+	"\bpriority\x18\x10 \x01(\x05R\bpriority\x12\x1f\n" +
+	"\vmax_workers\x18\x11 \x01(\rR\n" +
+	"maxWorkers\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xc5\x06\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xe6\x06\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2565,7 +2586,9 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x10security_warning\x18\x17 \x01(\tR\x0fsecurityWarning\x12\x1f\n" +
 	"\vdeadline_ms\x18\x18 \x01(\x03R\n" +
 	"deadlineMs\x12\x1a\n" +
-	"\bpriority\x18\x19 \x01(\x05R\bpriority\"\x85\x01\n" +
+	"\bpriority\x18\x19 \x01(\x05R\bpriority\x12\x1f\n" +
+	"\vmax_workers\x18\x1a \x01(\rR\n" +
+	"maxWorkers\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +

@@ -580,6 +580,9 @@ func (UnimplementedWorkerServiceHandler) Session(context.Context, *connect.BidiS
 type ShardServiceClient interface {
 	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
 	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
+	//
+	// A helper of an attached job also opens this stream, to get the traces from an earlier participant of its
+	// group. All answers then carry the traces; an empty piece says that the sender is waiting for more.
 	Conduct(context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 }
 
@@ -617,6 +620,9 @@ func (c *shardServiceClient) Conduct(ctx context.Context) *connect.BidiStreamFor
 type ShardServiceHandler interface {
 	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
 	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
+	//
+	// A helper of an attached job also opens this stream, to get the traces from an earlier participant of its
+	// group. All answers then carry the traces; an empty piece says that the sender is waiting for more.
 	Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error
 }
 

@@ -1,0 +1,218 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+// The latency of a split on more cores than this machine has is computed: each participant is a new process with one
+// thread, and records the CPU time of each of its steps.
+
+// heavyJob is a job of a user's circuit, in the files stem.body, stem.spec and stem.witness.
+type heavyJob struct {
+	t            *testing.T
+	stem         string
+	witnessBytes int64
+	job          registered.Job
+	proof        [32]byte // the digest of the first proof, which all later proofs must have
+}
+
+func newHeavyJob(t *testing.T, d shapetest.Design) *heavyJob {
+	s, statement := d.System(t), definition.EncodeStatement(d.Statement())
+	var traces bytes.Buffer
+	if err := definition.WriteTraces(&traces, d.Traces(rand.New(rand.NewPCG(1, 2)))); err != nil {
+		t.Fatal(err)
+	}
+	pieces, err := registered.WitnessPieces(s, statement, traces.Bytes(), &[mask.SeedBytes]byte{1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sp, job, err := registered.PrepareAttached(s, "acme", statement, registered.Digest(pieces))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := &heavyJob{t: t, stem: filepath.Join(t.TempDir(), "job"), witnessBytes: job.WitnessBytes, job: job}
+	if err := errors.Join(
+		os.WriteFile(h.stem+".body", definition.EncodeBody(s), 0o600), os.WriteFile(h.stem+".spec", sp.Encode(), 0o600),
+		os.WriteFile(h.stem+".witness", slices.Concat(pieces...), 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// participantRun is what one process has measured.
+type participantRun struct {
+	CPU, Wall time.Duration
+	PeakBytes int64
+	Journal   []proving.Entry
+	Proof     [32]byte
+}
+
+// The environment of a participant's process.
+const (
+	heavyStemEnv    = "RPP_PROCESSTEST_HEAVY"
+	heavyHelpersEnv = "RPP_PROCESSTEST_HELPERS" // -1 for a helper
+)
+
+// run proves the job with so many processes, and returns their measurements, the coordinator's first.
+func (h *heavyJob) run(participants int) []participantRun {
+	commands := make([]*exec.Cmd, participants)
+	for i := range commands {
+		helpers := -1
+		if i == 0 {
+			helpers = participants - 1
+		}
+		commands[i] = exec.Command("/proc/self/exe", "-test.short", "-test.run", "^TestHeavyParticipant$")
+		commands[i].Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=20", heavyStemEnv+"="+h.stem, heavyHelpersEnv+"="+strconv.Itoa(helpers))
+		commands[i].Stdout, commands[i].Stderr = new(bytes.Buffer), os.Stderr
+	}
+	for _, helper := range commands[1:] {
+		ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		commands[0].ExtraFiles = append(commands[0].ExtraFiles, os.NewFile(uintptr(ends[0]), "link"))
+		helper.ExtraFiles = []*os.File{os.NewFile(uintptr(ends[1]), "link")}
+	}
+	for _, c := range commands {
+		if err := c.Start(); err != nil {
+			h.t.Fatal(err)
+		}
+		for _, f := range c.ExtraFiles {
+			f.Close()
+		}
+	}
+	runs := make([]participantRun, participants)
+	for i, c := range commands {
+		err := c.Wait()
+		out := c.Stdout.(*bytes.Buffer).Bytes()
+		if err = cmp.Or(err, json.NewDecoder(bytes.NewReader(out)).Decode(&runs[i])); err != nil {
+			h.t.Fatalf("participant %d of %d: %v\n%s", i, participants, err, out)
+		}
+	}
+	if h.proof = cmp.Or(h.proof, runs[0].Proof); runs[0].Proof != h.proof {
+		h.t.Errorf("%d participants make another proof", participants)
+	}
+	return runs
+}
+
+// TestHeavyParticipant is the process that heavyJob.run starts.
+func TestHeavyParticipant(t *testing.T) {
+	stem := os.Getenv(heavyStemEnv)
+	if stem == "" {
+		return
+	}
+	must := func(err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	read := func(suffix string) []byte {
+		f, err := os.Open(stem + suffix)
+		must(err)
+		defer f.Close()
+		size, err := f.Seek(0, io.SeekEnd)
+		must(err)
+		b, err := syscall.Mmap(int(f.Fd()), 0, int(size), syscall.PROT_READ, syscall.MAP_PRIVATE)
+		must(err)
+		return b
+	}
+	cpu := func() time.Duration {
+		var u syscall.Rusage
+		must(syscall.Getrusage(syscall.RUSAGE_SELF, &u))
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	began, before := time.Now(), cpu()
+	o := proving.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan(), KeepMemory: true, HelpersHaveWitness: true}
+	o.Clock = &proving.Clock{Now: time.Now, CPU: func() time.Duration { return cpu() - before }}
+	key, err := registered.Load(read(".body"), nil, o.Device, func(int64) error { return nil })
+	must(err)
+	sp, err := spec.Decode(read(".spec"))
+	must(err)
+	helpers, err := strconv.Atoi(os.Getenv(heavyHelpersEnv))
+	must(err)
+	const firstLink = 3
+	link := func(i int) *os.File {
+		must(syscall.SetNonblock(firstLink+i, true))
+		return os.NewFile(uintptr(firstLink+i), "link")
+	}
+	var seat proving.Seat
+	var run participantRun
+	if helpers < 0 {
+		must(key.HelpChecked(&seat, link(0), sp, read(".witness"), o))
+	} else {
+		for i := range helpers {
+			o.Seat, o.Helpers = &seat, append(o.Helpers, proving.NewHelper(link(i)))
+		}
+		made, err := key.MakeChecked(sp, read(".witness"), o)
+		must(err)
+		run.Proof = blake3.Sum256(made.File.Proof)
+	}
+	peak, err := procFigure("/proc/self/status", "VmHWM") // getrusage would count the parent's memory
+	must(err)
+	peak <<= 10
+	run.CPU, run.Wall, run.PeakBytes, run.Journal = o.Clock.CPU(), time.Since(began), peak, seat.Journal()
+	must(json.NewEncoder(os.Stdout).Encode(run))
+}
+
+// linkBytesPerSecond is 10 Gbit/s.
+const linkBytesPerSecond = 1.25e9
+
+// latency is the slowest participant of each step, plus the coordinator's other work, plus the time in which the traces
+// and all of the coordinator's bytes cross its link. It logs the largest terms.
+func (h *heavyJob) latency(runs []participantRun) time.Duration {
+	slowest, names := map[[32]byte]time.Duration{}, map[[32]byte]string{}
+	coordinator, wire := runs[0].CPU, h.witnessBytes
+	for i, run := range runs {
+		own := map[[32]byte]time.Duration{}
+		for _, e := range run.Journal {
+			own[e.Step], names[e.Step], wire = own[e.Step]+e.CPU, e.Name, wire+e.Sent+e.Received
+			if slowest[e.Step] = max(slowest[e.Step], own[e.Step]); i == 0 {
+				coordinator -= e.CPU
+			}
+		}
+	}
+	terms := map[string]time.Duration{"coordinator": coordinator, "network": time.Duration(float64(wire) / linkBytesPerSecond * float64(time.Second))}
+	for step, took := range slowest {
+		terms[names[step]] += took
+	}
+	var total time.Duration
+	for name, took := range terms {
+		total, terms[name] = total+took, took.Round(time.Millisecond)
+	}
+	h.t.Logf("%d participants: %v, of which %v", len(runs), total.Round(time.Millisecond), terms)
+	return total
+}
+
+func summedCPU(runs []participantRun) (sum time.Duration) {
+	for _, run := range runs {
+		sum += run.CPU
+	}
+	return sum
+}

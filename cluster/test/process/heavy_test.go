@@ -1,0 +1,174 @@
+//go:build linux
+
+package process
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+
+// TestHeavySplitSpeed measures what a split saves of the time and the memory of the shapes A and B. Each ratio of
+// times is the median of PAIRS rounds, in each of which the whole proof and the splits take turns.
+func TestHeavySplitSpeed(t *testing.T) {
+	testenv.Gate(t, "compare-shards")
+	rounds, err := strconv.Atoi(cmp.Or(os.Getenv("PAIRS"), "5"))
+	if err != nil || rounds < 1 {
+		t.Fatalf("PAIRS must be a positive number (%v)", err)
+	}
+	h := newHeavyFleet(t, program(t))
+	h.useRust()
+	a, b := newHeavyJob(t, shapetest.A), newHeavyJob(t, shapetest.B)
+
+	h.addWorkers(1, 5<<30)
+	wholeBytes := h.peakBytes(h.prove(nil))
+	h.addWorkers(1, 5<<30)
+	ratios := map[string][]float64{}
+	add := func(name string, part, whole time.Duration) {
+		ratios[name] = append(ratios[name], float64(part)/float64(whole))
+	}
+	for range rounds {
+		alone, many := a.run(1), a.run(16)
+		add("a16", a.latency(many), a.latency(alone))
+		add("cpu16", summedCPU(many), summedCPU(alone))
+		add("a4", a.latency(a.run(4)), a.latency(alone))
+		add("b4", b.latency(b.run(4)), b.latency(b.run(1)))
+		a.checkMemory(many)
+
+		two := named(h.prove(nil).leases, "conduct")
+		if len(two) != 1 {
+			t.Fatalf("two workers have not shared the proof: %v", two)
+		}
+		time.Sleep(3 * time.Second) // the devices give their buffers back, so that the next proof starts as cold as a new process
+		add("two", a.latency(a.run(2)), time.Duration(two[0].DurationUs)*time.Microsecond)
+	}
+
+	h.stopWorkers()
+	h.addWorkers(16, 1<<30)
+	r := h.prove(nil)
+	if len(r.leases) != 16 {
+		t.Fatalf("%d participants: %s", len(r.leases), r.leases[0].Reason)
+	}
+	figure := func(name string) float64 { return median(ratios[name]) }
+	memory, sent := float64(h.peakBytes(r))/float64(wholeBytes), float64(r.sent)/float64(a.witnessBytes)
+	fmt.Printf("split-heavy a4=%.2f a16=%.2f b4=%.2f cpu16=%.2f memory16=%.2f sent=%.2f\n", figure("a4"), figure("a16"), figure("b4"), figure("cpu16"), memory, sent)
+	fmt.Printf("split-heavy computed_over_measured=%.2f for two real workers; a4, a16 and b4 are computed from CPU times and bytes\n", figure("two"))
+	above := func(value, limit float64) bool { return math.Round(100*value) > math.Round(100*limit) }
+	if above(figure("a4"), 0.32) || above(figure("a16"), 0.14) || above(figure("b4"), 0.36) || above(figure("cpu16"), 1.8) ||
+		above(memory, 0.3) || above(sent, 1.1) || sent < 1 || above(math.Abs(figure("two")-1), 0.15) {
+		t.Error("want at most a4=0.32 a16=0.14 b4=0.36 cpu16=1.8 memory16=0.3 sent=1.1, and a computed latency within 15 % of the measured latency")
+	}
+}
+
+// checkMemory compares the peaks of a run with what the scheduler reserves.
+func (h *heavyJob) checkMemory(runs []participantRun) {
+	m := h.job.Split
+	reserved := m.SeatBytes + int64((m.Blocks+len(runs)-1)/len(runs))*m.BlockBytes
+	for i, run := range runs {
+		if run.PeakBytes > reserved {
+			h.t.Errorf("participant %d has used %d MiB, but %d MiB are reserved", i, run.PeakBytes>>20, reserved>>20)
+		}
+	}
+}
+
+// TestHeavyFaultsGate splits a hiding job, and kills a helper, the coordinator and the leader in turn. Then a helper corrupts
+// its shard. At full size, a Rust program proves shape A on 16 workers, none of which could prove it alone.
+func TestHeavyFaultsGate(t *testing.T) {
+	testenv.Gate(t, "gate-shards")
+	notes := t.TempDir()
+	t.Setenv(stopsEnv, notes)
+	bin, err := faultyProgram(t.TempDir(), failing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, workers := newHeavyFleet(t, bin, func(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 }), 16
+	if testenv.FullSize(t) {
+		h.useRust()
+	} else {
+		small := shapetest.A
+		small.Tables, workers = slices.Clone(small.Tables), 4
+		small.Tables[0].LogRows = 12
+		h.useCommand(small)
+	}
+	h.addWorkers(workers, 1<<30)
+
+	// kill proves a job whose coordinator waits at a stage until a node has been killed.
+	kill := func(stage stark.Stage, choose func(leases []*rppv1.Span) *instance) (r heavyRun, victim *instance) {
+		h.must(os.WriteFile(filepath.Join(notes, string(stage)), nil, 0o600))
+		r = h.prove(func(id []byte) {
+			waits := filepath.Join(notes, "waits")
+			if !poll.Holds(10*time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }) {
+				t.Fatalf("no coordinator has reached the stage %s: %v", stage, h.leases(id))
+			}
+			leases := h.leases(id)
+			if len(leases) != workers {
+				t.Fatalf("%d participants: %s", len(leases), leases[0].Reason)
+			}
+			victim = choose(leases)
+			victim.end(syscall.SIGKILL)
+			if slices.Contains(h.voters, victim) { // or the next leader would hear of some reports only
+				poll.True(t, "a new leader has the group", func() bool { return len(h.leases(id)) == workers })
+			}
+			h.must(os.Remove(waits))
+		})
+		if len(named(r.leases, "prove")) > 0 {
+			t.Errorf("%s was killed, and the proof started again: %v", victim.name, r.leases)
+		}
+		return r, victim
+	}
+
+	r, victim := kill(stark.StageCommit, func(leases []*rppv1.Span) *instance { return h.workerOf(named(leases, "help")[1]) })
+	if len(r.leases) != workers {
+		t.Errorf("a helper was killed, and the proof started again: %v", r.leases)
+	}
+	h.launchWorker(victim.slot, victim.data)
+
+	r, victim = kill(stark.StageOpen, func(leases []*rppv1.Span) *instance { return h.workerOf(named(leases, "conduct")[0]) })
+	kept := slices.DeleteFunc(slices.Clone(r.leases), func(l *rppv1.Span) bool { return l.RowsKept == 0 })
+	if len(named(r.leases, "conduct")) != 2 || len(kept) != workers-1 {
+		t.Errorf("the coordinator was killed, and %d participants have kept their rows: %v", len(kept), r.leases)
+	}
+	h.launchWorker(victim.slot, victim.data)
+
+	r, _ = kill(stark.StageQuotient, func([]*rppv1.Span) *instance {
+		leader := having(h.await("a leader", func(*rppv1.StatusResponse) bool { return true }), func(m *rppv1.Member) bool { return m.RaftState == "leader" })
+		return h.voters[slices.IndexFunc(h.voters, func(v *instance) bool { return slices.Contains(leader, v.name) })]
+	})
+	if len(r.leases) != workers {
+		t.Errorf("the leader was killed, and the proof started again: %v", r.leases)
+	}
+
+	lie := filepath.Join(notes, "lie")
+	h.must(os.WriteFile(lie, nil, 0o600))
+	h.prove(nil)
+	liar, err := os.ReadFile(lie + "r")
+	h.must(err)
+	quarantine, err := h.operator.Cluster.ListQuarantine(h.ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	h.must(err)
+	var blamed []string
+	for _, e := range quarantine.Msg.Entries {
+		blamed = append(blamed, e.Subject)
+	}
+	if len(blamed) != 1 || strconv.Itoa(h.workers[filepath.Dir(blamed[0])].cmd.Process.Pid) != string(liar) {
+		t.Errorf("the quarantine has %v, but the corrupt helper's worker has the process ID %s", blamed, liar)
+	}
+	fmt.Printf("heavy-faults workers=%d kills=3 corrupt=1 blamed=%d\n", workers, len(blamed))
+}

@@ -1,0 +1,260 @@
+package driver
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/crew"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+// smallDesign returns a random circuit and scheme whose proof takes milliseconds.
+func smallDesign(random *rand.Rand) shapetest.Design {
+	extensions := []*field.Ext{field.KoalaBear4, field.BabyBear4, field.KoalaBear5, field.BabyBear5, field.KoalaBear8, field.BabyBear8}
+	d := shapetest.Design{
+		Ext: extensions[random.IntN(len(extensions))], Hash: merkle.Kind(random.IntN(4)), Hides: random.IntN(2) == 0,
+		LogBlowup: []int{1, 1, 2, 2, 2, 3, 3, 4, 5, 6}[random.IntN(10)], LogArity: 1 + random.IntN(3), Grinding: random.IntN(8), Queries: 2 + random.IntN(4), CapHeight: random.IntN(3),
+	}
+	for range 1 + random.IntN(3) {
+		t := shapetest.Table{
+			LogRows: 6 + random.IntN(2), Free: 2 + random.IntN(30), Derived: 1 + random.IntN(30), Terms: 1, Degree: 1 + random.IntN(8),
+			Lookups: random.IntN(2) * random.IntN(4), Preprocessed: random.IntN(3) == 0, Period: random.IntN(2) << random.IntN(4),
+		}
+		d.Tables = append(d.Tables, t)
+	}
+	return d
+}
+
+// team proves one job with a group whose members are goroutines.
+type team struct {
+	design shapetest.Design
+	key    *stark.Key
+	traces []matrix.Matrix
+	plan   shard.Plan
+
+	members []member // the coordinator first
+}
+
+type member struct {
+	Seat
+	room     int           // 0 for no limit
+	delay    time.Duration // of each write
+	lostAt   int           // the write at which its stream breaks, from 1
+	expanded func([]matrix.Matrix)
+}
+
+func newTeam(t *testing.T, d shapetest.Design, members int) *team {
+	m := &team{design: d, key: stark.NewKey(d.System(t), device.NewCPU(1)), traces: d.Traces(rand.New(rand.NewPCG(1, 2))), members: make([]member, members)}
+	t.Cleanup(func() {
+		for i := range m.members {
+			m.members[i].Release()
+		}
+		m.key.Release()
+	})
+	return m
+}
+
+func (m *team) job(of *member) *Job {
+	j := &Job{Key: m.key, Policy: Tenant, Witness: func(Mode) (*stark.Witness, error) {
+		var traces []matrix.Matrix
+		for _, t := range m.traces {
+			traces = append(traces, matrix.Matrix{Width: t.Width, Values: slices.Clone(t.Values)})
+		}
+		return NewWitness(m.key.Sys, m.design.Statement(), traces, &[mask.SeedBytes]byte{7}), nil
+	}}
+	if of != nil {
+		j.Group = &Group{Seat: &of.Seat, Expanded: of.expanded, Clock: &crew.Clock{Now: time.Now, After: time.After}}
+		j.MemoryLimit = int64(of.room) << 20
+		j.SeatSize = func(logShards int) SeatSize {
+			return SeatSize{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 20}
+		}
+	}
+	return j
+}
+
+func (m *team) whole(t *testing.T) []byte {
+	proof, err := m.job(nil).Prove(stark.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()})
+	if err != nil {
+		t.Fatalf("%v: %v", m.design, err)
+	}
+	return proof
+}
+
+// faulty is a helper's end of its stream.
+type faulty struct {
+	net.Conn
+	*member
+	writes int
+}
+
+func (f *faulty) Write(b []byte) (int, error) {
+	if f.writes++; f.writes == f.lostAt {
+		f.Close()
+		return 0, io.ErrClosedPipe
+	}
+	if f.writes > 1 { // the first write only answers the invitation
+		time.Sleep(f.delay)
+	}
+	return f.Conn.Write(b)
+}
+
+// split proves in virtual time, with the members from the given place on.
+func (m *team) split(t *testing.T, first int, stop func() error) (proof []byte, err error) {
+	synctest.Test(t, func(*testing.T) {
+		var helping sync.WaitGroup
+		defer helping.Wait()
+		job := m.job(&m.members[first])
+		for i := first + 1; i < len(m.members); i++ {
+			here, there := net.Pipe()
+			defer here.Close()
+			job.Group.Helpers = append(job.Group.Helpers, &crew.Link{Stream: here})
+			helping.Go(func() {
+				_ = m.job(&m.members[i]).Help(&faulty{Conn: there, member: &m.members[i]}, stark.Options{Device: device.NewCPU(1), Plan: m.plan})
+			})
+		}
+		proof, err = job.Prove(stark.Options{Device: device.NewCPU(1 + first), Plan: m.plan, Stop: stop})
+	})
+	return proof, err
+}
+
+// Each seed has its own circuit, scheme, number of participants, memory limits and delays, and loses one participant.
+func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
+	seeds := 300
+	if testing.Short() {
+		seeds = 30
+	}
+	moves := map[crew.Move]int{}
+	for seed := range seeds {
+		random := rand.New(rand.NewPCG(uint64(seed), 1))
+		m := newTeam(t, smallDesign(random), 2+random.IntN(15))
+		m.plan = shard.Plan{LogCrown: random.IntN(9), LogGather: random.IntN(9), Even: random.IntN(4) > 0}
+		for m.plan.LogShards = 1 + random.IntN(MaxLogShards); 1<<m.plan.LogShards < len(m.members); {
+			m.plan.LogShards++
+		}
+		blocks := 1 << min(m.plan.LogShards, m.design.LogBlowup)
+		for i := range m.members {
+			m.members[i].delay = time.Duration(random.IntN(2)*random.IntN(40)*random.IntN(40)) * time.Millisecond
+			m.members[i].room = random.IntN(2) * (1 + blocks/len(m.members))
+		}
+		var got []byte
+		var err error
+		if lost := random.IntN(len(m.members)); lost > 0 {
+			m.members[lost].lostAt = 1 + random.IntN(12)
+			got, err = m.split(t, 0, nil)
+		} else {
+			steps, errLost := random.IntN(20), errors.New("the coordinator is lost")
+			got, err = m.split(t, 0, func() error {
+				if steps--; steps < 0 {
+					return errLost
+				}
+				return nil
+			})
+			if err == errLost {
+				got, err = m.split(t, 1, nil)
+			}
+		}
+		if err != nil || !bytes.Equal(got, m.whole(t)) {
+			t.Fatalf("seed %d: %v with %d participants and %+v: the proof differs from the whole proof (%v)", seed, m.design, len(m.members), m.plan, err)
+		}
+		for _, e := range m.members[0].Journal {
+			moves[e.Moved]++
+		}
+	}
+	if moves[crew.Stolen] == 0 || moves[crew.Hedged] == 0 || moves[crew.Inherited] == 0 {
+		t.Errorf("shards have not moved in every way: %v", moves)
+	}
+}
+
+var hidingDesign = shapetest.Design{
+	Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Queries: 4, Hides: true,
+	Tables: []shapetest.Table{{LogRows: 6, Free: 4, Derived: 4, Terms: 1, Degree: 3, Lookups: 1}},
+}
+
+// An even plan gives every shard the same number of quotient values, and shares long proofs of work before folds.
+func TestEvenPlanSharesQuotientAndGrinding(t *testing.T) {
+	d := hidingDesign
+	d.FoldGrinding, d.LogArity = 16, 3
+	m := newTeam(t, d, 8)
+	m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
+	got, err := m.split(t, 0, nil)
+	if err != nil || !bytes.Equal(got, m.whole(t)) {
+		t.Fatalf("the proof differs from the whole proof (%v)", err)
+	}
+	for i := range m.members {
+		s := &m.members[i].Seat
+		if n, want := s.Job.Evaluates(0, i), 1<<s.Job.LogQuotient(0)/8; n != want {
+			t.Errorf("shard %d has %d values of the quotient, want %d", i, n, want)
+		}
+		if !slices.ContainsFunc(s.Journal, func(e crew.Entry) bool { return e.Name == shard.Grind.String() }) {
+			t.Errorf("participant %d has not ground", i)
+		}
+	}
+}
+
+func TestTooManyLostHelpersEndTheProof(t *testing.T) {
+	for lost, want := range map[int]error{4: nil, 5: crew.ErrTooFew} {
+		m := newTeam(t, hidingDesign, 8)
+		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
+		for i := range m.members {
+			if m.members[i].room = 1; i >= len(m.members)-lost {
+				m.members[i].lostAt = 4
+			}
+		}
+		if _, err := m.split(t, 0, nil); !errors.Is(err, want) {
+			t.Errorf("%d of 8 are lost: %v, want %v", lost, err, want)
+		}
+	}
+}
+
+// After an invalid proof, two other journals contradict the wrong participant's journal, and no other journal.
+func TestJournalsShowWhichParticipantIsWrong(t *testing.T) {
+	for wrong := range 4 {
+		m := newTeam(t, hidingDesign, 4)
+		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
+		m.members[wrong].expanded = func(traces []matrix.Matrix) { traces[0].Row(3)[0]++ }
+		if _, err := m.split(t, 0, nil); !errors.Is(err, ErrFault) {
+			t.Fatalf("participant %d is wrong: %v", wrong, err)
+		}
+		voters := map[string]map[crew.Digest][]int{} // by step and shard, and by result
+		for i := range m.members {
+			for _, e := range m.members[i].Journal {
+				task := fmt.Sprint(e.Step, e.Shard)
+				if voters[task] == nil {
+					voters[task] = map[crew.Digest][]int{}
+				}
+				if e.By == 0 {
+					voters[task][e.Result] = append(voters[task][e.Result], i)
+				}
+			}
+		}
+		var outvoted []int
+		for _, results := range voters {
+			for _, alone := range results {
+				for _, others := range results {
+					if len(alone) == 1 && len(others) > 1 {
+						outvoted = append(outvoted, alone[0])
+					}
+				}
+			}
+		}
+		if !slices.Equal(outvoted, []int{wrong}) {
+			t.Errorf("participant %d is wrong, but the journals outvote %v", wrong, outvoted)
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package crew
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+)
+
+// ErrTooFew ends a proof whose remaining participants lack the memory for the shards of a lost helper.
+var ErrTooFew = errors.New("proving group: too many helpers are lost, and the others lack the memory for their shards")
+
+// Overload is how many times its room a participant may own. It computes the rows of the excess again in every
+// step, but it keeps their Merkle trees and codewords.
+const Overload = 2
+
+// Conduct gives the shards out. shares, unless it is nil, has each participant's number of shards, the conductor's first.
+// After an earlier conductor, the shards stay where they are instead.
+func (c *Crew) Conduct(s *Seat, shares []int) {
+	own := c.members[0]
+	c.seat, own.held, own.room = s, s.Part.Holds(), s.room
+	if own.held != nil || !c.clock.watches() {
+		c.settle(c.clock.after(resumePatience))
+	}
+	c.owners, c.moved = make([]*member, s.Job.Shards()), make([]Move, s.Job.Shards())
+	for _, m := range c.members {
+		if m.share = 1; m.index < len(shares) {
+			m.share = max(shares[m.index], 1)
+		}
+		for _, i := range m.held {
+			c.owners[i] = cmp.Or(c.owners[i], m)
+		}
+	}
+	if len(c.shardsOf(nil)) == len(c.owners) && c.complete() && (shares != nil || s.Job.Plan.Even) {
+		c.allotRuns()
+	}
+	// Without an even plan, the first shards have the quotient's rows, so the shards go round.
+	for _, i := range c.shardsOf(nil) {
+		c.bequeath(i)
+	}
+}
+
+// complete reports whether no helper has been lost.
+func (c *Crew) complete() bool { return len(c.members) == c.invited }
+
+// allotRuns gives each member consecutive shards, which lie in the fewest blocks.
+func (c *Crew) allotRuns() {
+	total, sum, from := 0, 0, 0
+	for _, m := range c.members {
+		total += m.share
+	}
+	for _, m := range c.members {
+		sum += m.share
+		for to := sum * len(c.owners) / total; from < to; from++ {
+			c.owners[from] = m
+		}
+	}
+}
+
+// bequeath gives a shard to the member that has least to do, and prefers members that have room for its rows.
+func (c *Crew) bequeath(shard int) {
+	for _, load := range [...]int{1, Overload} {
+		able := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return !c.fits(m, shard, load) })
+		if len(able) > 0 {
+			c.owners[shard] = slices.MinFunc(able, func(a, b *member) int {
+				return cmp.Compare((1+len(c.shardsOf(a)))*b.share, (1+len(c.shardsOf(b)))*a.share)
+			})
+			return
+		}
+	}
+	c.owners[shard], c.err = c.members[0], cmp.Or(c.err, ErrTooFew)
+}
+
+// fits reports whether a member's shards and one more lie in at most so many times the blocks that it has room for.
+func (c *Crew) fits(m *member, shard, load int) bool {
+	j := c.seat.Job
+	blocks := map[int]bool{}
+	for _, i := range append(c.shardsOf(m), shard) {
+		blocks[i>>max(j.Plan.LogShards-j.Sys.FRI.LogBlowup, 0)] = true
+	}
+	return m.room == 0 || len(blocks) <= load*m.room
+}
+
+func (c *Crew) shardsOf(m *member) (shards []int) {
+	for i, owner := range c.owners {
+		if owner == m {
+			shards = append(shards, i)
+		}
+	}
+	return shards
+}

@@ -1,0 +1,49 @@
+package stark
+
+import (
+	"fmt"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/field"
+	"rpp-node/prover/shard"
+)
+
+// The labels of the proofs of work before the queries, and before the first challenge of a circuit with lookups.
+const queryPoW, lookupPoW = "query-pow", "lookup-pow"
+
+// leastSharedBits is the difficulty from which any other proof of work takes longer than the steps that share it.
+const leastSharedBits = 16
+
+// grind finds a proof of work, with the shards if they have other devices.
+func (c *conductor[T]) grind(label string, bits int) (field.Elem, error) {
+	j := c.job
+	live, ok := c.t.(*challenger.Live)
+	if !ok {
+		return c.t.Grind(label, bits, c.dev.Workers()), nil
+	}
+	step, shared := shard.StepOf[T]{Kind: shard.Grind}, bits > 0
+	if label != queryPoW {
+		// Before the first challenge, the transcript may end in the caller's bytes, which need not be whole words.
+		step.Bits, shared = bits, j.Plan.Even && bits >= leastSharedBits && label != lookupPoW && len(live.Puzzle()) <= shard.MaxPuzzle
+	}
+	if !shared || !c.shared {
+		return live.GrindOn(label, bits, c.dev.For), nil
+	}
+	for step.Batch = range j.BatchesOf(step.Bits) {
+		step.Puzzle = live.Puzzle()
+		results, err := c.step(true, step)
+		if err != nil {
+			return 0, err
+		}
+		for i, res := range results {
+			if _, end := j.NoncesOf(step.Bits, step.Batch, i); res.Nonce == end {
+				continue
+			}
+			if w := j.Sys.Ext.Base.FromUint(uint64(res.Nonce)); live.CheckWitness(label, bits, w) {
+				return w, nil
+			}
+			return 0, fmt.Errorf("%w: nonce %d from shard %d is not a valid proof of work", ErrResult, res.Nonce, i)
+		}
+	}
+	return 0, fmt.Errorf("%w: no shard found a proof of work", ErrResult)
+}

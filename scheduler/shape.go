@@ -1,0 +1,123 @@
+package scheduler
+
+import "math/bits"
+
+// Shape says how the work and the memory of a job divide among the devices of a group. A job with the zero
+// Shape is never split.
+type Shape struct {
+	// Blocks is the number of independent parts of the proof's extension. A shard is a block or a part of a block.
+	Blocks int
+	// A device with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
+	SeatBytes, BlockBytes, ThreadBytes uint64
+	// These are fractions of the whole proof's time. Every device does the repeated work. It does the extension
+	// of each block of which it has a shard, and the remaining work only for its shards.
+	Repeated, Extension float64
+	// WireBytes go from the coordinator to each helper.
+	WireBytes uint64
+}
+
+// AssumedShape stands in for the shape of a job that was accepted without a shape, by measurements of state/block-512.
+// Each device must be able to hold all blocks, in seatBytes.
+func AssumedShape(blocks int, seatBytes, cells uint64) Shape {
+	const repeated = 0.16
+	return Shape{Blocks: min(blocks, 1<<logShardsMax), SeatBytes: seatBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 2}
+}
+
+const (
+	// logShardsMax bounds how finely a proof is cut.
+	logShardsMax = 5
+	// threadsMax is the most threads with which a device proves a tenant's circuit. No family needs more memory beyond it.
+	threadsMax = 32
+	// overload is how many times its room a device can own after others are lost. It computes the excess again in every step.
+	overload = 2
+	// finerGain is the fraction of the time that smaller shards must save.
+	finerGain = 0.03
+)
+
+// Bytes is the memory of a device with so many blocks and threads.
+func (h Shape) Bytes(blocks, threads int) uint64 {
+	return h.SeatBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
+}
+
+// Room is the number of blocks that a device can hold.
+func (h Shape) Room(memory uint64, threads int) int {
+	fixed := h.Bytes(0, threads)
+	switch {
+	case memory < fixed:
+		return 0
+	case h.BlockBytes == 0:
+		return h.Blocks
+	}
+	return int(min((memory-fixed)/h.BlockBytes, uint64(h.Blocks)))
+}
+
+// Member is a device of a group.
+type Member struct {
+	Room     int     // in blocks
+	Slowness float64 // how many times the coordinator's time it takes
+}
+
+// Cut is the division of a proof among a group.
+type Cut struct {
+	LogShards int
+	Shares    []int   // by member, the number of consecutive shards with which it begins
+	Time      float64 // as a fraction of the coordinator's time for the whole proof, without the network
+}
+
+// Cut returns the division with which the members finish first, and whether they have room for the proof.
+func (h Shape) Cut(members []Member) (best Cut, ok bool) {
+	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
+		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerGain)*best.Time) {
+			best, ok = c, true
+		}
+	}
+	return best, ok
+}
+
+// cutInto gives each member a shard, and each further shard to the member that would finish first with it.
+func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
+	shards := 1 << logShards
+	perBlock := shards / h.Blocks
+	timeOf := func(m Member, blocks, n int) float64 {
+		extension := float64(h.Extension * (float64(blocks) / float64(h.Blocks)))
+		rest := float64((1 - h.Repeated - h.Extension) * (float64(n) / float64(shards)))
+		return m.Slowness * (h.Repeated + extension + rest)
+	}
+	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
+	for given := range shards {
+		next, least := given, 0.0
+		if given >= len(members) {
+			next = -1
+			for i, m := range members {
+				n := c.Shares[i] + 1
+				blocks := (n + perBlock - 1) / perBlock
+				if t := timeOf(m, blocks, n); blocks <= m.Room && (next < 0 || t <= least) { // a tie spares the coordinator
+					next, least = i, t
+				}
+			}
+		}
+		if next < 0 {
+			return c, false
+		}
+		c.Shares[next]++
+	}
+	first := 0
+	for i, n := range c.Shares {
+		blocks := (first+n-1)/perBlock - first/perBlock + 1
+		if first += n; blocks > members[i].Room {
+			return c, false
+		}
+		c.Time = max(c.Time, timeOf(members[i], blocks, n))
+	}
+	return c, true
+}
+
+// bounded returns the shape if it is valid, and otherwise the zero Shape.
+func (h Shape) bounded() Shape {
+	const mostBytes = 1 << 50
+	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.SeatBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > mostBytes ||
+		!(h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6) {
+		return Shape{}
+	}
+	return h
+}
