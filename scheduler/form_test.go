@@ -70,7 +70,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 
 	f, large := newFleet(16, patient), func(j *Job) { j.Shape.WireBytes = 160 << 20 }
 	group := f.step(job(1, large))
-	wantGrants(t, group, 8, "assumed: 1000 Mbit/s")
+	wantGrants(t, group, 11, "assumed: 1000 Mbit/s")
 	f.finish(group)
 	for _, w := range f.workers {
 		f.measureLink(w, 2.5e9)

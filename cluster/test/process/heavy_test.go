@@ -156,10 +156,10 @@ func TestHeavyFaultsGate(t *testing.T) {
 		t.Errorf("the leader was killed, and the proof started again: %v", r.leases)
 	}
 
-	lie := filepath.Join(notes, "lie")
-	h.must(os.WriteFile(lie, nil, 0o600))
+	// The first helper that finds this note changes a cell, and names its worker in another note.
+	h.must(os.WriteFile(filepath.Join(notes, "lie"), nil, 0o600))
 	h.prove(nil)
-	liar, err := os.ReadFile(lie + "r")
+	liar, err := os.ReadFile(filepath.Join(notes, "liar"))
 	h.must(err)
 	quarantine, err := h.operator.Cluster.ListQuarantine(h.ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
 	h.must(err)
