@@ -1,0 +1,76 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Forecast is what an idle cluster would do with one job.
+type Forecast struct {
+	Devices int // that work on the job; 1 if it stays whole
+	// Shards is the number of shards, and MostShards is the largest number on one device.
+	Shards, MostShards int
+	// MemoryBytes is the most that one of the devices needs.
+	MemoryBytes uint64
+	// Computing is the fraction of the whole proof's time for which the slowest device computes.
+	Computing float64
+	Wire      time.Duration
+}
+
+// ForecastOn places a job on so many idle workers that each offer one such device, and whose links were measured at
+// Config.SplitBandwidth. It reports false if neither a device nor a group holds the job. The configuration must be valid.
+func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) {
+	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
+	now := time.Unix(1e9, 0)
+	s := New(c, 1, now)
+	for i := range workers {
+		id := WorkerID(fmt.Sprintf("%04d", i))
+		offer.ID = DeviceID(id + "/0")
+		s.Step(now, WorkerJoined{Worker: id, Build: c.Build, Level: spec.Level, Shares: true, Devices: []Device{offer}})
+		s.measureLink(s.workers[id], c.SplitBandwidth)
+	}
+	spec.Accepted = now
+	for _, a := range append(s.Step(now, JobAccepted{Job: spec}), s.Step(now, CallerSeen{Job: spec.ID})...) {
+		if g, ok := a.(Grant); ok {
+			return s.forecastOf(g), true
+		}
+	}
+	return Forecast{}, false
+}
+
+func (s *Scheduler) forecastOf(grant Grant) Forecast {
+	j := s.jobs[grant.Job]
+	if len(grant.Crew) == 0 {
+		return Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.MemoryBytes, Computing: 1}
+	}
+	var devices []*device
+	for _, seat := range grant.Crew {
+		devices = append(devices, s.byID[seat.Device])
+	}
+	g := s.groupOf(j, devices)
+	return Forecast{
+		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
+		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: g.cut.Time, Wire: g.wire,
+	}
+}
+
+// Valid tells whether the scheduler can split a job of this shape.
+func (h Shape) Valid() bool { return h.bounded().Blocks > 0 }
+
+// EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
+// number must be from 1 to SeatsMax.
+func (h Shape) EvenCut(devices int) Cut {
+	c, _ := h.Cut(slices.Repeat([]Member{{Room: h.Blocks, Slowness: 1}}, devices))
+	return c
+}
+
+// SeatBytesOf is the most memory that a member of the cut needs with so many threads.
+func (h Shape) SeatBytesOf(c Cut, threads int) uint64 {
+	perBlock, first, blocks := (1<<c.LogShards)/h.Blocks, 0, 0
+	for _, n := range c.Shares {
+		blocks = max(blocks, (first+n-1)/perBlock-first/perBlock+1)
+		first += n
+	}
+	return h.Bytes(blocks, threads)
+}
