@@ -46,7 +46,7 @@ func (j *Job) check() error {
 	if err := within("number of attempts", len(j.Attempts), 0, MaxAttempts); err != nil {
 		return err
 	}
-	err := errors.Join(named("key", j.Key), within("cells", j.Cells, 1, cellsMax), times(j.Retried, j.Latency, j.Commit, j.Release))
+	err := errors.Join(named("key", j.Key), within("cells", j.Cells, 1, cellsMax), times(j.Retried, j.Latency, j.Commit, j.Release), j.Split.check())
 	if j.Outcome != "" {
 		err = errors.Join(err, outcome(j.Outcome, Released, Failed, Cancelled, Refused))
 	}
@@ -55,7 +55,7 @@ func (j *Job) check() error {
 		fold(&a.Outcome)
 		err = errors.Join(named("device", a.Device), outcome(a.Outcome, Proved, Helped, Invalid, Revoked, Failed), times(a.Wall, a.Transit))
 		if a.Share != 0 {
-			err = errors.Join(err, within("share", a.Share, 0.01, 1))
+			err = errors.Join(err, within("share", a.Share, ShareMin, 1))
 		}
 	}
 	return err

@@ -42,6 +42,7 @@ type Job struct {
 	Cells       uint64 `json:"cells"`
 	MemoryBytes uint64 `json:"memory_bytes"`
 	More        bool   `json:"more,omitempty"` // of its bundle were about to come
+	Split       Split  `json:"split,omitzero"`
 
 	Outcome  string    `json:"outcome,omitempty"`
 	Retried  MS        `json:"retried_ms,omitempty"` // from its first refusal to its acceptance
@@ -58,6 +59,9 @@ const (
 	Invalid = "invalid"
 	Revoked = "revoked"
 )
+
+// ShareMin is the least Attempt.Share that a line can hold, other than 0. The greatest is 1.
+const ShareMin = 0.01
 
 // Attempt is what one device did for a job.
 type Attempt struct {

@@ -20,7 +20,7 @@ func (r *Recorder) decided(now time.Time, a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Grant:
 		if j, d := r.jobs[a.Job], r.devices[a.Device]; j != nil && d != nil {
-			l := &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && !j.attached}
+			l := &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && j.Split.AttachedBytes == 0}
 			r.leases[a.Fence], d.queue, j.fences = l, append(d.queue, l), append(j.fences, a.Fence)
 		}
 	case scheduler.Directive:
@@ -59,6 +59,9 @@ func (r *Recorder) reported(now time.Time, e scheduler.Report) {
 		if a.Share > 0 {
 			s.cells, s.wall, s.cpu = float64(l.job.Cells)*a.Share, a.Wall.Duration().Seconds(), max(e.CPU, 0).Seconds()
 			s.abreast = s.wall * l.device.abreast(now, a.Wall.Duration())
+		}
+		if a.Share < load.ShareMin || a.Share > 1 { // a group that only pools its memory can be slower than a whole proof
+			a.Share = 0
 		}
 		if l.first {
 			a.Transit = load.Millis(held - a.Wall.Duration())

@@ -2,9 +2,11 @@ package usage
 
 import (
 	"hash/crc32"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 
@@ -42,7 +44,6 @@ type job struct {
 	load.Job
 	accepted, assembled time.Time
 	fences              []scheduler.Fence
-	attached            bool
 }
 
 // NewRecorder begins with a term.
@@ -56,10 +57,14 @@ func NewRecorder(s *scheduler.Scheduler, c scheduler.Config, now time.Time) *Rec
 
 // demand is a job's line before anything came of it. A tenant has the same number under every leader.
 func demand(at time.Time, a scheduler.Ask) load.Job {
-	return load.Job{
+	j := load.Job{
 		AtMS: at.UnixMilli(), Key: a.RateKey, Class: a.Class.String(), Tenant: crc32.ChecksumIEEE([]byte(a.Tenant)),
-		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.More,
+		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.More, Split: load.Split{WorkersMax: a.DevicesMax},
 	}
+	if strings.HasPrefix(a.RateKey, spec.Registered+"/") {
+		j.Split.Shape = load.ShapeOf(a.Shape)
+	}
+	return j
 }
 
 // Admit is the scheduler's. A job has one line, however often it is refused.
@@ -124,9 +129,10 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 }
 
 func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
-	j := &job{accepted: a.Accepted, attached: a.AttachedBytes > 0, Job: demand(a.Accepted, scheduler.Ask{
-		Tenant: a.Tenant, RateKey: a.RateKey, Class: a.Class, Cells: a.Cells, MemoryBytes: a.MemoryBytes,
+	j := &job{accepted: a.Accepted, Job: demand(a.Accepted, scheduler.Ask{
+		Tenant: a.Tenant, RateKey: a.RateKey, Class: a.Class, Cells: a.Cells, MemoryBytes: a.MemoryBytes, Shape: a.Shape, DevicesMax: a.DevicesMax,
 	})}
+	j.Split.StoredBytes, j.Split.AttachedBytes = a.InputBytes, a.AttachedBytes
 	if k := r.asks[a.Spec]; k != nil { // others come from an earlier term, or were held
 		j.More, j.Commit = k.More, load.Millis(now.Sub(a.Accepted))
 		if k.Outcome == load.Refused {

@@ -2,8 +2,10 @@ package usage
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -30,33 +32,57 @@ func checksum(line []byte) []byte {
 	return digest[:8]
 }
 
-// Put stores lines without waiting for the disk: all but those that the format does not hold.
+// basicKeyBytes is the length of the key of a line's basic form. The key of its full form begins with that key.
+const basicKeyBytes = 2 + 8 + 2 + 8
+
+// fullChecksum ends the key of a full form. Earlier versions take such an entry for a damaged line, and skip it.
+func fullChecksum(line []byte) []byte {
+	sum := checksum(line)
+	sum[0] ^= 0xff
+	return sum
+}
+
+// Put stores lines without waiting for the disk: all but those that the format does not hold. It stores the basic form
+// of each line, which a voter can still serve after a downgrade, and the full form if that differs.
 func (s Shelf) Put(lines []load.Line) (err error) {
 	b := s.DB.NewBatch()
 	for i, l := range lines {
-		text, wrong := l.Encode()
-		if wrong != nil {
+		full, wrong := l.Encode()
+		basic, wrongBasic := l.Basic().Encode()
+		if wrong = cmp.Or(wrong, wrongBasic); wrong != nil {
 			err = wrong
 			continue
 		}
 		key := binary.BigEndian.AppendUint16(keyAt(l.AtMS()), uint16(i)) // equal jobs are refused in one millisecond
-		b.Set(append(key, checksum(text)...), text)
+		key = append(key, checksum(basic)...)
+		b.Set(key, basic)
+		if !bytes.Equal(full, basic) {
+			b.Set(slices.Concat(key, fullChecksum(full)), full)
+		}
 	}
 	return errors.Join(err, b.Commit(false))
 }
 
 // Read hands over the lines of a time, about so many bytes at once, and holds nothing of the store
-// meanwhile. One that is damaged counts as missing.
-func (s Shelf) Read(fromMS, toMS int64, size int, each func(lines []byte) error) error {
+// meanwhile. One that is damaged counts as missing. Without splits, the lines are in their basic form.
+func (s Shelf) Read(fromMS, toMS int64, splits bool, size int, each func(lines []byte) error) error {
 	full := errors.New("the batch is full")
 	for from := keyAt(fromMS); ; {
-		var lines []byte
+		var lines, lastKey []byte
+		lastAt := 0 // where the line of lastKey begins
 		err := s.DB.Scan(from, keyAt(toMS), func(key, line []byte) error {
+			if len(key) > basicKeyBytes {
+				if splits && bytes.Equal(key[:basicKeyBytes], lastKey) && bytes.HasSuffix(key, fullChecksum(line)) {
+					lines = append(lines[:lastAt], line...)
+				}
+				return nil
+			}
 			if len(lines) >= size {
 				from = bytes.Clone(key)
 				return full
 			}
 			if bytes.HasSuffix(key, checksum(line)) {
+				lastKey, lastAt = append(lastKey[:0], key...), len(lines)
 				lines = append(lines, line...)
 			}
 			return nil

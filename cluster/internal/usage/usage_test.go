@@ -183,7 +183,7 @@ func TestShelf(t *testing.T) {
 	must(damage.Commit(false))
 	must(s.Expire(time.UnixMilli(2).Add(Kept)))
 	var got string
-	must(s.Read(0, 9, 1, func(lines []byte) error { got += string(lines); return nil }))
+	must(s.Read(0, 9, true, 1, func(lines []byte) error { got += string(lines); return nil }))
 	if got != strings.Repeat(`{"shed":{"at_ms":5,"count":0}}`+"\n", 3) {
 		t.Error(got)
 	}

@@ -94,7 +94,7 @@ func (lr *LoadRecorder) store(ctx context.Context) {
 // names each voter whose records could not be read completely.
 func (lr *LoadRecorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
 	lr.store(ctx)
-	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), loadMessageBytes, func(lines []byte) error {
+	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), req.Splits, loadMessageBytes, func(lines []byte) error {
 		return send(&rppv1.ReadLoadResponse{Lines: lines})
 	})
 	if req.Own {
@@ -118,7 +118,7 @@ func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rp
 	defer cancel()
 	silence := time.AfterFunc(loadPatience, cancel)
 	defer silence.Stop()
-	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true}))
+	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true, Splits: req.Splits}))
 	if err != nil {
 		return false
 	}

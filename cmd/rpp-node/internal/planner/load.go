@@ -68,7 +68,7 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 		r.ToMS = min(cmp.Or(untilMS, s.NowMs), s.NowMs)
 		sinceMS = cmp.Or(sinceMS, r.ToMS-liveSpan.Milliseconds())
 		early := max(sinceMS-(load.FleetEvery+time.Minute).Milliseconds(), 0) // for the fleet at the beginning
-		stream, err := to.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: early, UntilMs: untilMS}))
+		stream, err := to.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: early, UntilMs: untilMS, Splits: true}))
 		if err != nil {
 			return api.FromError(err)
 		}

@@ -27,7 +27,9 @@ type ReadLoadRequest struct {
 	SinceMs int64 `protobuf:"varint,1,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	UntilMs int64 `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	// Return only the lines of the called voter.
-	Own           bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
+	Own bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
+	// Include the field split of jobs, and a split_max above 4. Readers of version 0.3.0 and earlier refuse both.
+	Splits        bool `protobuf:"varint,4,opt,name=splits,proto3" json:"splits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -79,6 +81,13 @@ func (x *ReadLoadRequest) GetUntilMs() int64 {
 func (x *ReadLoadRequest) GetOwn() bool {
 	if x != nil {
 		return x.Own
+	}
+	return false
+}
+
+func (x *ReadLoadRequest) GetSplits() bool {
+	if x != nil {
+		return x.Splits
 	}
 	return false
 }
@@ -576,11 +585,12 @@ var File_rpp_v1_capacity_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_capacity_proto_rawDesc = "" +
 	"\n" +
-	"\x15rpp/v1/capacity.proto\x12\x06rpp.v1\"Y\n" +
+	"\x15rpp/v1/capacity.proto\x12\x06rpp.v1\"q\n" +
 	"\x0fReadLoadRequest\x12\x19\n" +
 	"\bsince_ms\x18\x01 \x01(\x03R\asinceMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x10\n" +
-	"\x03own\x18\x03 \x01(\bR\x03own\"B\n" +
+	"\x03own\x18\x03 \x01(\bR\x03own\x12\x16\n" +
+	"\x06splits\x18\x04 \x01(\bR\x06splits\"B\n" +
 	"\x10ReadLoadResponse\x12\x14\n" +
 	"\x05lines\x18\x01 \x01(\fR\x05lines\x12\x18\n" +
 	"\amissing\x18\x02 \x01(\tR\amissing\"\xc7\x01\n" +
