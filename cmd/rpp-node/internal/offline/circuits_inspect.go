@@ -69,6 +69,7 @@ type inspection struct {
 	ExpectedBytes int64            `json:"expected_memory_bytes"`
 	FrugalBytes   int64            `json:"frugal_memory_bytes"`
 	ProofBytes    int64            `json:"expected_proof_bytes"`
+	Split         *inspectedSplit  `json:"split,omitempty"` // absent if a cluster would not split the proof
 	Warnings      []string         `json:"warnings"`
 }
 
@@ -115,6 +116,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	r.Device, r.Threads = dev.Name(), dev.Workers()
 	r.ExpectedBytes = proving.CustomFootprint(s, st, dev.Workers(), false).Peak
 	r.FrugalBytes = proving.CustomFootprint(s, st, dev.Workers(), true).Peak
+	r.Split = inspectSplit(s, st, dev.Workers())
 	r.ProofBytes = estimate.ProofBytes(s, heights)
 	if took, err := estimate.ProofTime(s, heights, dev, time.Now); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))

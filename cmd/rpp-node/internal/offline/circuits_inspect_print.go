@@ -63,6 +63,10 @@ func (r *inspection) print(e *cli.Env, s *system.System) error {
 		fmt.Fprintf(e.Out, ", or %d MiB in frugal mode", frugal)
 	}
 	fmt.Fprintf(e.Out, "\nExpected proof size: about %d KiB\n", (r.ProofBytes+1023)>>10)
+	if h := r.Split; h != nil {
+		fmt.Fprintf(e.Out, "Computed split: %d blocks, %.0f %% repeated work; each of 4 workers needs %d MiB, and each of 16 needs %d MiB\n",
+			h.Blocks, 100*h.Repeated, proving.Mebibytes(h.BytesOf4), proving.Mebibytes(h.BytesOf16))
+	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
 	}
