@@ -129,6 +129,9 @@ func TestAssumedTimes(t *testing.T) {
 func TestSplits(t *testing.T) {
 	r := past()
 	r.Fleets[0].Devices[0].Splits = true
+	for i := range r.Jobs {
+		r.Jobs[i].Key = "state/block-512/production/keccak" // only a known variant has a shape
+	}
 	s := must(newStudy(t.Context(), question(r, "[[kind]]\nname = 'a'")))
 	near(t, "p95 on two", p95(all).median(s.runs([]int{2}, ofService, 1)), 2300, 0.1)
 

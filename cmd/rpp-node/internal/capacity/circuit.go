@@ -3,6 +3,7 @@ package capacity
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/keys"
@@ -14,18 +15,22 @@ import (
 // feedShare is the part of a link's speed that a feed is assumed to reach.
 const feedShare = 0.8
 
-// Circuit is a stream of jobs of a user's own circuit.
+// Circuit describes the jobs of a user's own circuit.
 type Circuit struct {
-	Key             string  `json:"key"` // registered/field/hash
-	LogHeights      []int   `json:"log_heights"`
-	Cells           uint64  `json:"cells"`
-	MemoryBytes     uint64  `json:"memory_bytes"`
-	TraceBytes      int64   `json:"trace_bytes"`
-	ProvenBits      float64 `json:"proven_bits"`
-	ConjecturedBits float64 `json:"conjectured_bits"`
-	SecurityWarning string  `json:"security_warning,omitempty"`
-	JobsPerSecond   float64 `json:"jobs_per_second"`
-	Attached        bool    `json:"attached"`
+	Key         string `json:"key"` // registered/field/hash
+	LogHeights  []int  `json:"log_heights"`
+	Cells       uint64 `json:"cells"`
+	MemoryBytes uint64 `json:"memory_bytes"`
+	// FrugalBytes is the least memory in which one device makes the proof.
+	FrugalBytes uint64 `json:"frugal_memory_bytes"`
+	// Shape is zero if the jobs are never split.
+	Shape           load.Shape `json:"shape,omitzero"`
+	TraceBytes      int64      `json:"trace_bytes"`
+	ProvenBits      float64    `json:"proven_bits"`
+	ConjecturedBits float64    `json:"conjectured_bits"`
+	SecurityWarning string     `json:"security_warning,omitempty"`
+	JobsPerSecond   float64    `json:"jobs_per_second"`
+	Attached        bool       `json:"attached"`
 	// Link is the speed of the connection from a caller to a worker, or 0 if it is not known.
 	Link float64 `json:"link_bits_per_second"`
 	// Feed is the time for which a device waits for the traces of one job.
@@ -38,9 +43,7 @@ func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed
 	if c.JobsPerSecond, err = rateOf(folded(rate)); err != nil {
 		return nil, refuse("--rate: %s: expected a rate such as 40/m or 0.5/s, with a decimal point for fractions", plaintext.Quote(rate))
 	}
-	if c.Attached && c.Link > 0 {
-		c.Feed = 1000 * c.traceBits() / (feedShare * c.Link)
-	}
+	c.settleFeed()
 	if r == nil {
 		if r, err = emptyLoad(span); err != nil {
 			return nil, err
@@ -48,11 +51,26 @@ func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed
 	}
 	sum := *r // r may also be the source of the proving times, which must not get these jobs
 	sum.Jobs = append([]load.Job(nil), r.Jobs...)
-	job := load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes}
-	if err := scatter(&sum, job, rate, c.JobsPerSecond, rand.New(rand.NewPCG(seed, 1))); err != nil {
+	if err := scatter(&sum, *c.job(), rate, c.JobsPerSecond, rand.New(rand.NewPCG(seed, 1))); err != nil {
 		return nil, err
 	}
 	return &sum, sum.Settle()
+}
+
+func (c *Circuit) job() *load.Job {
+	j := &load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes, Split: load.Split{Shape: c.Shape}}
+	if c.Attached {
+		j.Split.AttachedBytes = uint64(c.TraceBytes)
+	} else {
+		j.Split.StoredBytes = uint64(c.TraceBytes)
+	}
+	return j
+}
+
+func (c *Circuit) settleFeed() {
+	if c.Attached && c.Link > 0 {
+		c.Feed = 1000 * c.traceBits() / (feedShare * c.Link)
+	}
 }
 
 func (c *Circuit) traceBits() float64 { return 8 * float64(c.TraceBytes) }
@@ -74,15 +92,20 @@ func (c *Circuit) slow(m *model, shapes []shape) error {
 // note says what the simulation assumes about the traces.
 func (c *Circuit) note() string {
 	traffic := c.traceBits() * c.JobsPerSecond
-	text := fmt.Sprintf("The callers together send %.3g Mbit/s of traces on average.", traffic/1e6)
-	switch {
-	case !c.Attached:
-		text += " The voters store them before a job is accepted, so the latency excludes the upload."
-	case c.Link == 0:
-		text += " The traces are attached, and the time of their feed is assumed to be zero: state a speed with --link."
-	}
+	text := strings.TrimSpace(fmt.Sprintf("The callers together send %.3g Mbit/s of traces on average. %s", traffic/1e6, c.omission()))
 	if c.Link > 0 && traffic > feedShare*c.Link {
 		text += " One link cannot carry that much, so the result holds only if the jobs come from several machines."
 	}
 	return text
+}
+
+// omission says which transfer of the traces the latency leaves out, if any.
+func (c *Circuit) omission() string {
+	switch {
+	case !c.Attached:
+		return "The voters store the traces before a job is accepted, so the latency excludes the upload."
+	case c.Link == 0:
+		return "The traces are attached, and the time of their feed is assumed to be zero: state a speed with --link."
+	}
+	return ""
 }

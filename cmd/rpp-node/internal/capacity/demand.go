@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
 )
 
@@ -36,6 +34,7 @@ func demandOf(r *load.Recording) (*demand, error) {
 		return nil, refuse("the load contains no jobs: choose a longer period")
 	}
 	d, numbers := &demand{span: r.Span()}, map[shape]int{}
+	var ofFamily []load.Shape // by number
 	for _, j := range r.Jobs {
 		s := shapeOf(&j)
 		if _, known := numbers[s]; !known {
@@ -43,15 +42,21 @@ func demandOf(r *load.Recording) (*demand, error) {
 				return nil, refuse("the load has more than %d different combinations of key and cell count", shapesMax)
 			}
 			numbers[s], d.shapes = len(d.shapes), append(d.shapes, s)
+			ofFamily = append(ofFamily, familyShape(s))
 		}
-		class, _ := scheduler.ClassNamed(j.Class)
-		profile, _ := soundness.ProfileByName(s.parts()[2]) // one that is unknown has one shard
-		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: scheduler.Job{
-			Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes,
-			Shape: scheduler.AssumedShape(1<<profile.LogBlowup, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells),
-		}}})
+		if j.Split.Shape == (load.Shape{}) {
+			j.Split.Shape = ofFamily[numbers[s]]
+		}
+		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: schedulerJob(&j)}})
 	}
 	return d, nil
+}
+
+func schedulerJob(j *load.Job) scheduler.Job {
+	class, _ := scheduler.ClassNamed(j.Class)
+	job := scheduler.Job{Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes}
+	j.Split.Describe(&job)
+	return job
 }
 
 // blocksMax keeps blocks long: the busy hour of a day stays in one piece.

@@ -9,7 +9,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// device is a worker with one device, which does its parts in the order of their grants.
+// device is a worker with one device, which does its parts in the order of their grants. A part whose traces are
+// still on their way lets the others pass.
 type device struct {
 	*model
 	run       *run
@@ -26,6 +27,7 @@ type part struct {
 	job         *job
 	share       float64 // of the whole proof's time
 	seats       int     // of a conductor: how many still work on it
+	fed         bool    // the device has the witness
 	began, ends time.Duration
 }
 
@@ -38,12 +40,9 @@ func (r *run) hire(s stint) {
 	name := fmt.Sprintf("%06d", len(r.devices))
 	d := &device{model: s.model, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
 	r.devices, r.named[d.id] = append(r.devices, d), d
+	r.changes = max(r.changes, s.from+patience/4)
 	r.at(s.from, func() {
-		offer := scheduler.Device{ID: d.id, Threads: 1, MemoryBytes: d.memory, Rates: map[string]float64{}}
-		for i, s := range r.shapes {
-			offer.Rates[s.key] = float64(s.cells) / d.times[i].total()
-		}
-		r.step(scheduler.WorkerJoined{Worker: d.worker, Shares: d.splits, Devices: []scheduler.Device{offer}})
+		r.step(scheduler.WorkerJoined{Worker: d.worker, Shares: d.splits, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
 	})
 	if s.until > 0 {
 		r.at(s.until, func() { r.step(scheduler.Drain{Worker: d.worker, On: true}) })
@@ -57,12 +56,44 @@ func (d *device) post(after time.Duration, do func()) {
 }
 
 func (d *device) granted(g scheduler.Grant) {
-	p := &part{Grant: g, job: d.run.jobs[g.Job], share: cmp.Or(d.run.scheduler.Share(g.Fence), 1), seats: len(g.Crew)}
+	r := d.run
+	p := &part{Grant: g, job: r.jobs[g.Job], share: cmp.Or(r.scheduler.Share(g.Fence), 1), seats: len(g.Crew)}
+	if !p.helps() && p.seats > 0 {
+		p.job.coordinator = p
+	}
+	feed := d.times[p.job.shape].feedTo(p.seats, &p.job.job, r.limits.SplitBytes)
+	fedAt := r.now + p.way() + time.Duration(min(feed, proofMax.Seconds())*1e9)
+	r.changes = max(r.changes, r.now+patience/4)
 	d.post(p.way(), func() {
-		d.queue = append(d.queue, p)
-		d.begin()
+		if d.queue = append(d.queue, p); fedAt <= r.now {
+			d.receive(p)
+			return
+		}
+		r.at(fedAt, func() { d.receive(p) })
+		d.await(p)
 	})
 }
+
+// receive ends the wait for a part's witness.
+func (d *device) receive(p *part) {
+	p.fed = true
+	if d.begin(); p.job.job.AttachedBytes > 0 {
+		d.beat()
+	}
+}
+
+// await keeps the lease of a part whose feed is long.
+func (d *device) await(p *part) {
+	d.run.after(patience/4, func() {
+		if !p.fed && slices.Contains(d.queue, p) {
+			d.beat()
+			d.run.rollCall()
+			d.await(p)
+		}
+	})
+}
+
+func (d *device) occupied() bool { return d.running != nil || len(d.queue)+len(d.reporting) > 0 }
 
 // revoking is what a Revoke and its answer take. Were it nothing, a part that goes to and fro would stop the clock.
 const revoking = time.Millisecond
@@ -71,22 +102,25 @@ func (d *device) revoked(a scheduler.Revoke) {
 	d.post(revoking, func() {
 		meant := func(p *part) bool { return p != nil && p.Fence == a.Fence }
 		started := meant(d.running) || slices.ContainsFunc(d.reporting, meant)
-		d.queue = slices.DeleteFunc(d.queue, meant)
+		if i := slices.IndexFunc(d.queue, meant); i >= 0 {
+			d.run.desert(d.queue[i])
+			d.queue = slices.Delete(d.queue, i, i+1)
+		}
 		if p := d.running; meant(p) && !a.IfUnstarted {
-			if d.stop(); p.helps() {
-				d.run.named[p.Crew[0].Device].deserted(p.Crew[0].Fence)
-			}
+			d.stop()
+			d.run.desert(p)
 		}
 		d.run.step(scheduler.Dropped{Worker: d.worker, Fence: a.Fence, Started: started})
 	})
 }
 
 func (d *device) begin() {
-	if d.running != nil || len(d.queue) == 0 {
+	next := slices.IndexFunc(d.queue, func(p *part) bool { return p.fed })
+	if d.running != nil || next < 0 {
 		return
 	}
-	r, p := d.run, d.queue[0]
-	d.running, d.queue, p.began = p, d.queue[1:], r.now
+	r, p := d.run, d.queue[next]
+	d.running, d.queue, p.began = p, slices.Delete(d.queue, next, next+1), r.now
 	if !p.job.begun {
 		p.job.begun = true
 		r.tally.wait(-1)
@@ -95,7 +129,7 @@ func (d *device) begin() {
 		return // until its conductor is done
 	}
 	t := &d.times[p.job.shape]
-	took := t.total()
+	took := t.mean
 	if r.luck.service {
 		took = t.draw(p.job.luck, r.off)
 	}
@@ -117,12 +151,25 @@ func (d *device) endIn(p *part, rest time.Duration) {
 	})
 }
 
-// deserted leaves the rest of a helper's work to the others.
-func (d *device) deserted(f scheduler.Fence) {
-	if p := d.running; p != nil && p.Fence == f {
-		p.seats--
-		d.endIn(p, (p.ends-d.run.now)*time.Duration(p.seats+1)/time.Duration(p.seats))
+// desert leaves the rest of a helper's work to the others.
+func (r *run) desert(helper *part) {
+	p := helper.job.coordinator
+	if !helper.helps() || p.Fence != helper.Crew[0].Fence {
+		return
 	}
+	before := p.share
+	p.share = shareWithoutOne(p.job.job.Shape, p.seats, before)
+	p.seats--
+	if d := r.named[p.Device]; d.running == p {
+		d.endIn(p, duration((p.ends-r.now).Seconds()*p.share/before))
+	}
+}
+
+// shareWithoutOne is the share of the whole proof's time that a group takes after it has lost one of its seats. The group's
+// saving shrinks as that of equal devices does, so a coordinator that is left alone takes the time of a whole proof.
+func shareWithoutOne(h scheduler.Shape, seats int, share float64) float64 {
+	kept := ratio(1-h.EvenCut(seats-1).Time, 1-h.EvenCut(seats).Time)
+	return max(share, 1-(1-share)*min(kept, 1))
 }
 
 func (d *device) stop() {
@@ -138,6 +185,9 @@ func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
 	}
 	e := scheduler.Report{
 		Worker: d.worker, Device: d.id, Job: p.Job, Fence: f, Outcome: o, ProofDigest: p.Job, Wall: r.now - p.began, Cells: p.job.job.Cells,
+	}
+	if len(p.Crew) > 0 {
+		e.LinkRate = r.linkRate
 	}
 	d.reporting = append(d.reporting, p)
 	d.stop()
@@ -165,7 +215,9 @@ func (d *device) beat() {
 		s.Running, s.RunningFor = p.Fence, d.run.now-p.began
 	}
 	for _, p := range slices.Concat(d.reporting, d.queue) {
-		s.Waiting = append(s.Waiting, p.Fence)
+		if s.Waiting = append(s.Waiting, p.Fence); p.fed && p.job.job.AttachedBytes > 0 {
+			s.Fed = append(s.Fed, p.Fence)
+		}
 	}
 	d.run.step(scheduler.Heartbeat{Worker: d.worker, Devices: []scheduler.DeviceState{s}})
 }

@@ -3,6 +3,7 @@ package capacity
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -34,6 +35,8 @@ type Kind struct {
 	Max        *int             `toml:"max"`
 	Price      float64          `toml:"price"` // of one, for an hour
 	Memory     config.Bytes     `toml:"memory"`
+	Threads    *int             `toml:"threads"` // for the memory of a participant
+	Splits     *bool            `toml:"splits"`  // whether it takes part in them
 	ReadyAfter config.Duration  `toml:"ready_after"`
 	Like       string           `toml:"like"`   // whose times it has; without it Name's
 	Factor     *float64         `toml:"factor"` // so many times as fast
@@ -51,6 +54,9 @@ func (k *Kind) most() int {
 	const unlessTold = 64
 	return given(k.Max, max(k.Min, unlessTold))
 }
+
+// cost is that of so many devices for an hour, to a millionth.
+func (k *Kind) cost(count int) float64 { return math.Round(k.Price*1e6) * float64(count) / 1e6 }
 
 func given[T any](p *T, otherwise T) T {
 	if p == nil {
@@ -101,6 +107,7 @@ func (k *Kind) check(at string) error {
 		{"count", float64(k.Count), 0, devicesMax},
 		{"min", float64(k.Min), 0, devicesMax},
 		{"max", float64(k.most()), float64(k.Min), devicesMax},
+		{"threads", float64(given(k.Threads, 1)), 1, 4096},
 		{"price", k.Price, 0, 1e9},
 		{"factor", given(k.Factor, 1), 0.001, 1e6},
 		{"ready_after in seconds", seconds(k.ReadyAfter), 0, load.MaxSpan.Seconds()},

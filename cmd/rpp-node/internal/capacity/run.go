@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/load"
@@ -17,6 +18,8 @@ type setup struct {
 	delays []delays
 	limits load.Limits
 	stints []stint
+	// linkRate is the bytes a second that workers report for their links, or 0 if the scheduler has to assume it.
+	linkRate float64
 }
 
 // stint is a device for a time; until is 0 if it stays.
@@ -52,14 +55,16 @@ type run struct {
 	open      int           // jobs that have not ended, those to come included
 	woken     int           // counts the WakeAts: only the last holds
 	heard     time.Duration // when all workers last beat
+	changes   time.Duration // until when a device may still join, or a grant may be on its way
 	tally     tally
 }
 
 type job struct {
 	arrival
 	delays
-	luck  float64 // the same on every device, as that of grinding is
-	begun bool
+	luck        float64 // the same on every device, as that of grinding is
+	begun       bool
+	coordinator *part // of its latest group
 }
 
 // play makes one run. Under one seed a job has the same luck on every fleet, so that fleets differ by
@@ -69,6 +74,7 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	// It is a cluster that has been running: its term is not new, and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
 	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = patience, patience, patience, 2*proofMax, 2*proofMax
+	c.CallerWait, c.RepeatEvery = patience, 0
 	r := &run{
 		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{},
@@ -113,6 +119,7 @@ func (r *run) submit(a arrival, number int) {
 	s.Spec, s.Accepted = s.ID, r.time()
 	v := r.scheduler.Admit(r.time(), scheduler.Ask{
 		Tenant: s.Tenant, Spec: s.Spec, RateKey: s.RateKey, Class: s.Class, Cells: s.Cells, MemoryBytes: s.MemoryBytes, More: a.more,
+		Shape: s.Shape, DevicesMax: s.DevicesMax,
 	})
 	if r.tally.classes[s.Class].asked++; !v.OK {
 		r.tally.classes[s.Class].refused++
@@ -121,7 +128,24 @@ func (r *run) submit(a arrival, number int) {
 	}
 	r.jobs[s.ID] = j
 	r.tally.wait(1)
-	r.after(j.commit.Duration(), func() { r.step(scheduler.JobAccepted{Job: s, Reservation: v.Reservation}) })
+	r.after(j.commit.Duration(), func() {
+		r.step(scheduler.JobAccepted{Job: s, Reservation: v.Reservation})
+		if s.AttachedBytes > 0 {
+			r.attend(s.ID)
+		}
+	})
+}
+
+// attend shows that the caller of an attached job is present. The caller gives up when the whole fleet is idle and no
+// device will join, because the job would then wait for ever.
+func (r *run) attend(id scheduler.JobID) {
+	r.rollCall()
+	r.step(scheduler.CallerSeen{Job: id})
+	r.after(patience/5, func() {
+		if r.jobs[id] != nil && (r.now <= r.changes || slices.ContainsFunc(r.devices, (*device).occupied)) {
+			r.attend(id)
+		}
+	})
 }
 
 func (r *run) step(e scheduler.Event) {
@@ -140,6 +164,14 @@ func (r *run) step(e scheduler.Event) {
 				delete(r.jobs, a.Job)
 				r.step(scheduler.JobFinished{ID: a.Job, Released: true})
 			})
+		case scheduler.Fail:
+			j := r.jobs[a.Job]
+			if r.tally.classes[j.job.Class].refused++; !j.begun {
+				r.tally.wait(-1)
+			}
+			r.open--
+			delete(r.jobs, a.Job)
+			r.after(0, func() { r.step(scheduler.JobFinished{ID: a.Job}) })
 		case scheduler.WakeAt:
 			r.woken++
 			mine := r.woken

@@ -9,6 +9,8 @@ import (
 	"rpp-node/cluster/load"
 )
 
+const noDelays = "The delay that voters and the network add to a proof was not recorded, and is assumed to be zero."
+
 // Simulation is a forecast with what it rests on.
 type Simulation struct {
 	Seconds float64   `json:"seconds"` // of the load
@@ -33,7 +35,7 @@ type Time struct {
 }
 
 func (t timing) shown(kind string, s shape) Time {
-	return Time{kind, s.key, s.cells, 1000 * t.total(), 1000 * t.draw(0.95, 0), t.assumed, t.source}
+	return Time{kind, s.key, s.cells, 1000 * t.total(), 1000 * (t.feed + t.draw(0.95, 0)), t.assumed, t.source}
 }
 
 // Simulate says what the fleet makes of the load.
@@ -70,11 +72,11 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 			note("%s was measured on devices that share cores, but the simulation gives each device its own cores.", k.Name)
 		}
 		if slices.ContainsFunc(s.demand.arrivals, func(a arrival) bool { return a.job.MemoryBytes > m.memory }) {
-			note("Some jobs need more memory than %s has.", k.Name)
+			note("Some jobs need more memory than %s has. They need another kind, or a group of devices that holds them.", k.Name)
 		}
 	}
 	if len(s.measured.delays) == 0 {
-		note("The delay that voters and the network add to a proof was not recorded, and is assumed to be zero.")
+		note(noDelays)
 	}
 	if s.Circuit != nil {
 		out.Notes = append(out.Notes, s.Circuit.note())

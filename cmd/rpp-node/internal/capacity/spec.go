@@ -11,13 +11,18 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
+
+// costs remembers its analysis of each built-in circuit.
+var costs proving.Predictor
 
 // Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
 // at random moments.
@@ -27,10 +32,9 @@ func Generate(text string, span time.Duration, seed uint64) (*load.Recording, er
 		return nil, err
 	}
 	random := rand.New(rand.NewPCG(seed, 0))
-	var costs proving.Predictor
 	for stream := range strings.FieldsFuncSeq(strings.Join(strings.Fields(folded(text)), ""), func(c rune) bool { return c == ',' || c == ';' }) {
 		key, rate, _ := strings.Cut(stream, "=")
-		job, unknown := jobOf(key, &costs)
+		job, unknown := jobOf(key)
 		perSecond, wrong := rateOf(rate)
 		if err := cmp.Or(wrong, unknown); err != nil {
 			return nil, refuse("%s: %s", plaintext.Quote(stream), plaintext.Cut(err.Error()))
@@ -74,7 +78,7 @@ func rateOf(text string) (perSecond float64, err error) {
 }
 
 // jobOf is what a leader would make of a submission. A key may end after any part.
-func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
+func jobOf(key string) (load.Job, error) {
 	p := shape{key: key}.parts()
 	f, err := circuit.ByName(p[0])
 	if err != nil {
@@ -94,4 +98,21 @@ func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
 		Key: strings.Join([]string{f.Name, v.KeyName(), s.Profile, s.Hash}, "/"), Class: keys.ClassOf(f.Name).String(),
 		Cells: cost.Cells, MemoryBytes: uint64(cost.PeakBytes),
 	}, err
+}
+
+// familyShape says how this software splits a job of a built-in family, whichever version of the circuit the key names. It
+// is zero for any other key.
+func familyShape(s shape) load.Shape {
+	p := s.parts()
+	variant, _ := splitVersion(p[1])
+	split, err := costs.Split(&spec.Spec{Family: p[0], Variant: variant, Profile: p[2], Hash: p[3]})
+	if err != nil {
+		return load.Shape{}
+	}
+	return ShapeOf(split)
+}
+
+// ShapeOf is the shape that a leader would give to the scheduler.
+func ShapeOf(split driver.Split) load.Shape {
+	return load.ShapeOf(jobspec.SchedulerShape(jobspec.ShapeOf(split)))
 }

@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -52,8 +53,10 @@ type Question struct {
 	Load  *load.Recording
 	Rates *load.Recording // where times were measured, and the model is tested; it may be Load
 	Fleet *Fleet          // nil for the last one of Rates
-	// Circuit is nil unless the load has the jobs of a user's circuit from Circuit.AddTo.
+	// Circuit is nil unless the load has the jobs of a user's circuit from Circuit.AddTo, or the question is for Size.
 	Circuit *Circuit
+	// WorkerLink is the speed of the links between workers in bits a second, or 0 for the speed that the scheduler assumed.
+	WorkerLink float64
 	Chance
 	Trying func(fleet string) // is told of each
 }
@@ -76,26 +79,38 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	if s.demand, err = demandOf(q.Load); err != nil {
 		return nil, err
 	}
+	return s, s.settleKinds(s.demand.shapes)
+}
+
+// settleKinds finds the fleet's kinds, and their times for the shapes.
+func (s *study) settleKinds(shapes []shape) error {
 	if s.Fleet == nil {
 		s.Fleet = s.measured.fleet()
 	}
 	if n := len(s.Fleet.Kinds); n == 0 {
-		return nil, refuse("no proving times are known for any device: %s, or enter times in a file for --fleet", waysToRates)
+		return refuse("no proving times are known for any device: %s, or enter times in a file for --fleet", waysToRates)
 	} else if n > kindsMax {
-		return nil, refuse("%d kinds of device were recorded, but the number must be from 1 to %d: describe them with --fleet, or "+
+		return refuse("%d kinds of device were recorded, but the number must be from 1 to %d: describe them with --fleet, or "+
 			"pass a recording with --rates", n, kindsMax)
 	}
 	for _, k := range s.Fleet.Kinds {
-		m, err := s.measured.model(&k, s.demand.shapes)
+		m, err := s.measured.model(&k, shapes)
 		if err == nil && s.Circuit != nil {
-			err = s.Circuit.slow(m, s.demand.shapes)
+			err = s.Circuit.slow(m, shapes)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		s.models = append(s.models, m)
 	}
-	return s, nil
+	return nil
+}
+
+// limits are the scheduler's, as recorded unless the question changes them.
+func (s *study) limits() load.Limits {
+	l := s.Fleet.over(s.measured.last.Limits)
+	l.SplitBytes = cmp.Or(s.WorkerLink/8, l.SplitBytes)
+	return l
 }
 
 func (s *study) counts(of func(*Kind) int) (counts []int) {
@@ -125,7 +140,7 @@ func (s *study) runs(counts []int, l luck, count int) []outcome {
 	key := fmt.Sprint(counts, l)
 	if len(s.played[key]) < count {
 		s.Trying(s.devices(counts).String())
-		set := &setup{demand: s.demand, delays: s.measured.delays, limits: s.Fleet.over(s.measured.last.Limits)}
+		set := &setup{demand: s.demand, delays: s.measured.delays, limits: s.limits(), linkRate: s.WorkerLink / 8}
 		for i, k := range s.Fleet.Kinds {
 			for range counts[i] {
 				set.stints = append(set.stints, stint{model: s.models[i], from: time.Duration(k.ReadyAfter)})

@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/cluster/load"
 	"rpp-node/prover/plaintext"
+	"rpp-node/scheduler"
 )
 
 // timing is what a device takes for one shape of job.
@@ -22,7 +23,7 @@ type timing struct {
 	feed    float64 // seconds for which the device waits for attached traces before each proof
 }
 
-// total is the mean time for which a job occupies the device.
+// total is the mean time of the feed and the proof.
 func (t *timing) total() float64 { return t.feed + t.mean }
 
 // timed is the timing of proofs.
@@ -39,9 +40,9 @@ func timed(took []float64) timing {
 // draw is a proof's time by its luck, from 0 to 1, if the mean is off by so many standard errors.
 func (t *timing) draw(luck, off float64) float64 {
 	if len(t.scatter) == 0 {
-		return t.total()
+		return t.mean
 	}
-	return t.feed + t.mean*t.scatter[int(luck*float64(len(t.scatter)))]*math.Exp(off*t.doubt)
+	return t.mean * t.scatter[int(luck*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
 }
 
 // timing is the best that is known: proofs of the shape, of other sizes of its family, calibration.
@@ -91,9 +92,32 @@ func compareShapes(a, b shape) int {
 // model is a device as runs have it.
 type model struct {
 	memory      uint64
+	kernels     string
+	threads     int
 	splits      bool
 	sharesCores bool
 	times       []timing // by shape
+}
+
+// offer is the device as its worker announces it.
+func (m *model) offer(id scheduler.DeviceID, shapes []shape) scheduler.Device {
+	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Rates: map[string]float64{}}
+	for i, s := range shapes {
+		d.Rates[s.key] = float64(s.cells) / m.times[i].mean
+	}
+	return d
+}
+
+// feedTo is the time in seconds until all of so many devices have the attached traces of a job. They pass the traces on while
+// they receive them, so the slower of the caller's link and their own links decides.
+func (t *timing) feedTo(devices int, j *scheduler.Job, bandwidth float64) float64 {
+	switch {
+	case j.AttachedBytes == 0:
+		return 0
+	case devices > 1:
+		return max(t.feed, float64(j.AttachedBytes)/bandwidth)
+	}
+	return t.feed
 }
 
 // model settles the times of a kind.
@@ -108,11 +132,15 @@ func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
 			"recording that contains it with --rates, or enter an assumed time",
 			plaintext.Quote(k.Name), plaintext.Quote(name), m.kindNames())
 	}
+	like.Splits = like.Splits || !found
 	return like.model(k, shapes)
 }
 
 func (d recorded) model(k *Kind, shapes []shape) (*model, error) {
-	o := &model{memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), splits: d.Splits, sharesCores: d.SharesCores}
+	o := &model{
+		memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), kernels: d.Kernels, threads: given(k.Threads, d.Threads),
+		splits: given(k.Splits, d.Splits), sharesCores: d.SharesCores,
+	}
 	for _, s := range shapes {
 		t, known := d.timing(s)
 		if factor := given(k.Factor, 1); factor != 1 {

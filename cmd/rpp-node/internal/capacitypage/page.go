@@ -14,6 +14,7 @@ type Section struct {
 	plots []plot
 	Heads []string
 	Rows  [][]string
+	Bars  []string // by row, if the terminal shows them in place of a plot
 }
 
 func (s *Section) row(cells ...string) { s.Rows = append(s.Rows, cells) }

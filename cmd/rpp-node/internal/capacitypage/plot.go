@@ -41,9 +41,13 @@ func tick(most float64) float64 {
 }
 
 func (p plot) draw(m *markup) {
-	most := p.target
+	const dots = "● meets the target, ○ misses it."
+	most, characters, legend := p.target, 0, dots
 	for _, q := range p.points {
-		most = max(most, q.value, q.interval.High)
+		most, characters = max(most, q.value, q.interval.High), characters+len(q.label)+1
+		if q.interval.High > 0 {
+			legend = "Bars are intervals. " + dots
+		}
 	}
 	if len(p.points) < 2 || most < 1e-9 {
 		return
@@ -72,10 +76,15 @@ func (p plot) draw(m *markup) {
 	}
 	if p.target > 0 {
 		line(left, y(p.target), right, y(p.target), "chocolate", 1)
-		text(right, y(p.target)-4, "end", "target "+p.unit(p.target))
-		text(left, 37, "start", "Bars are intervals. ● meets the target, ○ misses it.")
+		// The label stands at the end where the curve is further from the line.
+		if first, last := p.points[0], p.points[len(p.points)-1]; math.Abs(first.value-p.target) > math.Abs(last.value-p.target) {
+			text(left+2, y(p.target)-4, "start", "target "+p.unit(p.target))
+		} else {
+			text(right, y(p.target)-4, "end", "target "+p.unit(p.target))
+		}
+		text(left, 37, "start", legend)
 	}
-	every := 1 + len(p.points)*(len(p.points[len(p.points)-1].label)+1)/labelsWidth
+	every := 1 + characters/labelsWidth
 	for i, q := range p.points {
 		if i%every == 0 {
 			text(x(i), bottom+18, "middle", q.label)

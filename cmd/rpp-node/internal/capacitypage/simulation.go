@@ -80,6 +80,9 @@ func ownCircuit(c *capacity.Circuit) Section {
 	s.row("rows", strings.Join(heights, ", "))
 	s.row("work", fmt.Sprintf("%d cells", c.Cells))
 	s.row("memory", output.Bytes(c.MemoryBytes))
+	if h := c.Shape; h.Blocks > 0 {
+		s.row("split", fmt.Sprintf("%d blocks, %s repeated work, %s to each helper", h.Blocks, percent(h.Repeated), output.Bytes(h.WireBytes)))
+	}
 	s.row("traces", output.Bytes(uint64(c.TraceBytes))+", "+traces)
 	if c.Feed > 0 {
 		s.row("feed", millis(c.Feed))

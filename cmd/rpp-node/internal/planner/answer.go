@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -60,8 +61,14 @@ func printSection(w io.Writer, s capacitypage.Section) error {
 	for _, h := range s.Heads {
 		heads = append(heads, strings.ToUpper(h))
 	}
+	if s.Bars != nil {
+		heads = append(heads, "PLOT")
+	}
 	t := output.NewTable(w, heads...)
-	for _, cells := range s.Rows {
+	for i, cells := range s.Rows {
+		if s.Bars != nil {
+			cells = append(slices.Clip(cells), s.Bars[i])
+		}
 		t.Row(output.Cells(cells)...)
 	}
 	return t.Flush()

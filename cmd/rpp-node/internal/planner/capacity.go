@@ -24,7 +24,7 @@ import (
 type Cmd struct {
 	Report   capacityReportCmd   `cmd:"" help:"Show the work that each device has done, and its cost."`
 	Simulate capacitySimulateCmd `cmd:"" help:"Predict how a fleet of devices would handle a load, and how much each additional device would help."`
-	Plan     capacityPlanCmd     `cmd:"" help:"Find the cheapest fleet of devices that meets a latency target."`
+	Plan     capacityPlanCmd     `cmd:"" help:"Find the cheapest fleet of devices that meets a latency target, or the number of workers for one proof."`
 	Record   capacityRecordCmd   `cmd:"" help:"Save a cluster's record of its jobs and devices to a file."`
 	Measure  capacityMeasureCmd  `cmd:"" help:"Measure this machine's proving times, to plan without a cluster."`
 }
@@ -60,16 +60,17 @@ func (c *capacityReportCmd) Run(e *cli.Env, line *kong.Context) error {
 
 // questionFlags are those of what has not happened.
 type questionFlags struct {
-	Load  string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
-	For   time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
-	Rates string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
+	Load       string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
+	For        time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
+	Rates      string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
+	WorkerLink linkSpeed     `help:"Speed at which a worker sends to other workers during a split, such as 10Gbit/s. Default: the recorded limits.split_mbit, or else 1Gbit/s." placeholder:"SPEED"`
 	circuitFlags
 	answerFlags
 }
 
 // ask reads what the flags name and has it answered.
 func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
-	q := capacity.Question{Chance: f.chance(), Trying: func(string) {}}
+	q := capacity.Question{Chance: f.chance(), WorkerLink: f.WorkerLink.bitsPerSecond, Trying: func(string) {}}
 	if q.Fleet, err = readFleet(fleet); err != nil {
 		return nil, err
 	}
@@ -81,7 +82,7 @@ func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, 
 	if q.Load, q.Rates, err = f.recordings(withLoad); err != nil {
 		return nil, err
 	}
-	if q.Circuit != nil {
+	if f.Rate != "" {
 		if q.Load, err = q.Circuit.AddTo(q.Load, f.Rate, f.For, f.Seed); err != nil {
 			return nil, err
 		}
@@ -134,6 +135,11 @@ func (c *capacitySimulateCmd) Help() string {
 }
 
 func (c *capacitySimulateCmd) Run(e *cli.Env, line *kong.Context) error {
+	if c.Circuit != "" {
+		if err := cli.RequireFlags(line, "rate"); err != nil {
+			return err
+		}
+	}
 	s, err := ask(e, line, &c.questionFlags, c.Fleet, capacity.Simulate)
 	if err != nil {
 		return err
@@ -142,7 +148,7 @@ func (c *capacitySimulateCmd) Run(e *cli.Env, line *kong.Context) error {
 }
 
 type capacityPlanCmd struct {
-	Prices  string        `help:"TOML file that lists kinds of devices and their prices. Required." required:"" placeholder:"FILE" type:"path"`
+	Prices  string        `help:"TOML file that lists kinds of devices and their prices. Required, except for one proof, where the default is the kinds in --rates." placeholder:"FILE" type:"path"`
 	P95     time.Duration `name:"p95" help:"Latency target, such as 5s: 95% of jobs must be released within this time after they are accepted. Required." required:""`
 	Class   string        `help:"Class of jobs to which --p95 applies: all, consensus, state, pruning or transaction. Default: all." default:"all"`
 	Refused percentage    `help:"Maximum percentage of all jobs that may be refused. Default: 0.1%." default:"0.1%"`
@@ -150,15 +156,27 @@ type capacityPlanCmd struct {
 }
 
 func (c *capacityPlanCmd) Help() string {
-	return "The exit code is 1 if no fleet meets the target. " + fleetHelp + "Examples:\n  rpp-node capacity plan --data a --prices prices.toml --p95 5s\n" +
+	return "With --circuit but without --rate, the command computes the latency of one proof on 1 to 16 idle workers. " +
+		"The exit code is 1 if no fleet meets the target. " + fleetHelp + "Examples:\n  rpp-node capacity plan --data a --prices prices.toml --p95 5s\n" +
 		"  rpp-node capacity plan --load week.jsonl --prices prices.toml --p95 2s --class consensus --refused 0% --json\n" +
 		"  rpp-node capacity plan --circuit mine.circuit --statement mine.statement --rate 40/m --rates live --data a --prices prices.toml --p95 30s\n" +
-		"  rpp-node capacity plan --circuit mine.circuit --log-rows 22 --rate 2/m --link 1Gbit/s --rates rates.jsonl --prices prices.toml --p95 2m"
+		"  rpp-node capacity plan --circuit mine.circuit --log-rows 22 --rate 2/m --link 1Gbit/s --rates rates.jsonl --prices prices.toml --p95 2m\n" +
+		"  rpp-node capacity plan --circuit mine.circuit --log-rows 20 --worker-link 10Gbit/s --rates rates.jsonl --p95 20s --html workers.html"
 }
 
 func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 	if c.P95 < time.Millisecond {
 		return exit.UsageError(fmt.Errorf("--p95: %v, but it must be 1ms or more", c.P95))
+	}
+	if c.Circuit != "" && !cli.HasFlag(line, "rate") {
+		return c.planOneProof(e, line)
+	}
+	required := []string{"prices"}
+	if c.Circuit != "" {
+		required = append(required, "rate")
+	}
+	if err := cli.RequireFlags(line, required...); err != nil {
+		return err
 	}
 	p, err := ask(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
 		return capacity.Choose(ctx, q, capacity.Target{Class: c.Class, P95: float64(load.Millis(c.P95)), Refused: c.Refused.share})
@@ -167,6 +185,27 @@ func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	if err := c.show(e, p, capacitypage.OfPlan(p)); err != nil || p.Wanted != nil {
+		return err
+	}
+	return exit.ErrTargetMissed
+}
+
+// planOneProof finds the number of workers for one proof of the circuit on an idle cluster.
+func (c *capacityPlanCmd) planOneProof(e *cli.Env, line *kong.Context) error {
+	const why = "this flag needs --rate, because without it the plan is for one proof on an idle cluster"
+	if err := cli.RefuseFlags(line, why, "load", "for", "class", "refused", "seeds", "seed"); err != nil {
+		return err
+	}
+	s, err := ask(e, line, &c.questionFlags, c.Prices, func(_ context.Context, q capacity.Question) (*capacity.Sizing, error) {
+		return capacity.Size(q, float64(load.Millis(c.P95)))
+	})
+	if err != nil {
+		return err
+	}
+	if !s.Circuit.Attached {
+		e.WarnFlags(line, "because the traces are stored before the job is accepted; see --attach and --worker-link", "link")
+	}
+	if err := c.show(e, s, capacitypage.OfSizing(s)); err != nil || s.Wanted != nil {
 		return err
 	}
 	return exit.ErrTargetMissed

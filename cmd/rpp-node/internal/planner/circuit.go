@@ -3,7 +3,6 @@ package planner
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -15,7 +14,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/field"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
@@ -25,7 +23,7 @@ import (
 // circuitFlags describe the jobs of a user's own circuit.
 type circuitFlags struct {
 	Circuit   string    `help:"Definition file of your own circuit. Its jobs are the whole load, or are added to the load that --load names." placeholder:"FILE" type:"path"`
-	Rate      string    `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Required with --circuit." placeholder:"RATE"`
+	Rate      string    `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Default: 'plan' answers for one proof on an idle cluster; 'simulate' requires a rate." placeholder:"RATE"`
 	Statement string    `help:"With --circuit: a statement file, which gives the heights of the tables." placeholder:"FILE" type:"path" xor:"heights"`
 	LogRows   []int     `name:"log-rows" help:"With --circuit, instead of --statement: base-2 logarithm of the number of rows, either for each table, or one number for all tables without preprocessed columns." placeholder:"N" xor:"heights"`
 	Link      linkSpeed `help:"With --circuit: speed of the connection from a caller to a worker, such as 1Gbit/s. Default: attached traces take no time to send." placeholder:"SPEED"`
@@ -37,9 +35,6 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 	if f.Circuit == "" {
 		return nil, cli.RefuseFlags(line, "this flag needs --circuit", "rate", "statement", "log-rows", "link", "attach")
 	}
-	if err := cli.RequireFlags(line, "rate"); err != nil {
-		return nil, err
-	}
 	s, _, err := offline.ReadCircuit(f.Circuit)
 	if err != nil {
 		return nil, err
@@ -49,7 +44,13 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 		return nil, err
 	}
 	// The cost depends neither on the tenant nor on the contents of the traces.
-	sp, job, err := registered.PrepareAttached(s, "planner", definition.EncodeStatement(st), [32]byte{})
+	const tenant = "planner"
+	file := definition.EncodeStatement(st)
+	sp, job, err := registered.PrepareAttached(s, tenant, file, [32]byte{})
+	attached := f.Attach || s.Hides() || job.WitnessBytes > registered.MaxWitnessBytes
+	if err == nil && !attached { // a participant needs more memory for a stored witness
+		sp, job, err = registered.PrepareStored(s, tenant, file, [32]byte{})
+	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
@@ -57,7 +58,7 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 		Key: strings.Join([]string{sp.Family, sp.Field, sp.Hash}, "/"), LogHeights: sp.LogHeights,
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
-		Attached: f.Attach || s.Hides() || job.WitnessBytes > registered.MaxWitnessBytes, Link: f.Link.bitsPerSecond,
+		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached, Link: f.Link.bitsPerSecond,
 	}, nil
 }
 
@@ -72,19 +73,18 @@ func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) 
 	case n != 1 && n != len(tables):
 		return nil, exit.UsageError(fmt.Errorf("--log-rows: %d numbers, but the number of tables is %d", n, len(tables)))
 	}
-	st := &verifier.Statement{}
+	var heights []int
 	for i := range tables {
 		t, height := &tables[i], f.LogRows[i%len(f.LogRows)]
 		if t.PrepWidth > 0 && len(f.LogRows) < len(tables) {
 			height = t.PrepLogHeight
 		}
-		st.LogHeights, st.Publics = append(st.LogHeights, height), append(st.Publics, make([]field.Elem, t.Publics))
-		st.Periodic = append(st.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
+		heights = append(heights, height)
 	}
-	if err := definition.CheckHeights(s, st.LogHeights); err != nil {
+	if err := definition.CheckHeights(s, heights); err != nil {
 		return nil, fmt.Errorf("--log-rows: %w", err)
 	}
-	return st, nil
+	return offline.ZeroStatement(s, heights), nil
 }
 
 // linkSpeed needs its unit, so that bits are not taken for bytes.

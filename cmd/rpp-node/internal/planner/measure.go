@@ -79,7 +79,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	}
 	defer d.Close()
 	info, notes, times := d.Info(), terminal.NewNotes(e.Err), map[string]float64{}
-	device := load.Device{Name: info.Name, Kernels: info.Kind, Threads: info.Threads, MemoryBytes: uint64(info.MemoryBytes), Rates: map[string]float64{}}
+	device := load.Device{Name: info.Name, Kernels: info.Kind, Threads: info.Threads, MemoryBytes: uint64(info.MemoryBytes), Splits: true, Rates: map[string]float64{}}
 	for _, s := range samples {
 		name := s.family + "/" + s.variant.Name
 		notes.Say("measuring " + name)

@@ -1,0 +1,200 @@
+package capacity
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"rpp-node/cluster/load"
+	"rpp-node/scheduler"
+)
+
+// Sizing says how many idle workers make one proof within a latency. If no number does, Wanted is nil.
+type Sizing struct {
+	Target     float64      `json:"target_ms"`
+	Wanted     Devices      `json:"wanted"`
+	Computed   bool         `json:"computed"` // always true: the figures come from a model
+	WorkerLink float64      `json:"worker_link_bits_per_second"`
+	Kinds      []KindSizing `json:"kinds"`
+	Times      []Time       `json:"times"`
+	Notes      []string     `json:"notes"`
+	Circuit    *Circuit     `json:"circuit"`
+}
+
+// KindSizing is the answer for a cluster whose workers each have one device of a kind.
+type KindSizing struct {
+	Kind    string `json:"kind"`
+	Assumed bool   `json:"assumed"` // the time of the whole proof is
+	// Least is the least number of workers that meets the target. If it is 0, Obstacle says why.
+	Least       int        `json:"least_workers"`
+	CostPerHour float64    `json:"cost_per_hour"`
+	Obstacle    Obstacle   `json:"obstacle,omitempty"`
+	Points      []OneProof `json:"points"`
+}
+
+// OneProof is what an idle cluster of so many workers does with the job.
+type OneProof struct {
+	Workers int `json:"workers"`
+	// Used is the number of workers that the scheduler chooses, or 0 if the job does not fit.
+	Used        int    `json:"used"`
+	Shards      int    `json:"shards"`
+	MostShards  int    `json:"shards_per_worker"`
+	MemoryBytes uint64 `json:"memory_bytes_per_worker"`
+	// Frugal says that one worker makes the proof in frugal mode. The time of that mode is not known.
+	Frugal bool `json:"frugal"`
+	// Latency is 0 if it is not known. It includes the time on the network, of which the feed is a part.
+	Latency float64 `json:"latency_ms"`
+	Network float64 `json:"network_ms"`
+	Meets   bool    `json:"meets"`
+}
+
+// Obstacle is the reason why no number of workers of a kind meets the target.
+type Obstacle string
+
+// The obstacles, in the order in which they are looked for.
+const (
+	KindMax      Obstacle = "max"           // more workers than the kind's max would meet the target
+	NoSplits     Obstacle = "no_splits"     // the kind takes no part in splits
+	StaysWhole   Obstacle = "stays_whole"   // the job has no shape, or too few cells
+	SplitMax     Obstacle = "split_max"     // a group above the cluster's limit would meet the target
+	Memory       Obstacle = "memory"        // no group holds the job
+	Network      Obstacle = "network"       // faster links would meet the target
+	RepeatedWork Obstacle = "repeated_work" // further workers would mostly repeat the work of others
+	LargestGroup Obstacle = "largest_group" // only a group of more than scheduler.SeatsMax might meet the target
+)
+
+// idleCluster has workers of one kind, and one job.
+type idleCluster struct {
+	model  *model
+	time   timing
+	job    scheduler.Job
+	frugal bool
+	limits load.Limits
+	delay  float64 // in ms, as are the target and the result
+	target float64
+}
+
+// Size answers for one proof of q.Circuit, without a load. Of several kinds that meet the target it chooses the cheapest,
+// and then the one with the fewest workers.
+func Size(q Question, targetMS float64) (*Sizing, error) {
+	q.Circuit.settleFeed()
+	s, job := &study{Question: q, measured: measure(q.Rates)}, q.Circuit.job()
+	if err := s.settleKinds([]shape{shapeOf(job)}); err != nil {
+		return nil, err
+	}
+	limits := s.limits()
+	out := &Sizing{Target: targetMS, Computed: true, WorkerLink: 8 * limits.SplitBytes, Circuit: q.Circuit, Notes: s.sizingNotes()}
+	var chosen *KindSizing
+	for i, k := range s.Fleet.Kinds {
+		m := s.models[i]
+		c := idleCluster{model: m, time: m.times[0], job: schedulerJob(job), limits: limits, delay: s.measured.meanDelay(), target: targetMS}
+		if c.frugal = c.job.MemoryBytes > m.memory; c.frugal { // as a leader lowers the demand
+			c.job.MemoryBytes = min(c.job.MemoryBytes, q.Circuit.FrugalBytes)
+		}
+		answer := c.size(&k)
+		if answer.Least > 0 && (chosen == nil || cmp.Or(cmp.Compare(answer.CostPerHour, chosen.CostPerHour), answer.Least-chosen.Least) < 0) {
+			chosen, out.Wanted = &answer, Devices{k.Name: answer.Least}
+		}
+		out.Kinds, out.Times = append(out.Kinds, answer), append(out.Times, c.time.shown(k.Name, shapeOf(job)))
+	}
+	return out, nil
+}
+
+func (s *study) sizingNotes() []string {
+	notes := []string{}
+	if s.WorkerLink == 0 {
+		notes = append(notes, "The speed between workers is assumed: state it with --worker-link.")
+	}
+	if text := s.Circuit.omission(); text != "" {
+		notes = append(notes, text)
+	}
+	if len(s.measured.delays) == 0 {
+		notes = append(notes, noDelays)
+	}
+	priced := slices.ContainsFunc(s.Fleet.Kinds, func(k Kind) bool { return k.Price > 0 })
+	for _, k := range s.Fleet.Kinds {
+		if priced && k.Price == 0 {
+			notes = append(notes, fmt.Sprintf("Kind %s has no price, so it counts as free.", k.Name))
+		}
+	}
+	return notes
+}
+
+// meanDelay is the time in ms that a job spends around its proof.
+func (m *measured) meanDelay() float64 {
+	var sum load.MS
+	for _, d := range m.delays {
+		sum += d.commit + d.transit + d.release
+	}
+	return ratio(float64(sum), float64(len(m.delays)))
+}
+
+func (c idleCluster) size(k *Kind) KindSizing {
+	out := KindSizing{Kind: k.Name, Assumed: c.time.assumed, Points: c.points()}
+	switch least := leastOf(out.Points); {
+	case least == 0:
+		out.Obstacle = c.obstacle()
+	case least > k.most():
+		out.Obstacle = KindMax
+	default:
+		out.Least, out.CostPerHour = least, k.cost(least)
+	}
+	return out
+}
+
+func (c idleCluster) points() (list []OneProof) {
+	for n := range scheduler.SeatsMax {
+		list = append(list, c.with(n+1))
+	}
+	return list
+}
+
+// leastOf is the least number of workers that meets the target, or 0.
+func leastOf(points []OneProof) int {
+	return 1 + slices.IndexFunc(points, func(p OneProof) bool { return p.Meets })
+}
+
+// wholeMS is the 95th percentile of the time of the whole proof.
+func (c idleCluster) wholeMS() float64 { return 1000 * c.time.draw(0.95, 0) }
+
+func (c idleCluster) with(workers int) OneProof {
+	config := c.limits.Config()
+	if !c.model.splits {
+		config.SplitMax = 1
+	}
+	f, fits := scheduler.ForecastOn(config, c.job, c.model.offer("", []shape{{c.job.RateKey, c.job.Cells}}), workers)
+	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: c.frugal && f.Devices == 1}
+	if fits && !p.Frugal {
+		p.Network = 1000 * (f.Wire.Seconds() + c.time.feedTo(f.Devices, &c.job, c.limits.SplitBytes))
+		p.Latency = c.delay + p.Network + f.Computing*c.wholeMS()
+		p.Meets = p.Latency <= c.target
+	}
+	return p
+}
+
+// obstacle lifts one restriction after another, until the target is met.
+func (c idleCluster) obstacle() Obstacle {
+	const instantLink = 1e15 // bytes a second
+	h := c.job.Shape
+	switch {
+	case !c.model.splits:
+		return NoSplits
+	case !h.Valid() || c.job.Cells < c.limits.SplitCells && c.job.MemoryBytes <= c.model.memory:
+		return StaysWhole
+	}
+	if c.limits.SplitMax = scheduler.SeatsMax; leastOf(c.points()) > 0 {
+		return SplitMax
+	}
+	c.limits.SplitBytes, c.time.feed = instantLink, 0
+	ideal := c.points()
+	largest := ideal[len(ideal)-1]
+	switch floor := c.delay + c.wholeMS()*(h.Repeated+h.Extension/float64(h.Blocks)); {
+	case largest.Latency == 0:
+		return Memory
+	case leastOf(ideal) > 0:
+		return Network
+	case floor > c.target || largest.Used < scheduler.SeatsMax:
+		return RepeatedWork
+	}
+	return LargestGroup
+}

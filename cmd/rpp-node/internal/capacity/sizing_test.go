@@ -1,0 +1,112 @@
+package capacity
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"rpp-node/cluster/load"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+// circuitOf describes the attached jobs of a design.
+func circuitOf(t *testing.T, d shapetest.Design) Circuit {
+	_, job, err := registered.PrepareAttached(d.System(t), "test", definition.EncodeStatement(d.Statement()), [32]byte{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Circuit{
+		Key: "registered/koalabear/" + d.Hash.String(), Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes),
+		FrugalBytes: uint64(job.FrugalBytes), TraceBytes: job.WitnessBytes, Shape: ShapeOf(job.Split), Attached: true,
+	}
+}
+
+// slowKind takes 100 s for a whole proof.
+func slowKind(name, more string) string {
+	return fmt.Sprintf("[[kind]]\nname = %q\ntime.registered.fixed = '100s'\n%s\n", name, strings.ReplaceAll(more, "; ", "\n"))
+}
+
+// memoryFor is the line of a kind that holds so many blocks of the circuit.
+func memoryFor(c Circuit, blocks uint64) string {
+	return fmt.Sprintf("memory = '%dKiB'", (c.Shape.SeatBytes+blocks*c.Shape.BlockBytes)>>10+1)
+}
+
+func circuitQuestion(c Circuit, kinds string, link float64) Question {
+	q := question(&load.Recording{}, kinds)
+	q.Circuit, q.WorkerLink = &c, link
+	return q
+}
+
+func TestLeastWorkers(t *testing.T) {
+	for target, d := range map[float64]shapetest.Design{36e3: shapetest.A, 44e3: shapetest.B} {
+		c := circuitOf(t, d)
+		s := must(Size(circuitQuestion(c, slowKind("x", ""), 10e9), target))
+		points := s.Kinds[0].Points
+		if s.Wanted["x"] != 4 || len(points) != 16 || points[0].Latency != 100e3 || points[0].MemoryBytes != c.MemoryBytes || points[2].Meets {
+			t.Errorf("%v: %+v", d, s)
+		}
+		for i, p := range points[1:] {
+			if p.Used < 2 || p.Used > p.Workers || p.Latency > points[i].Latency || p.MemoryBytes >= c.MemoryBytes || p.Network == 0 {
+				t.Errorf("%v: %+v follows %+v", d, p, points[i])
+			}
+		}
+	}
+}
+
+func TestObstacles(t *testing.T) {
+	a := circuitOf(t, shapetest.A)
+	small, divisible, slowCaller := a, a, a
+	small.Cells, slowCaller.Link = 1000, 10e6
+	divisible.Shape.Blocks, divisible.Shape.Repeated = 32, 0
+	for _, c := range []struct {
+		circuit       Circuit
+		kind          string
+		link, seconds float64
+		want          Obstacle
+	}{
+		{a, "max = 3", 10e9, 36, KindMax},
+		{a, "splits = false", 10e9, 36, NoSplits},
+		{small, "", 10e9, 36, StaysWhole},
+		{a, "[limits]; split_max = 2", 10e9, 36, SplitMax},
+		{a, memoryFor(a, 0), 10e9, 1000, Memory},
+		{a, "", 10e6, 36, Network},
+		{slowCaller, "", 10e9, 36, Network},
+		{a, "", 10e9, 1, RepeatedWork},
+		{divisible, "", 10e9, 5, LargestGroup},
+	} {
+		s := must(Size(circuitQuestion(c.circuit, slowKind("x", c.kind), c.link), 1000*c.seconds))
+		if k := s.Kinds[0]; s.Wanted != nil || k.Least != 0 || k.Obstacle != c.want {
+			t.Errorf("want %s: %+v", c.want, k)
+		}
+	}
+}
+
+func TestJobFitsOnlyAGroup(t *testing.T) {
+	c := circuitOf(t, shapetest.A)
+	c.FrugalBytes = c.MemoryBytes
+	q := circuitQuestion(c, slowKind("x", memoryFor(c, 2)), 10e9)
+	s := must(Size(q, 1e6))
+	if p := s.Kinds[0].Points; s.Wanted["x"] != 8 || p[6].Used != 0 || p[7].MemoryBytes > uint64(q.Fleet.Kinds[0].Memory) {
+		t.Errorf("%+v", s)
+	}
+	q.Circuit.FrugalBytes = c.Shape.SeatBytes
+	if p := must(Size(q, 1e6)).Kinds[0].Points; !p[6].Frugal || p[6].Meets || p[6].Latency != 0 || !p[7].Meets {
+		t.Errorf("with frugal mode: %+v", p)
+	}
+}
+
+func TestCheapestKindMakesTheProof(t *testing.T) {
+	fast := "[[kind]]\nname = 'fast'\ntime.registered.fixed = '10s'\n"
+	c := circuitOf(t, shapetest.A)
+	for kinds, want := range map[string]Devices{
+		slowKind("slow", "") + fast:                        {"fast": 1},
+		slowKind("slow", "price = 1") + fast + "price = 5": {"slow": 4},
+	} {
+		if got := must(Size(circuitQuestion(c, kinds, 10e9), 36e3)).Wanted; !reflect.DeepEqual(got, want) {
+			t.Errorf("%v, want %v", got, want)
+		}
+	}
+}

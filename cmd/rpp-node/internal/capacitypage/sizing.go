@@ -1,0 +1,100 @@
+package capacitypage
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/scheduler"
+)
+
+// barWidth is the number of characters in the longest bar.
+const barWidth = 24
+
+var obstacles = map[capacity.Obstacle]string{
+	capacity.KindMax:      "The target needs more workers than the kind's max allows.",
+	capacity.NoSplits:     "This kind takes no part in splits. If its workers can, set splits = true for it in a file for --prices.",
+	capacity.StaysWhole:   "The job is never split, because it has fewer cells than limits.split_cells, or its quotient is too large.",
+	capacity.SplitMax:     "The target needs a larger group than limits.split_max allows.",
+	capacity.Memory:       "The workers lack the memory for a useful split.",
+	capacity.Network:      "The network is too slow: faster links would meet the target.",
+	capacity.RepeatedWork: "Too much work is repeated by every worker, so only faster devices would meet the target.",
+	capacity.LargestGroup: fmt.Sprintf("One proof has at most %d workers, so only faster devices would meet the target.", scheduler.SeatsMax),
+}
+
+// OfSizing says how many workers one proof needs.
+func OfSizing(s *capacity.Sizing) *Page {
+	p := &Page{Title: "Workers for one proof", Headline: fmt.Sprintf("No number of workers makes one proof within %s.", millis(s.Target))}
+	text := []string{fmt.Sprintf("All figures are computed by the scheduler's model, for one proof on an idle cluster with %s Mbit/s between workers.", number(s.WorkerLink/1e6))}
+	var tables []Section
+	for _, k := range s.Kinds {
+		if s.Wanted[k.Kind] > 0 {
+			p.Headline = fmt.Sprintf("Use %s: one proof takes a computed %s, and the target is %s.", s.Wanted, millis(k.Points[k.Least-1].Latency), millis(s.Target))
+		}
+		tables = append(tables, workers(k, s.Target))
+	}
+	if len(s.Kinds) == 1 && s.Wanted == nil {
+		p.Headline += " " + obstacles[s.Kinds[0].Obstacle]
+		tables[0].Text = tables[0].Text[1:]
+	}
+	return p.add(Section{Text: append(text, s.Notes...)}).add(tables...).add(ownCircuit(s.Circuit), times(s.Times))
+}
+
+func workers(k capacity.KindSizing, target float64) Section {
+	s := Section{
+		Title: "Computed latency with each number of " + k.Kind, Text: []string{conclusion(k)},
+		Heads: []string{"workers", "used", "latency", "network", "shards", "shards each", "memory each", "target"},
+	}
+	latency := plot{title: "computed latency, by " + basis(k.Assumed) + " times", across: "workers of " + k.Kind, unit: millis, target: target}
+	longest := 0.0
+	for _, p := range k.Points {
+		longest = max(longest, p.Latency)
+	}
+	for _, p := range k.Points {
+		q := point{label: strconv.Itoa(p.Workers), value: p.Latency, absent: p.Latency == 0, missed: !p.Meets}
+		if p.Workers == k.Least {
+			q.mark = "least"
+		}
+		latency.points = append(latency.points, q)
+		if p.Used == 0 {
+			s.row(q.label, nothing, nothing, nothing, nothing, nothing, nothing, "does not fit")
+		} else {
+			s.row(q.label, strconv.Itoa(p.Used), millis(p.Latency), millis(p.Network), strconv.Itoa(p.Shards), strconv.Itoa(p.MostShards), output.Bytes(p.MemoryBytes), outcome(p))
+		}
+		if longest > 0 {
+			s.Bars = append(s.Bars, strings.Repeat("█", int(math.Ceil(barWidth*(p.Latency/longest)))))
+		}
+	}
+	if slices.ContainsFunc(k.Points, func(p capacity.OneProof) bool { return p.Frugal }) {
+		s.Text = append(s.Text, "One worker has the memory only for frugal mode, which takes longer by an amount that the model does not know.")
+	}
+	if longest > 0 {
+		s.plots = []plot{latency}
+	}
+	return s
+}
+
+func conclusion(k capacity.KindSizing) string {
+	if k.Least == 0 {
+		return "No number of workers meets the target. " + obstacles[k.Obstacle]
+	}
+	text := fmt.Sprintf("The least number of workers that meets the target is %d", k.Least)
+	if k.CostPerHour > 0 {
+		text += fmt.Sprintf(", at a cost of %s per hour", money(k.CostPerHour))
+	}
+	return text + "."
+}
+
+func outcome(p capacity.OneProof) string {
+	switch {
+	case p.Frugal:
+		return "frugal mode"
+	case p.Meets:
+		return "met"
+	}
+	return "missed"
+}
