@@ -68,12 +68,16 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")
 	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.Shape.Blocks, j.Shape.Extension = 4, 0.9 })), 4, "split over 4")
 
-	f, large := newFleet(16, patient), func(j *Job) { j.Shape.WireBytes = 160 << 20 }
-	group := f.step(job(1, large))
-	wantGrants(t, group, 11, "assumed: 1000 Mbit/s")
-	f.finish(group)
-	for _, w := range f.workers {
-		f.measureLink(w, 2.5e9)
+	large := func(j *Job) { j.Shape.WireBytes = 8 << 30 }
+	wantGrants(t, newFleet(16, nil).step(job(1, large)), 1, "the network")
+	f := newFleet(16, patient)
+	group := f.step(job(1, func(*Job) {}))
+	wantGrants(t, group, 16, "assumed: 1000 Mbit/s")
+	f.at = f.at.Add(group[0].Predicted)
+	for i, g := range group {
+		r := reportOf(g, []Outcome{Proved, Helped}[min(i, 1)])
+		r.Wall, r.LinkRate = g.Predicted, 2.5e9
+		f.step(r)
 	}
 	wantGrants(t, f.step(job(2, large)), 16, "measured: 20000 Mbit/s")
 }

@@ -71,20 +71,10 @@ func (s *Scheduler) withIdle(j *job, devices []*device) []*device {
 }
 
 // enlarge returns the best group that begins the list of devices. A group replaces g if its share is at most bar.
-//
-// Links are mostly faster than assumed. Until the coordinator's link is measured, a larger group that computes faster is
-// therefore chosen even if the assumed network would cancel that gain, unless it would make the group clearly slower.
 func (s *Scheduler) enlarge(j *job, devices []*device, g *group, bar float64) *group {
-	least := g.share
 	for k := len(g.devices) + 1; k <= min(len(devices), s.seatsMax(j.DevicesMax), j.owner.spareDevices()); k++ {
-		larger := s.groupOf(j, devices[:k])
-		if larger == nil {
-			continue
-		}
-		hopeful := !s.measured(devices[0].worker) && larger.cut.Time <= g.cut.Time*(1-SeatGain) && larger.share <= min(least*(1+SeatGain), 1-SplitGain)
-		if larger.share <= bar || hopeful {
-			g, least = larger, min(cmp.Or(least, larger.share), larger.share)
-			bar = least * (1 - SeatGain)
+		if larger := s.groupOf(j, devices[:k]); larger != nil && larger.share <= bar {
+			g, bar = larger, larger.share*(1-SeatGain)
 		}
 	}
 	return g
@@ -100,12 +90,15 @@ func (s *Scheduler) groupOf(j *job, devices []*device) *group {
 	if !ok {
 		return nil
 	}
-	// The coordinator sends to all helpers over its own link. They download a stored witness from the leader.
-	helpers, bandwidth := float64(len(devices)-1), s.bandwidth(devices[0].worker)
-	seconds := float64(helpers*float64(j.Shape.WireBytes))/bandwidth + float64(helpers*float64(j.InputBytes))/s.config.SplitBandwidth
+	// The coordinator collects the quotient. That and attached traces then go down a pipeline, at the speed of its slowest link.
+	// The caller's feed takes as long for a whole proof. All helpers download a stored witness from the leader.
+	helpers, first := float64(len(devices)-1), s.bandwidth(devices[0].worker)
+	slowest := first
 	for _, d := range devices[1:] {
-		seconds = max(seconds, float64(j.Shape.WireBytes+j.AttachedBytes)/s.bandwidth(d.worker)-float64(j.AttachedBytes)/bandwidth)
+		slowest = min(slowest, s.bandwidth(d.worker))
 	}
+	quotient, traces := float64(j.Shape.WireBytes), float64(j.AttachedBytes)
+	seconds := float64(quotient/first*(helpers/(helpers+1))) + (quotient+traces)/slowest - traces/first + float64(j.InputBytes)/(s.config.SplitBandwidth/helpers)
 	return &group{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
 }
 

@@ -12,7 +12,7 @@ type Shape struct {
 	// These are fractions of the whole proof's time. Every device does the repeated work. It does the extension
 	// of each block of which it has a shard, and the remaining work only for its shards.
 	Repeated, Extension float64
-	// WireBytes go from the coordinator to each helper.
+	// WireBytes is the size of the quotient, which the coordinator collects and every helper needs.
 	WireBytes uint64
 }
 
@@ -20,7 +20,7 @@ type Shape struct {
 // Each device must be able to hold all blocks, in seatBytes.
 func AssumedShape(blocks int, seatBytes, cells uint64) Shape {
 	const repeated = 0.16
-	return Shape{Blocks: min(blocks, 1<<logShardsMax), SeatBytes: seatBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 2}
+	return Shape{Blocks: min(blocks, 1<<logShardsMax), SeatBytes: seatBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
 }
 
 const (

@@ -86,11 +86,19 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 
 // receiveWitness receives a feed into a new memory file, which nobody can change afterwards.
 func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, error) {
-	s, err := w.newSpool(p)
+	return w.spoolWitness(p, func(s *spool) error {
+		return feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace)
+	})
+}
+
+// spoolWitness has fill write and check a part's witness, which the later seats of its group can read meanwhile.
+func (w *Worker) spoolWitness(p *part, fill func(*spool) error) (*spool, error) {
+	s, err := newFileSpool(p.Attached.Bytes)
 	if err != nil {
 		return nil, err
 	}
-	if err = feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace); err == nil {
+	w.update(func() { p.arrival.spool = s })
+	if err = fill(s); err == nil {
 		err = seal(s.file)
 	}
 	if err != nil {
@@ -98,14 +106,8 @@ func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, er
 		s.Close()
 		return nil, err
 	}
+	s.end()
 	return s, nil
-}
-
-// newSpool returns the file for a part's witness, which the later seats of its group can read from now on.
-func (w *Worker) newSpool(p *part) (*spool, error) {
-	s, err := newSpool(p.Attached.Bytes)
-	w.update(func() { p.arrival.spool = s })
-	return s, err
 }
 
 // endFeed records the result of a feed. The books are locked.

@@ -112,7 +112,7 @@ func (nowhere) Receive() (*internalv1.Piece, error) { return nil, io.EOF }
 func (nowhere) Close()                              {}
 
 // Help serves a node whose certificate names it, if a grant of this worker names it as the conductor, or
-// as a later seat that asks for the attached traces.
+// as a later seat that asks for cargo.
 // It sends nothing after it has returned; a Receive that waits must fail then.
 func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error {
 	first, err := stream.Receive()
@@ -123,8 +123,8 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	if err != nil {
 		return err
 	}
-	if first.Traces {
-		return w.passWitness(ctx, p, int64(min(first.Offset, uint64(p.Attached.Bytes))), stream)
+	if first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED {
+		return w.passOn(ctx, p, first, stream)
 	}
 	l := &served{Pieces: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
@@ -147,7 +147,8 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 // seat waits for the part that the first piece of a stream asks for.
 func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
 	f, find := workerstate.FenceOf(first.Seat), w.books.Seat
-	if first.Traces {
+	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
+	if pulls {
 		find = w.books.Source
 	}
 	ctx, cancel := context.WithTimeout(ctx, grantWait)
@@ -155,8 +156,8 @@ func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Pi
 	for {
 		w.mu.Lock()
 		p, changed := w.parts[find(caller, f)], w.changed
-		free := p != nil && (first.Traces || !p.called)
-		if free && !first.Traces {
+		free := p != nil && (pulls || !p.called)
+		if free && !pulls {
 			p.called = true
 		}
 		w.mu.Unlock()
@@ -166,7 +167,7 @@ func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Pi
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates or needs the traces of", f)
+			return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates or helps with", f)
 		}
 	}
 }

@@ -22,6 +22,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	w.adoptKept(p)
 	calls := w.call(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
+	relay := w.relayQuotient(p)
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
 		in.task.Witness, err = w.children(p, g)
@@ -37,7 +38,9 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	links, unreached, lost := calls()
 	if err = cmp.Or(err, lost); err == nil {
 		in.task.Role, in.task.Links = roleOf(p.Crew, links)
-		in.task.Cut = CutOf(p.Crew)
+		if in.task.Cut = CutOf(p.Crew); relay != nil && in.task.Role != device.Whole {
+			in.task.Links, in.task.Cut.Relayed = append(in.task.Links, relay), true
+		}
 	}
 	in.err = err
 	w.update(func() {

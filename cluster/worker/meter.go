@@ -8,7 +8,7 @@ import (
 )
 
 // leastMetered is how many bytes a part must send before its rate counts. Fewer bytes may all fit into buffers.
-const leastMetered = 24 << 20
+const leastMetered = 12 << 20
 
 // meter measures how fast a part sends to other workers, over all its links together.
 type meter struct {

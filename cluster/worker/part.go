@@ -15,8 +15,9 @@ type part struct {
 	begun  bool    // guarded by Worker.mu; its device works on it
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
-	arrival arrival // of an attached part
-	meter   meter   // of what it sends to its group
+	arrival  arrival // of an attached part
+	quotient *spool  // guarded by Worker.mu; nil unless its group relays the quotient
+	meter    meter   // of what it sends to its group
 
 	// Of a helper: its link, once.
 	conductor chan Link

@@ -5,109 +5,82 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
-	"github.com/zeebo/blake3"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 )
 
-// The caller of a split attached job feeds only the coordinator. Each helper reads the witness from the seat before
-// its own, while that seat is still receiving it. If a seat fails, the helper continues at the seat before that.
+// All participants of a split need the attached traces and the quotient, and only the coordinator has them at first.
+// Each helper reads such cargo from the seat before its own, while that seat is still receiving it. So every link
+// carries it once. If a seat fails, the helper continues at the seat before that.
 
-const (
-	// A sender that waits for more of the witness says so every waitingEvery. A sender that is silent for silentAfter has failed.
-	waitingEvery, silentAfter = 2 * time.Second, 10 * time.Second
-	// witnessKept is how long a helper keeps its witness for the coordinator that may follow a lost coordinator.
-	witnessKept = 15 * time.Second
-)
+// A sender that waits for more cargo says so every waitingEvery. A sender that is silent for silentAfter has failed.
+const waitingEvery, silentAfter = 2 * time.Second, 10 * time.Second
 
-// passWitness sends a part's witness to a later seat of its group, from an offset on.
-func (w *Worker) passWitness(ctx context.Context, p *part, offset int64, to Pieces) error {
+// passOn sends the cargo that a later seat of a part's group asks for.
+func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, to Pieces) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(p.ctx, cancel)()
 	to = p.meter.wrap(to, w.cfg.Now)
-	buffer, waiting := make([]byte, device.MaxPieceBytes), time.NewTicker(waitingEvery)
-	defer waiting.Stop()
-	for offset < p.Attached.Bytes {
-		w.mu.Lock()
-		from, changed := p.arrival.spool, w.changed
-		w.mu.Unlock()
-		size, grown := from.written()
-		piece := buffer[:min(max(size-offset, 0), int64(len(buffer)))]
-		if len(piece) == 0 {
-			select {
-			case <-grown:
-				continue
-			case <-changed: // a broken feed starts again with a new spool
-				continue
-			case <-waiting.C:
-			case <-p.ctx.Done():
-				return fault.New(fault.CodeNoLease, "this worker's part has ended")
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-		} else if _, err := from.file.ReadAt(piece, offset); err != nil {
-			return fmt.Errorf("reading the traces: %w", err)
+	buffer, offset := make([]byte, device.MaxPieceBytes), int64(asked.Offset&(1<<62-1))
+	for {
+		wait, stop := context.WithTimeout(ctx, waitingEvery)
+		data, err := w.awaitSpool(wait, p, asked.Cargo).readAt(wait, buffer, offset)
+		stop()
+		switch {
+		case err == io.EOF:
+			return to.Send(&internalv1.Piece{Last: true})
+		case ctx.Err() != nil:
+			return fmt.Errorf("this worker's part has ended: %w", ctx.Err())
+		case errors.Is(err, os.ErrClosed) && asked.Cargo == internalv1.Cargo_CARGO_TRACES: // the next feed may succeed
+			continue
+		case err != nil && !errors.Is(err, context.DeadlineExceeded):
+			return fmt.Errorf("reading the cargo: %w", err)
 		}
-		if err := to.Send(&internalv1.Piece{Data: piece}); err != nil {
+		if err := to.Send(&internalv1.Piece{Data: data}); err != nil {
 			return err
 		}
-		offset += int64(len(piece))
+		offset += int64(len(data))
 	}
-	return nil
 }
 
-// pullWitness gets a helper's witness from its group. A wrong witness may be the fault of any earlier seat, so
-// the second try asks the coordinator.
-func (w *Worker) pullWitness(p *part) {
-	w.update(func() { w.books.FeedBegan(p.Part) })
-	s, err := w.pullFrom(p, int(p.Crew.Seat)-1)
-	if errors.Is(err, errWrongWitness) {
-		s, err = w.pullFrom(p, 0)
-	}
-	w.update(func() {
-		if err != nil && p.ctx.Err() == nil {
-			w.failFeed(p, err)
-		} else {
-			w.endFeed(p, s, err)
+// awaitSpool returns the present spool of a cargo, or nil if there is none before ctx ends. A broken feed starts again with a new spool.
+func (w *Worker) awaitSpool(ctx context.Context, p *part, cargo internalv1.Cargo) *spool {
+	for {
+		w.mu.Lock()
+		s, changed := p.quotient, w.changed
+		if cargo == internalv1.Cargo_CARGO_TRACES {
+			s = p.arrival.spool
 		}
-	})
+		w.mu.Unlock()
+		if s != nil {
+			return s
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil
+		}
+	}
 }
 
-var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
-
-func (w *Worker) pullFrom(p *part, seat int) (*spool, error) {
-	s, err := w.newSpool(p)
-	if err != nil {
-		return nil, err
-	}
-	hash := blake3.New()
+// pull writes a cargo of at most so many bytes to dst. It begins at a seat, and goes back to the coordinator while seats fail.
+func (w *Worker) pull(p *part, seat int, cargo internalv1.Cargo, most int64, dst io.Writer) (err error) {
+	asked := &internalv1.Piece{Cargo: cargo}
 	for ; seat >= 0 && p.ctx.Err() == nil; seat-- {
-		if err = w.pull(p, p.Crew.Seats[seat], s, hash); err == nil {
-			break
+		if err = w.pullFrom(p, p.Crew.Seats[seat], asked, uint64(most), dst); err == nil {
+			return nil
 		}
-		w.cfg.Log.Warn("a participant does not pass the traces on", "device", p.Crew.Seats[seat].Device, "error", err)
+		w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Crew.Seats[seat].Device, "cargo", cargo.String(), "error", err)
 	}
-	switch {
-	case err != nil:
-		err = &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces"}
-	case [32]byte(hash.Sum(nil)) != p.Spec.Witness:
-		err = errWrongWitness
-	default:
-		err = seal(s.file)
-	}
-	if err != nil {
-		w.update(func() { p.arrival.spool = nil })
-		s.Close()
-		return nil, err
-	}
-	return s, nil
+	return errors.Join(err, p.ctx.Err())
 }
 
-// pull appends the rest of the witness to a spool and a hash.
-func (w *Worker) pull(p *part, from *internalv1.Seat, s *spool, hash io.Writer) error {
+// pullFrom gets the rest of a cargo from one seat, and advances the offset of the request.
+func (w *Worker) pullFrom(p *part, from *internalv1.Seat, asked *internalv1.Piece, most uint64, dst io.Writer) error {
 	ctx, cancel := context.WithTimeout(p.ctx, callTimeout)
 	l, err := w.cfg.Peers.Conduct(ctx, from)
 	if cancel(); err != nil {
@@ -117,67 +90,19 @@ func (w *Worker) pull(p *part, from *internalv1.Seat, s *spool, hash io.Writer) 
 	defer context.AfterFunc(p.ctx, l.Close)()
 	silence := time.AfterFunc(silentAfter, l.Close)
 	defer silence.Stop()
-	size, _ := s.written()
-	_ = l.Send(&internalv1.Piece{Seat: from.Fence, Traces: true, Offset: uint64(size)}) // Receive says why not
-	for size < p.Attached.Bytes {
+	_ = l.Send(&internalv1.Piece{Seat: from.Fence, Cargo: asked.Cargo, Offset: asked.Offset}) // Receive says why not
+	for {
 		m, err := l.Receive()
 		if err != nil {
 			return err
 		}
-		if size += int64(len(m.Data)); size > p.Attached.Bytes {
-			return errors.New("it sends more than the witness")
+		if asked.Offset+uint64(len(m.Data)) > most {
+			return errors.New("it sends too many bytes")
 		}
 		silence.Reset(silentAfter)
-		if _, err := io.MultiWriter(s, hash).Write(m.Data); err != nil {
+		n, err := dst.Write(m.Data)
+		if asked.Offset += uint64(n); err != nil || m.Last {
 			return err
 		}
 	}
-	return nil
-}
-
-// keptWitness is the witness of a helper whose part has ended without a proof.
-type keptWitness struct {
-	job   [32]byte
-	spool *spool
-}
-
-// releaseWitness frees the witness of a part that has ended. The books are locked.
-func (w *Worker) releaseWitness(p *part, orphaned bool) {
-	a := p.arrival
-	if p.arrival.spool, p.arrival.complete = nil, false; !a.complete {
-		return // whoever receives it closes it
-	}
-	if !orphaned || !p.Helps() {
-		a.spool.Close()
-		return
-	}
-	kept := keptWitness{p.Job, a.spool}
-	w.takeKept(p.Device).spool.Close()
-	w.kept[p.Device] = kept
-	drop := func() {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if w.kept[p.Device] == kept {
-			w.takeKept(p.Device).spool.Close()
-		}
-	}
-	ctx, cancel := context.WithTimeout(w.ctx, witnessKept)
-	context.AfterFunc(ctx, func() { cancel(); drop() })
-}
-
-// takeKept removes the witness that is kept for a device, and returns it or the zero value. The books are locked.
-func (w *Worker) takeKept(d *workerstate.Device) keptWitness {
-	defer delete(w.kept, d)
-	return w.kept[d]
-}
-
-// adoptKept gives a new part the witness that is kept for its job. A witness of another job must make room.
-func (w *Worker) adoptKept(p *part) {
-	w.update(func() {
-		if kept := w.takeKept(p.Device); kept.job == p.Job && kept.spool != nil && p.Attached != nil && p.Crew != nil && w.books.AwaitsFeed(p.Part) {
-			w.endFeed(p, kept.spool, nil)
-		} else {
-			kept.spool.Close()
-		}
-	})
 }

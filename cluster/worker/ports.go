@@ -31,7 +31,7 @@ type Stream interface {
 
 // Peers are the other workers.
 type Peers interface {
-	// Conduct opens a link to the worker of a seat, within ctx. It also serves to get attached traces from that worker.
+	// Conduct opens a link to the worker of a seat, within ctx. It also serves to get cargo from that worker.
 	Conduct(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 

@@ -1,52 +1,124 @@
 package worker
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"os"
 	"sync"
 )
 
-// spool is the memory file of an attached witness, which other participants can read while it arrives.
+// spool holds bytes that others can read while they are written.
 type spool struct {
-	file *os.File
+	store interface {
+		io.WriteCloser
+		io.ReaderAt
+	}
+	file *os.File // the store, if that is a memory file
 
-	mu    sync.Mutex
-	size  int64         // guarded by mu; the bytes that have been written
-	grown chan struct{} // guarded by mu; it is closed when size grows
+	mu      sync.Mutex
+	size    int64         // guarded by mu; the bytes that have been written
+	ended   bool          // guarded by mu; no more will be written
+	closed  bool          // guarded by mu
+	changed chan struct{} // guarded by mu; it is closed when one of these changes
 }
 
-func newSpool(size int64) (*spool, error) {
+// newFileSpool returns an empty spool in a memory file of the given size.
+func newFileSpool(size int64) (*spool, error) {
 	file, err := newMemoryFile(size)
 	if err != nil {
 		return nil, fmt.Errorf("memory file: %w", err)
 	}
-	return &spool{file: file, grown: make(chan struct{})}, nil
+	return &spool{store: file, file: file, changed: make(chan struct{})}, nil
 }
 
-// Write appends to the file.
+// newHeapSpool returns an empty spool of unknown size.
+func newHeapSpool() *spool { return &spool{store: new(heapStore), changed: make(chan struct{})} }
+
+// Write appends bytes.
 func (s *spool) Write(b []byte) (int, error) {
-	n, err := s.file.Write(b)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.size += int64(n)
-	close(s.grown)
-	s.grown = make(chan struct{})
+	n, err := s.store.Write(b)
+	s.change(int64(n), false)
 	return n, err
 }
 
-// written returns the size so far, and a channel that is closed when it grows. A nil spool is empty.
-func (s *spool) written() (int64, <-chan struct{}) {
+// end says that the contents are complete.
+func (s *spool) end() { s.change(0, true) }
+
+func (s *spool) change(written int64, ended bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.size, s.ended = s.size+written, s.ended || ended
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+// state returns the size so far, and a channel that is closed at the next change. The error says why the spool cannot
+// grow any more. A nil spool is empty.
+func (s *spool) state() (size int64, changed <-chan struct{}, err error) {
 	if s == nil {
-		return 0, nil
+		return 0, nil, nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.size, s.grown
+	switch {
+	case s.closed:
+		return 0, nil, os.ErrClosed
+	case s.ended:
+		err = io.EOF
+	}
+	return s.size, s.changed, err
+}
+
+// readAt waits for bytes at an offset, and returns those that fit the buffer. It returns io.EOF at the end.
+func (s *spool) readAt(ctx context.Context, buffer []byte, offset int64) ([]byte, error) {
+	for {
+		switch size, changed, err := s.state(); {
+		case offset < size:
+			n, err := s.store.ReadAt(buffer[:min(size-offset, int64(len(buffer)))], offset)
+			return buffer[:n], err
+		case err != nil:
+			return nil, err
+		default:
+			select {
+			case <-changed:
+			case <-ctx.Done():
+				return nil, ctx.Err()
+			}
+		}
+	}
 }
 
 // Close frees the memory. It does not wait, because that takes long for gigabytes. It does nothing for a nil spool.
 func (s *spool) Close() {
-	if s != nil {
-		go s.file.Close()
+	if s == nil {
+		return
 	}
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.change(0, false)
+	go s.store.Close()
 }
+
+// heapStore is a spool's store in the Go heap. It is safe for concurrent use.
+type heapStore struct {
+	mu    sync.RWMutex
+	bytes []byte
+}
+
+func (h *heapStore) Write(b []byte) (int, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.bytes = append(h.bytes, b...)
+	return len(b), nil
+}
+
+func (h *heapStore) ReadAt(b []byte, offset int64) (int, error) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return copy(b, h.bytes[offset:]), nil
+}
+
+// Close leaves the bytes to the garbage collector.
+func (*heapStore) Close() error { return nil }

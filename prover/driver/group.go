@@ -20,6 +20,7 @@ type Group struct {
 	Seat    *Seat        // empty or of this very proof; it stays the caller's
 	Helpers []*crew.Link // if this participant is the coordinator
 	Shares  []int        // if it is not nil, each participant's number of shards, the coordinator's first
+	Relay   *crew.Link   // if it is not nil, what the coordinator writes there reaches every helper
 	Clock   *crew.Clock
 	// Invitation names the key and the chain, and may contain the witness. The driver adds the plan.
 	Invitation crew.Invitation
@@ -113,7 +114,7 @@ func (j *Job) cut(o *stark.Options) error {
 func (j *Job) invite(p shard.Plan) *crew.Crew {
 	in := j.Group.Invitation
 	in.Plan = p
-	return crew.Invite(j.Group.Helpers, &in, j.Group.Clock)
+	return crew.Invite(j.Group.Helpers, j.Group.Relay, &in, j.Group.Clock)
 }
 
 // sendHelpersAway frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
@@ -149,5 +150,5 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 		return err
 	}
 	tidy(stark.StageFold) // this stage leaves the heap least room
-	return j.Group.Seat.Serve(link, j.Group.Clock)
+	return j.Group.Seat.Serve(link, j.Group.Relay, j.Group.Clock)
 }

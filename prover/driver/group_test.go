@@ -48,6 +48,7 @@ type team struct {
 	traces []matrix.Matrix
 	plan   shard.Plan
 
+	relayed bool
 	members []member // the coordinator first
 }
 
@@ -114,18 +115,50 @@ func (f *faulty) Write(b []byte) (int, error) {
 	return f.Conn.Write(b)
 }
 
+// broadcast is the coordinator's end of a relay. The helpers can read it once it is closed.
+type broadcast struct {
+	bytes.Buffer
+	once   sync.Once
+	closed chan struct{}
+}
+
+func (b *broadcast) Close() error {
+	b.once.Do(func() { close(b.closed) })
+	return nil
+}
+
+// broadcastCopy is a helper's end.
+type broadcastCopy struct {
+	*broadcast
+	at int64
+}
+
+func (c *broadcastCopy) Read(b []byte) (int, error) {
+	<-c.closed
+	n, err := bytes.NewReader(c.Bytes()).ReadAt(b, c.at)
+	c.at += int64(n)
+	return n, err
+}
+
 // split proves in virtual time, with the members from the given place on.
 func (m *team) split(t *testing.T, first int, stop func() error) (proof []byte, err error) {
 	synctest.Test(t, func(*testing.T) {
 		var helping sync.WaitGroup
 		defer helping.Wait()
 		job := m.job(&m.members[first])
+		relay := &broadcast{closed: make(chan struct{})}
+		defer relay.Close()
+		if m.relayed {
+			job.Group.Relay = &crew.Link{Stream: relay}
+		}
 		for i := first + 1; i < len(m.members); i++ {
 			here, there := net.Pipe()
 			defer here.Close()
 			job.Group.Helpers = append(job.Group.Helpers, &crew.Link{Stream: here})
 			helping.Go(func() {
-				_ = m.job(&m.members[i]).Help(&faulty{Conn: there, member: &m.members[i]}, stark.Options{Device: device.NewCPU(1), Plan: m.plan})
+				helper := m.job(&m.members[i])
+				helper.Group.Relay = &crew.Link{Stream: &broadcastCopy{broadcast: relay}}
+				_ = helper.Help(&faulty{Conn: there, member: &m.members[i]}, stark.Options{Device: device.NewCPU(1), Plan: m.plan})
 			})
 		}
 		proof, err = job.Prove(stark.Options{Device: device.NewCPU(1 + first), Plan: m.plan, Stop: stop})
@@ -148,6 +181,7 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 			m.plan.LogShards++
 		}
 		blocks := 1 << min(m.plan.LogShards, m.design.LogBlowup)
+		m.relayed = seed%2 == 0
 		for i := range m.members {
 			m.members[i].delay = time.Duration(random.IntN(2)*random.IntN(40)*random.IntN(40)) * time.Millisecond
 			m.members[i].room = random.IntN(2) * (1 + blocks/len(m.members))

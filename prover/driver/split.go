@@ -18,7 +18,7 @@ type Split struct {
 	// These are fractions of the time of the whole proof. Every participant does the repeated work, or waits while the
 	// coordinator does. The extension is divided by blocks, and all other work by shards.
 	Repeated, Extension float64
-	// WireBytes go between the coordinator and each helper.
+	// WireBytes is the size of the quotient. The coordinator collects it, and the participants then pass it on to each other.
 	WireBytes int64
 }
 
@@ -30,7 +30,7 @@ const (
 	wireByteCost = 4
 )
 
-// MaxWireBytes bounds the quotient of a proof that a cluster splits. The coordinator's worker buffers all of it.
+// MaxWireBytes bounds the quotient of a proof that a cluster splits. Each worker buffers all of it.
 const MaxWireBytes = 1 << 30
 
 // ErrTooFew ends a split whose remaining participants lack the memory for the shards of the lost helpers.

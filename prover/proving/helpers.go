@@ -33,8 +33,7 @@ func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, 
 		seat = new(Seat)
 		release = seat.Release
 	}
-	g = seat.group(fingerprint, chainID, o.Clock)
-	g.Shares = o.Shares
+	g = seat.group(fingerprint, chainID, o)
 	for _, h := range o.Helpers {
 		g.Helpers = append(g.Helpers, &h.link)
 	}
@@ -45,7 +44,7 @@ func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, 
 // has gone, and closes the stream.
 func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) error {
 	defer stream.Close()
-	link, g := &crew.Link{Stream: stream}, new(Seat).group(k.VK.Fingerprint(), chainID, nil)
+	link, g := &crew.Link{Stream: stream}, new(Seat).group(k.VK.Fingerprint(), chainID, &Options{})
 	for {
 		in, err := g.Accept(link, circuit.MaxWitnessBytes, nil)
 		if err == io.EOF {
@@ -61,7 +60,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 			_, err = p.job(k, g, &Options{Device: dev}).TakeSeat(stark.Options{Device: dev, Plan: in.Plan})
 		}
 		if err == nil {
-			err = g.Seat.Serve(link, nil)
+			err = g.Seat.Serve(link, nil, nil)
 		} else if crew.Decline(link) == nil {
 			err = nil // the conductor says what is wrong
 		}

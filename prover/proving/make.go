@@ -3,6 +3,7 @@ package proving
 import (
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/zeebo/blake3"
@@ -50,6 +51,9 @@ type Options struct {
 	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
 	// the numbers are equal.
 	Shares []int
+	// Relay, if set, carries the quotient from the coordinator to all helpers. The coordinator writes it there once and closes
+	// the stream, and each helper reads a copy from its own Relay. Without it, each helper's stream carries the quotient.
+	Relay io.ReadWriteCloser
 	// HelpersHaveWitness says that they run Seat.Help, not Help.
 	HelpersHaveWitness bool
 	// Clock, if set, has shards taken from participants who are late. A helper who still is when the

@@ -72,7 +72,7 @@ func (r *Order) Make(o Options) ([]byte, error) {
 
 // Help is Seat.Help for an order. The other end of the stream runs Make.
 func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
-	return r.job(s.group(r.Spec.Fingerprint, r.Spec.ChainID, o.Clock), &o).Help(stream, o.prover())
+	return r.job(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o), &o).Help(stream, o.prover())
 }
 
 // job describes the order to the driver.

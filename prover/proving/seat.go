@@ -45,7 +45,7 @@ func (s *Seat) Release() { s.seat.Release() }
 
 // Help takes part in the proof of a spec, which the other end of a stream conducts with
 // Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
-// clock and memory.
+// relay, clock and memory.
 func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
 	p, err := prepareFor(k, sp, witness, o.Device)
 	if err != nil {
@@ -54,10 +54,14 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Split: true}); err != nil {
 		return err
 	}
-	return p.job(k, s.group(sp.Fingerprint, sp.ChainID, o.Clock), &o).Help(stream, o.prover())
+	return p.job(k, s.group(sp.Fingerprint, sp.ChainID, &o), &o).Help(stream, o.prover())
 }
 
 // group returns a group without helpers, in which this process has the seat.
-func (s *Seat) group(fingerprint [32]byte, chainID uint64, clock *Clock) *driver.Group {
-	return &driver.Group{Seat: &s.seat, Expanded: s.Expanded, Clock: clock, Invitation: crew.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
+func (s *Seat) group(fingerprint [32]byte, chainID uint64, o *Options) *driver.Group {
+	g := &driver.Group{Seat: &s.seat, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: crew.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
+	if o.Relay != nil {
+		g.Relay = &crew.Link{Stream: o.Relay}
+	}
+	return g
 }

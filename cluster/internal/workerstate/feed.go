@@ -66,10 +66,10 @@ func (b *Books) Feedable(caller, job [32]byte, f Fence) *Part {
 	return nil
 }
 
-// Source returns the attached part that was granted under a fence, if the caller has a later seat in its group.
+// Source returns the part that was granted under a fence, if the caller has a later seat in its group.
 func (b *Books) Source(caller [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
-		if c := p.Crew; p.Attached != nil && c != nil && FenceOf(c.Seats[c.Seat].Fence) == f &&
+		if c := p.Crew; c != nil && FenceOf(c.Seats[c.Seat].Fence) == f &&
 			slices.ContainsFunc(c.Seats[c.Seat+1:], func(s *internalv1.Seat) bool { return bytes.Equal(s.Node, caller[:]) }) {
 			return p
 		}

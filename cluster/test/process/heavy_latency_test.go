@@ -7,13 +7,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"syscall"
 	"testing"
 	"time"
@@ -76,29 +76,30 @@ type participantRun struct {
 
 // The environment of a participant's process.
 const (
-	heavyStemEnv    = "RPP_PROCESSTEST_HEAVY"
-	heavyHelpersEnv = "RPP_PROCESSTEST_HELPERS" // -1 for a helper
+	heavyStemEnv = "RPP_PROCESSTEST_HEAVY"
+	heavySeatEnv = "RPP_PROCESSTEST_SEAT" // its place from 0, and the number of participants
 )
 
 // run proves the job with so many processes, and returns their measurements, the coordinator's first.
 func (h *heavyJob) run(participants int) []participantRun {
 	commands := make([]*exec.Cmd, participants)
 	for i := range commands {
-		helpers := -1
-		if i == 0 {
-			helpers = participants - 1
-		}
 		commands[i] = exec.Command("/proc/self/exe", "-test.short", "-test.run", "^TestHeavyParticipant$")
-		commands[i].Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=20", heavyStemEnv+"="+h.stem, heavyHelpersEnv+"="+strconv.Itoa(helpers))
+		commands[i].Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=20", heavyStemEnv+"="+h.stem, fmt.Sprint(heavySeatEnv, "=", i, " ", participants))
 		commands[i].Stdout, commands[i].Stderr = new(bytes.Buffer), os.Stderr
 	}
-	for _, helper := range commands[1:] {
-		ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
+	connect := func(a, b *exec.Cmd) {
+		ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 		if err != nil {
 			h.t.Fatal(err)
 		}
-		commands[0].ExtraFiles = append(commands[0].ExtraFiles, os.NewFile(uintptr(ends[0]), "link"))
-		helper.ExtraFiles = []*os.File{os.NewFile(uintptr(ends[1]), "link")}
+		a.ExtraFiles, b.ExtraFiles = append(a.ExtraFiles, os.NewFile(uintptr(ends[0]), "link")), append(b.ExtraFiles, os.NewFile(uintptr(ends[1]), "link"))
+	}
+	for _, helper := range commands[1:] {
+		connect(commands[0], helper)
+	}
+	for i := 1; i < participants; i++ { // the pipeline for the quotient, which workers provide in a cluster
+		connect(commands[i-1], commands[i])
 	}
 	for _, c := range commands {
 		if err := c.Start(); err != nil {
@@ -155,7 +156,8 @@ func TestHeavyParticipant(t *testing.T) {
 	must(err)
 	sp, err := spec.Decode(read(".spec"))
 	must(err)
-	helpers, err := strconv.Atoi(os.Getenv(heavyHelpersEnv))
+	var place, participants int
+	_, err = fmt.Sscan(os.Getenv(heavySeatEnv), &place, &participants)
 	must(err)
 	const firstLink = 3
 	link := func(i int) *os.File {
@@ -164,10 +166,17 @@ func TestHeavyParticipant(t *testing.T) {
 	}
 	var seat proving.Seat
 	var run participantRun
-	if helpers < 0 {
+	if place > 0 {
+		relay := link(1)
+		if o.Relay = relay; place < participants-1 {
+			o.Relay = forwarding{relay, io.TeeReader(relay, link(2))}
+		}
 		must(key.HelpChecked(&seat, link(0), sp, read(".witness"), o))
 	} else {
-		for i := range helpers {
+		if participants > 1 {
+			o.Relay = link(participants - 1)
+		}
+		for i := range participants - 1 {
 			o.Seat, o.Helpers = &seat, append(o.Helpers, proving.NewHelper(link(i)))
 		}
 		made, err := key.MakeChecked(sp, read(".witness"), o)
@@ -181,14 +190,23 @@ func TestHeavyParticipant(t *testing.T) {
 	must(json.NewEncoder(os.Stdout).Encode(run))
 }
 
+// forwarding passes on what it reads.
+type forwarding struct {
+	io.WriteCloser
+	io.Reader
+}
+
 // linkBytesPerSecond is 10 Gbit/s.
 const linkBytesPerSecond = 1.25e9
 
+// pieceBytes is the size of the pieces that workers pass on.
+const pieceBytes = 256 << 10
+
 // latency is the slowest participant of each step, plus the coordinator's other work, plus the time in which the traces
-// and all of the coordinator's bytes cross its link. It logs the largest terms.
+// and all of the coordinator's bytes cross its link, and in which one piece of each pipeline crosses every further link. It logs the largest terms.
 func (h *heavyJob) latency(runs []participantRun) time.Duration {
 	slowest, names := map[[32]byte]time.Duration{}, map[[32]byte]string{}
-	coordinator, wire := runs[0].CPU, h.witnessBytes
+	coordinator, wire := runs[0].CPU, h.witnessBytes+2*int64(len(runs)-1)*pieceBytes
 	for i, run := range runs {
 		own := map[[32]byte]time.Duration{}
 		for _, e := range run.Journal {

@@ -1,9 +1,7 @@
 package child
 
 import (
-	"bytes"
 	"context"
-	"hash/maphash"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -23,15 +21,11 @@ const (
 type relay struct {
 	out     []*device.Queue
 	flushed chan struct{} // gets a token for each
-	// large has the large pieces so far, by their hashes. A coordinator sends the same quotient to each helper, and
-	// their queues share one copy.
-	large map[uint64][]byte
-	seed  maphash.Seed
 }
 
 // relay starts two goroutines for each link; they end with it. The process hears of its end, or of ctx's.
 func (p *process) relay(ctx context.Context, id uint64, links []worker.Link) *relay {
-	r := &relay{flushed: make(chan struct{}, len(links)), large: map[uint64][]byte{}, seed: maphash.MakeSeed()}
+	r := &relay{flushed: make(chan struct{}, len(links))}
 	for i, l := range links {
 		out := device.NewQueue()
 		r.out = append(r.out, out)
@@ -62,13 +56,6 @@ func (p *process) relay(ctx context.Context, id uint64, links []worker.Link) *re
 }
 
 func (r *relay) put(m *device.Piece) {
-	if len(r.out) > 1 && len(m.Data) >= device.MaxPieceBytes/8 {
-		if hash := maphash.Bytes(r.seed, m.Data); bytes.Equal(r.large[hash], m.Data) {
-			m.Data = r.large[hash]
-		} else {
-			r.large[hash] = m.Data
-		}
-	}
 	if int(m.Link) < len(r.out) {
 		r.out[m.Link].Put(m.Data)
 	}

@@ -36,13 +36,14 @@ func decode(k Kind, b []byte) (Message, error) {
 		t := &Task{ID: r.u64(), Attached: k == KindAttached}
 		if k == KindSeat || k == KindCutSeat {
 			t.Role, t.Links = Role(r.u8()), r.u8()
-			role := t.Role &^ Resumes
-			r.require(role == Conducts || role == Helps && t.Links == 1)
 		}
 		if k == KindCutSeat {
-			t.Attached, t.Cut = r.flag(), Cut{LogShards: r.u8(), Accelerated: r.flag()}
+			t.Attached, t.Cut = r.flag(), Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
 			r.require(t.kind() == k)
+		}
+		if role, links := t.Role&^Resumes, int(t.Links)-int(flagByte(t.Cut.Relayed)); k == KindSeat || k == KindCutSeat {
+			r.require(role == Conducts && links >= 0 || role == Helps && links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		if !t.Attached {

@@ -17,7 +17,7 @@ func (m *Task) encode() (head, tail []byte) {
 		head = append(head, byte(m.Role), m.Links)
 	}
 	if m.kind() == KindCutSeat {
-		head = append(head, flagByte(m.Attached), m.Cut.LogShards, flagByte(m.Cut.Accelerated), byte(len(m.Cut.Shares)))
+		head = append(head, flagByte(m.Attached), m.Cut.LogShards, flagByte(m.Cut.Accelerated), flagByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
 		head = append(head, m.Cut.Shares...)
 	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))

@@ -47,7 +47,7 @@ func samples() []Message {
 		&GPUWork{ID: 7, Tasks: 30, Busy: time.Second, Failure: "why"},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Values: []byte("values")},
 		&Task{ID: 8, Spec: []byte("a spec"), Attached: true},
-		&Task{ID: 9, Spec: []byte("a spec"), Attached: true, Role: Conducts, Links: 2, Cut: Cut{LogShards: 4, Accelerated: true, Shares: []uint8{10, 3, 3}}},
+		&Task{ID: 9, Spec: []byte("a spec"), Attached: true, Role: Conducts, Links: 3, Cut: Cut{LogShards: 4, Accelerated: true, Relayed: true, Shares: []uint8{10, 3, 3}}},
 	}
 }
 

@@ -28,10 +28,10 @@ const (
 	maxViolationBytes = 4 * definition.MaxNameBytes
 	// MaxStages bounds the stages of a proof.
 	MaxStages = 32
-	// MaxPieceBytes bounds a piece of a stream between participants, maxUnreadBytes what waits in one:
+	// MaxPieceBytes bounds a piece of a stream between participants, MaxUnreadBytes what waits in one:
 	// the quotient of the tallest proof that is split.
 	MaxPieceBytes  = 256 << 10
-	maxUnreadBytes = driver.MaxWireBytes + 64<<20
+	MaxUnreadBytes = driver.MaxWireBytes + 64<<20
 	// maxJournalBytes holds proving.MaxEntries.
 	maxJournalBytes = 1 << 20
 )
@@ -45,7 +45,7 @@ var maxPayload = map[Kind]int{
 	KindCircuit:   32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
-	KindCutSeat:   8 + 6 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindCutSeat:   8 + 7 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindAttached:  8 + 4 + spec.MaxBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,
 	KindJournal:   maxJournalBytes,

@@ -77,6 +77,7 @@ type Task struct {
 type Cut struct {
 	LogShards   uint8 // 0 lets the coordinator choose, and the other fields do not count
 	Accelerated bool  // a GPU takes part
+	Relayed     bool  // the task's last link is the relay for the quotient
 	// Shares has the number of shards of each participant, the coordinator's first. It is empty for equal numbers.
 	Shares []uint8
 }

@@ -21,7 +21,7 @@ func (q *Queue) Put(piece []byte) {
 	const overhead = 64
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > maxUnreadBytes; !q.ended {
+	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > MaxUnreadBytes; !q.ended {
 		q.pieces, q.bytes = append(q.pieces, piece), q.bytes+len(piece)
 	}
 	select {

@@ -67,6 +67,9 @@ func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.
 	for _, shards := range t.Cut.Shares {
 		o.Shares = append(o.Shares, int(shards))
 	}
+	if last := len(in) - 1; t.Cut.Relayed {
+		o.Relay, in = &stream{s: s, id: t.ID, link: uint8(last), in: in[last]}, in[:last]
+	}
 	kept := s.seat.Made()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}

@@ -91,6 +91,12 @@ func (b *barrier) begin(r *reply, expected []int, written []<-chan struct{}) []<
 	if r.from.link != nil {
 		return append(written, b.ask(r, expected))
 	}
+	if b.relaying != nil && !b.relayNoted && b.hasChunks {
+		written, b.relayNoted = append(written, b.relaying), true
+		for _, f := range b.chunks {
+			r.sent += int64(len(f))
+		}
+	}
 	b.flush(written)
 	b.work(r, expected)
 	return nil
@@ -99,10 +105,15 @@ func (b *barrier) begin(r *reply, expected []int, written []<-chan struct{}) []<
 // ask has a helper work on a request.
 func (b *barrier) ask(r *reply, expected []int) <-chan struct{} {
 	m := r.from
-	chunksFollow := b.hasChunks && !m.hasChunks
-	frames := []frame{b.task.request(r.shards, expected, chunksFollow)}
-	if chunksFollow {
-		frames, m.hasChunks = append(frames, b.chunks...), true
+	chunks := alreadySent
+	if b.hasChunks && !m.hasChunks {
+		if chunks, m.hasChunks = following, true; b.relay != nil {
+			chunks = relayed
+		}
+	}
+	frames := []frame{b.task.request(r.shards, expected, chunks)}
+	if chunks == following {
+		frames = append(frames, b.chunks...)
 	}
 	return b.call(r, frames, func() error {
 		for _, i := range r.shards {

@@ -1,6 +1,8 @@
 package crew
 
 import (
+	"fmt"
+
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/matrix"
@@ -9,7 +11,29 @@ import (
 )
 
 // The chunks of the quotient are the one large part of a step. Each helper gets them once, in a frame for each
-// chunk, and later steps refer to them.
+// chunk, and later steps refer to them by name. If the group has a relay, the conductor writes the frames only there, so
+// that its link carries them once however many helpers there are.
+
+// delivery says how the chunks come with a request.
+type delivery int
+
+const (
+	alreadySent delivery = iota // or not needed
+	following                   // their frames follow the request
+	relayed                     // their frames come through the relay
+)
+
+// relayChunks begins to write the chunks to the relay, and closes it afterwards. The channel is closed then.
+func (c *Crew) relayChunks() <-chan struct{} {
+	written := make(chan struct{})
+	go func() {
+		defer close(written)
+		if c.relay.send(c.chunks...) == nil { // after a failure, the helpers lose their relay and are dropped
+			_ = c.relay.Stream.Close()
+		}
+	}()
+	return written
+}
 
 // chunkFrames encodes the chunks.
 func chunkFrames(j *shard.Job, chunks []matrix.Matrix) (frames []frame) {
@@ -19,19 +43,25 @@ func chunkFrames(j *shard.Job, chunks []matrix.Matrix) (frames []frame) {
 	return frames
 }
 
-// receiveChunks returns the chunks and their name.
-func receiveChunks(l *Link, j *shard.Job) (chunks []matrix.Matrix, name Digest, err error) {
+// receiveChunks returns the chunks if they have the given name.
+func receiveChunks(l *Link, j *shard.Job, name Digest) (chunks []matrix.Matrix, err error) {
+	if l == nil {
+		return nil, fmt.Errorf("%w: the chunks are to come through a relay, but there is none", ErrFrame)
+	}
 	var digests []Digest
 	for _, m := range j.Round(system.Quotient).Mats {
 		chunk := matrix.New(1<<j.LogHeights[m.Table], j.Sys.Ext.D)
 		visit := func(c *coder) { c.elems(j.Sys.Ext, chunk.Values) }
 		f, err := l.receiveFrame(sizeOf(visit), visit)
 		if err != nil {
-			return nil, name, err
+			return nil, err
 		}
 		chunks, digests = append(chunks, chunk), append(digests, f.digest())
 	}
-	return chunks, chunksName(digests), nil
+	if chunksName(digests) != name {
+		return nil, fmt.Errorf("%w: the chunks differ from those that the request names", ErrFrame)
+	}
+	return chunks, nil
 }
 
 // chunksName names the chunks by the digests of their frames.

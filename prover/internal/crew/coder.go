@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/wire"
 )
 
 type mode int
@@ -88,7 +89,12 @@ func (c *coder) words(v []uint32, most uint32) {
 	}
 }
 
-func (c *coder) elems(x *field.Ext, v []field.Elem) { c.words(field.Words(v), x.Base.Modulus()-1) }
+// elems visits elements, whose bytes in memory are their encoding.
+func (c *coder) elems(x *field.Ext, v []field.Elem) {
+	if c.bytes(field.Bytes(v)); c.mode == reading && !c.want(wire.Reduced(x.Base, v), "a word is out of range") {
+		clear(v)
+	}
+}
 
 func ext[T field.Element](c *coder, x *field.Ext, v *T) { c.elems(x, field.Parts(v)[:x.D]) }
 

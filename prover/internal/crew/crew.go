@@ -25,9 +25,13 @@ type Crew struct {
 	owners  []*member // by shard
 	moved   []Move    // by shard, until the journal has it
 	chunks  []frame   // of the quotient, once a step has them
-	steps   []*step   // that have ended
-	worked  bool      // the conductor has begun a shard
-	err     error     // why the proof cannot go on
+	relay   *Link     // for the chunks; nil if they go to each helper
+	// relaying is closed when the chunks have been written there. relayNoted says that the journal has their bytes.
+	relaying   <-chan struct{}
+	relayNoted bool
+	steps      []*step // that have ended
+	worked     bool    // the conductor has begun a shard
+	err        error   // why the proof cannot go on
 }
 
 type member struct {
@@ -60,9 +64,9 @@ type reply struct {
 }
 
 // Invite asks helpers into a proof; they expand its witness while the conductor does. Dismiss
-// must follow.
-func Invite(helpers []*Link, in *Invitation, clock *Clock) *Crew {
-	c := &Crew{clock: clock, began: clock.now(), invited: 1 + len(helpers), members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
+// must follow. What is written to the relay, which may be nil, reaches every helper.
+func Invite(helpers []*Link, relay *Link, in *Invitation, clock *Clock) *Crew {
+	c := &Crew{clock: clock, relay: relay, began: clock.now(), invited: 1 + len(helpers), members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
 	invitation := frameOf(in.visit)
 	var written []<-chan struct{}
 	for i, l := range helpers {
@@ -157,5 +161,12 @@ func (c *Crew) Dismiss() {
 			_ = m.link.Stream.Close()
 		}
 	}
-	c.settle(nil)
+	if c.settle(nil); c.relaying != nil {
+		select {
+		case <-c.relaying:
+		default:
+			_ = c.relay.Stream.Close()
+			<-c.relaying
+		}
+	}
 }

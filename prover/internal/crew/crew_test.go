@@ -92,7 +92,7 @@ func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request[field.E
 			if err := decode(b, r.visit); err != nil {
 				t.Fatal(err)
 			}
-			if frames = frames[1:]; r.chunksFollow {
+			if frames = frames[1:]; r.delivery == following {
 				frames = frames[len(chunkFrames(j, blankChunks(j))):]
 			}
 			if !yield(r, b) {
@@ -117,14 +117,14 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 			if err == nil {
 				s, p := v.seat(in.Plan)
 				defer p.Release()
-				err = s.Serve(l, nil)
+				err = s.Serve(l, nil, nil)
 			}
 			if err != nil && h.down.spoil+h.up.spoil == 0 {
 				t.Errorf("%+v: %v", plan, err)
 			}
 		})
 	}
-	c := Invite(links, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")}, nil)
+	c := Invite(links, nil, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")}, nil)
 	s, own := v.seat(plan)
 	defer own.Release()
 	c.Conduct(s, nil)
@@ -213,11 +213,11 @@ func TestQuotientTravelsOnce(t *testing.T) {
 	defer p.Release()
 	sent := 0
 	for r := range h.requests(t, s.Job) {
-		if !r.chunksFollow {
+		if r.delivery != following {
 			continue
 		}
 		sent++
-		if _, _, err := p.do(r, Digest{}); !errors.Is(err, shard.ErrStep) {
+		if _, _, err := p.do(r); !errors.Is(err, shard.ErrStep) {
 			t.Errorf("a step without its chunks: %v", err)
 		}
 	}
@@ -236,12 +236,12 @@ func TestChangedChallengeIsRefused(t *testing.T) {
 		if r.step.Tree.Round != system.Permutation {
 			continue
 		}
-		if _, _, err := p.do(r, Digest{}); err != nil {
+		if _, _, err := p.do(r); err != nil {
 			t.Fatal(err)
 		}
 		r.step.Seen.Lookups = new(*r.step.Seen.Lookups)
 		r.step.Seen.Lookups.Beta[0]++
-		if _, _, err := p.do(r, Digest{}); !errors.Is(err, errContradicts) {
+		if _, _, err := p.do(r); !errors.Is(err, errContradicts) {
 			t.Fatalf("the second challenge: %v", err)
 		}
 		return
@@ -281,7 +281,7 @@ func FuzzRequest(f *testing.F) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
 		r.step.Seen.Chunks = chunks
-		_, frames, _ := p.do(r, Digest{})
+		_, frames, _ := p.do(r)
 		for k, got := range frames {
 			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer[field.E]{j, &want}.visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])

@@ -23,10 +23,10 @@ func (s *Seat) Accept(l *Link, maxWitnessBytes int, room func(shard.Plan) int) (
 	return in, l.send(frameOf(m.visit))
 }
 
-// Serve answers the conductor until it ends the job.
-func (s *Seat) Serve(l *Link, clock *Clock) error { return s.Part.serve(s, l, clock) }
+// Serve answers the conductor until it ends the job. relay is nil if the group has none.
+func (s *Seat) Serve(l, relay *Link, clock *Clock) error { return s.Part.serve(s, l, relay, clock) }
 
-func (p *participant[T]) serve(s *Seat, l *Link, clock *Clock) error {
+func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *Clock) error {
 	var (
 		chunks []matrix.Matrix
 		digest Digest        // of the chunks
@@ -37,18 +37,18 @@ func (p *participant[T]) serve(s *Seat, l *Link, clock *Clock) error {
 		if err := l.receive(limit, r.visit); err != nil || len(r.shards) == 0 {
 			return err
 		}
-		if r.chunksFollow {
+		if r.delivery != alreadySent {
 			var err error
-			if chunks, digest, err = receiveChunks(l, s.Job); err != nil {
-				return err
+			if chunks, err = receiveChunks(map[delivery]*Link{following: l, relayed: relay}[r.delivery], s.Job, r.chunks); err != nil {
+				return l.fail(err)
 			}
+			digest = r.chunks
 		}
-		var named Digest
-		if r.hasChunks {
-			r.step.Seen.Chunks, named = chunks, digest
+		if r.chunks == digest {
+			r.step.Seen.Chunks = chunks
 		}
-		name, began := nameOf(s.Job, &r.step, named), clock.now()
-		_, frames, err := p.do(r, named)
+		name, began := nameOf(s.Job, &r.step, r.chunks), clock.now()
+		_, frames, err := p.do(r)
 		s.perShard += clock.now().Sub(began) / time.Duration(len(r.shards))
 		if err != nil { // the step may have left something behind: the journal says so by one that is nobody's
 			s.note(Entry{Name: "refused"})

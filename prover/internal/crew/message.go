@@ -63,12 +63,12 @@ func (m *ready) visit(c *coder) {
 
 // request asks for a step of some shards. One for none ends the job.
 type request[T field.Element] struct {
-	job          *shard.Job
-	shards       []int
-	expected     []int // see shard.Participant.Expect
-	hasChunks    bool  // the step comes after the quotient
-	chunksFollow bool  // in frames of their own
-	step         shard.StepOf[T]
+	job      *shard.Job
+	shards   []int
+	expected []int  // see shard.Participant.Expect
+	chunks   Digest // names those of the quotient; zero before they exist
+	delivery delivery
+	step     shard.StepOf[T]
 }
 
 // dismissal is the request for no shards.
@@ -79,8 +79,8 @@ func (m *request[T]) visit(c *coder) {
 		return
 	}
 	visitShards(c, &m.expected, m.job.Shards())
-	c.boolean(&m.hasChunks)
-	c.boolean(&m.chunksFollow)
+	c.bytes(m.chunks[:])
+	number(c, &m.delivery, relayed)
 	visitStep(c, m.job, &m.step)
 }
 
@@ -142,7 +142,7 @@ func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 
 // maxRequest bounds the bytes of a job's requests.
 func maxRequest(j *shard.Job) int {
-	const numbers, challenges = 20, 4
+	const numbers, challenges = 27, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)

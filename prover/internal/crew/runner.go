@@ -34,11 +34,13 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	var chunks Digest
 	if st.hasChunks = s.Seen.Chunks != nil; st.hasChunks {
 		if r.chunks == nil {
-			r.chunks = chunkFrames(j, s.Seen.Chunks)
+			if r.chunks = chunkFrames(j, s.Seen.Chunks); r.relay != nil {
+				r.relaying = r.relayChunks()
+			}
 		}
 		chunks = chunksName(digestsOf(r.chunks))
 	}
-	st.name, st.task = nameOf(j, s, chunks), &task[T]{request[T]{job: j, hasChunks: st.hasChunks, step: *s}, r.own, chunks}
+	st.name, st.task = nameOf(j, s, chunks), &task[T]{request[T]{job: j, chunks: chunks, step: *s}, r.own}
 	untyped, err := r.run(st)
 	results := make([]shard.ResultOf[T], len(untyped))
 	for i := range results {
@@ -55,7 +57,7 @@ type step struct {
 	hasChunks bool
 	task      interface {
 		// request encodes the step for a helper.
-		request(shards, expected []int, chunksFollow bool) frame
+		request(shards, expected []int, chunks delivery) frame
 		// receive reads a helper's result for one shard.
 		receive(l *Link, shard int) (result any, digest Digest, err error)
 		// compute does the step on the conductor's seat.
@@ -70,12 +72,11 @@ type step struct {
 type task[T field.Element] struct {
 	template request[T]
 	own      *participant[T]
-	chunks   Digest
 }
 
-func (t *task[T]) request(shards, expected []int, chunksFollow bool) frame {
+func (t *task[T]) request(shards, expected []int, chunks delivery) frame {
 	r := t.template
-	r.shards, r.expected, r.chunksFollow = shards, expected, chunksFollow
+	r.shards, r.expected, r.delivery = shards, expected, chunks
 	return frameOf(r.visit)
 }
 
@@ -92,7 +93,7 @@ func (t *task[T]) receive(l *Link, shard int) (any, Digest, error) {
 func (t *task[T]) compute(shards, expected []int) (results []any, digests []Digest, err error) {
 	r := t.template
 	r.shards, r.expected = shards, expected
-	typed, frames, err := t.own.do(&r, t.chunks)
+	typed, frames, err := t.own.do(&r)
 	for _, result := range typed {
 		results = append(results, result)
 	}

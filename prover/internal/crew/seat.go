@@ -29,7 +29,7 @@ type Participant interface {
 	Made() shard.Work
 	Release()
 
-	serve(s *Seat, l *Link, clock *Clock) error
+	serve(s *Seat, l, relay *Link, clock *Clock) error
 	conduct(c *Crew, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 
@@ -52,9 +52,9 @@ type participant[T field.Element] struct {
 
 var errContradicts = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
 
-// do computes what is requested. chunks names the step's chunks, if it has any.
-func (p *participant[T]) do(r *request[T], chunks Digest) (results []shard.ResultOf[T], frames []frame, err error) {
-	if !p.agrees(&r.step.Seen, chunks) {
+// do computes what is requested.
+func (p *participant[T]) do(r *request[T]) (results []shard.ResultOf[T], frames []frame, err error) {
+	if !p.agrees(&r.step.Seen, r.chunks) {
 		return nil, nil, errContradicts
 	}
 	p.Expect(r.expected)

@@ -1,4 +1,3 @@
-// Package shapetest builds users' circuits of any shape and scheme, with valid traces, for tests and measurements.
 package shapetest
 
 import (

@@ -22,6 +22,57 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Cargo is what the participants of a group pass on to each other.
+type Cargo int32
+
+const (
+	// The stream is a coordinator's.
+	Cargo_CARGO_UNSPECIFIED Cargo = 0
+	Cargo_CARGO_TRACES      Cargo = 1
+	Cargo_CARGO_QUOTIENT    Cargo = 2
+)
+
+// Enum value maps for Cargo.
+var (
+	Cargo_name = map[int32]string{
+		0: "CARGO_UNSPECIFIED",
+		1: "CARGO_TRACES",
+		2: "CARGO_QUOTIENT",
+	}
+	Cargo_value = map[string]int32{
+		"CARGO_UNSPECIFIED": 0,
+		"CARGO_TRACES":      1,
+		"CARGO_QUOTIENT":    2,
+	}
+)
+
+func (x Cargo) Enum() *Cargo {
+	p := new(Cargo)
+	*p = x
+	return p
+}
+
+func (x Cargo) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Cargo) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpp_internal_v1_internal_proto_enumTypes[0].Descriptor()
+}
+
+func (Cargo) Type() protoreflect.EnumType {
+	return &file_rpp_internal_v1_internal_proto_enumTypes[0]
+}
+
+func (x Cargo) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Cargo.Descriptor instead.
+func (Cargo) EnumDescriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+}
+
 type Outcome int32
 
 const (
@@ -82,11 +133,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpp_internal_v1_internal_proto_enumTypes[0].Descriptor()
+	return file_rpp_internal_v1_internal_proto_enumTypes[1].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_rpp_internal_v1_internal_proto_enumTypes[0]
+	return &file_rpp_internal_v1_internal_proto_enumTypes[1]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -95,7 +146,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
 }
 
 type Order int32
@@ -134,11 +185,11 @@ func (x Order) String() string {
 }
 
 func (Order) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpp_internal_v1_internal_proto_enumTypes[1].Descriptor()
+	return file_rpp_internal_v1_internal_proto_enumTypes[2].Descriptor()
 }
 
 func (Order) Type() protoreflect.EnumType {
-	return &file_rpp_internal_v1_internal_proto_enumTypes[1]
+	return &file_rpp_internal_v1_internal_proto_enumTypes[2]
 }
 
 func (x Order) Number() protoreflect.EnumNumber {
@@ -147,7 +198,7 @@ func (x Order) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Order.Descriptor instead.
 func (Order) EnumDescriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{2}
 }
 
 type Piece struct {
@@ -155,9 +206,11 @@ type Piece struct {
 	// Only in the first piece: the fence of the grant of the worker that is called.
 	Seat *Fence `protobuf:"bytes,1,opt,name=seat,proto3" json:"seat,omitempty"`
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
-	// Only in the first piece: the caller asks for the attached traces, from the given byte on.
-	Traces        bool   `protobuf:"varint,3,opt,name=traces,proto3" json:"traces,omitempty"`
-	Offset        uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Only in the first piece: what a helper asks for, and from which byte on.
+	Cargo  Cargo  `protobuf:"varint,3,opt,name=cargo,proto3,enum=rpp.internal.v1.Cargo" json:"cargo,omitempty"`
+	Offset uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
+	// The cargo ends with this piece.
+	Last          bool `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -206,11 +259,11 @@ func (x *Piece) GetData() []byte {
 	return nil
 }
 
-func (x *Piece) GetTraces() bool {
+func (x *Piece) GetCargo() Cargo {
 	if x != nil {
-		return x.Traces
+		return x.Cargo
 	}
-	return false
+	return Cargo_CARGO_UNSPECIFIED
 }
 
 func (x *Piece) GetOffset() uint64 {
@@ -218,6 +271,13 @@ func (x *Piece) GetOffset() uint64 {
 		return x.Offset
 	}
 	return 0
+}
+
+func (x *Piece) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
 }
 
 type TimelineRequest struct {
@@ -4287,12 +4347,13 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"|\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"\xa6\x01\n" +
 	"\x05Piece\x12*\n" +
 	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
-	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x16\n" +
-	"\x06traces\x18\x03 \x01(\bR\x06traces\x12\x16\n" +
-	"\x06offset\x18\x04 \x01(\x04R\x06offset\"#\n" +
+	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\x12,\n" +
+	"\x05cargo\x18\x03 \x01(\x0e2\x16.rpp.internal.v1.CargoR\x05cargo\x12\x16\n" +
+	"\x06offset\x18\x04 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04last\x18\x05 \x01(\bR\x04last\"#\n" +
 	"\x0fTimelineRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
 	"\x10TimelineResponse\x12\x1a\n" +
@@ -4639,7 +4700,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\blease_ms\x18\x02 \x01(\x03R\aleaseMs\x12.\n" +
 	"\x06fences\x18\x03 \x03(\v2\x16.rpp.internal.v1.FenceR\x06fences\"5\n" +
 	"\x05Taken\x12,\n" +
-	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*\xf4\x01\n" +
+	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*D\n" +
+	"\x05Cargo\x12\x15\n" +
+	"\x11CARGO_UNSPECIFIED\x10\x00\x12\x10\n" +
+	"\fCARGO_TRACES\x10\x01\x12\x12\n" +
+	"\x0eCARGO_QUOTIENT\x10\x02*\xf4\x01\n" +
 	"\aOutcome\x12\x17\n" +
 	"\x13OUTCOME_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eOUTCOME_PROVED\x10\x01\x12\x1b\n" +
@@ -4688,152 +4753,154 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 	return file_rpp_internal_v1_internal_proto_rawDescData
 }
 
-var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
 var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 54)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
-	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
-	(Order)(0),                    // 1: rpp.internal.v1.Order
-	(*Piece)(nil),                 // 2: rpp.internal.v1.Piece
-	(*TimelineRequest)(nil),       // 3: rpp.internal.v1.TimelineRequest
-	(*TimelineResponse)(nil),      // 4: rpp.internal.v1.TimelineResponse
-	(*JoinRequest)(nil),           // 5: rpp.internal.v1.JoinRequest
-	(*JoinResponse)(nil),          // 6: rpp.internal.v1.JoinResponse
-	(*RenewRequest)(nil),          // 7: rpp.internal.v1.RenewRequest
-	(*RenewResponse)(nil),         // 8: rpp.internal.v1.RenewResponse
-	(*AdmitOperatorRequest)(nil),  // 9: rpp.internal.v1.AdmitOperatorRequest
-	(*AdmitOperatorResponse)(nil), // 10: rpp.internal.v1.AdmitOperatorResponse
-	(*RenewIssuerRequest)(nil),    // 11: rpp.internal.v1.RenewIssuerRequest
-	(*RenewIssuerResponse)(nil),   // 12: rpp.internal.v1.RenewIssuerResponse
-	(*StoreWitnessRequest)(nil),   // 13: rpp.internal.v1.StoreWitnessRequest
-	(*StoreWitnessResponse)(nil),  // 14: rpp.internal.v1.StoreWitnessResponse
-	(*StoreCircuitRequest)(nil),   // 15: rpp.internal.v1.StoreCircuitRequest
-	(*StoreCircuitResponse)(nil),  // 16: rpp.internal.v1.StoreCircuitResponse
-	(*ReceiptRequest)(nil),        // 17: rpp.internal.v1.ReceiptRequest
-	(*ReceiptResponse)(nil),       // 18: rpp.internal.v1.ReceiptResponse
-	(*ChunkRequest)(nil),          // 19: rpp.internal.v1.ChunkRequest
-	(*ChunkResponse)(nil),         // 20: rpp.internal.v1.ChunkResponse
-	(*GossipKeyRequest)(nil),      // 21: rpp.internal.v1.GossipKeyRequest
-	(*GossipKeyResponse)(nil),     // 22: rpp.internal.v1.GossipKeyResponse
-	(*NoteFetchedRequest)(nil),    // 23: rpp.internal.v1.NoteFetchedRequest
-	(*NoteFetchedResponse)(nil),   // 24: rpp.internal.v1.NoteFetchedResponse
-	(*ReportRequest)(nil),         // 25: rpp.internal.v1.ReportRequest
-	(*ReportResponse)(nil),        // 26: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 27: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 28: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 29: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 30: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 31: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 32: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 33: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 34: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 35: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 36: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 37: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 38: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 39: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 40: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 41: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 42: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 43: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 44: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 45: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 46: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 47: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 48: rpp.internal.v1.Crew
-	(*Seat)(nil),                  // 49: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 50: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 51: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 52: rpp.internal.v1.Taken
-	nil,                           // 53: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 54: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 55: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 56: rpp.v1.HealthFinding
-	(*v1.Violation)(nil),          // 57: rpp.v1.Violation
+	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
+	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
+	(Order)(0),                    // 2: rpp.internal.v1.Order
+	(*Piece)(nil),                 // 3: rpp.internal.v1.Piece
+	(*TimelineRequest)(nil),       // 4: rpp.internal.v1.TimelineRequest
+	(*TimelineResponse)(nil),      // 5: rpp.internal.v1.TimelineResponse
+	(*JoinRequest)(nil),           // 6: rpp.internal.v1.JoinRequest
+	(*JoinResponse)(nil),          // 7: rpp.internal.v1.JoinResponse
+	(*RenewRequest)(nil),          // 8: rpp.internal.v1.RenewRequest
+	(*RenewResponse)(nil),         // 9: rpp.internal.v1.RenewResponse
+	(*AdmitOperatorRequest)(nil),  // 10: rpp.internal.v1.AdmitOperatorRequest
+	(*AdmitOperatorResponse)(nil), // 11: rpp.internal.v1.AdmitOperatorResponse
+	(*RenewIssuerRequest)(nil),    // 12: rpp.internal.v1.RenewIssuerRequest
+	(*RenewIssuerResponse)(nil),   // 13: rpp.internal.v1.RenewIssuerResponse
+	(*StoreWitnessRequest)(nil),   // 14: rpp.internal.v1.StoreWitnessRequest
+	(*StoreWitnessResponse)(nil),  // 15: rpp.internal.v1.StoreWitnessResponse
+	(*StoreCircuitRequest)(nil),   // 16: rpp.internal.v1.StoreCircuitRequest
+	(*StoreCircuitResponse)(nil),  // 17: rpp.internal.v1.StoreCircuitResponse
+	(*ReceiptRequest)(nil),        // 18: rpp.internal.v1.ReceiptRequest
+	(*ReceiptResponse)(nil),       // 19: rpp.internal.v1.ReceiptResponse
+	(*ChunkRequest)(nil),          // 20: rpp.internal.v1.ChunkRequest
+	(*ChunkResponse)(nil),         // 21: rpp.internal.v1.ChunkResponse
+	(*GossipKeyRequest)(nil),      // 22: rpp.internal.v1.GossipKeyRequest
+	(*GossipKeyResponse)(nil),     // 23: rpp.internal.v1.GossipKeyResponse
+	(*NoteFetchedRequest)(nil),    // 24: rpp.internal.v1.NoteFetchedRequest
+	(*NoteFetchedResponse)(nil),   // 25: rpp.internal.v1.NoteFetchedResponse
+	(*ReportRequest)(nil),         // 26: rpp.internal.v1.ReportRequest
+	(*ReportResponse)(nil),        // 27: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 28: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 29: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 30: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 31: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 32: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 33: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 34: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 35: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 36: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 37: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 38: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 39: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 40: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 41: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 42: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 43: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 44: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 45: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 46: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 47: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 48: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 49: rpp.internal.v1.Crew
+	(*Seat)(nil),                  // 50: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 51: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 52: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 53: rpp.internal.v1.Taken
+	nil,                           // 54: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 55: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 56: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 57: rpp.v1.HealthFinding
+	(*v1.Violation)(nil),          // 58: rpp.v1.Violation
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	31, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	31, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	56, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	29, // 3: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	30, // 4: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	28, // 5: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	27, // 6: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	56, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	35, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	38, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	40, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	43, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	33, // 12: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	34, // 13: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	36, // 14: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	37, // 15: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	37, // 16: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	53, // 17: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	54, // 18: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	31, // 19: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	48, // 20: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	39, // 21: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	31, // 22: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	31, // 23: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	31, // 24: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	31, // 25: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 26: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	55, // 27: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	41, // 28: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	57, // 29: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	42, // 30: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	31, // 31: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	45, // 32: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	47, // 33: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	50, // 34: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	51, // 35: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	52, // 36: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	33, // 37: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	34, // 38: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	46, // 39: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	31, // 40: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 41: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	31, // 42: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	31, // 43: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	48, // 44: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	49, // 45: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	31, // 46: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	31, // 47: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	31, // 48: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	31, // 49: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 50: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 51: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 52: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 53: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 54: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 55: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	17, // 56: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	19, // 57: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	23, // 58: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	21, // 59: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	25, // 60: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 61: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	32, // 62: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 63: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 64: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 65: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 66: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 67: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 68: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 69: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	18, // 70: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	20, // 71: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	24, // 72: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	22, // 73: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	26, // 74: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 75: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	44, // 76: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 77: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	64, // [64:78] is the sub-list for method output_type
-	50, // [50:64] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	32, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
+	32, // 2: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	57, // 3: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	30, // 4: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	31, // 5: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	29, // 6: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	28, // 7: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	57, // 8: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	36, // 9: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	39, // 10: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	41, // 11: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	44, // 12: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	34, // 13: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	35, // 14: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	37, // 15: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	38, // 16: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	38, // 17: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	54, // 18: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	55, // 19: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	32, // 20: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	49, // 21: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	40, // 22: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	32, // 23: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	32, // 24: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	32, // 25: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	32, // 26: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 27: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	56, // 28: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	42, // 29: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	58, // 30: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	43, // 31: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	32, // 32: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	46, // 33: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	48, // 34: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	51, // 35: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	52, // 36: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	53, // 37: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	34, // 38: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	35, // 39: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	47, // 40: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	32, // 41: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 42: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	32, // 43: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	32, // 44: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	49, // 45: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	50, // 46: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	32, // 47: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	32, // 48: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	32, // 49: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	32, // 50: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	6,  // 51: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	8,  // 52: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	10, // 53: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	12, // 54: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	14, // 55: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	16, // 56: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	18, // 57: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	20, // 58: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	24, // 59: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	22, // 60: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	26, // 61: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	4,  // 62: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	33, // 63: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 64: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	7,  // 65: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	9,  // 66: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	11, // 67: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	13, // 68: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	15, // 69: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	17, // 70: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	19, // 71: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	21, // 72: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	25, // 73: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	23, // 74: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	27, // 75: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	5,  // 76: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	45, // 77: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 78: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	65, // [65:79] is the sub-list for method output_type
+	51, // [51:65] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -4863,7 +4930,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
-			NumEnums:      2,
+			NumEnums:      3,
 			NumMessages:   54,
 			NumExtensions: 0,
 			NumServices:   4,

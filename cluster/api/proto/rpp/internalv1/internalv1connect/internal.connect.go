@@ -581,8 +581,8 @@ type ShardServiceClient interface {
 	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
 	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	//
-	// A helper of an attached job also opens this stream, to get the traces from an earlier participant of its
-	// group. All answers then carry the traces; an empty piece says that the sender is waiting for more.
+	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
+	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
 	Conduct(context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 }
 
@@ -621,8 +621,8 @@ type ShardServiceHandler interface {
 	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
 	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	//
-	// A helper of an attached job also opens this stream, to get the traces from an earlier participant of its
-	// group. All answers then carry the traces; an empty piece says that the sender is waiting for more.
+	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
+	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
 	Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error
 }
 

@@ -1,0 +1,67 @@
+package worker
+
+import (
+	"context"
+	"io"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/worker/device"
+)
+
+// relaySeats is the size of the smallest group that passes its quotient on. A single helper gets it on its own link.
+const relaySeats = 3
+
+// quotientRelay is a device's link to its group's pipeline. A coordinator writes the quotient to it, and a helper reads it.
+type quotientRelay struct {
+	spool  *spool
+	helps  bool
+	offset int64 // of the next piece that the helper reads
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+// relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
+func (w *Worker) relayQuotient(p *part) Link {
+	if len(p.Crew.GetSeats()) < relaySeats || p.Crew.LogShards == 0 {
+		return nil
+	}
+	s := newHeapSpool()
+	context.AfterFunc(p.ctx, s.Close)
+	w.update(func() { p.quotient = s })
+	r := &quotientRelay{spool: s, helps: p.Helps()}
+	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
+		w.tasks.Go(func() {
+			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, device.MaxUnreadBytes, s) == nil {
+				s.end()
+			} else {
+				r.cancel()
+				s.Close() // the later seats must ask elsewhere
+			}
+		})
+	}
+	return r
+}
+
+func (r *quotientRelay) Send(m *internalv1.Piece) error {
+	if r.helps {
+		return io.ErrClosedPipe
+	}
+	_, err := r.spool.Write(m.Data)
+	return err
+}
+
+func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
+	if !r.helps {
+		<-r.ctx.Done()
+		return nil, io.EOF
+	}
+	data, err := r.spool.readAt(r.ctx, make([]byte, device.MaxPieceBytes), r.offset)
+	r.offset += int64(len(data))
+	return &internalv1.Piece{Data: data}, err
+}
+
+func (r *quotientRelay) Close() {
+	if r.cancel(); !r.helps {
+		r.spool.end()
+	}
+}
