@@ -292,3 +292,17 @@ func TestJournalsShowWhichParticipantIsWrong(t *testing.T) {
 		}
 	}
 }
+
+// With one query, most wrong subtrees are never opened, so the verifier would accept the proof.
+func TestHidingProofNeedsTheTreesOfALostHelper(t *testing.T) {
+	d := hidingDesign
+	d.Queries = 1
+	for wrong := 1; wrong < 8; wrong++ {
+		m := newTeam(t, d, 8)
+		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
+		m.members[wrong].expanded, m.members[wrong].lostAt = func(traces []matrix.Matrix) { traces[0].Row(3)[0]++ }, 3
+		if proof, err := m.split(t, 0, nil); proof != nil || !errors.Is(err, ErrFault) {
+			t.Errorf("helper %d has committed to a wrong row and is lost: %v", wrong, err)
+		}
+	}
+}

@@ -1,8 +1,11 @@
 package crew
 
 import (
+	"fmt"
 	"slices"
 	"time"
+
+	"rpp-node/prover/stark"
 )
 
 // comparePatience is how long a member may take for a repeated step, beyond twice the time of the whole proof.
@@ -15,9 +18,9 @@ func (c *Crew) Compare() (differ bool) {
 	if len(c.members) < 2 || c.err != nil {
 		return false
 	}
-	patience := 2*c.clock.now().Sub(c.began) + comparePatience
+	patience := c.patience()
 	for _, s := range c.steps {
-		at := c.poll(s, patience, func(m *member) (shards []int) {
+		at, _ := c.poll(s, patience, func(m *member) (shards []int) {
 			for i, by := range s.by {
 				if c.after(by) == m {
 					shards = append(shards, i)
@@ -39,17 +42,57 @@ func (c *Crew) Compare() (differ bool) {
 	return false
 }
 
+func (c *Crew) patience() time.Duration { return 2*c.clock.now().Sub(c.began) + comparePatience }
+
+// confirmTrees compares the Merkle subtrees of each shard that has changed hands with those of its last owner. A GPU that left
+// early may not have checked its masks, and no query may read its subtree. Such a hiding proof is valid, but it must not exist.
+func (c *Crew) confirmTrees() error {
+	patience := c.patience()
+	for _, s := range c.steps {
+		for s.commits {
+			differs, complete := c.poll(s, patience, func(m *member) []int {
+				return slices.DeleteFunc(c.shardsOf(m), func(i int) bool { return s.by[i] == m })
+			})
+			if differs >= 0 {
+				return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, differs)
+			}
+			if complete {
+				break
+			}
+			if c.dropLate(); c.err != nil {
+				return c.err
+			}
+		}
+	}
+	return nil
+}
+
+// dropLate closes the links of the helpers that owe an answer and own shards, and gives those to others.
+func (c *Crew) dropLate() {
+	late := func(m *member) bool { return m.owes != nil && c.shardsOf(m) != nil }
+	for _, m := range c.members[1:] {
+		if late(m) {
+			_ = m.link.Stream.Close() // its goroutine fails, and says how
+		}
+	}
+	for slices.ContainsFunc(c.members, late) {
+		c.heard(<-c.replies)
+	}
+}
+
 // after returns the next member that is left, in a circle.
 func (c *Crew) after(m *member) *member {
 	return c.members[max(0, slices.IndexFunc(c.members, func(next *member) bool { return next.index > m.index }))]
 }
 
-// poll has the idle members repeat a step for some shards. It returns the first shard that gets another result, or -1.
-func (c *Crew) poll(s *step, patience time.Duration, shardsOf func(*member) []int) (differs int) {
-	b, pending := c.newBarrier(s), 0
+// poll has the idle members repeat a step for some shards. It returns the first shard that gets another result, or -1,
+// and whether all have answered.
+func (c *Crew) poll(s *step, patience time.Duration, shardsOf func(*member) []int) (differs int, complete bool) {
+	b, pending, missing := c.newBarrier(s), 0, 0
 	var written []<-chan struct{}
 	for _, m := range slices.Backward(c.members) {
-		if shards := shardsOf(m); m.owes == nil && shards != nil {
+		shards := shardsOf(m)
+		if missing += len(shards); m.owes == nil && len(shards) > 0 {
 			written, pending = b.begin(&reply{from: m, barrier: b, shards: shards}, nil, written), pending+1
 		}
 	}
@@ -62,7 +105,7 @@ func (c *Crew) poll(s *step, patience time.Duration, shardsOf func(*member) []in
 			if c.heard(r); r.barrier != b {
 				continue
 			}
-			pending--
+			pending, missing = pending-1, missing-len(r.digests)
 			for k := range r.digests {
 				b.noteResult("compare", r, k, "")
 				if i := r.shards[k]; r.digests[k] != s.digests[i] && (differs < 0 || i < differs) {
@@ -71,5 +114,5 @@ func (c *Crew) poll(s *step, patience time.Duration, shardsOf func(*member) []in
 			}
 		}
 	}
-	return differs
+	return differs, missing == 0
 }

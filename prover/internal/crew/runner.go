@@ -16,6 +16,9 @@ func (c *Crew) Prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, e
 func (p *participant[T]) conduct(c *Crew, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	o.Accelerator, o.Consume = nil, false // the seat has the GPU and the traces
 	proof, err := stark.ConductOf(k, w, o, p.ParticipantOf, func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T] { return runner[T]{c, p} })
+	if err == nil && k.Sys.Hides() {
+		err = c.confirmTrees()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -31,6 +34,7 @@ type runner[T field.Element] struct {
 func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	j := r.seat.Job
 	st := &step{label: label(s.Kind, s.Tree), first: s.Kind == shard.Commit && s.Tree.Round == system.Main}
+	st.commits = s.Kind == shard.Commit || s.Kind == shard.CommitFold
 	var chunks Digest
 	if st.hasChunks = s.Seen.Chunks != nil; st.hasChunks {
 		if r.chunks == nil {
@@ -54,6 +58,7 @@ type step struct {
 	label     string
 	name      Digest
 	first     bool // it makes the rows of the traces: shards are asked for one by one, so that the others can move
+	commits   bool // its results are Merkle subtrees
 	hasChunks bool
 	task      interface {
 		// request encodes the step for a helper.
