@@ -1,0 +1,152 @@
+package worker
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/workerstate"
+)
+
+const traces = internalv1.Cargo_CARGO_TRACES
+
+// scripted is the other end of a stream. It sends its pieces, and then stays silent until it is closed.
+type scripted struct {
+	pieces chan *internalv1.Piece
+	closed chan struct{}
+	once   sync.Once
+	asked  func(first *internalv1.Piece) []*internalv1.Piece
+}
+
+func newScripted(asked func(*internalv1.Piece) []*internalv1.Piece, pieces ...*internalv1.Piece) *scripted {
+	s := &scripted{pieces: make(chan *internalv1.Piece, 8), closed: make(chan struct{}), asked: asked}
+	for _, m := range pieces {
+		s.pieces <- m
+	}
+	return s
+}
+
+func (s *scripted) Send(m *internalv1.Piece) error {
+	for _, answer := range s.asked(m) {
+		s.pieces <- answer
+	}
+	return nil
+}
+
+func (s *scripted) Receive() (*internalv1.Piece, error) {
+	select {
+	case m := <-s.pieces:
+		return m, nil
+	case <-s.closed:
+		return nil, io.EOF
+	}
+}
+
+func (s *scripted) Close() { s.once.Do(func() { close(s.closed) }) }
+
+// earlierSeats answer a request for the traces with the pieces for their device's name.
+type earlierSeats struct {
+	answers map[string][]*internalv1.Piece
+	mu      sync.Mutex
+	asked   []string // the seats and offsets of these requests
+}
+
+func (e *earlierSeats) Conduct(_ context.Context, to *internalv1.Seat) (Link, error) {
+	return newScripted(func(first *internalv1.Piece) []*internalv1.Piece {
+		if first.Cargo != traces {
+			return []*internalv1.Piece{{Last: true}}
+		}
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		e.asked = append(e.asked, fmt.Sprint(to.Device, "@", first.Offset))
+		return e.answers[to.Device]
+	}), nil
+}
+
+// thirdOfFour is the grant of the attached job 1, whose witness is the byte 1, to the third seat of a group.
+func thirdOfFour(sequence uint64) *internalv1.Grant {
+	g := registeredGrant(1)
+	g.Fence.Sequence = sequence
+	g.Witness, g.Attached, g.WitnessBytes, g.Crew = nil, true, 1, &internalv1.Crew{Seat: 2, LogShards: 2}
+	for i, name := range []string{"coordinator", "second", "third", "fourth"} {
+		node := [32]byte{byte(i)}
+		g.Crew.Seats = append(g.Crew.Seats, &internalv1.Seat{Device: name, Node: node[:], Fence: g.Fence})
+	}
+	return g
+}
+
+func withGroup(t *testing.T, seats *earlierSeats, test func(r *rig, leader *conn)) {
+	bubbleWith(t, func(c *Config) { c.Circuits, c.Peers = anyCircuit{}, seats }, func(r *rig) { test(r, r.connect()) })
+}
+
+// pullAs asks the worker for the traces of a grant, as the node of a seat.
+func pullAs(r *rig, seat byte, g *internalv1.Grant) (got []byte, err error) {
+	err = r.Help(r.t.Context(), [32]byte{seat}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
+		got = append(got, m.Data...)
+		return nil
+	}, &internalv1.Piece{Seat: g.Fence, Cargo: traces}))
+	return got, err
+}
+
+func TestHelperGetsTheTracesFromEarlierSeats(t *testing.T) {
+	whole := func(b byte) []*internalv1.Piece { return []*internalv1.Piece{{Data: []byte{b}}, {Last: true}} }
+	for name, c := range map[string]struct {
+		second, coordinator []*internalv1.Piece
+		asked               []string
+	}{
+		"from its neighbour":              {whole(1), nil, []string{"second@0"}},
+		"the neighbour is silent":         {nil, whole(1), []string{"second@0", "coordinator@0"}},
+		"the neighbour stops halfway":     {whole(1)[:1], whole(1)[1:], []string{"second@0", "coordinator@1"}},
+		"the neighbour sends wrong bytes": {whole(9), whole(1), []string{"second@0", "coordinator@0"}},
+		"the neighbour sends too much":    {[]*internalv1.Piece{{Data: []byte{1, 1}}}, whole(1), []string{"second@0", "coordinator@0"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			seats := &earlierSeats{answers: map[string][]*internalv1.Piece{"second": c.second, "coordinator": c.coordinator}}
+			withGroup(t, seats, func(r *rig, leader *conn) {
+				g := thirdOfFour(1)
+				leader.grant(g)
+				go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
+				if got, err := pullAs(r, 3, g); err != nil || !slices.Equal(got, []byte{1}) {
+					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
+				}
+				if synctest.Wait(); !slices.Equal(seats.asked, c.asked) {
+					r.t.Errorf("asked %v, want %v", seats.asked, c.asked)
+				}
+			})
+		})
+	}
+}
+
+func TestOnlyLaterSeatsGetTheTraces(t *testing.T) {
+	withGroup(t, &earlierSeats{}, func(r *rig, leader *conn) {
+		g := thirdOfFour(1)
+		leader.grant(g)
+		for _, caller := range []byte{0, 1, 9} {
+			if _, err := pullAs(r, caller, g); !fault.Is(err, fault.CodeNoLease) {
+				r.t.Errorf("node %d: %v", caller, err)
+			}
+		}
+	})
+}
+
+func TestHelperKeepsTheTracesForTheNextCoordinator(t *testing.T) {
+	for pause, pulls := range map[time.Duration]int{witnessKept - time.Second: 1, witnessKept + time.Second: 2} {
+		seats := &earlierSeats{answers: map[string][]*internalv1.Piece{"second": {{Data: []byte{1}}, {Last: true}}}}
+		withGroup(t, seats, func(r *rig, leader *conn) {
+			first := thirdOfFour(1)
+			leader.grant(first)
+			leader.revoke(workerstate.FenceOf(first.Fence), false)
+			time.Sleep(pause)
+			if leader.grant(thirdOfFour(2)); len(seats.asked) != pulls {
+				r.t.Errorf("after %v: asked %v, want %d requests", pause, seats.asked, pulls)
+			}
+		})
+	}
+}
