@@ -55,7 +55,8 @@ type team struct {
 type member struct {
 	Seat
 	room     int           // 0 for no limit
-	delay    time.Duration // of each write
+	delay    time.Duration // of each write but the first
+	startsIn time.Duration // before the first write, which answers the invitation
 	lostAt   int           // the write at which its stream breaks, from 1
 	expanded func([]matrix.Matrix)
 }
@@ -109,7 +110,9 @@ func (f *faulty) Write(b []byte) (int, error) {
 		f.Close()
 		return 0, io.ErrClosedPipe
 	}
-	if f.writes > 1 { // the first write only answers the invitation
+	if f.writes == 1 {
+		time.Sleep(f.startsIn)
+	} else {
 		time.Sleep(f.delay)
 	}
 	return f.Conn.Write(b)
@@ -248,6 +251,22 @@ func TestTooManyLostHelpersEndTheProof(t *testing.T) {
 		for i := range m.members {
 			if m.members[i].room = 1; i >= len(m.members)-lost {
 				m.members[i].lostAt = 4
+			}
+		}
+		if _, err := m.split(t, 0, nil); !errors.Is(err, want) {
+			t.Errorf("%d of 8 are lost: %v, want %v", lost, err, want)
+		}
+	}
+}
+
+// The coordinator gives out the shards of unreachable helpers before it knows how much room the others have.
+func TestHelpersThatAnswerLateAreNotOverloaded(t *testing.T) {
+	for lost, want := range map[int]error{4: nil, 5: crew.ErrTooFew} {
+		m := newTeam(t, hidingDesign, 8)
+		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
+		for i := range m.members {
+			if m.members[i].room, m.members[i].startsIn = 1, time.Duration(i)*time.Millisecond; i >= len(m.members)-lost {
+				m.members[i].lostAt = 1
 			}
 		}
 		if _, err := m.split(t, 0, nil); !errors.Is(err, want) {

@@ -70,6 +70,15 @@ func (c *Crew) bequeath(shard int) {
 	c.owners[shard], c.err = c.members[0], cmp.Or(c.err, ErrTooFew)
 }
 
+// shedExcess gives others the shards for which a member has no memory. Shards are given out before a helper has said how much room it has.
+func (c *Crew) shedExcess(m *member) {
+	for _, i := range slices.Backward(c.shardsOf(m)) {
+		if !c.fits(m, i, Overload) {
+			c.bequeath(i)
+		}
+	}
+}
+
 // fits reports whether a member's shards and one more lie in at most so many times the blocks that it has room for.
 func (c *Crew) fits(m *member, shard, load int) bool {
 	j := c.seat.Job

@@ -126,6 +126,7 @@ func (c *Crew) heard(r *reply) {
 	switch took := c.clock.now().Sub(r.began); {
 	case r.barrier == nil:
 		m.held, m.room = r.ready.held, r.ready.room
+		c.shedExcess(m)
 	case r.barrier.first, r.hedge: // all that there is of one shard
 		m.perShard = max(m.perShard, took)
 	default:
