@@ -47,6 +47,7 @@ func TestUsersGate(t *testing.T) {
 		}
 	}
 	t.Run("hiding", func(t *testing.T) { testHiding(t, d) })
+	t.Run("group", func(t *testing.T) { testUsersCircuitInAGroup(t, d) })
 	t.Run("extremes", func(t *testing.T) { testExtremes(t, d) })
 	t.Run("declined", func(t *testing.T) { testDeclined(t, d) })
 	t.Run("blame", func(t *testing.T) { testBlame(t, d) })

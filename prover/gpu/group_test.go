@@ -1,0 +1,76 @@
+package gpu
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"sync"
+	"testing"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+// inGroup proves with three participants, which borrow the traces. The participant at a place has the GPU.
+func (o order) inGroup(t *testing.T, d *Device, place, logShards int) ([]byte, error) {
+	options := make([]proving.Options, 3)
+	for i := range options {
+		options[i] = proving.Options{Device: cpu, Plan: lowCrown, HelpersHaveWitness: true}
+		options[i].Plan.LogShards = logShards
+	}
+	options[place].Accelerator = d
+	var helping sync.WaitGroup
+	defer helping.Wait()
+	for _, of := range options[1:] {
+		here, there := net.Pipe()
+		defer here.Close()
+		options[0].Helpers = append(options[0].Helpers, proving.NewHelper(here))
+		helping.Go(func() {
+			seat := new(proving.Seat)
+			defer seat.Release()
+			if err := o.Help(seat, there, of); err != nil {
+				t.Errorf("a helper: %v", err)
+			}
+		})
+	}
+	return o.Make(options[0])
+}
+
+// After an invalid proof, the participants repeat each other's steps. That must not look like a failure of the GPU.
+func testUsersCircuitInAGroup(t *testing.T, d *Device) {
+	for _, hides := range []bool{false, true} {
+		design := shapetest.Design{
+			Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 2, LogArity: 2, Queries: 4, Hides: hides,
+			Tables: []shapetest.Table{{LogRows: 7, Free: 5, Derived: 6, Terms: 1, Degree: 3, Lookups: 1, Preprocessed: true, Period: 4}},
+		}
+		traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
+		newJob := func() order {
+			var file bytes.Buffer
+			must(t, definition.WriteTraces(&file, traces))
+			o := newOrder(t, design.System(t), design.Statement(), file.Bytes())
+			o.TracesInMemory = file.Bytes()
+			return o
+		}
+		valid := newJob()
+		traces[0].Row(9)[7] ^= 1
+		invalid := newJob()
+		want, err := valid.locally(nil)
+		must(t, err)
+		for place, logShards := range []int{2, 2, 4} {
+			what := fmt.Sprintf("hiding=%v, 2^%d shards, participant %d has the GPU", hides, logShards, place)
+			if got, err := valid.inGroup(t, d, place, logShards); !bytes.Equal(got, want) {
+				t.Errorf("%s: the proof differs from the whole proof: %v", what, err)
+			}
+			wantOnGPU(t, d, what)
+			if _, err := invalid.inGroup(t, d, place, logShards); !errors.As(err, new(*proving.InvalidWitness)) {
+				t.Errorf("%s: an invalid witness gives %v", what, err)
+			}
+			wantOnGPU(t, d, what+", invalid")
+		}
+	}
+}
