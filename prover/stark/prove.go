@@ -82,6 +82,27 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 func ConductOf[T field.Element](
 	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
+	return conductFor(field.Stride[T]()).(conductFunc[T])(k, w, o, own, runner)
+}
+
+type conductFunc[T field.Element] func(
+	*Key, *Witness, Options, *shard.ParticipantOf[T], func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+) (*codec.ProofOf[T], error)
+
+// conductFor instantiates conduct in this package alone, for the element type with this stride.
+// Otherwise every package that calls ConductOf would compile the whole conductor again.
+//
+//go:noinline
+func conductFor(stride int) any {
+	if stride == field.WideDegree {
+		return conductFunc[field.E8](conduct[field.E8])
+	}
+	return conductFunc[field.E](conduct[field.E])
+}
+
+func conduct[T field.Element](
+	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+) (*codec.ProofOf[T], error) {
 	s := k.Sys
 	var kept []matrix.Matrix // to be put back here
 	if o.Consume {
