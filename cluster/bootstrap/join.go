@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/jitter"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/secrets"
 	"rpp-node/cluster/transport"
 )
@@ -146,7 +147,7 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 	if len(j.Peers) > 0 { // they may come from the environment and belong to another cluster
 		voters = dialer.Nearest(voters)
 	}
-	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: voters, Rand: jitter.New(j.Rand)})
+	client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: voters, Rand: jitter.New(j.Rand)})
 	// A node accepts a limited number of unauthenticated connections and drops the rest, and an election may
 	// interrupt the call. The token is bound to the new member's key when it is used, so a retry is safe whatever
 	// the outcome of the first attempt.

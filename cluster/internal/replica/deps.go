@@ -5,14 +5,15 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/peerapi"
 )
 
 // Peers is the part of peers.Pool that this package uses.
 type Peers interface {
-	AnyAt(address string) *api.Client
+	AnyAt(address string) *peerapi.Client
 	Holders() []string
-	Of(id fsm.NodeID) (*api.Client, bool)
-	VoterAt(address string) *api.Client
+	Of(id fsm.NodeID) (*peerapi.Client, bool)
+	VoterAt(address string) *peerapi.Client
 }
 
 // Recorder is the part of auditlog.Recorder that this package uses.

@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/pacing"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -20,11 +21,11 @@ const pieceTime = time.Second
 // download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
 // link. A whole chunk could exceed the call's timeout, and delay the lease renewals of the worker's session.
 type download struct {
-	client *api.Client
+	client *peerapi.Client
 	window *pacing.Window // if nil, whole chunks are requested
 }
 
-func (rep *Replica) newDownload(client *api.Client) download {
+func (rep *Replica) newDownload(client *peerapi.Client) download {
 	d := download{client: client}
 	if rep.Role == identity.Worker {
 		d.window = &pacing.Window{Target: pieceTime}

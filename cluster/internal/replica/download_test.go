@@ -9,11 +9,11 @@ import (
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -41,7 +41,7 @@ func TestSlowDownload(t *testing.T) {
 		}
 		get := func(answer func(*internalv1.ChunkRequest) ([]byte, uint32, error)) ([]byte, error) {
 			worker := &Replica{Role: identity.Worker}
-			resp, err := worker.newDownload(&api.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
+			resp, err := worker.newDownload(&peerapi.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
 			return resp.GetData(), err
 		}
 		if got, err := get(func(r *internalv1.ChunkRequest) ([]byte, uint32, error) { return pieceOf(chunk, r) }); err != nil || !bytes.Equal(got, chunk) {

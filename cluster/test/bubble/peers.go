@@ -14,6 +14,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	pki "rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/raft"
 )
 
@@ -28,10 +29,12 @@ const (
 // peers connects the parts of one voter to the other voters. A voter's name is its address.
 type peers struct{ l *life }
 
-func (p peers) VoterAt(name string) *api.Client { return &api.Client{Peer: peer{from: p.l, to: name}} }
-func (p peers) AnyAt(name string) *api.Client   { return p.VoterAt(name) }
+func (p peers) VoterAt(name string) *peerapi.Client {
+	return &peerapi.Client{Peer: peer{from: p.l, to: name}}
+}
+func (p peers) AnyAt(name string) *peerapi.Client { return p.VoterAt(name) }
 
-func (p peers) Of(id fsm.NodeID) (*api.Client, bool) {
+func (p peers) Of(id fsm.NodeID) (*peerapi.Client, bool) {
 	v := p.l.c.voterByID(id)
 	if v == nil {
 		return nil, false

@@ -12,7 +12,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/pacing"
-	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/worker"
 )
 
@@ -34,7 +33,7 @@ func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 	}
 	client := s.dh.Peers.VoterAt(address)
 	opened := &session{dh: s.dh, turn: turn}
-	if err := opened.failed(peers.Greet(ctx, client)); err != nil {
+	if err := opened.failed(client.Greet(ctx)); err != nil {
 		return nil, err
 	}
 	ctx, opened.cancel = context.WithCancel(ctx)

@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 )
@@ -34,7 +33,7 @@ func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link,
 	}
 	id := identity.NodeID(to.Node)
 	client := h.dh.Peers.At(id.String(), to.Address, transport.WantNode(id))
-	if err := peers.Greet(ctx, client); err != nil {
+	if err := client.Greet(ctx); err != nil {
 		return nil, api.FromError(err)
 	}
 	open, cancel := context.WithCancel(h.dh.Tasks.Context())

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/peers"
@@ -91,7 +92,7 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	}
 	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: rp.Trust}).HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
-	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
+	client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
 	ctx, cancel := context.WithTimeout(ctx, Interval)
 	defer cancel()
 	_, err = client.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{
