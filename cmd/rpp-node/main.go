@@ -29,6 +29,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/pipe"
 	"rpp-node/cmd/rpp-node/internal/planner"
 	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/cmd/rpp-node/internal/validator"
@@ -78,7 +79,7 @@ type commands struct {
 
 	Circuits offline.CircuitsCmd `cmd:"" group:"develop" help:"List, export, inspect and sample circuits."`
 	Interop  offline.InteropCmd  `cmd:"" group:"develop" help:"Prove and verify rpp-circuit-1 files."`
-	Pipe     offline.PipeCmd     `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
+	Pipe     pipe.Cmd            `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
 	Bench    bench.Cmd           `cmd:"" group:"develop" help:"Benchmark the prover."`
 
 	Version    versionCmd         `cmd:"" group:"about" help:"Print the version, features and devices."`

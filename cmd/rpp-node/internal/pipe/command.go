@@ -1,4 +1,4 @@
-package offline
+package pipe
 
 import (
 	"context"
@@ -17,34 +17,33 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/cmd/rpp-node/internal/pipe"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 )
 
-// PipeCmd is the engine of the Rust crate.
-type PipeCmd struct {
+// Cmd is the command that starts the engine.
+type Cmd struct {
 	// Unlike other commands, this one ignores RPP_IDENTITY, so that traces leave the machine only on request.
 	As         string   `help:"Directory of the identity whose cluster proves the jobs that the crate submits. The crate passes the value of RPP_AS. Default: no cluster." placeholder:"DIR" type:"path"`
 	API        []string `name:"api" help:"With --as: API addresses of the nodes to call. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
 	MaxWorkers uint8    `env:"RPP_MAX_WORKERS" help:"Most workers of the cluster that may share one proof. Default: no limit." placeholder:"N"`
 }
 
-func (c *PipeCmd) Help() string {
+func (c *Cmd) Help() string {
 	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and communicates with it over a Unix socket on standard " +
 		"input. You do not run this command yourself. It exits when that socket is closed. It proves on " +
 		"the GPU that --device or the environment variable RPP_GPU names. See " +
 		"docs/plonky3.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_GPU=cuda cargo run --release\n  RPP_AS=me cargo run --release"
 }
 
-func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
+func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if err := secrecy.DisableCoreDumps(); err != nil {
 		return err
 	}
 	// A terminal or a service manager sends these signals to the parent too. The parent decides whether its proofs go on.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM)
-	server := pipe.Server{
-		MemoryBytes: host.TotalMemory(), LimitBytes: pipeMemoryLimit(e), Available: host.UsableMemory,
+	server := Server{
+		MemoryBytes: host.TotalMemory(), LimitBytes: configuredLimit(e), Available: host.UsableMemory,
 		Code: func(err error) string {
 			code, _ := exit.Classify(err)
 			return code
@@ -53,20 +52,20 @@ func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	parent := os.Getppid()
 	server.Orphaned = func() bool { return os.Getppid() != parent }
 	if c.As != "" {
-		server.Cluster = &pipe.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers)}
+		server.Cluster = &Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers)}
 	}
 	if name := e.CircuitGPU(ctx); name != "" {
-		server.GPU = pipe.NewGPU(func() (pipe.Card, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
+		server.GPU = NewGPU(func() (Card, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
 		defer server.GPU.Close()
 	}
 	err := server.Serve(os.Stdin)
-	if errors.Is(err, pipe.ErrNoSocket) {
+	if errors.Is(err, ErrNoSocket) {
 		return exit.UsageError(err)
 	}
 	return err
 }
 
-func (c *PipeCmd) openCluster(ctx context.Context) (*caller.Caller, error) {
+func (c *Cmd) openCluster(ctx context.Context) (*caller.Caller, error) {
 	options, err := (&remote.Flags{As: c.As, API: c.API}).Options()
 	if err != nil {
 		return nil, err
@@ -78,9 +77,9 @@ func (c *PipeCmd) openCluster(ctx context.Context) (*caller.Caller, error) {
 	return to, err
 }
 
-// pipeMemoryLimit returns the limit that RPP_MEMORY_LIMIT sets, or 0. A wrong value is only a
+// configuredLimit returns the limit that RPP_MEMORY_LIMIT sets, or 0. A wrong value is only a
 // warning, because without an engine the crate would fall back to Plonky3, which needs more memory.
-func pipeMemoryLimit(e *cli.Env) int64 {
+func configuredLimit(e *cli.Env) int64 {
 	var limit cli.ByteSize
 	if text := os.Getenv("RPP_MEMORY_LIMIT"); text != "" {
 		if err := limit.UnmarshalText([]byte(text)); err != nil {
