@@ -67,7 +67,7 @@ func (s *Scheduler) allot() {
 	var free []*job
 	var ahead []*lease
 	for _, d := range s.devices {
-		if !s.usable(d) {
+		if !s.usable(d) || s.heldFor(d) != nil {
 			continue
 		}
 		if !s.trusted(d) || s.behind(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() {

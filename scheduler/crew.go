@@ -52,7 +52,7 @@ func (s *Scheduler) resumeGroup(j *job, devices []*device, reason string) {
 
 func (s *Scheduler) grantSeats(j *job, group *group, resumes bool, reason string) {
 	var seats []Seat
-	j.crew = nil
+	j.crew, j.deserted = nil, false
 	for i, d := range group.devices {
 		l := s.attach(j, d, seat{conducts: i == 0, helps: i > 0, share: group.share})
 		seats = append(seats, Seat{d.worker.id, d.id, l.fence, group.cut.Shares[i]})
@@ -78,8 +78,11 @@ func (s *Scheduler) arbitrates(j *job, d *device) bool {
 // vacate follows the end of a lease that has brought nothing. Helpers go with their conductor; a
 // conductor without one of them may take as long as it would alone.
 func (s *Scheduler) vacate(l *lease, reason string) {
+	l.job.deserted = l.job.deserted || l.helps && l.device.worker.leaving()
 	if l.conducts {
-		s.holdHelpers(l.job, 2*s.config.Lease)
+		if l.job.need() > 0 { // A hedge may go on.
+			s.holdHelpers(l.job, 2*s.config.Lease)
+		}
 		s.disband(l.job, "the coordinator is gone: "+reason)
 	}
 	for _, c := range l.job.leases {
@@ -107,7 +110,7 @@ func (s *Scheduler) holdHelpers(j *job, most time.Duration) {
 			continue
 		}
 		if k := s.heldFor(d); k == nil || k == j {
-			d.hold, j.holds = hold{j, s.now.Add(most)}, true
+			d.hold, j.holds = hold{job: j, expires: s.now.Add(most)}, true
 		}
 	}
 }
@@ -135,13 +138,13 @@ func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 	var crew []*device
 	room := 0
 	for _, id := range j.crew {
-		if d := s.byID[id]; d != nil && len(crew) < j.owner.spareDevices() && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
+		if d := s.byID[id]; d != nil && len(crew) < min(s.seatsMax(j.DevicesMax), j.owner.spareDevices()) && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
 			crew, room = append(crew, d), room+d.room(j)
 		}
 	}
 	if crew == nil || overload*room < j.Shape.Blocks {
 		if j.splits = splitsMax; s.forming != j { // their seats would be gone before another chance
-			s.endHolds(j)
+			s.releaseDevices(j)
 		}
 		return false, false
 	}
@@ -175,6 +178,11 @@ func (s *Scheduler) conducted(l *lease, r Report) bool {
 	oversized := s.oversized(j)
 	if r.Outcome != Crashed && r.Outcome != OutOfMemory && r.Outcome != TimeLimit && (r.Outcome != Declined || !oversized) {
 		return false
+	}
+	if r.Outcome == Declined && (j.deserted || w.leaving()) { // An announced shutdown does not count.
+		s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+		s.again(j, reason)
+		return true
 	}
 	j.timedOut, j.spoiled = j.timedOut || r.Outcome == TimeLimit, j.spoiled || r.Spoiled
 	j.avoid(l.device)
@@ -292,11 +300,12 @@ func (s *Scheduler) displaces(j *job, helper *lease) bool {
 }
 
 // relieveHelpers frees those of a conductor that is late even for a whole proof, if no device is left to
-// hedge it. It has a lease's time beyond that: a first prediction may be far off.
+// hedge it. It has a lease's time beyond that: a first prediction may be far off. A conductor that
+// lacks the memory for the whole proof keeps its helpers.
 func (s *Scheduler) relieveHelpers() {
 	for _, d := range s.devices {
 		l := d.head()
-		if l == nil || !l.conducts || !l.begun || len(l.job.leases) > 1 || s.oversized(l.job) {
+		if l == nil || !l.conducts || !l.begun || len(l.job.leases) > 1 || !d.fits(l.job) {
 			continue
 		}
 		if s.now.Sub(l.start) > s.patience(d.run(l.job))+s.config.Lease && s.idleFor(l.job) == nil {

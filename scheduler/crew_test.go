@@ -34,7 +34,9 @@ func newFleet(workers int, change func(*Config, *WorkerJoined)) *fleet {
 
 // step lets something happen, has workers give up what is revoked, and returns the grants that follow.
 func (f *fleet) step(e Event) (grants []Grant) {
-	for _, a := range f.Step(f.at, e) {
+	actions := f.Step(f.at, e)
+	checkAll(f.Scheduler)
+	for _, a := range actions {
 		switch a := a.(type) {
 		case Grant:
 			grants = append(grants, a)

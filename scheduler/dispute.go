@@ -48,6 +48,10 @@ func (s *Scheduler) ask(j *job, disputed ...result) bool {
 		s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
+	if j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split }) || s.oversized(j) {
+		s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
+		return false
+	}
 	d := s.disputes[j.ID]
 	if d == nil {
 		if len(s.disputes) >= disputesMax {
@@ -137,7 +141,8 @@ func (s *Scheduler) proofRejected(e ProofRejected) {
 		s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		return
 	}
-	if j.attached() || s.oversized(j) { // it has one attempt at a time; the release of another proof says whom to blame
+	if j.attached() || s.oversized(j) { // it has one attempt at a time
+		j.repeatedOnce = true
 		if d := s.byID[j.assembled.device]; d != nil {
 			j.avoid(d)
 		}

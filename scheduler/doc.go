@@ -49,7 +49,8 @@
 //   - A part that a worker announces is adopted only if the job was leased to that device in this
 //     term, or if the worker was already a member and is reconnecting after the election.
 //   - An attached job is granted only while its caller is present. It is never hedged, stolen or
-//     given to the reference. The helpers of its group get the witness from each other.
+//     given to the reference. The helpers of its group get the witness from each other. It has two
+//     attempts only if a worker that was cut off returns with the witness of a long proof.
 //   - A device holds at most Config.QueueDepth leases.
 //   - A step costs O(devices + log jobs) for each flow of like jobs that it tries to place.
 //     Only View, a survey every few seconds, and events that add

@@ -26,11 +26,20 @@ func (d *device) unfed() *lease {
 	return nil
 }
 
-// mayFeed tells whether the tenant may be granted another attached job.
-func (s *Scheduler) mayFeed(tenant string) bool {
+// mayFeed tells whether the tenant may be granted this attached job. One feed is kept for each of its jobs whose
+// turn for a group has come earlier.
+func (s *Scheduler) mayFeed(j *job) bool {
 	feeds := 0
+	for _, k := range s.gathering {
+		if k == j {
+			break
+		}
+		if k.owner == j.owner && k.attached() {
+			feeds++
+		}
+	}
 	for _, d := range s.devices {
-		if l := d.unfed(); l != nil && !l.helps && l.job.Tenant == tenant {
+		if l := d.unfed(); l != nil && !l.helps && l.job.owner == j.owner {
 			feeds++
 		}
 	}

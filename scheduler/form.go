@@ -9,32 +9,17 @@ import (
 
 // A job is oversized if no single device holds it. It then runs only in a group, also while other jobs wait.
 //
-// When its turn comes, the devices that will be free first are held for it. A held device finishes its parts, and
-// takes only consensus jobs and jobs that are predicted to end before the last held device is free. So it stays idle
-// for no longer than the parts that the other held devices have already. Only one group forms at a time, so two jobs
-// never wait for each other's devices.
+// When its turn comes, the devices that will be free first are held for it. Only an empty device replaces a held device
+// that can still take work. A held device finishes its parts, and takes only consensus jobs and jobs that are predicted
+// to end before the last held device is free. So it stays idle for no longer than the parts that the other held devices
+// have. New jobs cannot put the group off for ever: once the parts from before the hold have ended, a held device takes
+// only consensus jobs, and after Config.AgeStep only those that are predicted to end in time. Only one group forms at a
+// time, so two jobs never wait for each other's devices.
 //
-// The helpers of a long proof are also held, for at most two lease periods, while one of them takes over from a lost coordinator.
-
-// hold keeps a device for a job.
-type hold struct {
-	job     *job
-	expires time.Time // zero for a forming group
-}
-
-// heldFor returns the job for which the device is held, or nil.
-func (s *Scheduler) heldFor(d *device) *job {
-	if h := d.hold; h.job != nil && h.job.state.unproved() && (h.job == s.forming || s.now.Before(h.expires)) {
-		return h.job
-	}
-	return nil
-}
-
-// admitsDespiteHold tells whether a hold lets the job onto the device.
-func (s *Scheduler) admitsDespiteHold(d *device, j *job) bool {
-	k := s.heldFor(d)
-	return k == nil || k == j || j.Class == Consensus || k == s.forming && !j.attached() && !s.finish(d, j).After(s.formedAt)
-}
+// No device is held while the tenant's limit has no room for the group. The tenant's later jobs then leave it that room.
+//
+// The helpers of a long proof are also held while one of them takes over from a lost coordinator: for Config.SilentAfter
+// when a helper loses the coordinator, and for at most two lease periods when the leader does.
 
 // oversized tells whether the job can run only in a group.
 func (s *Scheduler) oversized(j *job) bool {
@@ -48,13 +33,13 @@ func (s *Scheduler) groupLimit(j *Job) int {
 
 // groupHolds tells whether the devices that take work have the memory for the job together.
 func (s *Scheduler) groupHolds(j *Job) bool {
-	return s.roomyGroup(j, slices.DeleteFunc(slices.Clone(s.devices), (*device).withdrawn)) != nil
+	return s.roomyGroup(j, slices.DeleteFunc(slices.Clone(s.devices), (*device).withdrawn), s.groupLimit(j)) != nil
 }
 
 // roomyGroup returns the first candidates that have room for the job together, without any that the others make
-// unnecessary. It returns nil if there are none.
-func (s *Scheduler) roomyGroup(j *Job, candidates []*device) (chosen []*device) {
-	limit, total := s.groupLimit(j), 0
+// unnecessary. It returns nil if no group of at most limit devices has.
+func (s *Scheduler) roomyGroup(j *Job, candidates []*device, limit int) (chosen []*device) {
+	total := 0
 	room := func(d *device) int { return min(s.roomOf(d, j), j.Shape.Blocks-1) }
 	smallest := func() int {
 		at := len(chosen) - 1
@@ -83,58 +68,108 @@ func (s *Scheduler) roomyGroup(j *Job, candidates []*device) (chosen []*device) 
 	return nil
 }
 
+// The order in which devices are chosen for a group.
+const (
+	rankEmpty = iota
+	rankHeld
+	rankBusy
+	rankTroubled
+)
+
 // earliestGroup returns the devices with which the job can begin first, or nil. It avoids devices that have had trouble.
 func (s *Scheduler) earliestGroup(j *job) []*device {
 	type candidate struct {
 		*device
-		troubled int
-		free     time.Time
+		rank int
+		free time.Time
 	}
 	var list []candidate
+	unreached := s.unreachedWorkers()
 	for _, d := range s.devices {
-		if k := s.heldFor(d); !s.usable(d) || d.reserved != nil || k != nil && k != j || !d.worker.reclaimAt.IsZero() {
+		k := s.heldFor(d)
+		if !s.usable(d) || d.reserved != nil || k != nil && k != j || !d.worker.reclaimAt.IsZero() {
 			continue
 		}
-		c := candidate{device: d, free: s.freeAt(d)}
+		c := candidate{d, rankBusy, s.emptyAt(d)}
+		switch troubled := s.now.Before(d.apartUntil) || j.avoids(d) || unreached[d.worker.id]; {
+		case !troubled && d.held() == 0:
+			c.rank = rankEmpty
+		case k == j && j == s.forming:
+			c.rank = rankHeld
+		case troubled:
+			c.rank = rankTroubled
+		}
 		if d.held() > 0 { // after an empty device, even if its parts are about to end
 			c.free = c.free.Add(1)
 		}
-		if s.now.Before(d.apartUntil) || j.avoids(d) {
-			c.troubled = 1
-		}
 		list = append(list, c)
 	}
-	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.troubled-b.troubled, a.free.Compare(b.free)) })
-	devices := make([]*device, len(list))
+	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, a.free.Compare(b.free)) })
+	devices, empty := make([]*device, len(list)), 0
 	for i, c := range list {
-		devices[i] = c.device
+		if devices[i] = c.device; c.rank == rankEmpty {
+			empty++
+		}
 	}
-	return s.roomyGroup(&j.Job, devices)
+	limit := s.groupLimit(&j.Job)
+	if group := s.roomyGroup(&j.Job, devices[:empty], min(limit, j.owner.spareDevices())); group != nil {
+		return group
+	}
+	group := s.roomyGroup(&j.Job, devices, limit)
+	if !j.owner.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
+		held := slices.DeleteFunc(devices, func(d *device) bool { return d.hold.job != j })
+		if held = s.roomyGroup(&j.Job, held, limit); held != nil {
+			return held
+		}
+	}
+	return group
 }
+
+// unreachedWorkers are those that a coordinator has lately failed to reach.
+func (s *Scheduler) unreachedWorkers() map[WorkerID]bool {
+	unreached := map[WorkerID]bool{}
+	for _, w := range s.workers { // a set: any order
+		for id, until := range w.cutOff {
+			unreached[id] = unreached[id] || s.now.Before(until)
+		}
+	}
+	return unreached
+}
+
+// needsGroup tells whether the job is oversized, and has neither an attempt nor a proof.
+func (s *Scheduler) needsGroup(j *job) bool { return len(j.leases)+len(j.round) == 0 && s.oversized(j) }
 
 // placeGroup grants an oversized job to a group, or else has devices held for it if no other group is forming.
 func (s *Scheduler) placeGroup(j *job) bool {
 	devices := s.earliestGroup(j)
 	switch {
 	case devices == nil:
+		s.endHolds(j)
 		j.decision = "waiting: no single device has the memory, and too few devices are available for a group"
 	case len(j.helpers) > 0:
 		j.decision = "waiting for the helpers of the last attempt to stop"
-		s.disband(j, "the job starts again")
-	case s.begins(j, devices):
+		for _, l := range j.helpers {
+			if !l.dismissed { // The journal of a dismissed helper may show who has spoiled the proof.
+				s.cancel(l, "the job starts again")
+			}
+		}
+	case s.awaitsWorker(j, devices[0]):
+		s.endHolds(j)
+	case !j.owner.mayUseAll(devices) || j.attached() && !s.mayFeed(j):
+		s.releaseDevices(j)
+		s.gather(j, len(devices))
+		j.decision = fmt.Sprintf("waiting until the tenant's limits allow a group of %d devices, because no single device has the %d MiB", len(devices), j.MemoryBytes>>20)
+	case !slices.ContainsFunc(devices, func(d *device) bool { return d.held() > 0 }):
 		s.grantGroup(j, devices)
 		return true
 	case s.forming == nil || s.forming == j:
 		s.holdDevices(j, devices)
+		s.gather(j, len(devices))
+		j.decision = fmt.Sprintf("waiting for a group of %d devices, because no single device has the %d MiB", len(devices), j.MemoryBytes>>20)
 	default:
 		j.decision = fmt.Sprintf("waiting: no single device has the memory, and devices are being held for the group of job %s", s.forming.ID)
 	}
 	return false
-}
-
-func (s *Scheduler) begins(j *job, devices []*device) bool {
-	return len(devices) <= j.owner.spareDevices() && (!j.attached() || s.mayFeed(j.Tenant)) &&
-		!slices.ContainsFunc(devices, func(d *device) bool { return d.held() > 0 })
 }
 
 func (s *Scheduler) grantGroup(j *job, devices []*device) {
@@ -144,53 +179,25 @@ func (s *Scheduler) grantGroup(j *job, devices []*device) {
 	}
 	s.takeTurn(j)
 	s.served(j.Class)
-	j.splits = 0 // this group may also lose its coordinator
+	j.splits = 0      // this group may also lose its coordinator
+	if j.wanted > 1 { // no second group repeats a rejected proof
+		j.wanted, j.repeatedOnce = 1, true
+	}
 	s.split(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: %s; %s",
 		kind(j.RateKey, j.Class), len(g.devices), j.MemoryBytes>>20, brief(g.time(j)), s.explain(j, g)))
 	s.dequeue(j)
 }
 
-func (s *Scheduler) holdDevices(j *job, devices []*device) {
-	s.endHolds(j)
-	s.forming, s.formedAt = j, s.now
-	for _, d := range devices {
-		d.hold = hold{job: j}
-		if at := s.freeAt(d); at.After(s.formedAt) {
-			s.formedAt = at
-		}
-	}
-	j.holds, j.decision = true, fmt.Sprintf("waiting for a group of %d devices, because no single device has the %d MiB", len(devices), j.MemoryBytes>>20)
-}
-
-// endHolds frees the devices that are held for the job.
-func (s *Scheduler) endHolds(j *job) {
-	if !j.holds {
-		return
-	}
-	for _, d := range s.devices {
-		if d.hold.job == j {
-			d.hold = hold{}
-		}
-	}
-	if j.holds = false; s.forming == j {
-		s.forming = nil
-	}
-}
-
-// form brings the forming group up to date, and grants its job as soon as it can.
+// form brings the groups of the jobs whose turn has come up to date, and grants each job as soon as it can. A job whose
+// earlier group has reconnected goes back to its place in the queue.
 func (s *Scheduler) form() {
-	j := s.forming
-	if j == nil {
-		return
+	for _, j := range slices.Clone(s.gathering) {
+		if s.needsGroup(j) && len(j.helpers) == 0 {
+			s.placeGroup(j)
+		} else {
+			s.endHolds(j)
+		}
 	}
-	if s.endHolds(j); s.oversized(j) {
-		s.placeGroup(j)
-	}
-}
-
-// starvesOwnGroup tells whether the job would take a device that its tenant's limit must leave to the tenant's forming group.
-func (s *Scheduler) starvesOwnGroup(j *job) bool {
-	return s.forming != nil && s.forming != j && s.forming.owner == j.owner && j.Class != Consensus && j.owner.limits.Devices > 0
 }
 
 // survivesWithout tells whether the rest of a group has the memory to finish without a helper.

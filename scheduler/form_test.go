@@ -177,7 +177,7 @@ func TestOnlyTheCoordinatorOfAnAttachedJobIsFed(t *testing.T) {
 	f.step(job)
 	group := f.step(CallerSeen{JobID{1}})
 	wantGrants(t, group, 4, "split over 4")
-	if v, _ := f.Job(JobID{1}); v.Unfed != group[0].Fence || !f.mayFeed("t") {
+	if v, _ := f.Job(JobID{1}); v.Unfed != group[0].Fence || !f.mayFeed(f.jobs[JobID{1}]) {
 		t.Errorf("%+v", v)
 	}
 }

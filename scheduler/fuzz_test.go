@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 )
@@ -16,6 +17,11 @@ func FuzzStep(f *testing.F) {
 		seed[i] = byte(i * 37)
 	}
 	f.Add(seed)
+	for n := range uint64(100) { // Groups need longer stories.
+		long := make([]byte, 4096)
+		_, _ = rand.NewChaCha8([32]byte{byte(n)}).Read(long) // It never fails.
+		f.Add(long)
+	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		data = data[:min(len(data), 4096)]
 		first, second := playBytes(data), playBytes(data)
@@ -30,6 +36,7 @@ func playBytes(data []byte) string {
 	c.Build = "b1"
 	c.HoldOff = 0
 	c.DecisionsMax = 4
+	c.SplitCells = 1
 	s := New(c, 1, start)
 	b := bytesOf(data)
 	now := start
@@ -37,12 +44,13 @@ func playBytes(data []byte) string {
 	for len(b) > 0 {
 		now = now.Add(time.Duration(b.next()) * 20 * time.Millisecond)
 		if b.next()%8 == 0 {
-			v := s.Admit(now, Ask{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number()})
+			v := s.Admit(now, Ask{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number(), Shape: b.shape()})
 			out += fmt.Sprintf("%+v\n", v)
 			continue // it lets time pass, and leaves what that ends to the next step
 		}
-		actions := s.Step(now, b.event(now))
+		actions := s.Step(now, b.aim(s, b.event(now)))
 		checkAll(s)
+		checkGroups(s, actions)
 		out += fmt.Sprintf("%+v\n", actions)
 	}
 	s.View()
@@ -88,28 +96,59 @@ func (b *bytesOf) duration() time.Duration {
 	return time.Duration(b.number()) * time.Millisecond
 }
 
+// shape is mostly valid, and then a device of a usual size has room for some of its blocks.
+func (b *bytesOf) shape() Shape {
+	if b.next()%4 == 0 {
+		return Shape{Blocks: int(b.next() % 40), SeatBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
+	}
+	blocks := 2 << (b.next() % 5)
+	return Shape{Blocks: blocks, SeatBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
+}
+
+// aim mostly points an event about a lease at a lease that exists.
+func (b *bytesOf) aim(s *Scheduler, e Event) Event {
+	if s.expiries.len() == 0 || b.next()%4 == 0 {
+		return e
+	}
+	l := s.expiries.items[int(b.next())%s.expiries.len()]
+	switch e := e.(type) {
+	case Report:
+		e.Worker, e.Device, e.Job, e.Fence = l.device.worker.id, l.device.id, l.job.ID, l.fence
+		return e
+	case Dropped:
+		return Dropped{l.device.worker.id, l.fence, e.Started}
+	}
+	return e
+}
+
 func (b *bytesOf) event(now time.Time) Event {
-	switch b.next() % 22 {
+	switch b.next() % 25 {
 	case 0, 1, 2:
+		id := b.id() // An ID is a hash of the spec, which says whether the job is attached.
 		return JobAccepted{Reservation: b.number(), Job: Job{
-			ID: b.id(), Tenant: b.tenant(), Spec: b.id(), RateKey: string(rune('j' + b.next()%3)), Class: Class(b.next() % 6),
+			ID: id, Tenant: b.tenant(), Spec: b.id(), RateKey: string(rune('j' + b.next()%3)), Class: Class(b.next() % 6),
 			Cells: b.number(), MemoryBytes: b.number(), Accepted: now.Add(-b.duration()), Revived: uint32(b.next() % 3),
-			AttachedBytes: uint64(b.next()%2) * b.number(),
+			AttachedBytes: uint64(id[0]%2) * max(b.number(), 1), Shape: b.shape(), DevicesMax: int(b.next() % 5),
 		}}
 	case 3:
 		return JobCancelled{b.id()}
 	case 4:
 		return JobFinished{b.id(), b.flag()}
 	case 5, 6:
-		e := WorkerJoined{Worker: b.worker(), Build: []string{"b1", "b2"}[b.next()%2], Draining: b.next()%8 == 0}
+		e := WorkerJoined{Worker: b.worker(), Build: []string{"b1", "b2"}[b.next()%4/3], Draining: b.next()%8 == 0, Shares: b.next()%8 > 0}
 		for range b.next() % 4 {
+			id := b.device()
+			if b.next()%4 > 0 {
+				id = DeviceID(e.Worker) + id[2:]
+			}
 			e.Devices = append(e.Devices, Device{
-				ID: b.device(), Threads: int(b.next()), MemoryBytes: b.number(),
+				ID: id, Threads: int(b.next()), MemoryBytes: b.number(),
 				Rates: map[string]float64{"k": float64(b.number()), "j": float64(b.next()) - 3}, Pauses: b.flag(),
 			})
 		}
 		for range b.next() % 4 {
-			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, Division{}, b.flag(), b.flag()})
+			role := b.next() % 4
+			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), role == 0, role == 1, Division{}, b.flag(), b.flag()})
 		}
 		return e
 	case 7:
@@ -128,7 +167,7 @@ func (b *bytesOf) event(now time.Time) Event {
 	case 11, 12, 13:
 		return Report{
 			Worker: b.worker(), Device: b.device(), Job: b.id(), Fence: b.fence(), Outcome: Outcome(b.next() % 12),
-			ProofDigest: [32]byte{b.next() % 3}, Wall: b.duration(),
+			ProofDigest: [32]byte{b.next() % 3}, Wall: b.duration(), Spoiled: b.next()%4 == 0, Unreached: []DeviceID{b.device()}[:b.next()%2],
 		}
 	case 14:
 		return ProofRejected{Job: b.id(), ProofDigest: [32]byte{b.next() % 3}}
@@ -144,6 +183,12 @@ func (b *bytesOf) event(now time.Time) Event {
 		return ProofLost{Job: b.id(), ProofDigest: [32]byte{b.next() % 3}}
 	case 20:
 		return CallerSeen{b.id()}
+	case 21:
+		return TenantsChanged{Own: map[string]TenantLimits{b.tenant(): {Devices: int(b.next() % 5)}}}
+	case 22:
+		return JobChanged{ID: b.id(), Tenant: b.tenant(), DevicesMax: int(b.next() % 5)}
+	case 23:
+		return Audited{Crew: []DeviceID{b.device(), b.device()}, False: []DeviceID{b.device()}[:b.next()%2]}
 	}
 	return Tick{}
 }

@@ -30,6 +30,13 @@ func checkAll(s *Scheduler) {
 		must(j.ID == id, "job %s lies under %s", j.ID, id)
 		tenants[j.Tenant]++
 		leases += len(j.leases)
+		for _, l := range j.helpers {
+			must(l.job == j && l.helps && s.leases[l.fence] == l, "job %s has a foreign helper", id)
+			if !l.over {
+				leases++
+			}
+		}
+		must(len(j.helpers) < SeatsMax && len(j.crew) < SeatsMax, "job %s has %d helpers", id, len(j.helpers))
 		if j.parked {
 			parked++
 			must(j.state == JobQueued && !j.stranded.IsZero(), "job %s is parked and %s", id, j.state)
@@ -42,7 +49,8 @@ func checkAll(s *Scheduler) {
 			must(j.flow.jobs.items[j.flowAt] == j && s.classes[j.Class].jobs.items[j.classAt] == j, "job %s is not where it says", id)
 			must(j.flow.alone == j.alone, "job %s lies in the wrong flow", id)
 		}
-		must(!j.attached() || len(j.leases) <= 1 && s.disputes[id] == nil, "attached job %s is repeated", id)
+		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed && j.leases[1].fed
+		must(!j.attached() || (len(j.leases) <= 1 || returned) && s.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
 		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
@@ -111,6 +119,64 @@ func checkAll(s *Scheduler) {
 		must(n == q.jobs.len(), "class %d: %d jobs in lanes, %d in all", c, n, q.jobs.len())
 	}
 	checkDevices(s, must, leases)
+	checkHolds(s, must)
+}
+
+// checkHolds checks what form.go promises.
+func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
+	gathering := 0
+	for _, j := range s.jobs {
+		if j.gathers > 0 {
+			gathering++
+		}
+	}
+	must(gathering == len(s.gathering), "%d jobs gather a group, counted %d", len(s.gathering), gathering)
+	for _, j := range s.gathering {
+		must(s.jobs[j.ID] == j && j.queued && j.gathers >= 2 && j.gathers <= s.groupLimit(&j.Job), "job %s gathers %d devices, and is %s", j.ID, j.gathers, j.state)
+	}
+	var group []*device
+	for _, d := range s.devices {
+		switch j := d.hold.job; {
+		case j == nil:
+		case j == s.forming:
+			group = append(group, d)
+		default:
+			must(s.jobs[j.ID] == j && j.holds && j.state.unproved(), "device %s is held for job %s, which is %s", d.id, j.ID, j.state)
+			must(!d.hold.expires.IsZero() && d.hold.expires.Sub(s.now) <= 2*s.config.Lease, "device %s is held until %v", d.id, d.hold.expires)
+		}
+	}
+	j := s.forming
+	if j == nil {
+		must(s.delayed.IsZero(), "no group forms, but one is delayed")
+		return
+	}
+	room := 0
+	for _, d := range group {
+		room += s.roomOf(d, &j.Job)
+	}
+	must(j.holds && j.gathers == len(group) && s.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.gathers)
+	must(room >= j.Shape.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, room, j.Shape.Blocks)
+	must(slices.ContainsFunc(group, func(d *device) bool { return d.held() > 0 }), "all devices that are held for job %s are idle", j.ID)
+}
+
+// checkGroups checks the groups that a step has granted.
+func checkGroups(s *Scheduler, actions []Action) {
+	for _, a := range actions {
+		g, ok := a.(Grant)
+		if !ok || g.Crew == nil {
+			continue
+		}
+		j, shards := s.jobs[g.Job], 0
+		for _, at := range g.Crew {
+			if room := s.roomOf(s.byID[at.Device], &j.Job); room == 0 || at.Shards*j.Shape.Blocks > room<<g.Division.LogShards {
+				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, room, at))
+			}
+			shards += at.Shards
+		}
+		if len(g.Crew) > s.groupLimit(&j.Job) || j.owner.spareDevices() < 0 || !g.Resumes && shards != 1<<g.Division.LogShards {
+			panic(fmt.Sprintf("invariant: the group %+v exceeds a limit, or lacks shards", g))
+		}
+	}
 }
 
 func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
@@ -140,7 +206,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 				continue
 			}
 			live++
-			must(s.jobs[l.job.ID] == l.job && slices.Contains(l.job.leases, l), "lease %s of no job", l.fence)
+			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.helpers, l)), "lease %s of no job", l.fence)
 			must(!first || l.begun || l.unfed() || d.queue[0].over, "device %s: the first part has not begun", d.id)
 			must(!l.alone || d.held() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false

@@ -51,6 +51,8 @@ type job struct {
 	division Division
 	spoiled  bool
 	holds    bool // devices may be held for it
+	gathers  int  // the devices that its group needs, while it is in Scheduler.gathering
+	deserted bool // its latest group has lost a helper that had announced its leaving
 	// holders are the devices that have had a lease of it in this term, latest last.
 	holders []holder
 	// stranded is since when no device can hold it; zero if one can.
@@ -66,6 +68,8 @@ type job struct {
 	round, results []result
 	assembled      result
 	rejected       [][32]byte
+	// repeatedOnce: a single attempt repeats its rejected proof, so the release of another proof says whom to blame.
+	repeatedOnce bool
 
 	// avoided are devices that it failed on, latest last. Their workers are taken again when
 	// no other is left: what one worker's devices say is one word.
@@ -182,6 +186,9 @@ func (s *Scheduler) setState(j *job, state JobState) {
 	if state != JobQueued {
 		s.park(j, false)
 	}
+	if !state.unproved() {
+		s.endHolds(j)
+	}
 	if was, is := j.state.unproved(), state.unproved(); was != is {
 		s.accountJob(j, is)
 	}
@@ -242,7 +249,7 @@ func (s *Scheduler) finished(e JobFinished) {
 			d.verified = true
 		}
 		s.contradicted(j)
-		if j.attached() && j.state == JobAssembled && !slices.Contains(j.rejected, j.assembled.digest) {
+		if j.repeatedOnce && j.state == JobAssembled && !slices.Contains(j.rejected, j.assembled.digest) {
 			s.blameRejected(j, j.assembled)
 		}
 	}

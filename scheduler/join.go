@@ -131,6 +131,9 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}
+	if other := j.leases[0]; other != l && other.unfed() {
+		s.cancel(other, "an earlier worker is back, and has the traces")
+	}
 	l.adopted = true
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells

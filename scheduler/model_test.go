@@ -19,6 +19,7 @@ type world struct {
 	now     time.Time
 	agenda  []planned
 	order   int
+	limits  map[string]TenantLimits
 	latency time.Duration
 	tick    time.Time
 
@@ -68,9 +69,10 @@ type modelDevice struct {
 }
 
 type modelPart struct {
-	fence    Fence
-	job      JobID
-	limit    time.Duration
+	fence Fence
+	job   JobID
+	limit time.Duration
+	seat
 	started  bool
 	since    time.Time
 	run      int // stamps the pending end
@@ -98,6 +100,9 @@ func (w *world) lead() {
 	w.terms = append(w.terms, w.now)
 	w.s = New(w.config, w.term, w.now)
 	w.lastFence, w.grants, w.tick = Fence{}, map[Fence]bool{}, time.Time{}
+	if w.limits != nil {
+		w.step(TenantsChanged{Own: w.limits})
+	}
 	for _, id := range w.names {
 		if j := w.jobs[id]; !j.done {
 			w.step(JobAccepted{Job: j.spec})
@@ -140,6 +145,7 @@ func (w *world) run(for_ time.Duration, done func() bool) {
 func (w *world) step(e Event) {
 	actions := w.s.Step(w.now, e)
 	checkAll(w.s)
+	checkGroups(w.s, actions)
 	w.log = append(w.log, logged{w.term, w.now, e, fmt.Sprintf("%+v", actions)})
 	for _, a := range actions {
 		w.act(a)
@@ -301,13 +307,13 @@ func (w *world) add(id WorkerID, devices ...*modelDevice) *modelWorker {
 func (w *world) connect(x *modelWorker) {
 	x.sessions++
 	x.session = x.sessions
-	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining}
+	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining, Shares: true}
 	for _, d := range x.devices {
 		rates := map[string]float64{"k": d.offers}
 		maps.Copy(rates, d.byKey)
 		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
-			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished})
+			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps, Conducts: p.conducts})
 		}
 	}
 	w.tell(x, e)
@@ -350,7 +356,8 @@ func (w *world) beat(x *modelWorker) {
 
 func (w *world) take(x *modelWorker, g Grant) {
 	d := x.device(g.Device)
-	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit})
+	conducts := g.Crew != nil && g.Crew[0].Fence == g.Fence
+	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit, seat: seat{conducts: conducts, helps: g.Crew != nil && !conducts}})
 	w.next(x, d)
 }
 
@@ -388,6 +395,9 @@ func (w *world) ended(x *modelWorker, d *modelDevice, p *modelPart, o Outcome, t
 	digest := honest(p.job)
 	if d.liar {
 		digest = wrong(p.job, d.id)
+	}
+	if o == Proved && p.helps {
+		o = Helped
 	}
 	if o == Proved {
 		w.jobs[p.job].proofs++

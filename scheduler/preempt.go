@@ -117,7 +117,9 @@ func (s *Scheduler) preempt(j *job) bool {
 				sure = 0
 			}
 		case l == nil:
-			sure = min(sure, wait)
+			if s.admitsDespiteHold(d, j) {
+				sure = min(sure, wait)
+			}
 		case d.guest() != nil:
 			likely = min(likely, d.guest().predict())
 		case d.held() >= s.config.QueueDepth:

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 	"time"
@@ -15,6 +16,8 @@ func TestChaos(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld(chaosConfig(t))
 		w.latency = time.Duration(rapid.IntRange(1, 400).Draw(t, "latency")) * time.Millisecond
+		w.limits = map[string]TenantLimits{"v": {Devices: rapid.SampledFrom([]int{0, 2, 3}).Draw(t, "devices of a tenant")}}
+		w.step(TenantsChanged{Own: w.limits})
 		for i := range rapid.IntRange(1, 4).Draw(t, "workers") {
 			var devices []*modelDevice
 			for range rapid.IntRange(1, 2).Draw(t, "devices") {
@@ -53,6 +56,7 @@ func chaosConfig(t *rapid.T) Config {
 	c.AheadTime = time.Duration(rapid.IntRange(0, 20).Draw(t, "ahead")) * time.Second
 	c.AttemptsMax = rapid.IntRange(1, 5).Draw(t, "attempts")
 	c.DecisionsMax = 8
+	c.SplitCells = 1000
 	return c
 }
 
@@ -120,6 +124,14 @@ func (w *world) drawJob(t *rapid.T) Job {
 	j.Tenant = rapid.SampledFrom([]string{"t", "u", "v"}).Draw(t, "tenant")
 	j.Cells = uint64(rapid.IntRange(100, 5000).Draw(t, "cells"))
 	j.MemoryBytes = uint64(rapid.SampledFrom([]int{1, 50, 100}).Draw(t, "memory"))
+	if rapid.Bool().Draw(t, "shaped") {
+		j.DevicesMax = rapid.SampledFrom([]int{0, 2, 4}).Draw(t, "devices of a job")
+		// A group of so many devices holds the job. The limits allow such a group.
+		needs := min(rapid.SampledFrom([]int{1, 2, 4}).Draw(t, "group"), len(w.workers), cmp.Or(j.DevicesMax, SeatsMax), cmp.Or(w.limits[j.Tenant].Devices, SeatsMax))
+		blocks := 4 << rapid.IntRange(0, 3).Draw(t, "blocks")
+		j.Shape = Shape{Blocks: blocks, SeatBytes: 4, BlockBytes: uint64(96 / ((blocks + needs - 1) / needs)), Repeated: 0.05, Extension: 0.5}
+		j.MemoryBytes = j.Shape.Bytes(blocks, 1)
+	}
 	return j
 }
 

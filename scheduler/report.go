@@ -171,6 +171,8 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 		s.again(j, reason+"; another worker will check the witness")
 	case j.attached():
 		s.fail(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
+	case s.oversized(j):
+		s.fail(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
 	default:
 		s.askWitness(j, d, reason)
 	}

@@ -65,6 +65,10 @@ type Scheduler struct {
 	// forming is the oversized job for whose group devices are held, and formedAt is when all of them should be free.
 	forming  *job
 	formedAt time.Time
+	// delayed is since when that group waits only for parts that came after its holds; zero if it does not.
+	delayed time.Time
+	// gathering has the oversized jobs whose turn has come: the forming job, and those that wait for their tenant's limits.
+	gathering []*job
 
 	allotted *allotment // nil among devices that are alike
 	arrived  time.Time  // the latest job

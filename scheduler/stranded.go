@@ -33,7 +33,7 @@ func (s *Scheduler) findStranded(e Event) {
 	failed := 0
 	for _, j := range affected {
 		lack := lacks[s.demand(j)]
-		s.park(j, lack != "" && anyDevice && len(j.round) == 0 && len(j.helpers) == 0)
+		s.park(j, lack != "" && anyDevice && len(j.round) == 0 && len(j.helpers) == 0 && !s.awaitsTakeOver(j))
 		if lack == "" {
 			j.stranded = time.Time{}
 			s.enqueue(j, "waiting in the queue")

@@ -69,6 +69,17 @@ func (s *Scheduler) tenantsChanged(e TenantsChanged) {
 // mayUse tells whether the tenant's limit on devices allows it a lease on the device.
 func (t *tenant) mayUse(d *device) bool { return t.spareDevices() > 0 || t.devices[d] > 0 }
 
+// mayUseAll tells whether the limit allows the tenant these devices beside the others that it has.
+func (t *tenant) mayUseAll(devices []*device) bool {
+	further := 0
+	for _, d := range devices {
+		if t.devices[d] == 0 {
+			further++
+		}
+	}
+	return further <= t.spareDevices()
+}
+
 // spareDevices is how many further devices the tenant may use.
 func (t *tenant) spareDevices() int {
 	return cmp.Or(t.limits.Devices, workersMax*devicesPerWorkerMax) - len(t.devices)

@@ -19,12 +19,11 @@ const (
 // During a pause, it counts against the guest and not against the paused part.
 func (s *Scheduler) vanished(l *lease, reason string) {
 	j, d, w := l.job, l.device, l.device.worker
-	announced := w.drained || w.draining || !w.reclaimAt.IsZero()
 	ran := l.running || l.begun && l.start.Before(s.now) // The next part seems to begin when the running part expires.
 	if guest := d.guest(); guest != nil {                // The two leases end separately, and the pause ends with the first.
 		d.head().wasHost, guest.wasGuest = true, true
 	}
-	counts := (ran || l.wasGuest) && !l.wasHost && !l.over && !l.revoking && !l.helps && !l.finished && !announced && !j.sampling()
+	counts := (ran || l.wasGuest) && !l.wasHost && !l.over && !l.revoking && !l.helps && !l.finished && !w.leaving() && !j.sampling()
 	s.lose(l, reason)
 	if !counts {
 		return
@@ -98,8 +97,9 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 }
 
 // hasHeadStart tells whether a long part that a worker brings back may continue as a hedge of the attempt that has
-// replaced it. That attempt is not cancelled, because only the worker's word says how far the part has come.
+// replaced it. That attempt is not cancelled, because only the worker's word says how far the part has come. An
+// attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	return (r.Started || r.Finished) && !r.Conducts && s.long(j, d) &&
-		len(j.leases) == 1 && j.wanted == 1 && !j.attached() && !j.with(d.worker)
+		len(j.leases) == 1 && j.wanted == 1 && (!j.attached() || r.Fed || r.Finished) && !j.with(d.worker)
 }

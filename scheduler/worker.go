@@ -23,6 +23,9 @@ type worker struct {
 	reclaimAt         time.Time
 }
 
+// leaving tells whether the worker's shutdown is announced.
+func (w *worker) leaving() bool { return w.drained || w.draining || !w.reclaimAt.IsZero() }
+
 // workerLost ends a session.
 func (s *Scheduler) workerLost(e WorkerLost) {
 	w := s.workers[e.Worker]
