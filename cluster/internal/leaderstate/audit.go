@@ -27,7 +27,15 @@ type audit struct {
 type account struct {
 	*internalv1.Journal
 	worker  scheduler.WorkerID
+	attempt scheduler.Fence // that of its conductor
 	accused bool
+}
+
+func attemptOf(c *internalv1.Crew) scheduler.Fence {
+	if len(c.GetSeats()) == 0 {
+		return scheduler.Fence{}
+	}
+	return fenceOf(c.Seats[0].Fence)
 }
 
 // testify keeps a journal, and looks for the wrong participant if the proof is spoiled.
@@ -40,7 +48,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 		a = &audit{journals: map[scheduler.DeviceID]*account{}}
 		t.audits[p.job] = a
 	}
-	a.journals[p.device] = &account{Journal: journal, worker: p.worker}
+	a.journals[p.device] = &account{Journal: journal, worker: p.worker, attempt: attemptOf(p.crew)}
 	if j := t.job(p.job); j != nil && journal.Spoiled && p.crew.Seat == 0 {
 		a.crew = p.crew
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
@@ -115,7 +123,8 @@ func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
 	return e
 }
 
-// Audited takes the reference's journal, or why there is none.
+// Audited takes the reference's journal, or why there is none. It says nothing about the job's other attempts, which
+// may have divided the proof differently, and then have other steps.
 func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
 	t.auditing--
 	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
@@ -126,7 +135,7 @@ func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
 	for _, e := range reference.GetEntries() {
 		right[task{string(e.Step), e.Shard}] = string(e.Result)
 	}
-	t.step(a.of.verdict(func(j *account) bool { return contradicts(right, j.Journal) }))
+	t.step(a.of.verdict(func(j *account) bool { return j.attempt == attemptOf(a.Crew) && contradicts(right, j.Journal) }))
 }
 
 // task is a step for one shard.

@@ -151,3 +151,17 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 		}
 	}
 }
+
+// A later group may divide the proof differently, so the reference does not know its steps.
+func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
+	s := splitting(t)
+	s.hand(s.a, testimony(s.conducts, journal("false", true, 1)))
+	s.hand(s.b, testimony(s.helps, journal("false", false, 0)))
+	later := &internalv1.Crew{Seats: []*internalv1.Seat{{Fence: &internalv1.Fence{Sequence: 99}}}}
+	steps := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Step: []byte("another step"), Conducted: true}}}
+	s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", crew: later}, steps)
+	s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
+	if e := one(t, told[scheduler.Audited](s.rig)); !slices.Equal(e.False, []scheduler.DeviceID{"b/0"}) {
+		t.Errorf("%v are blamed", e.False)
+	}
+}
