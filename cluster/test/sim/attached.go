@@ -26,9 +26,10 @@ type caller struct {
 
 // arrival is a worker's record of the feeds of one part.
 type arrival struct {
-	broken int
-	waited time.Duration // for a feed to begin
-	err    error
+	broken   int
+	waited   time.Duration // for a feed to begin
+	err      error
+	complete bool
 }
 
 const (
@@ -144,7 +145,11 @@ func (w *world) offerFeed(q *request, f *rppv1.Feed) {
 	}
 	o := w.workers[at]
 	w.net.send(w.client, o.node, func() {
-		if p := o.books.Feedable(q.caller.id, q.spec.id, workerstate.Fence{Term: f.Term, Sequence: f.Sequence}); p != nil {
+		fence := workerstate.Fence{Term: f.Term, Sequence: f.Sequence}
+		if slices.ContainsFunc(o.books.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.Helps() }) {
+			w.violate("the caller of job %x is sent to a helper on %s", q.spec.id[:4], o.name)
+		}
+		if p := o.books.Feedable(q.caller.id, q.spec.id, fence); p != nil {
 			o.input(func() { o.books.FeedBegan(p) })
 			o.receiveFeed(p, q.caller, w.now+q.caller.feedTime)
 		}
@@ -189,7 +194,7 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 		if w.w.now < w.w.swarm.healAt && w.w.chance(0.2) {
 			w.w.vanish(c)
 		}
-		w.input(func() { w.books.Fed(p); w.books.Fetched(p, nil) })
+		w.endFeed(p)
 	}
 }
 

@@ -33,7 +33,7 @@ func TestOracleNoticesBugsOfAttachedJobs(t *testing.T) {
 		words string
 	}{
 		{"a job is granted without its caller", sized(0), "granted without its caller"},
-		{"an attached job is scheduled like a stored job", sized(0), "split, hedged or stolen"},
+		{"an attached job is scheduled like a stored job", sized(0), "hedged or stolen"},
 		{"the witness takes no memory", sized(1), "of memory together"},
 		{"a caller is never absent", func() Seams {
 			return Seams{Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return &trusting{Scheduler: s} }}

@@ -61,7 +61,9 @@ func (s *watch) notePresence(now time.Time, e scheduler.Event) {
 		for _, d := range e.Devices {
 			for id, p := range s.callers { // any order: each job is looked at alone
 				if f := s.latest[place{id, d.Device}]; slices.Contains(d.Fed, f) {
-					p.fed = f
+					if v, _ := s.Job(id); !slices.Contains(v.Helpers, d.Device) { // A helper's traces alone make no proof.
+						p.fed = f
+					}
 				}
 			}
 		}
@@ -78,7 +80,7 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 	w, name := s.t.w, s.t.v.name
 	switch a := action.(type) {
 	case scheduler.Grant:
-		s.checkMemory(a.Device)
+		s.checkMemory(a)
 		p := s.callers[a.Job]
 		if p == nil {
 			return
@@ -86,8 +88,8 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 		if !p.seen || now.Sub(p.since) > w.config.CallerWait/4 {
 			w.violate("%s: job %x is granted without its caller", name, a.Job[:4])
 		}
-		if v, _ := s.Job(a.Job); a.Crew != nil || len(v.Devices) > 1 || strings.HasPrefix(a.Reason, "stolen") {
-			w.violate("%s: attached job %x is split, hedged or stolen: %s", name, a.Job[:4], a.Reason)
+		if v, _ := s.Job(a.Job); a.Crew != nil && !w.spec(fsm.JobID(a.Job)).shaped() || len(v.Devices) > 1 || strings.HasPrefix(a.Reason, "stolen") {
+			w.violate("%s: attached job %x is split without a shape, hedged or stolen: %s", name, a.Job[:4], a.Reason)
 		}
 	case scheduler.RunReference:
 		if s.callers[a.Job] != nil {
@@ -119,10 +121,17 @@ func (s *watch) device(id scheduler.DeviceID) scheduler.DeviceView {
 	return scheduler.DeviceView{}
 }
 
-// checkMemory says that each job of a device fits beside the attached witnesses of the others.
-func (s *watch) checkMemory(id scheduler.DeviceID) {
+// checkMemory says that each job of a device fits beside the attached witnesses of the others. A seat has its device to
+// itself, and checkSeats looks at its memory.
+func (s *watch) checkMemory(g scheduler.Grant) {
 	var witnesses, working uint64
-	d := s.device(id)
+	id, d := g.Device, s.device(g.Device)
+	if jobs := remove(append(slices.Clone(d.Waiting), d.Running, d.Paused), scheduler.JobID{}); g.Crew != nil && s.t.w.spec(fsm.JobID(g.Job)).shaped() {
+		if len(remove(jobs, g.Job)) > 0 {
+			s.t.w.violate("%s: %s has other jobs beside its seat in job %x", s.t.v.name, id, g.Job[:4])
+		}
+		return
+	}
 	for _, job := range append(d.Waiting, d.Running) {
 		if sp := s.t.w.spec(fsm.JobID(job)); sp != nil {
 			own := uint64(0)
@@ -132,7 +141,7 @@ func (s *watch) checkMemory(id scheduler.DeviceID) {
 			witnesses, working = witnesses+own, max(working, sp.demand.MemoryBytes-own)
 		}
 	}
-	if witnesses+working > deviceMemory {
+	if witnesses+working > uint64(s.slot(id).memory) {
 		s.t.w.violate("%s: the jobs of %s need %d MiB of memory together", s.t.v.name, id, (witnesses+working)>>20)
 	}
 }

@@ -117,7 +117,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 		reply(answer{err: fault.New(fault.CodeNoLeader, "this node does not lead"), hint: v.leader})
 		return
 	}
-	c := &fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand}
+	c := &fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand, Urgency: fsm.Urgency{WorkersMax: sp.workersMax}}
 	s := release.NewSubmit(len(v.w.voters))
 	if c.Attached {
 		s = release.NewAttachedSubmit()

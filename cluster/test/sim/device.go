@@ -32,6 +32,7 @@ type spec struct {
 	kind          kind
 	statement     fsm.Statement
 	demand        fsm.Demand
+	workersMax    uint8 // that its tenant lets share it; zero for no limit
 	witness       []byte
 	witnessDigest fsm.Digest
 	circuit       *circuit      // nil for a built-in family

@@ -72,10 +72,12 @@ func (w *world) losePower() {
 }
 
 func (w *world) crashWorker() {
-	o := pick(w, w.workers)
-	if !o.up {
-		return
+	if o := pick(w, w.workers); o.up {
+		w.crashForAWhile(o)
 	}
+}
+
+func (w *world) crashForAWhile(o *worker) {
 	w.tracef("fault: %s crashes", o.name)
 	w.hit(faultWorkerCrash)
 	o.crash(w.chance(0.5))

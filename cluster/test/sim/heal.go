@@ -33,6 +33,10 @@ func (w *world) repair() (dead []*voter) {
 		}
 	}
 	core := 1 + w.rng.IntN(len(w.workers))
+	if w.seams.Groups { // A job may need all of them.
+		core = len(w.workers)
+		w.probeGroups()
+	}
 	for i, o := range w.workers {
 		if i >= core {
 			if o.up {
@@ -69,7 +73,7 @@ func (w *world) repair() (dead []*voter) {
 func (w *world) finishSoon(o *worker, p *workerstate.Part) {
 	s := o.slots[p.Device.Index]
 	s.slow = 1
-	if e := o.compute(p); s.ends > w.now+e.took && e.err == nil && !p.Helps() {
+	if e := o.compute(p); s.ends > w.now+e.took && e.err == nil && !p.Helps() && (p.Crew == nil || !w.spec(p.Job).shaped()) {
 		o.plan(p, e)
 	}
 }
@@ -104,7 +108,7 @@ func (w *world) probe() {
 			s = s.forCircuit(newCircuit("probe", i))
 		}
 		q := &request{tenant: "probe", key: key(i), spec: s, patient: true}
-		if w.seams.Attached && i == 2 {
+		if w.seams.Circuits && w.seams.Attached && i == 2 {
 			q.spec, q.caller = s.attached(), w.newCaller(q)
 		}
 		w.addSpec(q.spec)

@@ -111,6 +111,19 @@ const (
 	seenPause
 	seenPreemption
 	seenOverload
+
+	// Only runs with Seams.Groups meet the following.
+	seenLargeGroup
+	seenOversizedGroup
+	seenTooLarge
+	seenHold
+	seenBackfill
+	seenHelperLost
+	seenTracesPassed
+	seenOutvoted
+	seenOversizedTakeOver
+	seenTooFew
+	seenKeptTraces
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -156,6 +169,12 @@ var hitNames = [hitsCount]string{
 	seenPinned: "needed jobs kept beyond the retention",
 
 	seenPause: "parts paused", seenPreemption: "parts killed for consensus jobs", seenOverload: "submits refused as overload",
+
+	seenLargeGroup: "groups of more than eight", seenOversizedGroup: "oversized jobs split while others wait",
+	seenOversizedTakeOver: "coordinators of oversized jobs replaced", seenTooLarge: "jobs too large for any group",
+	seenHold: "audits with a forming group", seenBackfill: "short jobs on held devices", seenHelperLost: "helpers lost",
+	seenTooFew: "groups left with too little memory", seenTracesPassed: "traces passed to a helper",
+	seenKeptTraces: "traces kept for the next coordinator", seenOutvoted: "liars outvoted without a voter",
 }
 
 func (h hit) String() string { return hitNames[h] }

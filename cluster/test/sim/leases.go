@@ -29,7 +29,9 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		s.lives[e.Job.ID] = j.AcceptIndex
 	}
 	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
-	o.stepped(s.t, e, lives, actions)
+	if o.stepped(s.t, e, lives, actions); o.w.seams.Groups {
+		s.checkGroupStep(e, actions)
+	}
 	return actions
 }
 
@@ -60,7 +62,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 				continue
 			}
 			if o.granted(t, place{a.Job, a.Device}, a.Fence); a.Crew != nil {
-				o.seated(t, a, actions)
+				watch.seated(a, actions)
 			}
 		case scheduler.Directive:
 			if a.Order == scheduler.KeepComputing {
@@ -206,7 +208,9 @@ func (o *oracle) audit() {
 			w.violate("%s: %v", v.name, err)
 		}
 		o.terms[t].checkAccess()
-		o.terms[t].checkWaiting()
+		if o.terms[t].checkWaiting(); w.seams.Groups {
+			o.terms[t].checkHolds()
+		}
 		if n, _ := t.Kept(); n > max(partsMost, 4*len(w.workers)) {
 			w.violate("%s keeps books on %d parts", v.name, n)
 		}

@@ -23,6 +23,9 @@ func (w *worker) work(s *slot, p *workerstate.Part) {
 			world.ledger.byTenant[world.spec(old.Job).tenant] += spent
 		}
 	}
+	if s.working != nil {
+		world.lastWork = world.now
+	}
 	s.working, s.since = p, world.now
 }
 

@@ -80,8 +80,9 @@ func (w *world) setUpMix() {
 	for i := range m.tenants {
 		c := newCircuit(greedyName(i), i%3)
 		c.blobs.ValuesBytes = uint64(len(c.values))
-		w.addOldCircuit(c)
-		w.client.after(5*time.Second, func() { w.refill(c, nil) })
+		if w.addOldCircuit(c); !w.seams.Groups {
+			w.client.after(5*time.Second, func() { w.refill(c, nil) })
+		}
 	}
 	w.every(m.urgent, func() {
 		w.ask(greedyName(w.rng.IntN(len(m.tenants))), 0, w.between(shortestJob, 2*time.Second), 1<<30)

@@ -28,6 +28,8 @@ type oracle struct {
 	lives   map[uint64]uint64 // of verdicts: which life of the job they are about
 	terms   map[*term]*watch
 	lied    map[string]bool // devices, as helpers
+	// referring says that a leader is being given a voter's journal.
+	referring bool
 
 	circuits []fsm.Circuit // after the newest entry
 	// fetched has the jobs whose proofs their tenants have, and forgotten has the jobs that went with their circuits or expired.
@@ -62,6 +64,12 @@ type watch struct {
 	callers map[scheduler.JobID]*presence // of attached jobs
 
 	waiting map[place]time.Duration // since when a queued job has had an idle device
+
+	held     []scheduler.DeviceID                     // at the last audit
+	forming  scheduler.JobID                          // for which they were held
+	heldIdle map[scheduler.DeviceID]time.Duration     // since when a device has been held while no held device had a part
+	troubled map[scheduler.DeviceID]time.Duration     // until when a group may avoid a device
+	seats    map[scheduler.JobID][]scheduler.DeviceID // the devices that have been in the job's groups
 
 	veterans map[fsm.NodeID]bool // the members at the term's beginning
 	tenures  []tenure            // leases that ran at the last audit, or began since
@@ -225,6 +233,7 @@ func (o *oracle) began(t *term, s leaderstate.Scheduler) *watch {
 		Scheduler: s, t: t, lives: map[scheduler.JobID]uint64{}, latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{},
 		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
 		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{}, callers: map[scheduler.JobID]*presence{},
+		troubled: map[scheduler.DeviceID]time.Duration{}, seats: map[scheduler.JobID][]scheduler.DeviceID{},
 	}
 	for _, m := range t.v.state.Members() {
 		o.terms[t].veterans[m.ID] = true
@@ -259,6 +268,9 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	}
 	if c := o.w.spec(fsm.JobID(g.Job)).circuit; c != nil && !bytes.Equal(g.CircuitValuesDigest, c.blobs.ValuesDigest[:]) {
 		o.w.violate("%s gets a job without the digest of its circuit's values", w.name)
+	}
+	if g.Crew.GetSeat() > 0 && len(g.Feeders) > 0 {
+		o.w.violate("%s may take the traces from a caller, but is a helper", w.name)
 	}
 	o.checkNodeGrant(w, g)
 	for _, p := range w.books.Parts() {

@@ -12,7 +12,8 @@ import (
 
 // The oracle's rules of progress:
 //
-//  1. Within its tenant's limits, no job is refused or left waiting while a suitable device is idle.
+//  1. Within its tenant's limits, no job is refused or left waiting while a suitable device or group is idle. A device that
+//     is held for a group has its own rules in checkholds.go.
 //  2. No tenant's use of the queue or of devices causes a refusal for a tenant that is within its share.
 //  3. A healthy worker's progress is discarded only by a job's end, pre-emption or another attempt's success.
 //  4. A quarantine, drain or removal stays in force until an operator ends it. See also checkHolder.
@@ -20,6 +21,9 @@ import (
 // Admit holds a refusal against rules 1 and 2.
 func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
 	verdict, w := s.Scheduler.Admit(now, a), s.t.w
+	if verdict.Code == scheduler.CodeNoDevice {
+		s.checkRefusal(a, verdict)
+	}
 	if verdict.Code != scheduler.CodeOverload && verdict.Code != scheduler.CodeQueueFull {
 		return verdict
 	}
@@ -83,17 +87,26 @@ func (s *watch) checkWaiting() {
 		if job.State != scheduler.JobQueued || failed || patient[job.Tenant] || j.Attached || j.IsAggregate() {
 			continue
 		}
+		var suitable []scheduler.DeviceID
 		for _, d := range idle {
-			if !s.idleFor(v, d, job.Tenant, j.MemoryBytes) || w.tooSlow(d, j) {
-				continue
+			if s.idleFor(v, d, job.Tenant, j.MemoryBytes) && !w.tooSlow(d, j) {
+				suitable = append(suitable, d.ID)
 			}
-			at := place{id, d.ID}
+		}
+		if s.idleGroupFor(v, idle, job.Tenant, w.spec(j.ID)) {
+			suitable = append(suitable, "a group")
+		}
+		if len(suitable) == 0 || s.savesForGroup(v, job.Tenant, j.ID) {
+			continue
+		}
+		for _, d := range suitable {
+			at := place{id, d}
 			since, known := before[at]
 			if !known {
 				since = w.now
 			}
 			if s.waiting[at] = since; w.now-since > w.config.JoinGrace+w.config.Lease {
-				w.violate("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d.ID, job.Decision)
+				w.violate("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d, job.Decision)
 			}
 		}
 	}
@@ -123,10 +136,21 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	case x.ran[p] <= w.config.Lease || p.Crew != nil || sp.kind != good:
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
+	case w.seams.Groups && w.attemptsBeside(x, p) == 2: // The scheduler adopts no third attempt.
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
 	default:
 		w.violate("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)
 	}
+}
+
+// attemptsBeside counts the other workers that have the part's job.
+func (w *world) attemptsBeside(x *worker, p *workerstate.Part) (n int) {
+	for _, o := range w.workers {
+		if o != x && o.up && slices.ContainsFunc(o.books.Parts(), func(q *workerstate.Part) bool { return q.Job == p.Job }) {
+			n++
+		}
+	}
+	return n
 }
 
 // killsMost is how many whole attempts one leader's kills for consensus jobs may cost a job.

@@ -44,7 +44,7 @@ func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
 	w.run(w.swarm.healAt, audit, nil)
 	dead := w.repair()
 	deadline := w.now + 3*w.faultFree()
-	w.run(deadline, 500*time.Millisecond, w.quiet)
+	w.run(deadline, 500*time.Millisecond, func() bool { return w.quiet() || w.deadlocked() })
 	stuck := w.stuck()
 	for _, v := range dead {
 		v.open()

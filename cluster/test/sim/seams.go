@@ -41,6 +41,8 @@ type Seams struct {
 	Aggregates bool
 	// Mixed replaces the jobs and the faults by a long run of greedy tenants on workers of different sizes.
 	Mixed bool
+	// Groups replaces them by a run of 5 to 20 workers with jobs that have a shape. Some are attached, and many fit no device.
+	Groups bool
 
 	// mixed is such a run that is not drawn from the seed.
 	mixed *mix

@@ -29,6 +29,7 @@ var (
 	attachedFlag   = flag.Bool("sim.attached", false, "TestSeed runs with registered circuits and attached jobs")
 	aggregatesFlag = flag.Bool("sim.aggregates", false, "TestSeed runs with aggregations and histories")
 	mixedFlag      = flag.Bool("sim.mixed", false, "TestSeed runs greedy tenants with long and short jobs")
+	groupsFlag     = flag.Bool("sim.groups", false, "TestSeed runs large proving groups")
 	fromFlag       = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
 	countFlag      = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
@@ -39,7 +40,7 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag, Mixed: *mixedFlag}, trace)
+	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag, Mixed: *mixedFlag, Groups: *groupsFlag}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)
@@ -47,9 +48,9 @@ func TestSeed(t *testing.T) {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
-	for seed := range uint64(5) {
+	for seed := range uint64(7) {
 		var a, b bytes.Buffer
-		seams := Seams{Aggregates: seed%2 == 1, Mixed: seed == 4}
+		seams := Seams{Aggregates: seed%2 == 1, Mixed: seed == 4, Groups: seed == 6}
 		first, second := Run(seed, seams, &a), Run(seed, seams, &b)
 		if first.Hash != second.Hash || !bytes.Equal(a.Bytes(), b.Bytes()) {
 			t.Errorf("seed %d: two runs differ", seed)
@@ -168,7 +169,8 @@ func TestSeeds(t *testing.T) {
 	if testenv.InGate() {
 		runMode(t, n/10, Seams{Circuits: true, Attached: true}, "-sim.attached", 0, 0)
 		runMode(t, n/10, Seams{Aggregates: true}, "-sim.aggregates", 0, 0)
-		runMode(t, n/20, Seams{Mixed: true}, "-sim.mixed", seenPause, hitsCount)
+		runMode(t, n/20, Seams{Mixed: true}, "-sim.mixed", seenPause, seenLargeGroup)
+		runMode(t, n/20, Seams{Groups: true}, "-sim.groups", seenLargeGroup, hitsCount)
 	}
 	t.Logf("%d seeds met: %s", n, met(s.total.Hits))
 	fmt.Printf("sim seeds=%d faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d\n",

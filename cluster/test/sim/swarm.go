@@ -40,6 +40,8 @@ func (w *world) populate() {
 	workers := 1 + r.IntN(workersMost)
 	if w.mixed = w.seams.mixed; w.seams.Mixed {
 		w.mixed = w.drawMix()
+	} else if w.seams.Groups {
+		w.mixed, w.seams.Attached = w.drawGroups(), true
 	}
 	if w.mixed != nil {
 		voters, workers = 3, w.mixed.workers

@@ -80,7 +80,12 @@ func (t *term) perform(e leaderstate.Effect) {
 		t.w.oracle.proposed(t, e)
 		t.v.after(e.Pause, func() { t.propose(e) })
 	case leaderstate.Audit:
-		t.v.after(t.w.between(time.Second, 3*time.Second), func() { t.input(func() { t.Audited(e, journal(true, true, 0), nil) }) })
+		t.w.oracle.checkAudit(e.Job.ID)
+		t.v.after(t.w.between(time.Second, 3*time.Second), func() {
+			t.w.oracle.referring = true
+			t.input(func() { t.Audited(e, journal(e.Crew, true), nil) })
+			t.w.oracle.referring = false
+		})
 	case leaderstate.Plan:
 		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.Planned(e, t.w.planTree(e.Layout), nil) }) })
 	case leaderstate.Reference:

@@ -49,6 +49,8 @@ type slot struct {
 	faults deviceFaults
 
 	troubled bool // it was slowed at some time
+	liar     bool // it makes false rows and proofs until the repair, in a run with groups
+	kept     keptWitness
 
 	course  // of the part that runs or is paused
 	guest   course
@@ -106,8 +108,7 @@ func (w *worker) input(give func()) {
 			w.link.pump()
 		case workerstate.Fetch:
 			if e.Part.Attached != nil {
-				w.arrivals[e.Part] = &arrival{}
-				w.awaitFeed(e.Part)
+				w.fetchAttached(e.Part)
 				continue
 			}
 			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part, w.unreached(e.Part)) }) })
@@ -120,6 +121,7 @@ func (w *worker) input(give func()) {
 			}
 			w.run(e.Part)
 		case workerstate.Stop:
+			w.keepWitness(e.Part)
 			delete(w.arrivals, e.Part)
 			if delete(w.ended, e.Part); e.Running { // stopping a device takes a moment
 				s := w.slots[e.Part.Device.Index]

@@ -51,6 +51,7 @@ type world struct {
 	requests      []*request
 	orders        []*order
 	probing       bool          // the orders of the probe are still to be placed
+	lastWork      time.Duration // when a device last stopped working on a part
 	noise         float64       // of how long devices take
 	proofTransfer time.Duration // at most, of sending a proof
 

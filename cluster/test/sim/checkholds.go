@@ -1,0 +1,130 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// The oracle's rules for the devices that are held for a proving group, and for the jobs that wait for one. See scheduler/form.go.
+
+func busy(d scheduler.DeviceView) bool { return d.Running != (scheduler.JobID{}) || len(d.Waiting) > 0 }
+
+func held(v scheduler.View) []scheduler.DeviceView {
+	return slices.DeleteFunc(slices.Clone(v.Devices), func(d scheduler.DeviceView) bool { return d.Standing != scheduler.StandingHeld })
+}
+
+// checkHolds says that a held device is idle only while another held device has a part. Otherwise, it may wait for
+// the leader to lose a silent coordinator, and for two lease periods after that.
+func (s *watch) checkHolds() {
+	w, before := s.t.w, s.heldIdle
+	if s.heldIdle = map[scheduler.DeviceID]time.Duration{}; !s.t.v.alive() {
+		return
+	}
+	devices := held(s.View())
+	s.held = nil
+	for _, d := range devices {
+		s.held = append(s.held, d.ID)
+	}
+	for _, j := range s.t.v.state.LiveJobs() {
+		if len(devices) > 0 && s.forms(scheduler.JobID(j.ID)) {
+			s.forming = scheduler.JobID(j.ID)
+		}
+	}
+	if slices.ContainsFunc(devices, busy) {
+		w.hit(seenHold)
+		return
+	}
+	for _, d := range devices {
+		since, known := before[d.ID]
+		if !known {
+			since = w.now
+		}
+		if s.heldIdle[d.ID] = since; w.now-since > w.config.SilentAfter+2*w.config.Lease {
+			w.violate("%s: %s is held idle for %v, though no held device has a part", s.t.v.name, d.ID, w.now-since)
+		}
+	}
+}
+
+func (s *watch) forms(id scheduler.JobID) bool {
+	job, _ := s.Job(id)
+	return job.State == scheduler.JobQueued && strings.HasPrefix(job.Decision, "waiting for a group of")
+}
+
+// checkHeldGrant says that a held device takes only consensus jobs, and jobs that end before the last held device is free.
+// The check is for a device that was held for the same job at the last audit. A step may hold any other device after a grant.
+func (s *watch) checkHeldGrant(g scheduler.Grant) {
+	w := s.t.w
+	if g.Crew != nil || !slices.Contains(s.held, g.Device) || !s.forms(s.forming) || w.spec(fsm.JobID(g.Job)).demand.Class == uint8(scheduler.Consensus) {
+		return
+	}
+	devices := held(s.View())
+	at := slices.IndexFunc(devices, func(d scheduler.DeviceView) bool { return d.ID == g.Device })
+	if at < 0 {
+		return
+	}
+	w.hit(seenBackfill)
+	if !slices.ContainsFunc(devices, func(d scheduler.DeviceView) bool { return d.ID != g.Device && !d.FreeAt.Before(devices[at].FreeAt) }) {
+		w.violate("%s: job %x keeps the held device %s busy for longer than all other held devices", s.t.v.name, g.Job[:4], g.Device)
+	}
+}
+
+// checkGroupStep looks at the actions of one step.
+func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
+	if r, ok := e.(scheduler.Report); ok {
+		s.noteTrouble(r)
+	}
+	if slices.ContainsFunc(actions, func(a scheduler.Action) bool {
+		r, ok := a.(scheduler.Revoke)
+		return ok && slices.Contains(s.held, r.Device)
+	}) {
+		s.held = nil // The view no longer has the part by which a grant was measured.
+	}
+	for _, a := range actions {
+		s.checkGroupAction(a)
+		if g, ok := a.(scheduler.Grant); ok {
+			s.checkHeldGrant(g)
+			for _, at := range g.Crew {
+				s.seats[g.Job] = append(remove(s.seats[g.Job], at.Device), at.Device)
+			}
+		}
+	}
+}
+
+// spareDevices is how many more devices the tenant's limit allows, at most as many as a group can have.
+func (s *watch) spareDevices(v scheduler.View, tenant string) int {
+	if limit := s.deviceLimit(tenant); limit > 0 {
+		return limit - devicesOf(v, tenant)
+	}
+	return seatsMost
+}
+
+// savesForGroup tells whether the tenant's limit may have no device to spare for a job, beside the group of another of its jobs.
+func (s *watch) savesForGroup(v scheduler.View, tenant string, id fsm.JobID) bool {
+	sp := s.t.w.spec(id)
+	oversized := s.oversized(v, sp)
+	return s.deviceLimit(tenant) > 0 && sp.demand.Class != uint8(scheduler.Consensus) && slices.ContainsFunc(s.t.v.state.LiveJobs(), func(j *fsm.Job) bool {
+		other := s.t.w.spec(j.ID)
+		job, _ := s.Job(scheduler.JobID(j.ID))
+		return other != sp && job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, other) &&
+			(oversized || s.spareDevices(v, tenant) <= lowest(int(other.demand.Shape.Blocks), int(other.workersMax)))
+	})
+}
+
+// idleGroupFor tells whether the job fits no device, and idle devices that have had no trouble hold it within its limits.
+func (s *watch) idleGroupFor(v scheduler.View, idle []scheduler.DeviceView, tenant string, sp *spec) bool {
+	if !sp.shaped() || sp.demand.MemoryBytes <= slices.Max(s.t.w.memories()) {
+		return false
+	}
+	var memories []uint64
+	for _, d := range idle {
+		if s.t.w.now >= s.troubled[d.ID] {
+			memories = append(memories, uint64(s.slot(d.ID).memory))
+		}
+	}
+	spare := s.spareDevices(v, tenant)
+	return spare > 0 && sp.groupHolds(memories, spare)
+}

@@ -1,0 +1,179 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/scheduler"
+)
+
+// TestGroupSeeds runs large proving groups, and jobs that fit no single device. A few seeds do not meet the rare paths.
+func TestGroupSeeds(t *testing.T) {
+	runMode(t, cmp.Or(*countFlag, 10), Seams{Groups: true}, "-sim.groups", seenLargeGroup, seenOversizedTakeOver)
+}
+
+// TestOracleNoticesBugsOfGroups plants one bug at a time.
+func TestOracleNoticesBugsOfGroups(t *testing.T) {
+	shapeless := misread(func(j *scheduler.Job) { j.Shape = scheduler.Shape{} })
+	for _, c := range []struct {
+		name  string
+		seams func() Seams
+		words string
+	}{
+		{"two oversized jobs wait for each other", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return &deadlocking{Scheduler: s} }), "stuck: job"},
+		{"an oversized job waits for a large device", shapeless, "while a group is idle"},
+		{"a job that fits a device is split while others wait", misread(func(j *scheduler.Job) {
+			if j.Shape.BlockBytes > 0 {
+				j.MemoryBytes = 1 << 40
+			}
+		}), "jobs wait"},
+		{"a hold never ends", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler {
+			return possessive{s, map[scheduler.DeviceID]bool{}}
+		}), "is held idle"},
+		{"every job may pass a hold", misread(func(j *scheduler.Job) { j.Class = scheduler.Consensus }), "keeps the held device"},
+		{"blocks seem smaller than they are", misread(func(j *scheduler.Job) { j.Shape.BlockBytes /= 2 }), "has the memory for"},
+		{"a job's limit is ignored", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			switch e := e.(type) {
+			case scheduler.JobAccepted:
+				e.Job.DevicesMax = 0
+				return e
+			case scheduler.JobChanged:
+				return scheduler.Tick{}
+			}
+			return e
+		}), "the job's limit"},
+		{"a tenant's limit is ignored", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if _, ok := e.(scheduler.TenantsChanged); ok {
+				return scheduler.Tick{}
+			}
+			return e
+		}), "the tenant's limit"},
+		{"admission looks only at single devices", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return solitary{s} }), "though a group holds it"},
+		{"the whole group is blamed", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if a, ok := e.(scheduler.Audited); ok {
+				return scheduler.Audited{Crew: a.Crew, False: a.Crew}
+			}
+			return e
+		}), "has never lied"},
+		{"a heavy job is taken for a light job", func() Seams { return Seams{Apply: lightened} }, "attached or heavy"},
+		{"a voter proves every spoiled job", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return referring{s} }), "which no device holds"},
+		{"the caller feeds a helper", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler {
+			return misdirecting{s, map[scheduler.JobID]scheduler.Grant{}}
+		}), "is sent to a helper"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			for seed := range uint64(plantedSeeds / 10) {
+				seams := c.seams()
+				seams.Groups = true
+				if o := Run(seed, seams, nil); says(c.words)(&o) {
+					t.Logf("caught by seed %d", seed)
+					return
+				}
+			}
+			t.Errorf("not caught by %d seeds", plantedSeeds/10)
+		})
+	}
+}
+
+func wrapped(wrap func(*scheduler.Scheduler) leaderstate.Scheduler) func() Seams {
+	return func() Seams { return Seams{Scheduler: wrap} }
+}
+
+// misread changes what the scheduler is told about each job.
+func misread(change func(*scheduler.Job)) func() Seams {
+	return rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+		if a, ok := e.(scheduler.JobAccepted); ok {
+			change(&a.Job)
+			return a
+		}
+		return e
+	})
+}
+
+// deadlocking keeps every second worker for the next oversized job, if the job before it has not ended.
+type deadlocking struct {
+	*scheduler.Scheduler
+	last scheduler.JobID
+}
+
+func (s *deadlocking) Step(now time.Time, e scheduler.Event) (actions []scheduler.Action) {
+	if a, ok := e.(scheduler.JobAccepted); ok && !s.Holds(a.Job.MemoryBytes, 0) {
+		_, unfinished := s.Job(s.last)
+		for i, d := range s.View().Devices {
+			if unfinished && i%2 == 0 {
+				actions = append(actions, s.Scheduler.Step(now, scheduler.Drain{Worker: d.Worker, On: true})...)
+			}
+		}
+		s.last = a.Job.ID
+	}
+	return append(actions, s.Scheduler.Step(now, e)...)
+}
+
+// possessive shows an idle device as held if it has ever been held.
+type possessive struct {
+	*scheduler.Scheduler
+	held map[scheduler.DeviceID]bool
+}
+
+func (s possessive) View() scheduler.View {
+	v := s.Scheduler.View()
+	for i, d := range v.Devices {
+		if s.held[d.ID] = s.held[d.ID] || d.Standing == scheduler.StandingHeld; s.held[d.ID] && d.Standing == "" && !busy(d) {
+			v.Devices[i].Standing = scheduler.StandingHeld
+		}
+	}
+	return v
+}
+
+type solitary struct{ *scheduler.Scheduler }
+
+func (s solitary) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+	a.Shape = scheduler.Shape{}
+	return s.Scheduler.Admit(now, a)
+}
+
+func lightened(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {
+	if submit, ok := c.(*fsm.SubmitJob); ok {
+		submit.Cells = min(submit.Cells, scheduler.AuditCellsMax)
+	}
+	return fsm.Apply(s, index, c)
+}
+
+type referring struct{ *scheduler.Scheduler }
+
+func (s referring) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	actions := s.Scheduler.Step(now, e)
+	if r, ok := e.(scheduler.Report); ok && r.Spoiled {
+		return slices.Insert(actions, 0, scheduler.Action(scheduler.RunReference{Job: r.Job}))
+	}
+	return actions
+}
+
+// misdirecting names the last seat of a group as the one that waits for the caller.
+type misdirecting struct {
+	*scheduler.Scheduler
+	last map[scheduler.JobID]scheduler.Grant
+}
+
+func (s misdirecting) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	actions := s.Scheduler.Step(now, e)
+	for _, a := range actions {
+		if g, ok := a.(scheduler.Grant); ok {
+			s.last[g.Job] = g
+		}
+	}
+	return actions
+}
+
+func (s misdirecting) Job(id scheduler.JobID) (scheduler.JobView, bool) {
+	v, ok := s.Scheduler.Job(id)
+	if v.UnfedOn != "" {
+		v.Unfed, v.UnfedOn = s.last[id].Fence, s.last[id].Worker
+	}
+	return v, ok
+}
