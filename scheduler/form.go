@@ -172,6 +172,31 @@ func (s *Scheduler) placeGroup(j *job) bool {
 	return false
 }
 
+// placeGroupBehind is for a flow whose first job stays queued. It tries the first oversized job that idle devices hold.
+func (s *Scheduler) placeGroupBehind(f *flow, open []*device) bool {
+	first := f.jobs.first()
+	if f.jobs.len() < 2 || first.owner.spareDevices() < 2 || s.Holds(1<<min(f.memoryBits, 63), f.level) {
+		return false
+	}
+	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !s.idle(d) || !d.worker.reclaimAt.IsZero() })
+	if len(idle) < 2 {
+		return false
+	}
+	var next *job
+	begins := map[demand]bool{s.demand(first): false}
+	for _, j := range f.jobs.items {
+		can, known := begins[s.demand(j)]
+		if !known {
+			can = s.oversized(j) && s.roomyGroup(&j.Job, idle, min(s.groupLimit(&j.Job), j.owner.spareDevices())) != nil
+			begins[s.demand(j)] = can
+		}
+		if can && (next == nil || j.precedes(next)) {
+			next = j
+		}
+	}
+	return next != nil && s.place(next)
+}
+
 func (s *Scheduler) grantGroup(j *job, devices []*device) {
 	g := s.groupOf(j, devices)
 	if !j.more && !s.othersWait() {

@@ -98,9 +98,9 @@ func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {
 	f := newFleet(8, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
 	r := reportOf(f.step(heavy(1, "t"))[0], Crashed)
 	r.Spoiled = true
-	f.step(r)
-	if v, _ := f.Job(JobID{1}); len(v.Helpers) != 3 {
-		t.Errorf("the journals of all helpers but %v are lost", v.Helpers)
+	next := f.step(r)
+	if v, _ := f.Job(JobID{1}); len(v.Helpers) != 3 || next != nil {
+		t.Errorf("the job starts again without the journals of its helpers: %+v", v)
 	}
 }
 
@@ -238,4 +238,22 @@ func TestGroupKeepsTheDeviceThatItsTenantUses(t *testing.T) {
 	if f.step(reportOf(other[0], Proved)); len(held) != 4 || !slices.Equal(f.heldDevices(), held) {
 		t.Errorf("%v are held in place of %v", f.heldDevices(), held)
 	}
+}
+
+// Both jobs are in one flow. The first needs a busy device, because it may have only two.
+func TestOversizedJobPassesAJobThatWaitsForOtherDevices(t *testing.T) {
+	f := newFleet(6, func(c *Config, w *WorkerJoined) {
+		if patient(c, w); w.Worker >= "e" {
+			w.Devices[0].MemoryBytes = 4 << 30
+		}
+	})
+	for id := range byte(2) {
+		large := whole(10+id, State, time.Minute)
+		large.Job.MemoryBytes = 3 << 30
+		f.step(large)
+	}
+	narrow := heavy(1, "t")
+	narrow.Job.DevicesMax = 2
+	f.step(narrow)
+	wantGrants(t, f.step(heavy(2, "t")), 4, "split over 4")
 }
