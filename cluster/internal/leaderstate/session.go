@@ -36,6 +36,9 @@ var errReplaced = errors.New("the worker has opened another session")
 // errSilent ends a session in which the lease of a long part has expired.
 var errSilent = errors.New("the worker's heartbeats have not arrived")
 
+// supersededFor is longer than a leader needs to notice that it has been replaced.
+const supersededFor = 10 * time.Second
+
 // NewSession reads the first message of a worker whose certificate names it.
 func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (*Session, error) {
 	h := first.GetHello()
@@ -106,6 +109,20 @@ func (t *Term) Receive(s *Session, m Message) {
 	}
 }
 
+var errSuperseded = errors.New("the worker has a part from a later leader")
+
+// superseded tells whether the worker's parts show that this leader has been replaced. It would cancel what its successor has
+// granted. The doubt ends after supersededFor, because a cluster that is restored from a backup may have an earlier term.
+func (t *Term) superseded(s *Session) bool {
+	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
+		return false
+	}
+	if t.doubted.IsZero() {
+		t.doubted = t.cfg.Now()
+	}
+	return t.cfg.Now().Sub(t.doubted) < supersededFor
+}
+
 // Join takes a worker in.
 func (t *Term) Join(s *Session) {
 	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
@@ -113,6 +130,10 @@ func (t *Term) Join(s *Session) {
 	}
 	if t.removed(s) {
 		t.do(Close{s, errRemoved})
+		return
+	}
+	if t.superseded(s) {
+		t.do(Close{s, errSuperseded})
 		return
 	}
 	if old := t.sessions[s.worker]; old != nil {

@@ -198,3 +198,15 @@ func TestExpiryOfALongPartEndsTheSession(t *testing.T) {
 	one(t, take[Close](r))
 	one(t, r.kept(r.join("a", resident(g))))
 }
+
+func TestReplacedLeaderCancelsNothing(t *testing.T) {
+	r, _, g := running(t)
+	part := resident(g)
+	part.Fence = &internalv1.Fence{Term: r.number + 1, Sequence: 1}
+	s := r.join("b", part)
+	if none(t, sent(r, s, welcomes)); one(t, take[Close](r)).Why != errSuperseded {
+		t.Error("the session ends for another reason")
+	}
+	r.wait(supersededFor) // It still leads, so the cluster was restored.
+	none(t, r.kept(r.join("b", part)))
+}

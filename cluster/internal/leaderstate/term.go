@@ -37,6 +37,7 @@ type Config struct {
 type Term struct {
 	cfg     Config
 	number  uint64
+	doubted time.Time // when a worker first brought a part of a later term
 	effects []Effect
 
 	scheduler  Scheduler
