@@ -69,6 +69,12 @@ func (s *Scheduler) checkCallers() {
 				s.dequeue(j)
 				j.decision = waitingForCaller
 			}
+			if len(j.helpers) > 0 && len(j.leases) > 0 && j.leases[0].unfed() { // A whole group would wait for the traces.
+				l, reason := j.leases[0], "the caller left before it had sent the traces"
+				j.splits = 0 // The helpers have no results, so they do not take over.
+				s.cancel(l, reason)
+				s.stalled(l, reason)
+			}
 		case j.needsCaller():
 			s.counters.AbsentCallers++
 			s.fail(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))

@@ -242,8 +242,11 @@ func (s *Scheduler) groupRemedy(j *Job) string {
 	if devices < 2 {
 		return ""
 	}
-	blocks := (j.Shape.Blocks + devices - 1) / devices
-	if each := j.Shape.Bytes(blocks, 1); each < j.MemoryBytes {
+	blocks, threads := (j.Shape.Blocks+devices-1)/devices, 1
+	for _, d := range s.devices {
+		threads = max(threads, d.threads)
+	}
+	if each := j.Shape.Bytes(blocks, threads); each < j.MemoryBytes {
 		return fmt.Sprintf(", or have %d workers with at least %d MiB each", (j.Shape.Blocks+blocks-1)/blocks, each>>20+1)
 	}
 	return ""

@@ -91,6 +91,10 @@ func TestOversizedJobIsAdmittedIfAGroupHoldsIt(t *testing.T) {
 	if v := newFleet(3, nil).Admit(start, ask); !v.Oversized || !strings.Contains(v.Reason, "or have 16 workers with at least 657 MiB each") {
 		t.Errorf("three workers: %+v", v)
 	}
+	ask.Shape.ThreadBytes = 10 << 20
+	if v := newFleet(3, func(_ *Config, e *WorkerJoined) { e.Devices[0].Threads = 8 }).Admit(start, ask); !strings.Contains(v.Reason, "at least 727 MiB each") {
+		t.Errorf("workers with eight threads: %+v", v)
+	}
 	ask.DevicesMax = 3
 	if v := newFleet(8, nil).Admit(start, ask); !v.Oversized {
 		t.Errorf("the tenant allows three workers: %+v", v)
@@ -180,6 +184,18 @@ func TestOnlyTheCoordinatorOfAnAttachedJobIsFed(t *testing.T) {
 	if v, _ := f.Job(JobID{1}); v.Unfed != group[0].Fence || !f.mayFeed(f.jobs[JobID{1}]) {
 		t.Errorf("%+v", v)
 	}
+}
+
+func TestGroupDoesNotWaitForAnAbsentCaller(t *testing.T) {
+	f, job := newFleet(4, patient), heavy(1, "t")
+	job.Job.AttachedBytes = 64 << 20
+	f.step(job)
+	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")
+	f.at = f.at.Add(3 * f.config.CallerInterval())
+	if grants := f.step(Tick{}); len(grants) > 0 || slices.ContainsFunc(f.devices, func(d *device) bool { return d.held() > 0 }) || len(f.heldDevices()) > 0 {
+		t.Errorf("the group still waits, or was granted again: %+v", grants)
+	}
+	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")
 }
 
 // Two participants cannot outvote each other, and no voter repeats a heavy job.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"io"
 	"log/slog"
 	"sync"
@@ -228,6 +229,23 @@ func TestProvesAndReleases(t *testing.T) {
 		w.taken(g)
 		if l.state() != fsm.Released {
 			t.Errorf("the job is %s", l.state())
+		}
+	})
+}
+
+// The log of a cluster that is not finalised cannot hold the shape that a group needs.
+func TestJobForAGroupIsRefusedBeforeFinalising(t *testing.T) {
+	within(t, func(t *testing.T, l *lab) {
+		for _, name := range []string{"a", "b", "c", "d"} {
+			defer l.join(name).leave()
+		}
+		time.Sleep(time.Second)
+		_, err := l.leader.Submit(t.Context(), leader.Submission{Command: &fsm.SubmitJob{
+			Tenant: "a", Statement: fsm.Statement{Spec: spec, VariantID: variant},
+			Demand: fsm.Demand{Cells: 1000, MemoryBytes: 1 << 40, Shape: fsm.Shape{Blocks: 4, SeatBytes: 1, BlockBytes: 1 << 29}},
+		}})
+		if !errors.Is(err, scheduler.ErrOversized) {
+			t.Errorf("%v, want a refusal for the job's memory", err)
 		}
 	})
 }

@@ -87,6 +87,11 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 // so that no witness is stored for a job that the log would refuse.
 func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unreserve func(), err error) {
 	c := job.Command
+	l.cfg.Machine.View(func(s *fsm.State) {
+		if s.CommandVersion() < fsm.TenantsVersion { // The scheduler must judge the job as the log will hold it.
+			c.ProofBytesMax, c.Shape = 0, fsm.Shape{}
+		}
+	})
 	err = l.try(ctx, func(t *term) error {
 		t.FitMemory(c, job.FrugalBytes)
 		return t.Admit(c, job.More)
@@ -95,9 +100,6 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 		return nil, err
 	}
 	l.cfg.Machine.View(func(s *fsm.State) {
-		if s.CommandVersion() < fsm.TenantsVersion {
-			c.ProofBytesMax, c.Shape = 0, fsm.Shape{}
-		}
 		if refusal := s.AdmitJob(c, l.cfg.Now().UnixMilli()); refusal != nil {
 			err = refusal
 		}
