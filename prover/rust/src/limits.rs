@@ -140,7 +140,9 @@ impl Deadline {
             let left = deadline.saturating_sub(self.start.elapsed()).as_millis();
             u64::try_from(left).unwrap_or(u64::MAX).max(1)
         });
-        (left, self.limits.priority, self.limits.max_workers.into())
+        let limits = [self.limits.max_workers, crate::settings::max_workers()];
+        let workers = limits.into_iter().filter(|&limit| limit != 0).min();
+        (left, self.limits.priority, workers.unwrap_or(0).into())
     }
 
     /// Returns an error if the call must end. After one error, every later check fails too.

@@ -75,6 +75,16 @@ pub(crate) fn identity() -> Option<PathBuf> {
     Some(absolute(&path))
 }
 
+/// Returns the limit in `RPP_MAX_WORKERS`, or 0 for no limit. An invalid value counts as 1.
+///
+/// The engine reads the variable too, but an older engine would ignore it.
+pub(crate) fn max_workers() -> u8 {
+    variable("RPP_MAX_WORKERS").map_or(0, |value| {
+        let workers = value.to_str().and_then(|text| text.parse().ok());
+        workers.unwrap_or(1)
+    })
+}
+
 /// Returns a path that keeps its meaning when the program changes its directory.
 pub(crate) fn absolute(path: &Path) -> PathBuf {
     std::path::absolute(path).unwrap_or_else(|_| path.to_owned())

@@ -32,6 +32,7 @@ impl Isolated {
             "RPP_REPORT",
             "RPP_DUMP",
             "RPP_MEMORY_LIMIT",
+            "RPP_MAX_WORKERS",
         ] {
             command.env_remove(name);
         }

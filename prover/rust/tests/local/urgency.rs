@@ -50,3 +50,13 @@ fn an_older_engine_does_not_drop_a_priority() {
         assert!(error.to_string().contains("too old for deadlines"));
     });
 }
+
+#[test]
+fn an_older_engine_does_not_drop_the_limit_on_workers() {
+    let binary = impostor(r"printf 'RPPPIPE\001\003' >&0; exec cat");
+    let test = Isolated::new().env("RPP_NODE", binary);
+    test.env("RPP_MAX_WORKERS", " 1").warns(&[], || {
+        let error = failure(&Prover::cluster("me").unwrap()).unwrap();
+        assert!(error.to_string().contains("limits on workers"));
+    });
+}
