@@ -111,6 +111,9 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 // Info says what the device is.
 func (d *Device) Info() worker.Info { return d.info }
 
+// PID identifies its process. It is 0 while the device has none.
+func (d *Device) PID() int { return int(d.pid.Load()) }
+
 // ResidentBytes is what its process has in memory now.
 func (d *Device) ResidentBytes() int64 {
 	if pid := d.pid.Load(); pid != 0 {

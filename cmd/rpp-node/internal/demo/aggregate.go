@@ -20,7 +20,7 @@ func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64,
 			req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: j.id, Loose: true})
 		}
 	}
-	d.say(fmt.Sprintf("restarting %s, and submitting an aggregation of %d jobs", d.victims[0], len(req.Inputs)))
+	d.begin(fmt.Sprintf("restarting %s, and aggregating %d proofs", d.victims[0], len(req.Inputs)))
 	if err := d.cluster.Restart(ctx, d.victims[0]); err != nil {
 		return nil, 0, err
 	}
@@ -28,8 +28,12 @@ func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64,
 	if err != nil {
 		return nil, 0, err
 	}
+	var held string
 	ended, err := d.as.WatchAggregation(ctx, accepted.Aggregation.Id, func(now *rppv1.Aggregation) error {
-		d.say(validator.AggregationNote(now))
+		if d.count(int(now.NodesReleased), int(now.Nodes)); now.Held != held && now.Held != "" {
+			d.say(validator.AggregationNote(now))
+		}
+		held = now.Held
 		return nil
 	})
 	if err == nil {

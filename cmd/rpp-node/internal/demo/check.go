@@ -36,6 +36,7 @@ type demoResult struct {
 	Leader    string                   `json:"leader"`
 	Released  uint64                   `json:"released"` // without the nodes of the aggregate
 	Jobs      []demoOutcome            `json:"jobs"`
+	Split     *demoSplit               `json:"split,omitempty"`
 	Nodes     uint64                   `json:"aggregate_nodes,omitempty"`
 	Aggregate *offline.AggregateResult `json:"aggregate,omitempty"`
 }
@@ -70,8 +71,9 @@ func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) erro
 	}
 	keys := map[string]*proving.Keys{}
 	judge := proving.NewVerifier(soundness.DefaultFloor)
+	d.begin(fmt.Sprintf("checking %d proofs", len(d.jobs)))
 	for i, j := range d.jobs {
-		d.say(fmt.Sprintf("checking proof %d of %d", i+1, len(d.jobs)))
+		d.count(i, len(d.jobs))
 		fetched, err := d.as.FetchProof(ctx, j.job)
 		if err != nil {
 			return err
@@ -187,6 +189,9 @@ func (r *demoResult) table(e *cli.Env) error {
 	fmt.Fprintf(e.Out, "* proving time in a single process, for comparison\n%d jobs, %d proofs released, each once; killed %s and"+
 		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\n",
 		len(r.Jobs), r.Released, r.Killed[0], r.Killed[1], r.Leader, r.Verdict, r.Seconds)
+	if r.Split != nil {
+		r.Split.print(e.Out)
+	}
 	if a := r.Aggregate; a != nil {
 		fmt.Fprintf(e.Out, "in %d more jobs, the cluster turned the %s of the built-in families into one aggregate of %d bytes; it verifies in %.1f ms, with %.2f bits proven and %d of %d leaves shown\n",
 			r.Nodes, a.Proofs(), a.FileBytes, a.VerifyMS, a.Bits, a.LeavesShown, a.Count)

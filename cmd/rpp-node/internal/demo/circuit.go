@@ -2,15 +2,19 @@ package demo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"path/filepath"
 	"time"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
@@ -25,30 +29,41 @@ import (
 // The user's circuit of the demo.
 const (
 	circuitName    = "fibonacci"
-	circuitLogRows = 14
+	circuitLogRows = 15
+	// circuitCellsMin is the least work that the demo's cluster splits. The circuit has a little more.
+	circuitCellsMin = 1 << 20
 )
 
-// submitCircuit writes the files of a user's circuit, registers the circuit and submits its job.
-func (d *demo) submitCircuit(ctx context.Context, seed uint64) error {
-	files := offline.CircuitFilesAt(filepath.Join(d.dir, circuitName))
+// proveCircuit writes the files of a user's circuit, and has the idle cluster prove it, which splits the proof.
+// The traces are attached, because the scheduler would answer the delay of a stored job with a second, whole attempt.
+func (d *demo) proveCircuit(ctx context.Context, seed uint64) (*demoJob, error) {
+	files := offline.CircuitFilesAt(filepath.Join(d.dir, fmt.Sprint(circuitName, "-", seed)))
 	if err := files.WriteSample(circuitLogRows, seed); err != nil {
-		return err
+		return nil, err
 	}
 	r, free, err := files.Request()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer free()
-	d.say(fmt.Sprintf("registering a user's circuit from the file %s, and submitting a job", filepath.Base(files.Circuit)))
-	if _, err := d.as.RegisterCircuit(ctx, r.Circuit, "", circuitName); err != nil {
-		return err
-	}
-	resp, err := d.as.SubmitCircuit(ctx, r)
+	r.Name, r.Delivery = circuitName, caller.Attached
+	job, err := d.as.NewCircuitJob(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	d.jobs = append(d.jobs, &demoJob{family: spec.Registered, seed: seed, own: &ownJob{files}, id: resp.Job.Id})
-	return nil
+	resp, err := job.Submit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	j := &demoJob{family: spec.Registered, seed: seed, own: &ownJob{files}, id: resp.Job.Id}
+	j.job, err = job.Wait(ctx, func(now *rppv1.Job) error {
+		j.device = cmp.Or(now.Device, j.device)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("job %s: %w", output.ShortHex(j.id), err)
+	}
+	return j, validator.JobError(j.job)
 }
 
 // ownJob is the input of a job of a user's circuit.

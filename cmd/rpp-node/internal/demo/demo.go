@@ -1,7 +1,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,8 +39,8 @@ type Cmd struct {
 }
 
 func (c *Cmd) Help() string {
-	return "Starts three voters and two workers on this machine and submits jobs of every family. It also registers a " +
-		"user's circuit from files, and submits a job of that circuit. While the jobs run," +
+	return "Starts three voters and two workers on this machine. The workers split the proof of a user's circuit, and one steals a shard " +
+		"from the other, which the demo pauses. While jobs of every family run," +
 		" the demo kills a worker and then the leader. It then checks that every proof was released exactly once, " +
 		"is valid, and is byte for byte the proof that a single process makes. The exit code is 1 if a check " +
 		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --aggregate\n  rpp-node demo --local"
@@ -85,10 +84,10 @@ func (c *Cmd) Run(e *cli.Env) error {
 
 // demo is a demo that runs.
 type demo struct {
+	progress
 	cluster *local.Cluster
 	as      *caller.Caller
-	notes   *terminal.Notes
-	began   time.Time
+	workers workers
 	dir     string // for the cluster and the files of the user's circuit
 
 	mu       sync.Mutex
@@ -112,15 +111,14 @@ func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
 	ctx, cancel := context.WithTimeout(open, demoTimeout)
 	defer cancel()
 	defer func() { err = remote.ContextError(ctx, err) }()
-	d := &demo{notes: terminal.NewNotes(e.Err), began: time.Now(), dir: dir}
+	d := &demo{progress: progress{notes: terminal.NewNotes(e.Err), began: time.Now()}, dir: dir}
 	defer d.notes.Clear()
 	o, err := serve.LocalOptions(e, dir, "demo", demoVoters, demoWorkers, c.Threads)
 	if err != nil {
 		return err
 	}
-	o.Progress = d.say
-	// On a slow machine the state proof alone is a longer wait than a cluster admits by default.
-	o.Adapt = func(_ string, k *config.Config) { k.Limits.QueueWait = config.Duration(time.Hour) }
+	o.Progress, o.Device, o.Adapt, d.workers.delay.say = d.detail, d.workers.adopt(o.Device), adapt, d.say
+	d.begin(fmt.Sprintf("starting %d voters and %d workers", demoVoters, demoWorkers))
 	if d.cluster, err = local.Start(ctx, o); err != nil {
 		return exit.StartUpError(err)
 	}
@@ -147,19 +145,29 @@ func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
 	return err
 }
 
+// adapt changes the default settings that do not suit a small cluster on one machine.
+func adapt(_ string, k *config.Config) {
+	// On a slow machine the state proof alone is a longer wait than a cluster admits by default.
+	k.Limits.QueueWait = config.Duration(time.Hour)
+	// The workers talk over the loopback interface, so the network must not count against a split.
+	k.Limits.SplitMbit = 100_000
+	k.Limits.SplitCells = circuitCellsMin
+}
+
 func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
-	if err := d.submit(ctx, c.Seed, c.Jobs); err != nil {
+	own, split, err := d.steal(ctx, c.Seed)
+	if err != nil {
 		return nil, err
 	}
-	if err := d.submitCircuit(ctx, c.Seed); err != nil {
+	if err := d.submit(ctx, c.Seed, c.Jobs); err != nil {
 		return nil, err
 	}
 	if err := d.survive(ctx); err != nil {
 		return nil, err
 	}
-	r := &demoResult{Killed: d.victims}
+	d.jobs = append(d.jobs, own...)
+	r := &demoResult{Killed: d.victims, Split: split}
 	if c.Aggregate {
-		var err error
 		if r.Aggregate, r.Nodes, err = d.aggregate(ctx); err != nil {
 			return nil, err
 		}
@@ -167,23 +175,16 @@ func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
 	return r, d.check(ctx, r, c.Threads)
 }
 
-// say shows what happens, and when.
-func (d *demo) say(what string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.notes.Say(fmt.Sprintf("%6.2f s  %s", time.Since(d.began).Seconds(), what))
-}
-
 // submit hands in the jobs.
 func (d *demo) submit(ctx context.Context, seed uint64, count int) error {
 	families := circuit.Families()
+	d.begin(fmt.Sprintf("proving jobs of %d families", len(families)))
 	for i := range families {
 		f := &families[i]
 		jobs := count
 		if heavy(f) {
 			jobs = (count + demoHeavy - 1) / demoHeavy
 		}
-		d.say(fmt.Sprintf("submitting %d jobs of family %s", jobs, f.Name))
 		for n := range uint64(jobs) {
 			w, err := f.Sample(f.DefaultSize, seed+n)
 			if err != nil {
@@ -212,10 +213,10 @@ func heavy(f *circuit.Family) bool {
 func (d *demo) survive(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	progress := make(chan struct{}, 1)
+	changed := make(chan struct{}, 1)
 	errs := make(chan error, len(d.jobs))
 	for _, j := range d.jobs {
-		go func() { errs <- d.watch(ctx, j, progress) }()
+		go func() { errs <- d.watch(ctx, j, changed) }()
 	}
 	var killed sync.WaitGroup
 	defer killed.Wait()
@@ -231,9 +232,10 @@ func (d *demo) survive(ctx context.Context) error {
 				return err
 			}
 			left--
-		case <-progress:
+		case <-changed:
 		}
 		released, busy := d.standing()
+		d.count(released, len(d.jobs))
 		switch {
 		case len(d.victims) == 0 && released > 0 && busy != "":
 			kill("which is running a job", busy)
@@ -250,7 +252,7 @@ func (d *demo) survive(ctx context.Context) error {
 }
 
 // watch follows a job to its end.
-func (d *demo) watch(ctx context.Context, j *demoJob, progress chan<- struct{}) error {
+func (d *demo) watch(ctx context.Context, j *demoJob, changed chan<- struct{}) error {
 	job, err := d.as.Watch(ctx, [32]byte(j.id), func(now *rppv1.Job) error {
 		d.mu.Lock()
 		if now.Device != "" {
@@ -262,7 +264,7 @@ func (d *demo) watch(ctx context.Context, j *demoJob, progress chan<- struct{}) 
 		}
 		d.mu.Unlock()
 		select {
-		case progress <- struct{}{}:
+		case changed <- struct{}{}:
 		default:
 		}
 		return nil
@@ -270,11 +272,7 @@ func (d *demo) watch(ctx context.Context, j *demoJob, progress chan<- struct{}) 
 	if err != nil {
 		return fmt.Errorf("job %s: %w", output.ShortHex(j.id), err)
 	}
-	if err := validator.JobError(job); err != nil {
-		return err
-	}
-	d.say(fmt.Sprintf("%s seed %d is released, proved on %s", j.family, j.seed, cmp.Or(j.device, "a worker")))
-	return nil
+	return validator.JobError(job)
 }
 
 // standing says how many jobs are released, and a worker that has one which is not.

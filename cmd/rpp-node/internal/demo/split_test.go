@@ -1,0 +1,51 @@
+package demo
+
+import (
+	"bytes"
+	"path/filepath"
+	"testing"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/prover/driver"
+)
+
+func TestSplitIsToldFromTheTimeline(t *testing.T) {
+	group := []*rppv1.Span{{Kind: "lease", Name: "conduct", Device: "a/0", Reason: "split"}, {Kind: "lease", Name: "help", Device: "b/0"}}
+	step := func(device, moved string, shards ...uint32) *rppv1.Span {
+		return &rppv1.Span{Kind: "step", Name: "commit-trace", Device: device, Reason: moved, Shards: shards}
+	}
+	const head, slow = "the proof of registered/fibonacci was split into 4 shards; its timeline shows:\n", "; it was slow, because the demo paused its process for 250.0 ms\n"
+	const stolen = "  a/0 stole shard 3 from b/0, in the step commit-trace\n"
+	for want, spans := range map[string][]*rppv1.Span{
+		head + "  a/0 computed shards 0, 1, 3\n  b/0 computed shard 2" + slow + stolen: append(group,
+			step("a/0", "", 0), step("b/0", "", 2), step("a/0", "", 1), step("a/0", "stolen", 3), step("a/0", "", 0, 1, 3)),
+		head + "  a/0 computed shards 0, 1, 2, 3\n  b/0 computed no shard" + slow + stolen + "  a/0 took over the overdue shard 2 from b/0, in the step commit-trace\n": append(group,
+			step("a/0", "", 0, 1), step("a/0", "stolen", 3), step("a/0", "hedged", 2)),
+		"the timeline of registered/fibonacci shows no split this time: no idle device\n": {
+			{Kind: "lease", Name: "prove", Device: "a/0", Reason: "no idle device"}, step("a/0", ""),
+		},
+		"the timeline of registered/fibonacci shows no split this time: the leader changed while the job ran\n": nil,
+	} {
+		var out bytes.Buffer
+		s := splitOf(&rppv1.Timeline{Spans: spans})
+		s.Paused, s.PausedMS = "b/0", 250
+		if s.print(&out); out.String() != want {
+			t.Errorf("got\n%swant\n%s", &out, want)
+		}
+	}
+}
+
+func TestCircuitIsLargeEnoughToBeSplit(t *testing.T) {
+	files := offline.CircuitFilesAt(filepath.Join(t.TempDir(), circuitName))
+	if err := files.WriteSample(1, 1); err != nil {
+		t.Fatal(err)
+	}
+	s, _, err := offline.ReadCircuit(files.Circuit)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if cells := driver.Cells(s, []int{circuitLogRows}); cells < circuitCellsMin {
+		t.Errorf("%d cells, want at least %d", cells, circuitCellsMin)
+	}
+}
