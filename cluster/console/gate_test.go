@@ -52,6 +52,7 @@ func TestConsoleGate(t *testing.T) {
 	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{
 		"Job/List": Answer(crowdList), "Aggregate/List": Answer(crowdAggregations), "Aggregate/Get": Answer(crowdAggregation), "Aggregate/ListHistories": Answer(crowdHistories),
 		"Aggregate/GetHistory": Answer(crowdHeads), "Tenant/List": Answer(crowdTenants), "Tenant/Usage": Answer(crowdUsage),
+		"Job/Get": Answer(crowdJob), "Console/Statement": Answer(crowdStatement),
 	}}
 	WithHistory(crowdHistory)(&door)
 	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))

@@ -11,8 +11,13 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// MaxSpans bounds a timeline.
-const MaxSpans = 4096
+const (
+	// MaxSpans bounds a timeline. It holds a full journal with a pause after each entry, or two attempts of the
+	// largest group that each end with a comparison.
+	MaxSpans = 10_000
+	// keptFromSteps is the room that reported steps leave for later leases and for the release.
+	keptFromSteps = 1000
+)
 
 // The kinds of spans.
 const (
@@ -31,7 +36,11 @@ type Recorder struct {
 // Add adds a span from one time to another. It stays the recorder's.
 func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
 	s.StartUs, s.DurationUs = from.UnixMicro(), max(to.UnixMicro()-from.UnixMicro(), 0)
-	if len(r.line.Spans) < MaxSpans {
+	room := MaxSpans - len(r.line.Spans)
+	if s.Kind == Step {
+		room -= keptFromSteps
+	}
+	if room > 0 {
 		r.line.Spans = append(r.line.Spans, s)
 	} else {
 		r.line.Dropped++

@@ -8,6 +8,7 @@ import type { Page } from "playwright-core";
 import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, sees, shot } from "./browser.mjs";
 import { idleUse, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
+import { checkGroups } from "./groups.mjs";
 import { checkCancelAll, checkManyTenants, checkTenants } from "./tenants.mjs";
 import { checkTrees } from "./trees.mjs";
 
@@ -41,6 +42,7 @@ async function download(page: Page, button: string): Promise<string> {
 
 const costs = await underLoad(process.env.SIMULATED!);
 await checkTrees(process.env.SIMULATED!);
+await checkGroups(process.env.SIMULATED!);
 await checkManyTenants(process.env.SIMULATED!);
 await found();
 operator("validator", "proofs", "preload", "--wait");

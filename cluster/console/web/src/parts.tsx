@@ -23,7 +23,7 @@ const tones: Record<string, string> = Object.fromEntries(
 export const Mark = ({ is }: { is: string }) => <span class={`mark ${tones[is] ?? "warn"}`}>{is}</span>;
 
 /** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
-export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" }) {
+export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" | "steps" }) {
   if (!rows?.length) return <p class="quiet">{rows ? none : "Waiting for the cluster to respond."}</p>;
   return (
     <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>

@@ -48,13 +48,10 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	return printTimeline(e.Out, m.Timeline)
 }
 
-// printTimeline prints a line for each span, and one for a device's run of like steps with the pauses between them.
-func printTimeline(w io.Writer, line *rppv1.Timeline) error {
-	var spans []*rppv1.Span
+// joinRuns makes one span of a device's run of like steps and the pauses between them.
+func joinRuns(all []*rppv1.Span) (spans []*rppv1.Span) {
 	latest, pause := map[string]*rppv1.Span{}, map[string]*rppv1.Span{}
-	for _, s := range line.Spans {
-		s = proto.CloneOf(s)
-		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+	for _, s := range all {
 		if s.Name == "coordinate" {
 			spans, pause[s.Device] = append(spans, s), s
 			continue
@@ -63,16 +60,29 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 		delete(pause, s.Device)
 		if run := latest[s.Device]; s.Kind == "step" && run.GetName() == s.Name && run.GetReason() == s.Reason && run != nil {
 			spans = slices.DeleteFunc(spans, func(x *rppv1.Span) bool { return x == between })
-			run.DurationUs, run.Shards = s.StartUs+s.DurationUs-run.StartUs, append(run.Shards, s.Shards...)
-			run.SentBytes, run.ReceivedBytes = run.SentBytes+s.SentBytes, run.ReceivedBytes+s.ReceivedBytes
+			run.DurationUs = s.StartUs + s.DurationUs - run.StartUs
+			addTransfer(run, s)
 			continue
 		}
 		spans, latest[s.Device] = append(spans, s), s
 	}
+	return spans
+}
+
+// printTimeline prints a line for each span that joinRuns leaves, or that summariseGroups leaves of a large group.
+func printTimeline(w io.Writer, line *rppv1.Timeline) error {
+	spans := proto.CloneOf(line).Spans
+	for _, s := range spans {
+		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+	}
+	if hasLargeGroup(spans) {
+		spans = summariseGroups(spans)
+	} else {
+		spans = joinRuns(spans)
+	}
 	ms := func(us int64) string { return fmt.Sprintf("%.1f", float64(us)/1000) }
 	t := output.NewTable(w, "AT MS", "TOOK MS", "DEVICE", "WHAT", "SHARDS", "BYTES", "NOTE")
 	for _, s := range spans {
-		slices.Sort(s.Shards)
 		size, note := "", s.Reason
 		if n := s.SentBytes + s.ReceivedBytes; n > 0 {
 			size = output.Bytes(n)
@@ -80,7 +90,11 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 		if s.Kind == "lease" {
 			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
 		}
-		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(s.Name, s.Kind), strings.Trim(fmt.Sprint(slices.Compact(s.Shards)), "[]"), size, note)
+		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(s.Name, s.Kind), shardRanges(s.Shards), size, note)
 	}
-	return t.Flush()
+	if err := t.Flush(); err != nil || line.Dropped == 0 {
+		return err
+	}
+	_, err := fmt.Fprintf(w, "the timeline is full, so %d spans are missing\n", line.Dropped)
+	return err
 }

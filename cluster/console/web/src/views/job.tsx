@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
 import type { Problem } from "../contracts";
@@ -11,11 +11,15 @@ import { Children, Uses } from "./relatives";
 
 const withdrawal = "This withdraws your request. The job is cancelled unless another tenant has requested the same proof.";
 const cancellation = "This cancels the job for every tenant that has requested it.";
+const manySpans = 500, endedMs = 15e3;
 
 export function Job({ live, id: text }: { live: Live; id: string }) {
   const id = fromHex(text);
-  const { answer, problem } = useCall("Job/Get", { id, timeline: true }, jobStamp(live));
+  // The timeline of a large group has a megabyte, so a job that has ended is fetched again only now and then.
+  const ended = useRef(false);
+  const { answer, problem } = useCall("Job/Get", { id, timeline: true }, ended.current ? Math.floor(+live.status.nowMs / endedMs) : jobStamp(live));
   const job = answer?.job;
+  ended.current = !!job && !unfinished(job.state) && (answer.timeline?.spans.length ?? 0) > manySpans;
   const statement = useCall("Console/Statement", !!job && { id }, job?.state);
   const [failed, setFailed] = useState<Problem>();
   if (!job) return <Trouble problem={problem} />;
@@ -38,7 +42,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
             effect={`${live.viewer.tenant ? withdrawal : cancellation} An aggregation fails if one of its jobs is cancelled.`} />
         )}
       </div>
-      <Card title="Timeline" wide><Gantt spans={answer.timeline?.spans ?? []} /></Card>
+      <Card title="Timeline" wide><Gantt of={answer.timeline} /></Card>
       {!!job.spec?.children.length && <Children live={live} ids={job.spec.children} />}
       <Uses live={live} job={job} />
       <Card title="What the proof states">

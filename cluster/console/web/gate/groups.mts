@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { desk, inspect, open, sees, shot } from "./browser.mjs";
+
+/** Checks the timeline of 16 devices and 32 shards, without and with a comparison. The simulated cluster has both. */
+export async function checkGroups(address: string) {
+  for (const [id, name] of [["1", "job-of-group"], ["0", "job-of-compared-group"]] as const) {
+    const page = await open(`${address}/#job/${id.repeat(64)}`);
+    await page.locator(".gantt").waitFor();
+    assert.equal(await page.locator(".lane").count(), 17);
+    assert.ok((await page.locator(".gantt").boundingBox())!.height < 0.7 * desk.height, "all lanes fit on one screen");
+    assert.ok((await page.locator(".lane i").count()) < 800, "short steps are merged");
+    assert.equal(await page.locator(".lane .moved").count(), 1);
+    assert.ok((await page.locator("tbody tr").count()) < 40);
+    await page.getByRole("row", { name: /^conduct, shards 0 1 13 worker-1\/0 / }).waitFor();
+    await page.getByRole("row", { name: /^commit-trace, shard 13 worker-1\/0 .* stolen$/ }).waitFor();
+    await page.getByRole("row", { name: /^commit-random, shards 0–31 16 devices .* slowest: worker-/ }).waitFor();
+    assert.equal(await page.getByRole("row", { name: /^compare, shards 0–31 / }).count(), id === "0" ? 1 : 0);
+    await (id === "0" ? shot(page, name) : inspect(page, name, ".figures"));
+    await page.getByRole("button", { name: "List every step" }).press("Enter");
+    await page.getByLabel("Steps of").selectOption("worker-16/0");
+    await sees(page, "commit-fold, shards 30 31");
+    assert.deepEqual([...new Set(await page.locator('td[data-head="Device"]').allTextContents())], ["worker-16/0"]);
+    await page.close();
+  }
+}
