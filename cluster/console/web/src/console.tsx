@@ -1,5 +1,5 @@
 import { type ComponentType, options, render } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Calls } from "./contracts";
 import { moment } from "./format";
 import { led, type Live, may, useLive } from "./live";
@@ -41,7 +41,7 @@ function Console() {
   const { live, problem } = useLive();
   const [hash, setHash] = useState(location.hash);
   const [path, id = ""] = hash.slice(1).split(/\/(.*)/);
-  const open = views.filter((v) => live && may(live, v.needs));
+  const open = useMemo(() => views.filter((v) => live && may(live, v.needs)), [live?.viewer]);
   const view = open.find((v) => v.path === path) ?? views[0]!;
   const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "partly frozen" : (live?.status.health ?? "connecting");
   useEffect(() => {
@@ -52,19 +52,22 @@ function Console() {
   }, []);
   const title = `${health} · ${view.title} · ${live?.status.cluster ?? "rpp-node"}`;
   if (document.title !== title) document.title = title;
+  const header = useMemo(() => (
+    <header>
+      <b>rpp-node <span class="quiet"><span class="roomy">{live && "cluster "}</span>{live?.status.cluster}</span></b>
+      <output><Mark is={health} /></output>
+      <nav>
+        {open.map((v) => {
+          const [word, rest] = v.title.split(/( .*)/);
+          return !v.detail && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
+        })}
+      </nav>
+      <span class="quiet viewer">{live && (live.viewer.name || `read-only view from ${live.status.node}`)}</span>
+    </header>
+  ), [title, view, live?.viewer, live?.status.node]);
   return (
     <>
-      <header>
-        <b>rpp-node <span class="quiet"><span class="roomy">{live && "cluster "}</span>{live?.status.cluster}</span></b>
-        <output><Mark is={health} /></output>
-        <nav>
-          {open.map((v) => {
-            const [word, rest] = v.title.split(/( .*)/);
-            return !v.detail && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
-          })}
-        </nav>
-        <span class="quiet viewer">{live && (live.viewer.name || `read-only view from ${live.status.node}`)}</span>
-      </header>
+      {header}
       <main class={problem ? "stale" : ""}>
         <h1 tabIndex={-1} class={problem || view.detail ? "wide" : "wide roomy"}>{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
         <Trouble problem={problem ?? (live && !led(live.status) && view.path !== "now" ? leaderless : undefined)} />

@@ -13,7 +13,8 @@ export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => Str
 /** Shortens the digests in a text to 16 digits, the length used in names. */
 export const brief = (text: string) => text.replace(/\b([0-9a-f]{16})[0-9a-f]{48}\b/g, "$1…");
 export const percent = (share: number) => `${Math.round(100 * share)} %`;
-export const stateName = (state: JobState) => state.slice("JOB_STATE_".length).toLowerCase();
+const stateNames: Partial<Record<JobState, string>> = {};
+export const stateName = (state: JobState) => (stateNames[state] ??= state.slice("JOB_STATE_".length).toLowerCase());
 /** The reverse of stateName. An empty name stands for any state. */
 export const stateOf = (name: string) => `JOB_STATE_${name.toUpperCase() || "UNSPECIFIED"}` as JobState;
 export const progressOf = (a: Aggregation) => (a.held ? "paused" : stateName(a.state));

@@ -22,19 +22,6 @@ const tones: Record<string, string> = Object.fromEntries(
 /** Shows a state as a word, a shape and a colour. Each of the three is enough to identify the state. */
 export const Mark = ({ is }: { is: string }) => <span class={`mark ${tones[is] ?? "warn"}`}>{is}</span>;
 
-/** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
-export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" | "steps" }) {
-  if (!rows?.length) return <p class="quiet">{rows ? none : "Waiting for the cluster to respond."}</p>;
-  return (
-    <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>
-      <thead><tr>{heads.map((head) => <th scope="col">{head}</th>)}</tr></thead>
-      <tbody>
-        {rows.map((row) => <tr>{row.map((cell, i) => <td data-head={heads[i]}>{typeof cell === "string" ? visible(cell) : cell}</td>)}</tr>)}
-      </tbody>
-    </table>
-  );
-}
-
 export const Facts = ({ of, large }: { of: [string, Children][]; large?: boolean }) => (
   <dl class={large ? "figures wide" : "facts"}>
     {of.map(([name, value]) => value !== "" && <div><dt>{name}</dt><dd>{typeof value === "string" ? visible(value) : value}</dd></div>)}

@@ -32,18 +32,24 @@ const isProved = (b: Branch) => b.state === "released" || b.state === "expired";
 /** Returns one branch for each entry. Children come before their parents, so the last branch is the root. */
 export function layOut(entries: TreeEntry[], of: Aggregation): Branch[] {
   const all: Branch[] = [];
-  for (const [place, entry] of entries.entries()) {
-    const children = entry.children.map((child) => all[child]!);
-    const b: Branch = { entry, place, children, first: children[0]?.first ?? place, last: children.at(-1)?.last ?? place, level: 0, state: "", size: 1, proved: 0 };
-    for (const child of children) {
+  for (let place = 0; place < entries.length; place++) {
+    const entry = entries[place]!;
+    const b: Branch = { entry, place, parent: undefined, children: [], first: place, last: place, level: 0, state: "", size: 1, proved: 0 };
+    for (let i = 0; i < entry.children.length; i++) {
+      const child = (b.children[i] = all[entry.children[i]!]!);
+      if (!i) b.first = child.first;
+      b.last = child.last;
       child.parent = b;
       b.level = Math.max(b.level, child.level + 1, entry.kind === "join" ? 2 : 1);
       b.size += child.size;
     }
     all.push(b);
   }
-  for (const b of all.toReversed()) b.state = describe(b, of);
-  for (const b of all) b.proved = b.children.reduce((sum, child) => sum + child.proved, +isProved(b));
+  for (let i = all.length - 1; i >= 0; i--) all[i]!.state = describe(all[i]!, of);
+  for (const b of all) {
+    b.proved += +isProved(b);
+    if (b.parent) b.parent.proved += b.proved;
+  }
   return all;
 }
 

@@ -3,7 +3,9 @@ import { size } from "./format";
 
 const second = 1e3, minute = 60e3, hour = 36e5;
 const round = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
-const number = (value: number) => value.toLocaleString("en", { maximumFractionDigits: 1 });
+// Building a format takes far longer than using it, and toLocaleString builds one for every number.
+let format: Intl.NumberFormat | undefined;
+const number = (value: number) => (format ??= new Intl.NumberFormat("en", { maximumFractionDigits: 1 })).format(value);
 
 /** Device time is a sum over devices, so its largest unit is the hour. */
 const deviceTime = (ms: number) =>

@@ -5,7 +5,8 @@ import type { AggregateHistory, Aggregation, Problem } from "../contracts";
 import { Download } from "../download";
 import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import type { Live } from "../live";
-import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Table, Trouble } from "../parts";
+import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Trouble } from "../parts";
+import { Table } from "../table";
 
 // The API lists at most this many aggregations.
 const mostListed = 1000;

@@ -3,7 +3,8 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import { brief, moment } from "../format";
 import { type Live, may } from "../live";
-import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
+import { Card, Field, JobLink, Mark, Trouble } from "../parts";
+import { Table } from "../table";
 import { FamilyActions } from "./actions";
 
 function Approvals({ live }: { live: Live }) {

@@ -4,7 +4,8 @@ import { useCall } from "../client";
 import type { Curve } from "../contracts";
 import { duration, percent, unknown } from "../format";
 import { type Live, may } from "../live";
-import { Card, Facts, Table, Trouble } from "../parts";
+import { Card, Facts, Trouble } from "../parts";
+import { Table } from "../table";
 import { axis, colour, Plot } from "../plot";
 
 function CurvePlot({ curve: { points } }: { curve: Curve }) {

@@ -1,7 +1,8 @@
 import { useCall } from "../client";
 import { bits, fromHex, lasted, moment, size, stateName, typicalDuration, unknown } from "../format";
 import { jobStamp, type Live } from "../live";
-import { Card, Facts, JobLink, Mark, Table, Trouble } from "../parts";
+import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
+import { Table } from "../table";
 
 const limit = 20;
 

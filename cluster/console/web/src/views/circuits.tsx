@@ -3,7 +3,8 @@ import { useCall } from "../client";
 import type { CircuitSettings } from "../contracts";
 import { bits, hex, moment, typicalDuration } from "../format";
 import { jobStamp, type Live } from "../live";
-import { Card, CircuitLink, Field, Pages, pageRows, Table, Trouble } from "../parts";
+import { Card, CircuitLink, Field, Pages, pageRows, Trouble } from "../parts";
+import { Table } from "../table";
 
 // The tables, bits and durations come from this many of the newest jobs.
 const recentJobs = 100;

@@ -3,7 +3,8 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import { duration, moment, person, unknown } from "../format";
 import { led, type Live, may } from "../live";
-import { Card, Mark, Table, Trouble } from "../parts";
+import { Card, Mark, Trouble } from "../parts";
+import { Table } from "../table";
 import { Nodes } from "./nodes";
 
 const certificatesShown = 5;

@@ -1,11 +1,12 @@
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { hex, lasted, visible } from "../format";
-import { Card, Mark, Program, Table } from "../parts";
+import { Card, Mark, Program } from "../parts";
+import { Table } from "../table";
 import { type Branch, drawnInputs, drawnJoins, inputsBelow, nameOf, range, surrounding } from "../tree";
 import { Overview } from "./overview";
 
 const listedJobs = 10;
-const broken = (b: Branch) => /failed|quarantined|cancelled/.test(b.state);
+const broken = (b: Branch) => b.state === "failed" || b.state === "quarantined" || b.state === "cancelled";
 const hasJob = (b: Branch) => b.entry.state !== "JOB_STATE_UNSPECIFIED";
 
 interface SubtreeProps {
@@ -19,29 +20,36 @@ interface SubtreeProps {
 /** A list item with the entry's box and a list of its children. A screen reader reads the nesting, and the style draws the edges. */
 function Subtree({ b, joins, nowMs, show }: SubtreeProps) {
   const { entry } = b, input = entry.kind === "input", join = entry.kind === "join";
-  const title = input ? range(b) : entry.kind;
-  const name = <>{title}{!input && <span class="unseen"> of {range(b)}</span>}</>;
-  return (
-    <li>
+  const time = hasJob(b) && lasted(entry, nowMs), folded = join && !joins;
+  // The kind and the inputs at a place never change, and an update changes few boxes.
+  const box = useMemo(() => {
+    const name = <>{input ? range(b) : entry.kind}{!input && <span class="unseen"> of {range(b)}</span>}</>;
+    return (
       <div class={input ? "entry input" : "entry"} data-state={b.state}>
         <div>{hasJob(b) ? <a href={`#job/${hex(entry.job)}`}>{name}</a> : <span>{name}</span>} <Mark is={b.state} /></div>
-        {hasJob(b) && (
+        {time && (
           <div class="quiet">
-            <span>{visible(entry.device)}</span> <span class="whole">{entry.attempts > 1 && `${entry.attempts} attempts, `}{lasted(entry, nowMs)}</span>
+            <span>{visible(entry.device)}</span> <span class="whole">{entry.attempts > 1 && `${entry.attempts} attempts, `}{time}</span>
           </div>
         )}
         {entry.family && <p class="quiet"><Program family={entry.family} variant={entry.variant} />{entry.loose && ", loose"}</p>}
       </div>
-      {join && !joins ? (
-        <ul>
-          <li>
-            <button class="entry folded" onClick={() => show(b)}>
-              <span>Show {range(b)}</span> <span class="quiet">{b.proved} of {b.size} jobs proved</span>
-              <progress aria-hidden="true" max={b.size} value={b.proved} />
-            </button>
-          </li>
-        </ul>
-      ) : b.children.length > 0 && <ul>{b.children.map((child) => <Subtree key={child.place} b={child} joins={joins - +join} nowMs={nowMs} show={show} />)}</ul>}
+    );
+  }, [b.state, time, entry.job, entry.device, entry.attempts, entry.family, entry.variant, entry.loose]);
+  const button = useMemo(() => folded && (
+    <ul>
+      <li>
+        <button class="entry folded" onClick={() => show(b)}>
+          <span>Show {range(b)}</span> <span class="quiet">{b.proved} of {b.size} jobs proved</span>
+          <progress aria-hidden="true" max={b.size} value={b.proved} />
+        </button>
+      </li>
+    </ul>
+  ), [folded, b.proved]);
+  return (
+    <li>
+      {box}
+      {button || (b.children.length > 0 && <ul>{b.children.map((child) => <Subtree key={child.place} b={child} joins={joins - +join} nowMs={nowMs} show={show} />)}</ul>)}
     </li>
   );
 }

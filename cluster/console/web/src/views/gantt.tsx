@@ -1,7 +1,8 @@
 import { useMemo, useState } from "preact/hooks";
 import type { Timeline } from "../contracts";
 import { duration } from "../format";
-import { Field, Table } from "../parts";
+import { Field } from "../parts";
+import { Table } from "../table";
 import { activitiesOf, type Activity, isPause, merge, shardRanges, summarise } from "../timeline";
 
 /** With more devices than this, the lanes are narrow, and the steps are listed for one device at a time. */

@@ -2,7 +2,8 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
 import { brief, fromHex, hex, lasted, moment, stateName, stateOf, unfinished, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
-import { Card, Circuit, Field, JobLink, Mark, Table, Trouble } from "../parts";
+import { Card, Circuit, Field, JobLink, Mark, Program, Trouble } from "../parts";
+import { Table } from "../table";
 import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
@@ -50,7 +51,8 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
   const table = useMemo(() => (
     <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."}
       rows={answer?.jobs.map((j) => [
-        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs), <Circuit of={j.spec} />,
+        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs),
+        j.spec?.family === "registered" ? <Circuit of={j.spec} /> : <Program family={j.spec?.family} variant={j.spec?.variant} />,
         j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => brief(s.idempotencyKey)).join(", "), moment(j.acceptedMs),
       ])} />
   ), [answer, answer?.jobs.some((j) => unfinished(j.state)) && Math.floor(+live.status.nowMs / 5e3)]);

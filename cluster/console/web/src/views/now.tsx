@@ -1,6 +1,7 @@
 import { age, clock, duration, percent, unknown, visible } from "../format";
 import { led, type Live, may } from "../live";
-import { Card, Facts, JobLink, Mark, Remedy, Table } from "../parts";
+import { Card, Facts, JobLink, Mark, Remedy } from "../parts";
+import { Table } from "../table";
 import { LastHour } from "./history";
 
 const runningShown = 8;

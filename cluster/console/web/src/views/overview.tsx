@@ -10,17 +10,30 @@ const groups = [
   { look: "broken", height: 1, states: ["failed", "cancelled", "quarantined"] },
 ];
 
+/** Returns the path, the number and the states of each group that has entries. Neighbours that touch become one bar. */
+function paint(all: Branch[]) {
+  const root = all.at(-1)!, width = inputsBelow(root);
+  const drawn = groups.map((group) => ({ ...group, count: 0, seen: new Set<string>(), bars: [] as { from: number; to: number; level: number }[] }));
+  const groupOf = new Map(drawn.flatMap((group) => group.states.map((state) => [state, group])));
+  for (const b of all) {
+    const group = groupOf.get(b.state);
+    if (!group) continue;
+    const gap = inputsBelow(b) >= width / 128 ? width / 800 : 0, from = b.first + gap / 2, to = b.last + 1 - gap / 2, last = group.bars.at(-1);
+    if (last?.level === b.level && last.to === from) last.to = to;
+    else group.bars.push({ from, to, level: b.level });
+    group.count++;
+    group.seen.add(b.state);
+  }
+  return drawn.filter((group) => group.count).map(({ look, height, states, count, seen, bars }) => ({
+    look, count, words: states.filter((state) => seen.has(state)).join(" or "),
+    path: bars.map(({ from, to, level }) => `M${from} ${root.level - level + 0.5 - height / 2}H${to}v${height}H${from}z`).join(""),
+  }));
+}
+
 /** Draws every entry as a bar above its inputs. All bars of a group are one path, so 3,000 entries need five elements. */
 export function Overview({ all, top, show }: { all: Branch[]; top: Branch; show: (b: Branch) => void }) {
   const root = all.at(-1)!, width = inputsBelow(root), rows = root.level + 1;
-  const painted = useMemo(() => groups.map(({ look, height, states }) => {
-    const own = all.filter((b) => states.includes(b.state));
-    const bars = own.map((b) => {
-      const gap = inputsBelow(b) >= width / 128 ? width / 800 : 0, length = inputsBelow(b) - gap;
-      return `M${b.first + gap / 2} ${root.level - b.level + 0.5 - height / 2}h${length}v${height}h${-length}z`;
-    });
-    return { look, path: bars.join(""), count: own.length, words: states.filter((state) => own.some((b) => b.state === state)).join(" or ") };
-  }).filter((group) => group.count), [all]);
+  const painted = useMemo(() => paint(all), [all]);
   const pick = (event: MouseEvent) => {
     const box = (event.currentTarget as Element).getBoundingClientRect();
     const input = Math.floor(((event.clientX - box.left) / box.width) * width), level = root.level - Math.floor(((event.clientY - box.top) / box.height) * rows);

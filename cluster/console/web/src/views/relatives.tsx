@@ -2,7 +2,8 @@ import { useCall } from "../client";
 import type { Job } from "../contracts";
 import { lasted, stateName } from "../format";
 import { type Live, may } from "../live";
-import { Card, Circuit, JobLink, Mark, pageRows, Table } from "../parts";
+import { Card, Circuit, JobLink, Mark, pageRows } from "../parts";
+import { Table } from "../table";
 import { AggregationTable } from "./aggregations";
 
 /** The one or two jobs whose proofs a node of an aggregation verifies. */

@@ -4,7 +4,8 @@ import { useCall } from "../client";
 import type { Problem, Tenant as TenantState, User } from "../contracts";
 import { moment, person, size, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
-import { Card, Facts, Field, Mark, Pages, pageRows, Table, TenantLink, Trouble } from "../parts";
+import { Card, Facts, Field, Mark, Pages, pageRows, TenantLink, Trouble } from "../parts";
+import { Table } from "../table";
 import { Usage } from "./usage";
 
 const tooOld = (problem?: Problem) => problem?.code === "C506-version";
@@ -85,14 +86,12 @@ function AllTenants({ live }: { live: Live }) {
   const [first, setFirst] = useState(0);
   const { answer, problem } = useCall("Tenant/List", {}, jobStamp(live));
   const words = search.trim().toLowerCase();
-  const found = answer?.tenants.filter((t) => t.name.includes(words)), shown = found?.slice(first, first + pageRows);
-  const staff = answer?.users.filter((u) => !u.tenant);
-  // Most updates change nothing in these tables.
+  const found = useMemo(() => answer?.tenants.filter((t) => t.name.includes(words)), [answer, words]);
   const table = useMemo(() => (
     <Table layout="tiled" heads={["Tenant", ...figureNames, "Users"]} none={words ? "No tenant matches." : "There is no tenant. A tenant exists as soon as a validator joins under its name."}
-      rows={shown?.map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />
-  ), [JSON.stringify(shown), words]);
-  const users = useMemo(() => staff && <Users title="Operators and auditors" users={staff} />, [JSON.stringify(staff)]);
+      rows={found?.slice(first, first + pageRows).map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />
+  ), [found, first]);
+  const users = useMemo(() => answer && <Users title="Operators and auditors" users={answer.users.filter((u) => !u.tenant)} />, [answer]);
   if (tooOld(problem)) return <ListTrouble problem={problem} />;
   return (
     <>

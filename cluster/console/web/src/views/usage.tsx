@@ -2,7 +2,8 @@ import { useMemo, useState } from "preact/hooks";
 import uPlot from "uplot";
 import { useCall } from "../client";
 import { moment, visible } from "../format";
-import { Card, Field, Pages, pageRows, Table, TenantLink, Trouble } from "../parts";
+import { Card, Field, Pages, pageRows, TenantLink, Trouble } from "../parts";
+import { Table } from "../table";
 import { axis, colour, Plot } from "../plot";
 import { firstStart, type Period, periods, type Quantity, quantities, type Series, seriesOf, sum, totals } from "../usage";
 
@@ -79,10 +80,15 @@ function Figures({ series, quantity: { unit }, period, firstMs }: Report) {
 
 /** The usage of one tenant by period, or of all tenants if the name is empty. */
 export function Usage({ tenant, nowMs }: { tenant: string; nowMs: string }) {
+  const askedMs = +nowMs - (+nowMs % askEveryMs);
+  return useMemo(() => <UsageAt tenant={tenant} nowMs={askedMs} />, [tenant, askedMs]);
+}
+
+function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
   const [shown, setShown] = useState<keyof typeof quantities>("device time");
   const [per, setPer] = useState<keyof typeof periods>("hour");
-  const quantity = quantities[shown], period = periods[per], firstMs = firstStart(period, +nowMs);
-  const { answer, problem } = useCall("Tenant/Usage", { tenant, period: per, sinceMs: String(firstMs) }, Math.floor(+nowMs / askEveryMs));
+  const quantity = quantities[shown], period = periods[per], firstMs = firstStart(period, nowMs);
+  const { answer, problem } = useCall("Tenant/Usage", { tenant, period: per, sinceMs: String(firstMs) }, nowMs);
   const span = `the last ${period.count} ${per}s`;
   const content = useMemo(() => {
     if (!answer) return !problem && <p class="quiet">Waiting for the cluster to respond.</p>;

@@ -1,0 +1,39 @@
+import { type ComponentChildren as Children, isValidElement, type VNode } from "preact";
+import { useRef } from "preact/hooks";
+import { visible } from "./format";
+
+/** Whether two cells are the same text, or the same element with the same properties. */
+function same(a: Children, b: Children): boolean {
+  if (a === b) return true;
+  if (!isValidElement(a) || !isValidElement(b) || a.type !== b.type || a.key !== b.key) return false;
+  const before = a.props as Record<string, unknown>, now = b.props as Record<string, unknown>;
+  for (const name in before) if (before[name] !== now[name]) return false;
+  for (const name in now) if (!(name in before)) return false;
+  return true;
+}
+
+interface DrawnRow {
+  row: Children[];
+  cells: VNode[];
+  element: VNode;
+}
+
+/** Most updates change few cells. An unchanged cell or row keeps its element, so that Preact skips it. */
+function drawRow(row: Children[], heads: string[], before?: DrawnRow): DrawnRow {
+  const cells = row.map((cell, i) =>
+    before && i < before.row.length && same(before.row[i], cell) ? before.cells[i]! : <td data-head={heads[i]}>{typeof cell === "string" ? visible(cell) : cell}</td>);
+  return before?.cells.length === cells.length && cells.every((cell, i) => cell === before.cells[i]) ? before : { row, cells, element: <tr>{cells}</tr> };
+}
+
+/** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
+export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" | "steps" }) {
+  const kept = useRef<{ names: string; head: VNode; rows: DrawnRow[] }>(undefined), names = heads.join("\n");
+  if (!rows?.length) {
+    kept.current = undefined;
+    return <p class="quiet">{rows ? none : "Waiting for the cluster to respond."}</p>;
+  }
+  const before = kept.current?.names === names ? kept.current : undefined;
+  const head = before?.head ?? <thead><tr>{heads.map((name) => <th scope="col">{name}</th>)}</tr></thead>;
+  kept.current = { names, head, rows: rows.map((row, i) => drawRow(row, heads, before?.rows[i])) };
+  return <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>{head}<tbody>{kept.current.rows.map((row) => row.element)}</tbody></table>;
+}
