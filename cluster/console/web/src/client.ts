@@ -1,4 +1,4 @@
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Calls, Problem } from "./contracts";
 
 export class Refusal extends Error {
@@ -25,7 +25,7 @@ export function useCall<K extends keyof Calls>(name: K, request: Partial<Calls[K
   const key = JSON.stringify(request);
   const [state, set] = useState<{ key?: string; stamp?: unknown; answer?: Calls[K][1]; problem?: Problem }>({});
   const [flight] = useState({ busy: false });
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!request || flight.busy || (state.key === key && state.stamp === stamp)) return;
     flight.busy = true;
     void call(name, request)

@@ -51,7 +51,7 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
   const table = useMemo(() => (
     <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."}
       rows={answer?.jobs.map((j) => [
-        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs),
+        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, live.status.nowMs)}</div>,
         j.spec?.family === "registered" ? <Circuit of={j.spec} /> : <Program family={j.spec?.family} variant={j.spec?.variant} />,
         j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => brief(s.idempotencyKey)).join(", "), moment(j.acceptedMs),
       ])} />

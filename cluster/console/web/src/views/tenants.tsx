@@ -19,7 +19,7 @@ const ListTrouble = ({ problem }: { problem?: Problem }) => (
 
 /** Shows how much of a limit is used. A limit of 0 means that there is no limit. */
 const Use = ({ used, limit = 0, unit = String }: { used: number; limit?: number; unit?: (value: number) => string }) => (
-  <div class="use">
+  <div class={unit === String ? "use count" : "use"}>
     <span class="whole">{unit(used)}</span> <span class="quiet whole">{limit ? `of ${unit(limit)}` : "(no limit)"}</span> {limit > 0 && used >= limit && <Mark is="full" />}
     {limit > 0 && <i style={{ backgroundSize: `${Math.min((100 * used) / limit, 100)}% 100%` }} />}
   </div>
