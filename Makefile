@@ -40,7 +40,7 @@ install: ## install the program, manual pages, shell completion and systemd unit
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed, and have the cluster aggregate the proofs; DEMO_STAY=1 keeps the cluster running
+demo: ## on a local cluster, split the proof of a user's circuit, prove every family while a worker and the leader are killed, and have the cluster aggregate the proofs; DEMO_STAY=1 keeps the cluster running
 	@.ci/build
 	@bin/rpp-node demo --aggregate $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 

@@ -40,7 +40,7 @@ type Cmd struct {
 
 func (c *Cmd) Help() string {
 	return "Starts three voters and two workers on this machine. The workers split the proof of a user's circuit, and one steals a shard " +
-		"from the other, which the demo pauses. While jobs of every family run," +
+		"while the other is paused. While every family's jobs run," +
 		" the demo kills a worker and then the leader. It then checks that every proof was released exactly once, " +
 		"is valid, and is byte for byte the proof that a single process makes. The exit code is 1 if a check " +
 		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --aggregate\n  rpp-node demo --local"
