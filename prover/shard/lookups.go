@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
 )
 
@@ -81,6 +82,7 @@ func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 		room <<= s.LogRoom()
 	}
 	columns := matrix.GetWithin(1<<log, room, l.Width()*d)
+	memory.ReadyOn(p.dev.For, field.Words(columns.Values))
 	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.PeriodicMatrix(i)
 	var failed atomic.Bool
