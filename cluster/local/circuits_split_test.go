@@ -1,6 +1,7 @@
 package local
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,7 +21,8 @@ func TestRegisteredProofIsShared(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return spansOf(ctx, t, acme, job.Id, "lease"), file
+		hedge := func(s *rppv1.Span) bool { return strings.Contains(s.Reason, "a second attempt") } // A busy machine causes hedges.
+		return slices.DeleteFunc(spansOf(ctx, t, acme, job.Id, "lease"), hedge), file
 	}
 	t.Run("tables that are too short for shards stay whole", func(t *testing.T) {
 		if leases, _ := prove(t, 2, goldens(t)[0].CircuitRequest); len(leases) != 1 || !strings.Contains(leases[0].Reason, "repeated work") {

@@ -72,7 +72,12 @@ func TestTokenRace(t *testing.T) {
 	}
 	var race sync.WaitGroup
 	for i, j := range all {
-		race.Go(func() { outcomes[i] = joinFault(ctx, j) })
+		race.Go(func() {
+			// All newcomers share one address, so a slow voter can refuse their connections more often than Join tries.
+			for outcomes[i] = joinFault(ctx, j); fault.Is(outcomes[i], fault.CodeUnreachable) && ctx.Err() == nil; {
+				outcomes[i] = joinFault(ctx, j)
+			}
+		})
 	}
 	race.Wait()
 	var winner *bootstrap.Joining
