@@ -125,7 +125,9 @@ func TestHeavyFaultsGate(t *testing.T) {
 			victim = choose(leases)
 			victim.end(syscall.SIGKILL)
 			if slices.Contains(h.voters, victim) { // or the next leader would hear of some reports only
-				poll.True(t, "a new leader has the group", func() bool { return len(h.leases(id)) == workers })
+				if !poll.Holds(2*time.Minute, func() bool { return len(h.leases(id)) == workers }) {
+					t.Fatalf("the new leader does not have the group: %v", h.leases(id))
+				}
 			}
 			h.must(os.Remove(waits))
 		})
