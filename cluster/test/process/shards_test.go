@@ -60,6 +60,7 @@ var stopping = []patch{
 		}
 	}`},
 	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
+	{"scheduler/report.go", "r.LinkRate", "0"},
 	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},
 }
 
