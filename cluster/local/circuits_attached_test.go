@@ -30,14 +30,16 @@ import (
 )
 
 // secretCounter returns a hiding circuit that counts from a secret, with the proof that local mode makes from the same seed.
-func secretCounter(t *testing.T) golden {
+func secretCounter(t *testing.T) golden { return secretCounterWith(t, system.Format08, 4, 4) }
+
+func secretCounterWith(t *testing.T, format system.Format, salt, foldSalt int) golden {
 	const logRows, secret = 7, 987654321
 	f := field.KoalaBear
 	b := air.NewBuilder(f, "counter", 1, 0)
 	b.When(b.Transition(), func() { b.AssertEqual(b.Next(0), b.Main(0).Add(b.Const(1))) })
 	params := fri.Params{LogBlowup: 2, MaxLogArity: 2, NumQueries: 16}
 	protocol := system.DefaultProtocol(merkle.Poseidon2, params)
-	protocol.Format, protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	protocol.Format, protocol.Hiding = format, system.Hiding{RandomCodewords: 4, Salt: salt, FoldSalt: foldSalt}
 	packed := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}, []lookup.Rules{{Hiding: true}})
 	s := must(system.NewCustom(packed, field.ExtOf(f, 4), merkle.Poseidon2, params, protocol))(t)
 	trace := matrix.Matrix{Width: 1}
@@ -68,6 +70,21 @@ func awaitCircuit(ctx context.Context, t *testing.T, c *caller.Caller, r caller.
 	return must(job.Wait(ctx, nil))(t)
 }
 
+// refusesLaterFeatures checks that a cluster whose upgrade from 0.3.0 is not finalised names what that release cannot read.
+func (w *world) refusesLaterFeatures(ctx context.Context, t *testing.T) {
+	t.Helper()
+	acme := w.validator(ctx, t, "acme")
+	for feature, g := range map[string]golden{
+		"salts of":             secretCounterWith(t, system.Format08, 16, 16),
+		"hiding in format 0.7": secretCounterWith(t, system.Format07, 4, 4),
+	} {
+		_, err := must(acme.NewCircuitJob(g.CircuitRequest))(t).Submit(ctx)
+		if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), feature) {
+			t.Errorf("%s: %v", feature, err)
+		}
+	}
+}
+
 func TestAttachedTraces(t *testing.T) {
 	t.Parallel()
 	ctx, w := start(t, 1, 1)
@@ -92,6 +109,8 @@ func TestAttachedTraces(t *testing.T) {
 			}
 		}
 	})
+
+	t.Run("hiding in format 0.7 with unusual salts", func(t *testing.T) { prove(t, secretCounterWith(t, system.Format07, 32, 1)) })
 
 	t.Run("a broken trace", func(t *testing.T) {
 		g := squares(t, 6, 1, 8)

@@ -114,6 +114,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			if release.logVersion >= 5 {
 				w.keepsCircuit(ctx, t, dir)
 				w.keepsHistory(ctx, t, dir)
+				if release.logVersion < fsm.TenantsVersion {
+					w.refusesLaterFeatures(ctx, t)
+				}
 			} else {
 				w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
 				w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)

@@ -24,6 +24,9 @@ const (
 	Degree8
 	WideQuotient // a quotient with more chunks than the blow-up
 	Oversize     // a size that is outside the limits below
+	// Release 0.3.0 cannot read a circuit that has one of the features from here on.
+	OtherSalts // salts that are shorter or longer than the usual ones
+	Hiding07   // hiding in format 0.7
 	end
 )
 
@@ -32,6 +35,9 @@ const (
 	CPU = end - 1
 	GPU = CPU &^ (Degree8 | WideQuotient | Oversize)
 )
+
+// Original has the features that release 0.3.0 knows, which is the first release with users' circuits.
+const Original = Oversize<<1 - 1
 
 // The limits above which a circuit is Oversize. They keep a GPU's grids and indices in range, and
 // they bound the time of one thread, which hashes a whole leaf and evaluates a whole table.
@@ -50,7 +56,11 @@ var names = [...]string{
 	"the hash suite poseidon2", "the hash suite keccak", "the hash suite poseidon2-w16", "the hash suite keccak-bytes",
 	"its own Poseidon2 constants", "periodic columns", "hiding", "an extension of degree 8",
 	"a quotient with more chunks than the blow-up", "a size or a FRI parameter that is outside the limits of the GPU kernels",
+	"salts of fewer than 4 or more than 8 elements", "hiding in format 0.7",
 }
+
+// First describes the first feature of a set, which must not be empty.
+func (have Set) First() string { return names[bits.TrailingZeros64(uint64(have))] }
 
 // ErrUnsupported is wrapped by the error of Check.
 var ErrUnsupported = errors.New("the device does not support the circuit")
@@ -59,7 +69,7 @@ var ErrUnsupported = errors.New("the device does not support the circuit")
 // the first feature that the device lacks.
 func (have Set) Check(s *system.System) error {
 	if lacks := Needs(s) &^ have; lacks != 0 {
-		return fmt.Errorf("%w, which has %s", ErrUnsupported, names[bits.TrailingZeros64(uint64(lacks))])
+		return fmt.Errorf("%w, which has %s", ErrUnsupported, lacks.First())
 	}
 	return nil
 }
@@ -77,6 +87,10 @@ func Needs(s *system.System) Set {
 	}
 	add(OwnConstants, s.Custom.Permutations != nil)
 	add(Hiding, s.Hides())
+	add(Hiding07, s.Hides() && s.Custom.Format == system.Format07)
+	for _, salt := range []int{s.Hiding().Salt, s.Hiding().FoldSalt} {
+		add(OtherSalts, salt != 0 && (salt < system.MinSalt || salt > system.MaxSalt))
+	}
 	add(Degree8, s.Ext.Wide())
 	add(Oversize, s.FRI.LogBlowup == 0 || s.FRI.NumQueries > MaxQueries || s.FRI.MaxLogArity > MaxLogArity || mostColumns(s) > MaxColumns)
 	for i := range s.Circuit.Tables {

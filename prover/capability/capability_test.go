@@ -31,6 +31,11 @@ func plain(t *testing.T) *system.System {
 func TestNeeds(t *testing.T) {
 	type S = *system.System
 	table := func(s S) *air.Table { return &s.Circuit.Tables[0] }
+	hide := func(format system.Format, salt, foldSalt int) func(S) {
+		return func(s S) {
+			s.Custom.Format, s.Custom.Hiding = format, system.Hiding{RandomCodewords: 5, Salt: salt, FoldSalt: foldSalt}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(S)
 		needs  Set
@@ -43,11 +48,14 @@ func TestNeeds(t *testing.T) {
 		"bytes":         {func(s S) { s.Hash = merkle.KeccakBytes }, 0x8, ""},
 		"constants":     {func(s S) { s.Hash, s.Custom.Permutations = merkle.Poseidon2, new(system.Permutations) }, 0x11, ""},
 		"periodic":      {func(s S) { table(s).Periodic = 1 }, 0x22, ""},
-		"hiding":        {func(s S) { s.Custom.Hiding.RandomCodewords = 5 }, 0x42, ""},
+		"hiding":        {hide(system.Format08, 4, 8), 0x42, ""},
+		"short salts":   {hide(system.Format08, 3, 0), 0x442, ""},
+		"long salts":    {hide(system.Format08, 4, 9), 0x442, ""},
+		"hiding in 0.7": {hide(system.Format07, 0, 0), 0x842, ""},
 		"degree 8":      {func(s S) { s.Ext = field.BabyBear8 }, 0x82, "degree 8"},
 		"chunks":        {func(s S) { s.Layout.Tables[0].LogChunks = 2 }, 0x102, "more chunks"},
 		"columns":       {func(s S) { table(s).Width = MaxColumns + 1 }, 0x202, "limits"},
-		"salts":         {func(s S) { table(s).Width, s.Custom.Hiding.Salt = MaxColumns, 4 }, 0x242, "limits"},
+		"salts":         {func(s S) { table(s).Width, s.Custom.Format, s.Custom.Hiding.Salt = MaxColumns, system.Format08, 4 }, 0x242, "limits"},
 		"many periodic": {func(s S) { table(s).Periodic = MaxColumns + 1 }, 0x222, "limits"},
 		"operations":    {func(s S) { table(s).Constraints = slices.Repeat(table(s).Constraints, MaxOperations) }, 0x202, "limits"},
 		"queries":       {func(s S) { s.FRI.NumQueries++ }, 0x202, "limits"},

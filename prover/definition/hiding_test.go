@@ -22,6 +22,9 @@ import (
 	"rpp-node/prover/verifier/verifiertest"
 )
 
+// From this seed on, hiding circuits have either format, and 32 seeds in a row have every length of salt.
+const everySalt = 1 << 20
+
 func drawHiding(tb testing.TB, seed uint64, maxLog int) files {
 	return drawAmong(tb, seed, maxLog, true, field.KoalaBear4, field.KoalaBear5, field.BabyBear4)
 }
@@ -56,11 +59,17 @@ func TestRandomHidingCircuits(t *testing.T) {
 	}
 }
 
+func TestEverySaltAndFormat(t *testing.T) {
+	for i := range uint64(32) {
+		t.Run(fmt.Sprint(i), func(t *testing.T) { checkEveryPlan(t, drawHiding(t, everySalt+i, 7+int(i%3)), i) })
+	}
+}
+
 // Tall trees do not keep their lowest levels, so the salts are derived again for the queries.
 func TestTallHidingCircuits(t *testing.T) {
 	tall := 0
 	for seed := uint64(0); tall < 3; seed++ {
-		f := drawHiding(t, seed, 14)
+		f := drawHiding(t, seed+uint64(tall/2)*(everySalt+16), 14) // the last circuit has an unusual salt
 		if c, st := f.open(t); slices.Max(st.LogHeights)+c.Sys.LogCosets() > 15 && c.Sys.Hiding().Salt > 0 && len(st.LogHeights) > 1 {
 			checkEveryPlan(t, f, seed)
 			tall++
@@ -232,11 +241,11 @@ func TestHidingRefusals(t *testing.T) {
 		"no random codewords":  {func(s *system.System) { s.Custom.Hiding = system.Hiding{Salt: 4} }, system.ErrHiding},
 		"few random codewords": {func(s *system.System) { s.Custom.Hiding.RandomCodewords = s.Ext.D - 1 }, system.ErrHiding},
 		"one chunk":            {func(s *system.System) { s.Circuit.Tables[0].LogChunks = 0 }, system.ErrHiding},
-		"short salt":           {func(s *system.System) { s.Custom.Hiding.Salt = 3 }, system.ErrProtocol},
-		"long salt":            {func(s *system.System) { s.Custom.Hiding.FoldSalt = 9 }, system.ErrProtocol},
-		"format 0.7": {func(s *system.System) {
-			*s.Custom = system.Protocol{Challenger: s.Custom.Challenger, Hiding: s.Hiding()}
+		"no blow-up": {func(s *system.System) {
+			*s.Custom, s.FRI.LogBlowup = system.Protocol{Challenger: s.Custom.Challenger, Hiding: s.Hiding()}, 0
 		}, system.ErrProtocol},
+		"long salt":        {func(s *system.System) { s.Custom.Hiding.Salt = 33 }, system.ErrProtocol},
+		"long salt in FRI": {func(s *system.System) { s.Custom.Hiding.FoldSalt = 33 }, system.ErrProtocol},
 	} {
 		key, _ := f.open(t)
 		c.change(key.Sys)

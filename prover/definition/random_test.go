@@ -116,6 +116,9 @@ func drawAmong(tb testing.TB, seed uint64, maxLog int, hides bool, extensions ..
 		salts := []int{0, 4, 4, 5, 8}
 		p.Format, minLog = system.Format08, 6
 		p.Hiding = system.Hiding{RandomCodewords: x.D + d.IntN(3), Salt: salts[d.IntN(len(salts))], FoldSalt: salts[d.IntN(len(salts))]}
+		if seed >= everySalt {
+			p.Format, p.Hiding.Salt, p.Hiding.FoldSalt = system.Format(d.IntN(2)), 1+int(seed%32), 32-int(seed%32)
+		}
 	}
 	if p.Kind == system.Batch {
 		tables += d.IntN(3)

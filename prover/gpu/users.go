@@ -79,7 +79,7 @@ func userWords(j *shard.Job) int {
 	if s.Custom == nil {
 		return 0
 	}
-	salts, widest, passing := 0, s.Ext.D<<s.FRI.MaxLogArity+system.MaxSalt, 0
+	salts, widest, passing := 0, s.Ext.D<<s.FRI.MaxLogArity+max(system.MaxSalt, s.Hiding().FoldSalt), 0
 	for _, r := range j.Rounds {
 		columns := 0
 		for _, m := range r.Mats {

@@ -155,8 +155,8 @@ func userExam(t *testing.T, seed int) *exam {
 	e.fri.LogBlowup, e.fri.QueryPoWBits, e.fri.MaxLogArity = 2+rng.IntN(2), 1+rng.IntN(7), 1+rng.IntN(6)
 	p := &system.Protocol{Format: system.Format(rng.IntN(2)), Challenger: challenger.KindOf(e.hash), FoldCapHeight: rng.IntN(5)}
 	if e.protocol = p; seed%5 < 3 {
-		salts := []int{0, 4, 5, 8}
-		p.Format, p.Hiding = system.Format08, system.Hiding{RandomCodewords: e.x.D + rng.IntN(3), Salt: salts[rng.IntN(4)], FoldSalt: salts[rng.IntN(4)]}
+		salts := []int{0, 1, 4, 32, 5, 17, 8}
+		p.Hiding = system.Hiding{RandomCodewords: e.x.D + rng.IntN(3), Salt: salts[seed%len(salts)], FoldSalt: salts[rng.IntN(len(salts))]}
 		e.logs, e.widths = e.logs[:min(len(e.logs), 3)], e.widths[:min(len(e.logs), 3)]
 		for i := range e.logs {
 			e.logs[i] = 6 + e.logs[i]%3

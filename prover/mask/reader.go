@@ -6,8 +6,15 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// windowRows rows are derived at a time. With salts of 4 or 8 elements they are whole blocks.
-const windowRows = BlockElements / 4
+// windowRows is the number of rows that are derived at a time. They have at most two blocks, so long salts
+// take no more memory than usual ones. With salts of 4, 8, 16 or 32 elements they are whole blocks.
+func windowRows(width int) int {
+	rows := BlockElements / 4
+	for rows > 1 && rows*width > 2*BlockElements {
+		rows /= 2
+	}
+	return rows
+}
 
 // Reader reads a part of a stream as the rows of a matrix, without holding the whole matrix. It is
 // fastest if rows are read in ascending order. It belongs to one goroutine.
@@ -27,8 +34,9 @@ func (r *Reader) Rows(from, to int) matrix.Matrix {
 		return matrix.Matrix{Width: r.Width}
 	}
 	if from < r.at || to > r.at+r.window.Height() {
-		r.at = from &^ (windowRows - 1)
-		n := r.Width * (min((to+windowRows-1)&^(windowRows-1), r.Height) - r.at)
+		low := windowRows(r.Width) - 1
+		r.at = from &^ low
+		n := r.Width * (min((to+low)&^low, r.Height) - r.at)
 		r.window = matrix.Matrix{Width: r.Width, Values: slices.Grow(r.window.Values[:0], n)[:n]}
 		r.Generator.Fill(r.window.Values, r.Stream, (r.First+r.at)*r.Width)
 	}

@@ -11,7 +11,7 @@ import (
 func (s *System) beginBatch07(t challenger.Transcript, logHeights []int, main []merkle.Digest, publics [][]field.Elem) {
 	s.observeSize(t, "tables", len(s.Circuit.Tables))
 	for i := range s.Circuit.Tables {
-		s.observeSize(t, "log-height", logHeights[i])
+		s.observeSize(t, "log-height", logHeights[i]+s.LogMasking())
 		s.observeSize(t, "log-height", logHeights[i])
 		s.observeSize(t, "width", s.Circuit.Tables[i].Width)
 		s.observeSize(t, "chunks", 1<<s.Layout.Tables[i].LogChunks)
@@ -27,7 +27,7 @@ func (s *System) beginBatch07(t challenger.Transcript, logHeights []int, main []
 }
 
 func (s *System) beginUni07(t challenger.Transcript, logHeight int, main []merkle.Digest, publics []field.Elem) {
-	t.Observe("log-height", s.integer(logHeight), s.integer(logHeight))
+	t.Observe("log-height", s.integer(logHeight+s.LogMasking()), s.integer(logHeight))
 	t.Observe("preprocessed-width", s.integer(s.Circuit.Tables[0].PrepWidth))
 	s.observeUni(t, main, publics)
 }

@@ -17,11 +17,17 @@ type Hiding struct {
 	Salt, FoldSalt int
 }
 
+// The usual salts have MinSalt to MaxSalt elements, and every release supports them. A shorter salt can be
+// guessed in fewer than 2^124 attempts, so it hides less.
+const (
+	MinSalt = 4
+	MaxSalt = 8
+)
+
 // The limits of Hiding. A salt may also be 0.
 const (
-	MinSalt            = 4
-	MaxSalt            = 8
 	MaxRandomCodewords = 1 << 16
+	longestSalt        = 32
 )
 
 // ErrHiding is wrapped by the errors for parameters or heights with which the masks would not hide
@@ -60,7 +66,8 @@ func (s *System) RandomColumns(k RoundKind) int {
 
 // LeastHidingRows is the number of rows that a table needs so that its random rows outnumber the
 // values that a proof reveals of each column. The bound is Plonky3's, from section 4.2 of
-// https://eprint.iacr.org/2024/1037. It is 0 if the system does not hide.
+// https://eprint.iacr.org/2024/1037. Plonky3 0.7 does not check it, but this package does in every
+// format. It is 0 if the system does not hide.
 func (s *System) LeastHidingRows(table int) int {
 	t := &s.Circuit.Tables[table]
 	points := 1 + bit(t.MainNext || t.PrepWidth > 0 && t.PrepNext || len(t.Lookups) > 0)
@@ -73,13 +80,13 @@ func (s *System) validateHiding() error {
 	}
 	h := s.Hiding()
 	for _, salt := range []int{h.Salt, h.FoldSalt} {
-		if salt != 0 && (salt < MinSalt || salt > MaxSalt) {
-			return fmt.Errorf("%w: a salt has %d elements, want 0 or %d to %d", ErrProtocol, salt, MinSalt, MaxSalt)
+		if salt < 0 || salt > longestSalt {
+			return fmt.Errorf("%w: a salt has %d elements, want 0 to %d", ErrProtocol, salt, longestSalt)
 		}
 	}
 	switch {
-	case s.Custom.Format != Format08:
-		return fmt.Errorf("%w: hiding requires format 0.8", ErrProtocol)
+	case s.FRI.LogBlowup == 0:
+		return fmt.Errorf("%w: fri.log_blowup: 0, but hiding needs at least 1", ErrProtocol)
 	case h.RandomCodewords > MaxRandomCodewords:
 		return fmt.Errorf("%w: there are %d random codewords, but the limit is %d", ErrProtocol, h.RandomCodewords, MaxRandomCodewords)
 	case h.RandomCodewords < s.Ext.D:

@@ -52,7 +52,7 @@ type Protocol struct {
 	FoldCapHeight int
 	// Format 0.8 also grinds before the lookup challenges, before ζ, and before the batching challenge.
 	LookupPoWBits, OODPoWBits, BatchPoWBits int
-	// Hiding is possible only in format 0.8.
+	// Hiding is zero unless the proof hides the witness.
 	Hiding Hiding
 }
 

@@ -13,11 +13,11 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
 		return nil
 	}
-	shape, needs := t.shapeOf(&fsm.Job{Statement: c.Statement, Demand: c.Demand, Subscriptions: []fsm.Subscription{{Tenant: c.Tenant}}})
+	shape, needs := t.shapeOf(proposed(c))
 	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
 		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: job, RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.levelWith(c.VariantID, needs), More: more,
 	})
 	if v.OK {
 		t.reserve(job, v.Reservation)
@@ -28,9 +28,14 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 // FitMemory lowers a job's demand to frugalBytes if no device has the memory for normal mode. A device chooses
 // frugal mode by itself. Zero means that the job has no such mode.
 func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
-	if frugalBytes > 0 && !t.scheduler.Holds(c.MemoryBytes, t.level(c.VariantID)) {
+	if frugalBytes > 0 && !t.scheduler.Holds(c.MemoryBytes, t.levelWith(c.VariantID, t.circuitOf(proposed(c)).Needs)) {
 		c.MemoryBytes = min(c.MemoryBytes, frugalBytes)
 	}
+}
+
+// proposed returns the parts of a job that decide its circuit and its shape.
+func proposed(c *fsm.SubmitJob) *fsm.Job {
+	return &fsm.Job{Statement: c.Statement, Demand: c.Demand, Subscriptions: []fsm.Subscription{{Tenant: c.Tenant}}}
 }
 
 func refusal(v scheduler.Verdict) error {

@@ -13,10 +13,14 @@ import (
 
 // submitRegistered registers a circuit with that many shards, and submits a job that is worth splitting.
 func (r *rig) submitRegistered(shards uint32, attached bool) fsm.CircuitBlobs {
+	return r.submitNeeding(capability.Keccak|capability.Degree8, shards, attached)
+}
+
+func (r *rig) submitNeeding(needs capability.Set, shards uint32, attached bool) fsm.CircuitBlobs {
 	for _, v := range r.voters {
 		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
 	}
-	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards, Needs: uint64(capability.Keccak | capability.Degree8)}
+	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards, Needs: uint64(needs)}
 	c := submission("t", "job")
 	c.VariantID = fsm.VariantID{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: "keccak"}
 	c.Fingerprint, c.Cells, c.Attached = blobs.Fingerprint, 40e6, attached
@@ -67,6 +71,22 @@ func TestRegisteredJobPassesOverDevicesThatDoNotSupportIt(t *testing.T) {
 			t.Errorf("grants: %v", got)
 		}
 	}
+}
+
+// A device without a feature normally gets the job if no other device exists. An older release could not read the circuit.
+func TestJobWithALaterFeatureWaitsForANewWorker(t *testing.T) {
+	r := newRig(t)
+	join := func(name string, version uint32, supports capability.Set) *Session {
+		h := hello(name)
+		h.CommandVersion, h.Devices[0].Supports = version, uint64(supports)
+		return r.open(name, name, h)
+	}
+	older := join("older", fsm.CircuitsVersion, capability.Original)
+	r.submitNeeding(capability.Keccak|capability.Hiding|capability.OtherSalts, 1, false)
+	if got := sent(r, older, grants); len(got) > 0 {
+		t.Errorf("grants: %v", got)
+	}
+	r.granted(join("newer", fsm.CommandVersion, capability.CPU))
 }
 
 // The state machine does not import the prover, so it has its own constant.

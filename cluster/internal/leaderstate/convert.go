@@ -194,11 +194,12 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
-		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
+		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes,
 		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.Revived, Priority: j.UrgencyFor(tenantOf(j)).Priority,
 		DevicesMax: int(j.WorkersMax()),
 	}
 	job.Shape, job.Needs = t.shapeOf(j)
+	job.Level = t.levelWith(j.VariantID, job.Needs)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:
 		job.AttachedBytes = max(j.WitnessBytes, 1)
@@ -231,6 +232,11 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 		level |= scheduler.LevelAggregates
 	}
 	return level
+}
+
+// levelWith is level for a job whose circuit needs features, which an older worker could not even read.
+func (t *Term) levelWith(k fsm.VariantID, needs uint64) uint32 {
+	return max(t.level(k), jobspec.VersionOfNeeds(needs))
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

@@ -1,6 +1,7 @@
 package circuits
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -29,7 +30,10 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 		return nil, err
 	}
 	put := &fsm.PutCircuit{Tenant: req.Tenant, Name: req.Name, CircuitBlobs: blobs}
-	if svc.Machine.View(func(s *fsm.State) { refusal = s.AdmitCircuit(put) }); refusal != nil {
+	svc.Machine.View(func(s *fsm.State) {
+		refusal = cmp.Or(jobspec.CheckNeeds(blobs.Needs, s.CommandVersion()), s.AdmitCircuit(put))
+	})
+	if refusal != nil {
 		return nil, refusal
 	}
 	var former fsm.Circuit

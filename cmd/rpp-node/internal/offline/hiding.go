@@ -10,6 +10,9 @@ import (
 	"rpp-node/prover/system"
 )
 
+// saltElementBits is about the entropy of one element of either field.
+const saltElementBits = 31
+
 // hidingResult is how a circuit hides its witness. The results of prove, verify and inspect omit
 // it for a circuit that does not hide.
 type hidingResult struct {
@@ -47,12 +50,15 @@ func (r *hidingResult) String() string {
 		r.RandomCodewords, r.Salt, r.FRISalt, rows)
 }
 
-// hidingWarnings reports Merkle trees without salts in a circuit that is meant to hide.
+// hidingWarnings reports Merkle trees with no salts or short salts in a circuit that is meant to hide.
 func hidingWarnings(s *system.System) []string {
+	const advice = "so the proof may reveal information about the witness. Use salts of at least 4 elements."
 	var trees string
-	switch h := s.Hiding(); {
-	case !s.Hides() || h.Salt > 0 && h.FoldSalt > 0:
+	switch h, shortest := s.Hiding(), min(s.Hiding().Salt, s.Hiding().FoldSalt); {
+	case !s.Hides() || shortest >= system.MinSalt:
 		return []string{}
+	case shortest > 0:
+		return []string{fmt.Sprintf("The Merkle trees hide weakly, because a salt has only about %d bits, %s", saltElementBits*shortest, advice)}
 	case h.Salt > 0:
 		trees = "FRI's Merkle trees"
 	case h.FoldSalt > 0:
@@ -60,10 +66,10 @@ func hidingWarnings(s *system.System) []string {
 	default:
 		trees = "The Merkle trees"
 	}
-	return []string{trees + " do not hide, because their salt is 0, so the proof may reveal information about the witness. Use salts of 4 to 8 elements."}
+	return []string{trees + " do not hide, because their salt is 0, " + advice}
 }
 
-// securityWarnings reports a weakened Poseidon2, and the missing salts of a hiding circuit.
+// securityWarnings reports a weakened Poseidon2, and the missing or short salts of a hiding circuit.
 func securityWarnings(s *system.System) []string {
 	warnings := hidingWarnings(s)
 	if warning := key.HashWarning(s); warning != "" {
@@ -72,7 +78,7 @@ func securityWarnings(s *system.System) []string {
 	return warnings
 }
 
-// WarnInsecure prints a warning if a circuit's Poseidon2 is weakened, or if a hiding circuit lacks salts.
+// WarnInsecure prints a warning if a circuit's Poseidon2 is weakened, or if a hiding circuit has no salts or short salts.
 func WarnInsecure(w io.Writer, s *system.System) {
 	for _, warning := range securityWarnings(s) {
 		fmt.Fprintf(w, "warning: %s\n", warning)
