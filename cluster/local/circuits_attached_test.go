@@ -77,6 +77,8 @@ func (w *world) refusesLaterFeatures(ctx context.Context, t *testing.T) {
 	for feature, g := range map[string]golden{
 		"salts of":             secretCounterWith(t, system.Format08, 16, 16),
 		"hiding in format 0.7": secretCounterWith(t, system.Format07, 4, 4),
+		"SHA-256":              squaresUnder(t, merkle.SHA256, 4, 1, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 1}),
+		"BLAKE3":               squaresUnder(t, merkle.BLAKE3, 4, 1, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 1}),
 	} {
 		_, err := must(acme.NewCircuitJob(g.CircuitRequest))(t).Submit(ctx)
 		if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), feature) {

@@ -66,6 +66,10 @@ func squares(t *testing.T, logRows, width, queries int) golden {
 }
 
 func squaresWith(t *testing.T, logRows, width int, params fri.Params) golden {
+	return squaresUnder(t, merkle.Poseidon2, logRows, width, params)
+}
+
+func squaresUnder(t *testing.T, hash merkle.Kind, logRows, width int, params fri.Params) golden {
 	f := field.KoalaBear
 	table := air.Table{
 		Name: "squares", Width: width, PrepWidth: 1, Packed: true, MaxDegree: air.NoDegreeHint,
@@ -77,8 +81,8 @@ func squaresWith(t *testing.T, logRows, width int, params fri.Params) golden {
 		x := f.FromUint(uint64(row))
 		table.Prep, trace.Row(row)[0] = append(table.Prep, x), f.Mul(x, x)
 	}
-	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Poseidon2, params,
-		system.DefaultProtocol(merkle.Poseidon2, params)))(t)
+	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), hash, params,
+		system.DefaultProtocol(hash, params)))(t)
 	statement := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}
 	var traces bytes.Buffer
 	if err := definition.WriteTraces(&traces, []matrix.Matrix{trace}); err != nil {

@@ -8,6 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/merkle"
 )
 
 // Each case has its own cluster, because the rates that the scheduler learns from a job decide whether it splits the next.
@@ -29,11 +30,13 @@ func TestRegisteredProofIsShared(t *testing.T) {
 			t.Errorf("leases: %v", leases)
 		}
 	})
-	t.Run("a tall circuit", func(t *testing.T) {
-		g := squaresWith(t, 14, 1, fri.Params{LogBlowup: 4, MaxLogArity: 2, NumQueries: 20})
-		leases, file := prove(t, 2, g.CircuitRequest)
-		if g.check(t, file); len(leases) != 2 || leases[0].Name != "conduct" || leases[0].RowsExtended == 0 {
-			t.Errorf("not shared: %v", leases)
-		}
-	})
+	for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.SHA256, merkle.BLAKE3} {
+		t.Run("a tall circuit with "+hash.String(), func(t *testing.T) {
+			g := squaresUnder(t, hash, 14, 1, fri.Params{LogBlowup: 4, MaxLogArity: 2, NumQueries: 20})
+			leases, file := prove(t, 2, g.CircuitRequest)
+			if g.check(t, file); len(leases) != 2 || leases[0].Name != "conduct" || leases[0].RowsExtended == 0 {
+				t.Errorf("not shared: %v", leases)
+			}
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -12,7 +13,7 @@ import (
 // Set is a set of features of users' circuits. The built-in families need none of them.
 type Set uint64
 
-// The features. Every user's circuit needs exactly one of the first four, which are the hash suites.
+// The features. Every user's circuit needs the feature of its hash suite.
 const (
 	Poseidon2 Set = 1 << iota
 	Keccak
@@ -27,13 +28,15 @@ const (
 	// Release 0.3.0 cannot read a circuit that has one of the features from here on.
 	OtherSalts // salts that are shorter or longer than the usual ones
 	Hiding07   // hiding in format 0.7
+	SHA256     // in the Merkle trees or in the transcript
+	BLAKE3     // likewise
 	end
 )
 
 // What the devices of this release run.
 const (
 	CPU = end - 1
-	GPU = CPU &^ (Degree8 | WideQuotient | Oversize)
+	GPU = CPU &^ (Degree8 | WideQuotient | Oversize | SHA256 | BLAKE3)
 )
 
 // Original has the features that release 0.3.0 knows, which is the first release with users' circuits.
@@ -57,6 +60,7 @@ var names = [...]string{
 	"its own Poseidon2 constants", "periodic columns", "hiding", "an extension of degree 8",
 	"a quotient with more chunks than the blow-up", "a size or a FRI parameter that is outside the limits of the GPU kernels",
 	"salts of fewer than 4 or more than 8 elements", "hiding in format 0.7",
+	"the hash SHA-256", "the hash BLAKE3",
 }
 
 // First describes the first feature of a set, which must not be empty.
@@ -79,12 +83,17 @@ func Needs(s *system.System) Set {
 	if s.Custom == nil {
 		return 0
 	}
-	needs := [...]Set{merkle.Poseidon2: Poseidon2, merkle.Keccak: Keccak, merkle.Poseidon2W16: Poseidon2W16, merkle.KeccakBytes: KeccakBytes}[s.Hash]
+	needs := [...]Set{
+		merkle.Poseidon2: Poseidon2, merkle.Keccak: Keccak, merkle.Poseidon2W16: Poseidon2W16, merkle.KeccakBytes: KeccakBytes,
+		merkle.SHA256: SHA256, merkle.BLAKE3: BLAKE3,
+	}[s.Hash]
 	add := func(feature Set, has bool) {
 		if has {
 			needs |= feature
 		}
 	}
+	add(SHA256, s.Custom.Challenger == challenger.SHA256)
+	add(BLAKE3, s.Custom.Challenger == challenger.BLAKE3)
 	add(OwnConstants, s.Custom.Permutations != nil)
 	add(Hiding, s.Hides())
 	add(Hiding07, s.Hides() && s.Custom.Format == system.Format07)

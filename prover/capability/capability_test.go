@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
@@ -41,26 +42,30 @@ func TestNeeds(t *testing.T) {
 		needs  Set
 		lacks  string // on a GPU
 	}{
-		"built in":      {func(s S) { s.Custom = nil }, 0, ""},
-		"poseidon2":     {func(s S) { s.Hash = merkle.Poseidon2 }, 0x1, ""},
-		"widest":        {func(s S) { table(s).Width = MaxColumns }, 0x2, ""},
-		"width 16":      {func(s S) { s.Hash = merkle.Poseidon2W16 }, 0x4, ""},
-		"bytes":         {func(s S) { s.Hash = merkle.KeccakBytes }, 0x8, ""},
-		"constants":     {func(s S) { s.Hash, s.Custom.Permutations = merkle.Poseidon2, new(system.Permutations) }, 0x11, ""},
-		"periodic":      {func(s S) { table(s).Periodic = 1 }, 0x22, ""},
-		"hiding":        {hide(system.Format08, 4, 8), 0x42, ""},
-		"short salts":   {hide(system.Format08, 3, 0), 0x442, ""},
-		"long salts":    {hide(system.Format08, 4, 9), 0x442, ""},
-		"hiding in 0.7": {hide(system.Format07, 0, 0), 0x842, ""},
-		"degree 8":      {func(s S) { s.Ext = field.BabyBear8 }, 0x82, "degree 8"},
-		"chunks":        {func(s S) { s.Layout.Tables[0].LogChunks = 2 }, 0x102, "more chunks"},
-		"columns":       {func(s S) { table(s).Width = MaxColumns + 1 }, 0x202, "limits"},
-		"salts":         {func(s S) { table(s).Width, s.Custom.Format, s.Custom.Hiding.Salt = MaxColumns, system.Format08, 4 }, 0x242, "limits"},
-		"many periodic": {func(s S) { table(s).Periodic = MaxColumns + 1 }, 0x222, "limits"},
-		"operations":    {func(s S) { table(s).Constraints = slices.Repeat(table(s).Constraints, MaxOperations) }, 0x202, "limits"},
-		"queries":       {func(s S) { s.FRI.NumQueries++ }, 0x202, "limits"},
-		"arity":         {func(s S) { s.FRI.MaxLogArity++ }, 0x202, "limits"},
-		"no blow-up":    {func(s S) { s.FRI.LogBlowup = 0 }, 0x202, "limits"},
+		"built in":          {func(s S) { s.Custom = nil }, 0, ""},
+		"poseidon2":         {func(s S) { s.Hash = merkle.Poseidon2 }, 0x1, ""},
+		"widest":            {func(s S) { table(s).Width = MaxColumns }, 0x2, ""},
+		"width 16":          {func(s S) { s.Hash = merkle.Poseidon2W16 }, 0x4, ""},
+		"bytes":             {func(s S) { s.Hash = merkle.KeccakBytes }, 0x8, ""},
+		"sha256":            {func(s S) { s.Hash = merkle.SHA256 }, 0x1000, "SHA-256"},
+		"blake3":            {func(s S) { s.Hash = merkle.BLAKE3 }, 0x2000, "BLAKE3"},
+		"sha256 transcript": {func(s S) { s.Custom.Challenger = challenger.SHA256 }, 0x1002, "SHA-256"},
+		"blake3 transcript": {func(s S) { s.Custom.Challenger = challenger.BLAKE3 }, 0x2002, "BLAKE3"},
+		"constants":         {func(s S) { s.Hash, s.Custom.Permutations = merkle.Poseidon2, new(system.Permutations) }, 0x11, ""},
+		"periodic":          {func(s S) { table(s).Periodic = 1 }, 0x22, ""},
+		"hiding":            {hide(system.Format08, 4, 8), 0x42, ""},
+		"short salts":       {hide(system.Format08, 3, 0), 0x442, ""},
+		"long salts":        {hide(system.Format08, 4, 9), 0x442, ""},
+		"hiding in 0.7":     {hide(system.Format07, 0, 0), 0x842, ""},
+		"degree 8":          {func(s S) { s.Ext = field.BabyBear8 }, 0x82, "degree 8"},
+		"chunks":            {func(s S) { s.Layout.Tables[0].LogChunks = 2 }, 0x102, "more chunks"},
+		"columns":           {func(s S) { table(s).Width = MaxColumns + 1 }, 0x202, "limits"},
+		"salts":             {func(s S) { table(s).Width, s.Custom.Format, s.Custom.Hiding.Salt = MaxColumns, system.Format08, 4 }, 0x242, "limits"},
+		"many periodic":     {func(s S) { table(s).Periodic = MaxColumns + 1 }, 0x222, "limits"},
+		"operations":        {func(s S) { table(s).Constraints = slices.Repeat(table(s).Constraints, MaxOperations) }, 0x202, "limits"},
+		"queries":           {func(s S) { s.FRI.NumQueries++ }, 0x202, "limits"},
+		"arity":             {func(s S) { s.FRI.MaxLogArity++ }, 0x202, "limits"},
+		"no blow-up":        {func(s S) { s.FRI.LogBlowup = 0 }, 0x202, "limits"},
 	} {
 		s := plain(t)
 		if c.change(s); Needs(s) != c.needs {

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-var absorbSuites = []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes}
+var absorbSuites = []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes, merkle.SHA256, merkle.BLAKE3}
 
 // drawn is what a transcript gives after absorbing, as a key of a map.
 func drawn(k merkle.Kind, absorb func(t *challenger.Live)) string {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/bytehash"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 )
@@ -19,7 +20,12 @@ const (
 	Duplex24  Kind = iota // Poseidon2 of width 24 and rate 16
 	Keccak256             // Keccak-256 over bytes
 	Duplex16              // Poseidon2 of width 16 and rate 8
+	SHA256                // SHA-256 over bytes
+	BLAKE3                // BLAKE3 over bytes
 )
+
+// byteHashes are the hashes of the challengers over bytes.
+var byteHashes = map[Kind]bytehash.Hash{Keccak256: bytehash.Keccak256, SHA256: bytehash.SHA256, BLAKE3: bytehash.BLAKE3}
 
 // capacity is the part of a duplex challenger's state that input never overwrites.
 const capacity = 8
@@ -32,6 +38,10 @@ func (k Kind) String() string {
 		return "keccak-256"
 	case Duplex16:
 		return "duplex-w16"
+	case SHA256:
+		return "sha256"
+	case BLAKE3:
+		return "blake3"
 	}
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
@@ -56,6 +66,10 @@ func KindOf(suite merkle.Kind) Kind {
 		return Duplex16
 	case merkle.Keccak, merkle.KeccakBytes:
 		return Keccak256
+	case merkle.SHA256:
+		return SHA256
+	case merkle.BLAKE3:
+		return BLAKE3
 	}
 	panic("challenger: unknown suite " + suite.String())
 }
@@ -65,7 +79,7 @@ type Config struct {
 	Kind Kind
 	// Perm is the permutation of a duplex challenger. If it is nil, the default constants are used.
 	Perm *poseidon2.Perm
-	// SqueezeBeforeGrinding makes Keccak256 drop one sampled byte before it observes a
+	// SqueezeBeforeGrinding makes a challenger over bytes drop one sampled byte before it observes a
 	// proof-of-work witness, as format 0.8 demands.
 	SqueezeBeforeGrinding bool
 }
@@ -111,8 +125,8 @@ func (d *duplex) state() (s State) {
 }
 
 func (c Config) newSource(f *field.Field) source {
-	if c.Kind == Keccak256 {
-		return &serial{f: f}
+	if hash, ok := byteHashes[c.Kind]; ok {
+		return &serial{f: f, hash: hash}
 	}
 	perm := c.Perm
 	if perm == nil {
@@ -123,7 +137,7 @@ func (c Config) newSource(f *field.Field) source {
 
 func (s *serial) start(from *State) error {
 	if len(from.Sponge) > 0 || len(from.Output) > len(s.out) {
-		return fmt.Errorf("%w: Keccak-256 has no sponge state and at most %d bytes of output", ErrState, len(s.out))
+		return fmt.Errorf("%w: a challenger over bytes has no sponge state and at most %d bytes of output", ErrState, len(s.out))
 	}
 	s.in = slices.Clone(from.Input)
 	s.left = copy(s.out[:], from.Output)

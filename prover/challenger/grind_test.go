@@ -2,6 +2,7 @@ package challenger
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"testing"
 
@@ -17,7 +18,7 @@ func TestSearch(t *testing.T) {
 	for _, set := range kernels.Supported() {
 		kernels.Use(set)
 		for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
-			for _, k := range []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes} {
+			for _, k := range []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes, merkle.SHA256, merkle.BLAKE3} {
 				s := newSource(k, f)
 				for absorbed := range 72 { // two blocks of Keccak-256 and more
 					compareSearch(t, s, f, fmt.Sprintf("%s, %s over %s after %d elements", set, k, f.Name(), absorbed), uint64(absorbed))
@@ -36,7 +37,7 @@ func FuzzSearch(f *testing.F) {
 	f.Add(make([]byte, 4*34), uint8(0), uint64(39), uint8(1))
 	f.Fuzz(func(t *testing.T, input []byte, samples uint8, seed uint64, kind uint8) {
 		defer kernels.Use(kernels.Active())
-		k := []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes}[kind%4]
+		k := []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.Keccak, merkle.KeccakBytes, merkle.SHA256, merkle.BLAKE3}[kind%6]
 		for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
 			s := newSource(k, f)
 			for range samples % 20 {
@@ -104,6 +105,15 @@ func BenchmarkSearch(b *testing.B) {
 				}
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*grindChunk), "ns/witness")
 			})
+		}
+	}
+}
+
+// A GPU must not take the puzzle of another hash for that of Keccak-256.
+func TestPuzzleStateNeedsASponge(t *testing.T) {
+	for _, k := range []merkle.Kind{merkle.SHA256, merkle.BLAKE3} {
+		if _, _, err := New(k, field.KoalaBear4).Puzzle().State(k, field.KoalaBear); !errors.Is(err, ErrPuzzle) {
+			t.Errorf("%s: %v, want ErrPuzzle", k, err)
 		}
 	}
 }

@@ -39,10 +39,11 @@ func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, worke
 }
 
 // State is for searches on other devices: the words of the sponge before the permutation that takes a
-// witness of 0, and the place of that. Keccak's padding is still to come.
+// witness of 0, and the place of that. Keccak's padding is still to come. SHA-256 and BLAKE3 have no
+// sponge, so their suites give ErrPuzzle.
 func (p Puzzle) State(k merkle.Kind, f *field.Field) (words []uint32, at int, err error) {
 	s := newSource(k, f)
-	if !s.resume(p) {
+	if k == merkle.SHA256 || k == merkle.BLAKE3 || !s.resume(p) {
 		return nil, 0, ErrPuzzle
 	}
 	if d, ok := s.(*duplex); ok {

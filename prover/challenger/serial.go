@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/bytehash"
 	"rpp-node/prover/merkle"
 )
 
@@ -12,6 +12,7 @@ import (
 // the start of the next.
 type serial struct {
 	f    *field.Field
+	hash bytehash.Hash
 	in   []byte
 	out  [32]byte
 	left int
@@ -53,7 +54,7 @@ func (s *serial) word() uint32 {
 
 func (s *serial) byte() byte {
 	if s.left == 0 {
-		s.out = keccak.Sum256(s.in)
+		s.out = s.hash.Sum(s.in)
 		s.in = append(s.in[:0], s.out[:]...)
 		s.left = len(s.out)
 	}

@@ -274,7 +274,7 @@ func TestLongListsCostNothing(t *testing.T) {
 // formats are all ways of writing a proof: every extension with every suite.
 func formats() (out []codec.Format) {
 	for _, x := range []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4} {
-		for _, k := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak, merkle.Poseidon2W16, merkle.KeccakBytes} {
+		for _, k := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak, merkle.Poseidon2W16, merkle.KeccakBytes, merkle.SHA256, merkle.BLAKE3} {
 			out = append(out, codec.Format{Ext: x, Hash: k})
 		}
 	}

@@ -236,7 +236,7 @@ func (d *decoder[T]) digests() []merkle.Digest {
 	const size = 32
 	out := d.lists.digestLists.Take(d.flat(size, size), 0)
 	all := merkle.Words(out)
-	if d.Hash != merkle.KeccakBytes {
+	if d.Hash.Algebraic() {
 		words(d, all)
 	} else {
 		for i := range all { // whatever they are

@@ -21,6 +21,15 @@ func TestRandomCircuitsOverLargerExtensions(t *testing.T) {
 	}
 }
 
+// The seeds cover every extension with both hashes, both plain and hiding.
+func TestRandomCircuitsWithSHA256AndBLAKE3(t *testing.T) {
+	extensions := []*field.Ext{field.KoalaBear4, field.BabyBear4, field.KoalaBear5, field.BabyBear5, field.KoalaBear8, field.BabyBear8}
+	for i := range uint64(60) {
+		seed := otherByteHashes + i
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkEveryPlan(t, drawAmong(t, seed, 7+int(i%4), i >= 30, extensions[i%6]), seed) })
+	}
+}
+
 func TestDegree8IsRefusedWithTheSmallElementType(t *testing.T) {
 	c, st := drawAmong(t, 0, 3, false, field.KoalaBear8).open(t)
 	_, proving := stark.Prove(c.Key, &stark.Witness{}, whole())

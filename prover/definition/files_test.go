@@ -163,8 +163,8 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		binary.LittleEndian.PutUint32(b[at:], word)
 		return b
 	}
-	const format, modulus, challenger, blowup, queries, tables = 8, 16, 28, 32, 44, 80 // offsets in a definition
-	width := tables + 8 + int(good.circuit[tables+4])                                  // behind the name of the table
+	const format, modulus, hash, challenger, blowup, queries, tables = 8, 16, 24, 28, 32, 44, 80 // offsets in a definition
+	width := tables + 8 + int(good.circuit[tables+4])                                            // behind the name of the table
 	chunks := width + 24
 	for want, f := range map[string]files{
 		"the file is empty":                      {nil, nil, nil},
@@ -175,6 +175,10 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		"the proof format is 6":                  {with(good.circuit, format, 6), nil, nil},
 		"field of 2147483647 elements":           {with(good.circuit, modulus, 1<<31-1), nil, nil},
 		"cannot be combined with the challenger": {with(good.circuit, challenger, 1), nil, nil},
+		"with the challenger sha256":             {with(good.circuit, challenger, 3), nil, nil},
+		"the hash suite blake3 cannot":           {with(good.circuit, hash, 5), nil, nil},
+		"the hash suite: 6 is not":               {with(good.circuit, hash, 6), nil, nil},
+		"the challenger: 5 is not":               {with(good.circuit, challenger, 5), nil, nil},
 		"fri.log_blowup: 0":                      {with(good.circuit, blowup, 0), nil, nil},
 		"the tables: 1025, but the limit":        {with(good.circuit, tables, 1025), nil, nil},
 		"quotient chunks, but the limit":         {with(good.circuit, chunks, 17), nil, nil},

@@ -90,6 +90,9 @@ func (d *drawn) permutations(tb testing.TB, widths [5]int) *system.Permutations 
 	return &system.Permutations{Leaf: p[0], Node: p[1], FoldLeaf: p[2], FoldNode: p[3], Challenger: p[4]}
 }
 
+// From this seed on, circuits use SHA-256 or BLAKE3, and some have another hash in the transcript than in the trees.
+const otherByteHashes = 2 * everySalt
+
 // draw returns the files of a random true statement, whose tallest table has at most 2^maxLog rows.
 func draw(tb testing.TB, seed uint64, maxLog int) files {
 	return drawAmong(tb, seed, maxLog, false, field.KoalaBear4, field.KoalaBear5, field.BabyBear4)
@@ -101,6 +104,9 @@ func drawAmong(tb testing.TB, seed uint64, maxLog int, hides bool, extensions ..
 	x := extensions[d.IntN(len(extensions))]
 	d.f = x.Base
 	hash := merkle.Kind(d.IntN(4))
+	if seed >= otherByteHashes {
+		hash = []merkle.Kind{merkle.SHA256, merkle.BLAKE3, merkle.SHA256, merkle.BLAKE3, merkle.Keccak}[seed%5]
+	}
 	params := fri.Params{LogBlowup: 1 + d.IntN(2), MaxLogArity: 1 + d.IntN(13), NumQueries: 1 + d.IntN(5), CommitPoWBits: d.IntN(3), QueryPoWBits: d.IntN(5)}
 	if seed%16 == 15 && !hides {
 		params.LogBlowup = 0
@@ -134,6 +140,9 @@ func drawAmong(tb testing.TB, seed uint64, maxLog int, hides bool, extensions ..
 		if d.IntN(2) == 0 {
 			p.Permutations = d.permutations(tb, system.PermutationWidths(hash, p.Challenger))
 		}
+	}
+	if seed >= otherByteHashes && (hash == merkle.Keccak || d.IntN(4) == 0) {
+		p.Challenger = []challenger.Kind{challenger.SHA256, challenger.BLAKE3, challenger.Keccak256}[d.IntN(3)]
 	}
 	c := &air.Circuit{Field: d.f}
 	for range tables {

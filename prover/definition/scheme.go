@@ -63,8 +63,8 @@ func (r *reader) scheme() (s scheme) {
 	}
 	p.Kind = system.Kind(r.choice("the kind", int(system.Uni)))
 	ext := r.extension()
-	s.hash = merkle.Kind(r.choice("the hash suite", int(merkle.KeccakBytes)))
-	p.Challenger = challenger.Kind(r.choice("the challenger", int(challenger.Duplex16)))
+	s.hash = merkle.Kind(r.choice("the hash suite", int(merkle.BLAKE3)))
+	p.Challenger = challenger.Kind(r.choice("the challenger", int(challenger.BLAKE3)))
 	for _, n := range s.parameters() {
 		*n = r.number("the parameters", math.MaxInt32)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
@@ -50,6 +51,10 @@ const (
 	keccakCost = 113 // one permutation
 	// keccakTryCost is for one witness of a proof of work. With Poseidon2, a try costs one permutation.
 	keccakTryCost = 190
+	// The costs of one block of SHA-256 with SHA-NI, and of BLAKE3. They are scaled from keccakCost by the kernels' times.
+	sha256Cost, blake3Cost = 22, 17
+	// blockTryCost is for one witness with either of these hashes.
+	blockTryCost = 34
 	// poseidon2Cost is for each element of the state of a permutation over KoalaBear with the default rounds.
 	poseidon2Cost = 7.1
 	// babyBearFactor accounts for the higher degree of BabyBear's S-box.
@@ -148,12 +153,13 @@ func foldsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
 type hashCosts struct {
 	leaf, node, try float64
 	rate            int // the elements that one permutation of a leaf absorbs
+	padding         int // the elements that are appended to a leaf
 }
 
 func hashCostsOf(s *system.System) hashCosts {
-	const keccakRate, poseidon2Capacity = 34, 8
+	const poseidon2Capacity = 8
 	if !s.Hash.Algebraic() {
-		return hashCosts{keccakCost, keccakCost, keccakTryCost, keccakRate}
+		return byteHashCostsOf(s)
 	}
 	p, element := s.Protocol(), poseidon2Cost
 	if s.Ext.Base == field.BabyBear {
@@ -167,7 +173,23 @@ func hashCostsOf(s *system.System) hashCosts {
 		element *= slowest
 	}
 	leaf := s.Hash.LeafWidth()
-	return hashCosts{element * float64(leaf), element * merkle.NodeWidth, element * float64(p.Challenger.Width()), leaf - poseidon2Capacity}
+	return hashCosts{element * float64(leaf), element * merkle.NodeWidth, element * float64(p.Challenger.Width()), leaf - poseidon2Capacity, 0}
+}
+
+// byteHashCostsOf is hashCostsOf without Poseidon2. The trees and the transcript may have different hashes.
+func byteHashCostsOf(s *system.System) hashCosts {
+	const keccakRate, blockRate, sha256Padding = 34, 16, 3
+	try := float64(blockTryCost)
+	if s.Protocol().Challenger == challenger.Keccak256 {
+		try = keccakTryCost
+	}
+	switch s.Hash {
+	case merkle.SHA256: // The padding of a node is a second block.
+		return hashCosts{sha256Cost, 2 * sha256Cost, try, blockRate, sha256Padding}
+	case merkle.BLAKE3:
+		return hashCosts{blake3Cost, blake3Cost, try, blockRate, 0}
+	}
+	return hashCosts{keccakCost, keccakCost, try, keccakRate, 0}
 }
 
 // rounds counts a permutation's rounds. A partial round takes about a third of the time of a full round.
@@ -177,7 +199,7 @@ func rounds(p *poseidon2.Perm) float64 {
 
 // tree is the cost of hashing rows of the given width, with one node for each row.
 func (h hashCosts) tree(logRows, width int) float64 {
-	return math.Ldexp(h.leaf*float64((width+h.rate-1)/h.rate)+h.node, logRows)
+	return math.Ldexp(h.leaf*float64((width+h.padding+h.rate-1)/h.rate)+h.node, logRows)
 }
 
 // Operations bounds the length of a system's compiled programs.

@@ -1,6 +1,6 @@
 // Package kernels selects the set of vector kernels that this process uses: AVX-512, AVX2, NEON or
-// portable Go. The packages with kernels (field, poseidon2, keccak, ntt and air) call Active on
-// every operation. The choice affects only speed, and never changes a result.
+// portable Go. The packages with kernels (field, poseidon2, keccak, bytehash, ntt and air) call
+// Active on every operation. The choice affects only speed, and never changes a result.
 //
 // The default is the best set that the CPU supports. The environment variable RPP_KERNELS overrides
 // the default, and Use overrides both. Commands call Use for the flag --device before they do any

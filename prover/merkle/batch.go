@@ -29,7 +29,7 @@ func (s lanes) HashRows(dst []Digest, mats ...Rows) {
 	keccak.LaneSpongeSegments(Words(dst), appendSegments(few[:0], mats))
 }
 
-// appendSegments appends the matrices in the form that package keccak takes.
+// appendSegments appends the matrices in the form that packages keccak and bytehash take.
 func appendSegments(segments []keccak.Segment, mats []Rows) []keccak.Segment {
 	for _, m := range mats {
 		segments = append(segments, keccak.Segment{Words: field.Words(m.Values), Width: m.Width, Stride: m.Width})
@@ -43,11 +43,11 @@ func (s lanes) CompressPairs(dst, nodes []Digest) { keccak.CompressPairs(Words(d
 // HashRows implements Suite.
 func (s bytewise) HashRows(dst []Digest, mats ...Rows) {
 	var few [4]keccak.Segment
-	keccak.Sum256Segments(Words(dst), appendSegments(few[:0], mats))
+	s.hash.Segments(Words(dst), appendSegments(few[:0], mats))
 }
 
 // CompressPairs implements Suite.
-func (s bytewise) CompressPairs(dst, nodes []Digest) { keccak.Sum256Pairs(Words(dst), Words(nodes)) }
+func (s bytewise) CompressPairs(dst, nodes []Digest) { s.hash.Pairs(Words(dst), Words(nodes)) }
 
 // Words lends digests as the words that they are.
 func Words(d []Digest) []uint32 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/bytehash"
 	"rpp-node/prover/keccak"
 	"rpp-node/prover/poseidon2"
 )
@@ -16,15 +17,17 @@ type Digest [8]uint32
 // Kind names a pair of hash functions and, with it, a challenger.
 type Kind uint8
 
-// The suites. The built-in families use Poseidon2 and Keccak; users' circuits may use all four.
+// The suites. The built-in families use Poseidon2 and Keccak; users' circuits may use all of them.
 const (
 	Poseidon2    Kind = iota // leaves: width 24, rate 16; nodes: width 16
 	Keccak                   // Keccak-f[1600] sponges over 64-bit lanes, no padding
 	Poseidon2W16             // leaves: width 16, rate 8; nodes: width 16
 	KeccakBytes              // Keccak-256 over bytes
+	SHA256                   // SHA-256 over bytes
+	BLAKE3                   // BLAKE3 over bytes
 )
 
-var kindNames = [...]string{"poseidon2", "keccak", "poseidon2-w16", "keccak-bytes"}
+var kindNames = [...]string{"poseidon2", "keccak", "poseidon2-w16", "keccak-bytes", "sha256", "blake3"}
 
 func (k Kind) String() string {
 	if int(k) < len(kindNames) {
@@ -87,7 +90,11 @@ func NewSuite(k Kind, f *field.Field) Suite {
 	case Keccak:
 		return lanes{}
 	case KeccakBytes:
-		return bytewise{}
+		return bytewise{k, bytehash.Keccak256}
+	case SHA256:
+		return bytewise{k, bytehash.SHA256}
+	case BLAKE3:
+		return bytewise{k, bytehash.BLAKE3}
 	}
 	panic("merkle: unknown suite " + k.String())
 }
@@ -176,17 +183,20 @@ func (lanes) Compress(l, r *Digest) Digest {
 	return fromLanes(st[0], st[1], st[2], st[3])
 }
 
-// bytewise is Keccak-256 over the Montgomery words' bytes.
-type bytewise struct{}
+// bytewise hashes the bytes of a leaf's Montgomery words, and the 64 bytes of a node's children.
+type bytewise struct {
+	kind Kind
+	hash bytehash.Hash
+}
 
-func (bytewise) Kind() Kind { return KeccakBytes }
+func (s bytewise) Kind() Kind { return s.kind }
 
-func (bytewise) HashRow(row []field.Elem) Digest {
+func (s bytewise) HashRow(row []field.Elem) Digest {
 	b := make([]byte, 0, 4*len(row))
 	for _, v := range row {
 		b = field.AppendWord(b, v)
 	}
-	return fromBytes(keccak.Sum256(b))
+	return fromBytes(s.hash.Sum(b))
 }
 
 func fromBytes(b [32]byte) (d Digest) {
@@ -204,10 +214,10 @@ func (d *Digest) Bytes() (b [32]byte) {
 	return b
 }
 
-func (bytewise) Compress(l, r *Digest) Digest {
+func (s bytewise) Compress(l, r *Digest) Digest {
 	var b [64]byte
 	lb, rb := l.Bytes(), r.Bytes()
 	copy(b[:], lb[:])
 	copy(b[32:], rb[:])
-	return fromBytes(keccak.Sum256(b[:]))
+	return fromBytes(s.hash.Sum(b[:]))
 }

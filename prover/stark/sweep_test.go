@@ -43,7 +43,7 @@ func TestParameterSweep(t *testing.T) {
 				CommitPoWBits: pick(5), QueryPoWBits: pick(8), CapHeight: pick(8),
 			}
 			x := []*field.Ext{field.KoalaBear4, field.KoalaBear5}[pick(2)]
-			hash := []merkle.Kind{merkle.Poseidon2, merkle.Keccak, merkle.Poseidon2W16, merkle.KeccakBytes}[pick(4)]
+			hash := []merkle.Kind{merkle.Poseidon2, merkle.Keccak, merkle.Poseidon2W16, merkle.KeccakBytes, merkle.SHA256, merkle.BLAKE3}[pick(6)]
 			name := fmt.Sprintf("%s D=%d %s %+v", v.name, x.D, hash, p)
 			s, err := system.New(v.key.Sys.Circuit, x, hash, p, nil)
 			if errors.Is(err, system.ErrQuotientDegree) {

@@ -46,7 +46,7 @@ type Protocol struct {
 	Format     Format
 	Kind       Kind
 	Challenger challenger.Kind
-	// Permutations is nil for Keccak, and for Poseidon2 with the default round constants.
+	// Permutations is nil unless the suite is Poseidon2 with other than the default round constants.
 	Permutations *Permutations
 	// FoldCapHeight is the cap height of FRI's own trees. That of the other trees is fri.Params.CapHeight.
 	FoldCapHeight int
@@ -88,9 +88,9 @@ func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
 	}
 	most, least := max(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits), min(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits)
 	switch {
-	case p.Format > Format08 || p.Kind > Uni || hash > merkle.KeccakBytes || p.Challenger > challenger.Duplex16:
+	case p.Format > Format08 || p.Kind > Uni || hash > merkle.BLAKE3 || p.Challenger > challenger.BLAKE3:
 		return invalid("the format, the kind, the hash suite or the challenger is unknown")
-	case hash.Algebraic() == (p.Challenger == challenger.Keccak256):
+	case hash.Algebraic() != (p.Challenger.Width() > 0):
 		return invalid("the hash suite %s cannot be combined with the challenger %s", hash, p.Challenger)
 	case p.Kind == Uni && (len(c.Tables) != 1 || c.HasLookups() || p.LookupPoWBits != 0):
 		return invalid("uni-stark requires exactly one table, no lookups and no grinding for lookups")

@@ -1,0 +1,43 @@
+package bytehash
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/kernels"
+)
+
+// withEachSHA256 runs f with every kernel of SHA-256 that the active set has on this CPU.
+func withEachSHA256(f func(suffix string)) {
+	f("")
+	if SHA256.kernel() == sha256Extension {
+		hasExtension = false
+		defer func() { hasExtension = true }()
+		f("-without-sha-ni")
+	}
+}
+
+func TestVectorSetsUseKernels(t *testing.T) {
+	defer kernels.Use(kernels.Active())
+	wantSHA256 := sha256Vector
+	if hasExtension {
+		wantSHA256 = sha256Extension
+	}
+	for _, set := range []kernels.Set{kernels.AVX2, kernels.AVX512} {
+		kernels.Use(set)
+		if SHA256.kernel() != wantSHA256 || BLAKE3.kernel() != blake3Vector {
+			t.Errorf("%s selects the kernels %d and %d", set, SHA256.kernel(), BLAKE3.kernel())
+		}
+	}
+}
+
+// Linux detects SHA-NI independently. Other systems have no such file.
+func TestExtensionIsDetected(t *testing.T) {
+	info, err := os.ReadFile("/proc/cpuinfo")
+	flags := strings.Fields(string(info))
+	if want := slices.Contains(flags, "sha_ni") && slices.Contains(kernels.Supported(), kernels.AVX2); err == nil && hasExtension != want {
+		t.Errorf("SHA-NI is detected: %v, want %v", hasExtension, want)
+	}
+}
