@@ -16,6 +16,7 @@ func eachSet(t *testing.T, test func(t *testing.T)) {
 	for _, s := range kernels.Supported() {
 		kernels.Use(s)
 		t.Run(s.String(), test)
+		withoutSHA3(t, test)
 	}
 }
 

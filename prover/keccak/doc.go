@@ -5,9 +5,10 @@
 //
 // The batch functions (LaneSpongeRows, LaneSpongeSegments, CompressPairs, Sum256Segments,
 // Sum256Pairs and PermuteBatch) run on the kernel set that prover/kernels has selected. They
-// process eight states in parallel with AVX-512, four with AVX2, or one at a time in Go. The
-// command internal/gen generates the assembly. Go cannot preempt assembly, so each kernel call is
-// kept well under 100 µs.
+// process eight states in parallel with AVX-512, four with AVX2, two with NEON, or one at a time in
+// Go. The NEON kernels use the SHA-3 instructions if the CPU has them, unless GODEBUG contains
+// cpu.sha3=off. The command internal/gen generates the assembly. Go cannot preempt assembly, so each
+// kernel call is kept well under 100 µs.
 //
 // The Keccak configurations of the transcript and of the Merkle trees use this package. The Keccak
 // circuit reads its round constants and rotation offsets. The package has no state, starts no

@@ -54,7 +54,7 @@ func (s *states) words() *[stateWords]uint64 { return (*[stateWords]uint64)(s.ro
 
 // count is the number of states.
 func (s *states) count() int {
-	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8, kernels.NEON: 1}[s.set]
+	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8, kernels.NEON: 2}[s.set]
 }
 
 func (s *states) clear() { clear(s.words()[:25*s.count()]) }

@@ -64,10 +64,17 @@ func (w *Flow) name(v *Value) string {
 
 func (w *Flow) spell(op Op, d, x, y *Value) string {
 	if w.ISA == NEON {
-		return fmt.Sprintf("WORD $%#08x // %s v%d, v%d, v%d", op.word|uint32(y.reg<<16|x.reg<<5|d.reg), op.neon, d.reg, x.reg, y.reg)
+		return op.encode(d.reg, x.reg, y.reg)
 	}
 	return fmt.Sprintf("%s %s, %s, %s", op.avx2, w.name(y), w.name(x), w.name(d))
 }
+
+func (op Op) encode(d, x, y int) string {
+	return fmt.Sprintf("WORD $%#08x // %s v%d, v%d, v%d", op.word|uint32(y<<16|x<<5|d), op.neon, d, x, y)
+}
+
+// AndNot emits d = x &^ y for NEON's registers, outside a flow.
+func (f *File) AndNot(d, x, y int) { f.I("%s", andNot.encode(d, x, y)) }
 
 // Do is x op y. Only y may be an Operand.
 func (w *Flow) Do(op Op, x, y *Value) *Value {

@@ -6,6 +6,7 @@ import "rpp-node/prover/internal/asm"
 func main() {
 	avx512().Write("kernels_avx512_amd64.s")
 	avx2().Write("kernels_avx2_amd64.s")
+	neon().Write("kernels_neon_arm64.s")
 }
 
 // A block of the sponge over lanes.
