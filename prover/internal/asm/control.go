@@ -41,6 +41,22 @@ func (f *File) Loop(reg string, step int, body func()) {
 	f.I("%s %s", f.either("JGT", "BGT"), f.L(label))
 }
 
+// While emits a body that runs, and takes step from reg, as long as reg holds at least step. The label
+// must be new in the function. NEON only.
+func (f *File) While(label, reg string, step int, body func()) {
+	f.I("SUBS $%d, %s", step, reg)
+	f.I("BLT %s", f.L(label+"End"))
+	f.Label(label)
+	body()
+	f.I("SUBS $%d, %s", step, reg)
+	f.I("BGE %s", f.L(label))
+	f.Label(label + "End")
+	f.Advance(reg, step)
+}
+
+// Zero clears one of NEON's registers.
+func (f *File) Zero(reg int) { f.I("VMOVI $0, V%d.B16", reg) }
+
 // A Pool has constants of a function, each in all lanes of a vector.
 type Pool struct {
 	f     *File

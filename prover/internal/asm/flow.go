@@ -25,6 +25,7 @@ type Value struct {
 	in    []*Value
 	after []*Value // accesses to memory that come first
 	tied  bool     // overwrites in[0], which nothing else reads
+	kept  bool     // goes to a register that the flow does not manage: see Assign
 
 	uses   int // by steps that are not placed
 	begin  int
@@ -99,6 +100,17 @@ func (w *Flow) step(k kind, text func(d *Value) string, in ...*Value) *Value {
 	return v
 }
 
+// Assign makes the step that computes x write to a fixed register, where x outlives the flow. No step may
+// read x, and x must depend on every step that reads the register's old value.
+func (w *Flow) Assign(to, x *Value) {
+	if x.uses > 0 || x.tied || x.fixed {
+		panic("asm: this value cannot be assigned to a register")
+	}
+	x.reg, x.kept = to.reg, true
+}
+
+func (v *Value) needsRegister() bool { return v.kind != store && !v.kept }
+
 // reads and writes keep accesses to one address in their order. Addresses are compared as text.
 func (w *Flow) reads(v *Value, address string) *Value {
 	if s := w.stored[address]; s != nil {
@@ -140,7 +152,7 @@ func (w *Flow) fits(i int) bool {
 				free++
 			}
 		}
-		if v.kind != store {
+		if v.needsRegister() {
 			if free--; free < 0 {
 				return false
 			}
@@ -157,7 +169,7 @@ func (w *Flow) place(i, cycle int) {
 			w.free = append(w.free, x.reg)
 		}
 	}
-	if v.kind != store {
+	if v.needsRegister() {
 		last := len(w.free) - 1
 		v.reg, w.free = w.free[last], w.free[:last]
 		if v.uses == 0 || v.tied && v.reg != v.in[0].reg {

@@ -33,12 +33,25 @@ func (m Modular) Product(x *Value, chain Chain) *Value {
 			if twisted[b] == nil {
 				twisted[b] = m.Do(MulLow, b, m.MU)
 			}
-			q := m.Do(MulLow, a, twisted[b])
-			return m.Do(subHalved, m.Do(mulHighTwice, a, b), m.Do(mulHighTwice, q, m.P))
+			return m.signedProduct(a, Factor{b, twisted[b]})
 		}))
 	}
 	even, odd := m.halves(x, chain)
 	return m.Canonical(m.Do(blendOdd, m.oddToEven(even), odd))
+}
+
+// A Factor is a word w of many products, with w·p^-1 mod 2^32. NEON only.
+type Factor struct{ W, WMU *Value }
+
+// Factor prepares w for Times.
+func (m Modular) Factor(w *Value) Factor { return Factor{w, m.Do(MulLow, w, m.MU)} }
+
+// Times is the Montgomery product of x and f, lane by lane.
+func (m Modular) Times(x *Value, f Factor) *Value { return m.Canonical(m.signedProduct(x, f)) }
+
+func (m Modular) signedProduct(x *Value, f Factor) *Value {
+	q := m.Do(MulLow, x, f.WMU)
+	return m.Do(subHalved, m.Do(mulHighTwice, x, f.W), m.Do(mulHighTwice, q, m.P))
 }
 
 // Crossed is AVX2's Product without its last steps: the result is in (-p, p), and has the two
@@ -76,7 +89,5 @@ func (m Modular) halves(x *Value, chain Chain) (ofEven, ofOdd *Value) {
 // NEON only.
 func (m Modular) Shoup(x, twiddle *Value) *Value {
 	q := m.Do(oddLanes, m.Do(wideByFirst, x, twiddle), m.Do(wideByFirst2, x, twiddle))
-	r := m.step(product, func(d *Value) string { return m.spell(subProduct, d, q, m.P) }, m.Do(mulBySecond, x, twiddle), q, m.P)
-	r.tied = true
-	return r
+	return m.accumulate(subProduct, m.Do(mulBySecond, x, twiddle), q, m.P)
 }

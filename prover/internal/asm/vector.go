@@ -35,6 +35,14 @@ var (
 	ShuffleBytes    = Op{avx2: "VPSHUFB"}
 )
 
+// Instructions of NEON that generators use directly.
+var (
+	And       = Op{neon: "and", word: 0x4e201c00}
+	TestBits  = Op{neon: "cmtst", word: 0x4ea08c00} // all ones where x and y have a bit in common
+	AddHalved = Op{neon: "uhadd", word: 0x6ea00400} // (x + y)/2, without overflow
+	Add64     = Op{neon: "add.2d", word: 0x4ee08400}
+)
+
 // Instructions of one set.
 var (
 	mulEven    = Op{avx2: "VPMULDQ", kind: product}
@@ -45,6 +53,7 @@ var (
 
 	mulHighTwice = Op{neon: "sqdmulh", word: 0x4ea0b400, kind: product}
 	subHalved    = Op{neon: "shsub", word: 0x4ea02400}
+	evenLanes    = Op{neon: "uzp1", word: 0x4e801800}
 	oddLanes     = Op{neon: "uzp2", word: 0x4e805800}
 	subProduct   = Op{neon: "mls", word: 0x6ea09400, kind: product}
 	wideByFirst  = Op{neon: "umull.s[0]", word: 0x2f80a000, kind: product}
@@ -79,6 +88,16 @@ func (f *File) AndNot(d, x, y int) { f.I("%s", andNot.encode(d, x, y)) }
 // Do is x op y. Only y may be an Operand.
 func (w *Flow) Do(op Op, x, y *Value) *Value {
 	return w.step(op.kind, func(d *Value) string { return w.spell(op, d, x, y) }, x, y)
+}
+
+// accumulate is an instruction of NEON that adds a product of x and y to sum, or subtracts it, in place.
+func (w *Flow) accumulate(op Op, sum, x, y *Value) *Value {
+	if sum.fixed {
+		panic("asm: a product cannot be accumulated in a fixed register")
+	}
+	r := w.step(product, func(d *Value) string { return w.spell(op, d, x, y) }, sum, x, y)
+	r.tied = true
+	return r
 }
 
 // ShiftRight is x / 2^k, rounded down.
@@ -134,6 +153,20 @@ func (w *Flow) Broadcast(address string) *Value {
 // Store writes x to an address.
 func (w *Flow) Store(x *Value, address string) {
 	w.writes(w.step(store, func(*Value) string { return w.move() + " " + w.name(x) + ", " + address }, x), address)
+}
+
+// LastLanes collects the last lane of each of four vectors. NEON only.
+func (w *Flow) LastLanes(rows []*Value) *Value {
+	return w.Do(zipHigh64, w.Do(zipHigh, rows[0], rows[1]), w.Do(zipHigh, rows[2], rows[3]))
+}
+
+// StoreLane writes one lane of x to an address. NEON only.
+func (w *Flow) StoreLane(x *Value, lane int, address string) {
+	first := x
+	if lane > 0 {
+		first = w.step(simple, func(d *Value) string { return fmt.Sprintf("VDUP V%d.S[%d], V%d.S4", x.reg, lane, d.reg) }, x)
+	}
+	w.writes(w.step(store, func(*Value) string { return "FMOVS " + w.name(first) + ", " + address }, first), address)
 }
 
 // LoadNext is the vector that a general register points to, which then goes on by another. AVX2

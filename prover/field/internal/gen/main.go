@@ -23,4 +23,5 @@ func main() {
 			k.Write(part.name + "_" + strings.ToLower(isa.Suffix()) + "_amd64.s")
 		}
 	}
+	writeNEON()
 }
