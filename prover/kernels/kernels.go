@@ -15,7 +15,7 @@ const (
 	Portable Set = iota // Go over gnark-crypto's vectors, on every architecture
 	AVX2                // 8 lanes of 32 bits
 	AVX512              // 16 lanes: F, BW, DQ and VL
-	NEON                // arm64, 4 lanes: Poseidon2 and transforms; the rest is portable
+	NEON                // arm64, 4 lanes; Keccak also uses the SHA-3 instructions if the CPU has them
 )
 
 // Variable is the environment variable that forces a set, by its name.

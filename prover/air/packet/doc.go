@@ -7,8 +7,8 @@
 // evaluation order keeps values live for a short time, so that the registers stay in the L1 cache.
 //
 // A Machine runs the program in segments. Each segment is one call of an interpreter in assembly
-// (64 rows per packet with AVX-512, 32 with AVX2) or in portable Go (128 rows). At the end of a
-// segment, its outputs are folded with powers of a challenge or passed to a callback.
+// (64 rows per packet with AVX-512, 32 with AVX2 or NEON) or in portable Go (128 rows). At the end
+// of a segment, its outputs are folded with powers of a challenge or passed to a callback.
 //
 // Input rows are read in place from row-major matrices: a Machine receives a slice for each row,
 // and transposes the values in registers. The caller therefore decides which row is the next row.

@@ -1,5 +1,5 @@
 // Command gen writes packet's kernels: an interpreter (run) and the folding of constraints
-// (fold4, fold5, fold4Of8), for AVX-512 and AVX2, for both fields.
+// (fold4, fold5, fold4Of8), for AVX-512, AVX2 and NEON, for both fields.
 package main
 
 import (
@@ -17,6 +17,7 @@ func main() {
 		g.fold("fold4Of8", 4, 8)
 		g.Write(map[asm.ISA]string{asm.AVX2: "kernels_avx2_amd64.s", asm.AVX512: "kernels_avx512_amd64.s"}[isa])
 	}
+	writeNEON()
 }
 
 // vectors is the number of vectors in a register: packets of 64 rows with AVX-512, of 32

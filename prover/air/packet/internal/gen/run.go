@@ -38,7 +38,8 @@ func (g *gen) temps(v int) [5]string {
 	return [5]string(g.Vs(first+v%sets*each, first+v%sets*each+each))
 }
 
-func (g *gen) run() {
+// handlerNames lists the handler of each code.
+func handlerNames() []string {
 	names := make([]string, op.Codes)
 	for code := range uint32(op.Codes) {
 		names[code] = "end"
@@ -46,6 +47,11 @@ func (g *gen) run() {
 			names[code] = fmt.Sprintf("op%02x", code)
 		}
 	}
+	return names
+}
+
+func (g *gen) run() {
+	names := handlerNames()
 	table := g.Handlers("handlers", names)
 
 	g.Text("run", 0, 40)
