@@ -26,6 +26,15 @@ const ENGINE_CELL_SHARE: f64 = 0.7;
 /// The engine's share of the work on rows and messages. It is smaller for large proofs, where it
 /// decides nothing.
 const ENGINE_ROW_SHARE: f64 = 0.85;
+/// On arm64, the engine's share of all work with Keccak trees, if upstream is built with the SHA-3
+/// instructions. No time was measured on arm64. The engine executes up to 0.79 of upstream's
+/// instructions, and this figure adds a margin for copying the traces.
+const ARM64_SHA3_SHARE: f64 = 0.85;
+/// The same with Poseidon2 trees, where the engine executes 0.91 of upstream's instructions, and
+/// with Keccak trees without the SHA-3 instructions, where hashing dominates on both sides.
+const ARM64_SHARE: f64 = 0.95;
+/// The same for a hash that has no NEON kernel in the engine. Only more threads can make up for it.
+const ARM64_SCALAR_HASH_SHARE: f64 = 2.0;
 /// The engine grinds about as fast as upstream, but the two search in another order. A proof that
 /// is mostly grinding would be faster or slower by chance, so this factor leaves it to upstream.
 const ENGINE_GRINDING_SHARE: f64 = 2.0;
@@ -43,14 +52,46 @@ const VERIFY_LEVEL: f64 = 3000.0;
 /// How many times slower upstream proves without vector instructions.
 const SCALAR_SLOWDOWN: f64 = 4.0;
 /// How many times slower Plonky3 0.7 proves with Keccak over bytes, which it does not vectorise.
+/// This does not apply to arm64, where a vector holds only two states.
 const BYTES_SLOWDOWN_07: f64 = 2.0;
 /// How many times slower all Rust code is in a debug build, at least.
 const DEBUG_SLOWDOWN: f64 = 10.0;
 /// Proofs near the threshold do not get faster with more threads than this.
 const USEFUL_THREADS: usize = 8;
 
+/// The architecture, which decides which kernels the engine has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Target {
+    Arm64,
+    /// Upstream is built with the SHA-3 instructions, as it is by default for Apple's processors.
+    Arm64Sha3,
+    Other,
+}
+
+impl Target {
+    const CURRENT: Self = match (cfg!(target_arch = "aarch64"), cfg!(target_feature = "sha3")) {
+        (true, false) => Self::Arm64,
+        (true, true) => Self::Arm64Sha3,
+        (false, _) => Self::Other,
+    };
+
+    /// Returns the engine's shares of the work on cells and of the work on rows.
+    fn engine_shares(self, suite: Suite) -> (f64, f64) {
+        let keccak = matches!(suite, Suite::Keccak | Suite::KeccakBytes);
+        let poseidon2 = matches!(suite, Suite::Poseidon2 | Suite::Poseidon2Width16);
+        let share = match self {
+            Self::Other => return (ENGINE_CELL_SHARE, ENGINE_ROW_SHARE),
+            Self::Arm64Sha3 if keccak => ARM64_SHA3_SHARE,
+            _ if keccak || poseidon2 => ARM64_SHARE,
+            _ => ARM64_SCALAR_HASH_SHARE,
+        };
+        (share, share)
+    }
+}
+
 /// The properties of the user's program that decide how fast upstream is.
 pub(crate) struct Build {
+    target: Target,
     vectors: bool,
     debug: bool,
     upstream_threads: usize,
@@ -60,6 +101,7 @@ pub(crate) struct Build {
 impl Build {
     pub(crate) fn current(upstream_threads: usize, engine_threads: usize) -> Self {
         Self {
+            target: Target::CURRENT,
             vectors: cfg!(any(target_feature = "avx2", target_feature = "neon")),
             debug: cfg!(debug_assertions),
             upstream_threads,
@@ -94,7 +136,9 @@ pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
     let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
     let kernels = match (build.vectors, parameters.suite) {
         (false, _) => SCALAR_SLOWDOWN,
-        (true, Suite::KeccakBytes) if parameters.format == 7 => BYTES_SLOWDOWN_07,
+        (true, Suite::KeccakBytes) if parameters.format == 7 && build.target == Target::Other => {
+            BYTES_SLOWDOWN_07
+        }
         (true, _) => 1.0,
     };
     let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
@@ -102,8 +146,8 @@ pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
 
     let query = VERIFY_CELL * columns + VERIFY_LEVEL * levels;
     let checks = EXPORT_COLUMN * columns + f64::from(parameters.queries) * query;
-    let work =
-        cells * ENGINE_CELL_SHARE + rows * ENGINE_ROW_SHARE + grinding * ENGINE_GRINDING_SHARE;
+    let (cell_share, row_share) = build.target.engine_shares(parameters.suite);
+    let work = cells * cell_share + rows * row_share + grinding * ENGINE_GRINDING_SHARE;
     let engine = ROUND_TRIP + work / threads(build.engine_threads);
     upstream <= START.max(engine + checks * rust)
 }
@@ -139,6 +183,24 @@ mod tests {
     }
 
     fn is_small_with(parameters: Parameters, log_height: u32, width: usize, vectors: bool) -> bool {
+        let build = Build {
+            vectors,
+            ..build(Target::Other, 2)
+        };
+        is_small_in(&build, parameters, log_height, width)
+    }
+
+    fn build(target: Target, upstream_threads: usize) -> Build {
+        Build {
+            target,
+            vectors: true,
+            debug: false,
+            upstream_threads,
+            engine_threads: 2,
+        }
+    }
+
+    fn is_small_in(build: &Build, parameters: Parameters, log_height: u32, width: usize) -> bool {
         let shapes = vec![Shape {
             log_height,
             width,
@@ -147,13 +209,27 @@ mod tests {
             rows: &[],
             public_values: &[],
         }];
-        let build = Build {
-            vectors,
-            debug: false,
-            upstream_threads: 2,
-            engine_threads: 2,
+        upstream_is_faster(&Outline { parameters, shapes }, build)
+    }
+
+    #[test]
+    fn arm64_needs_larger_proofs_or_more_threads() {
+        // The first height at which a table of 261 columns goes to the engine.
+        let first = |target, suite, format, upstream_threads| {
+            let with = || Parameters {
+                suite,
+                format,
+                ..parameters(0)
+            };
+            let build = build(target, upstream_threads);
+            (1..24).find(|&log_height| !is_small_in(&build, with(), log_height, 261))
         };
-        upstream_is_faster(&Outline { parameters, shapes }, &build)
+        assert_eq!(first(Target::Other, Suite::Keccak, 8, 2), Some(14));
+        assert_eq!(first(Target::Arm64Sha3, Suite::Keccak, 8, 2), Some(14));
+        assert_eq!(first(Target::Arm64Sha3, Suite::KeccakBytes, 7, 2), Some(14));
+        assert_eq!(first(Target::Arm64Sha3, Suite::Poseidon2, 8, 2), Some(16));
+        assert_eq!(first(Target::Arm64, Suite::Keccak, 8, 2), Some(16));
+        assert_eq!(first(Target::Arm64, Suite::Poseidon2, 8, 1), Some(11));
     }
 
     #[test]
