@@ -43,7 +43,7 @@ type region struct {
 	raw   []byte // what the system gave
 	asked int    // words that its user has asked for
 	ready int    // words whose pages have been brought in
-	// shared words at its start belong to a file (GetShared). Such a region is never used again.
+	// shared words at its start belong to a file (GetShared). Such a region is used again only after Shed or Wipe.
 	shared int
 }
 
@@ -200,11 +200,20 @@ func Keep(bytes int64) {
 	pool.kept = bytes
 }
 
-// Shed gives waiting buffers back until Keep allows what is mapped.
+// Shed gives waiting buffers back until Keep allows what is mapped. The remaining buffers give up their files.
 func Shed() {
 	pool.Lock()
 	defer pool.Unlock()
 	trim(pool.kept)
+	detachFree()
+}
+
+func detachFree() {
+	for i, r := range slices.Backward(pool.free) {
+		if r.shared > 0 && !detach(&pool.free[i]) {
+			unmapFree(i)
+		}
+	}
 }
 
 // trim gives memory back until at most so many bytes are mapped, or all that is left has been asked for.

@@ -17,27 +17,47 @@ func GetShared(fd int, offset int64, n, capacity int) []uint32 {
 	}
 	pool.Lock()
 	defer pool.Unlock()
-	trim(pool.kept - Size(capacity))
-	// The file may lie on huge pages. Those are mapped whole only at an address that is congruent
-	// to the offset.
-	r := region{raw: mapBytes(mapSize(capacity) + hugePage)}
-	b := r.raw[(toHugePage(r.raw)+int(offset%hugePage))%hugePage:][:mapSize(capacity)]
-	if hugePages() {
-		_ = syscall.Madvise(b, syscall.MADV_HUGEPAGE) // advice only
+	r, reused := takeFree(capacity)
+	if !reused {
+		trim(pool.kept - Size(capacity))
+		r = mapCongruent(capacity, offset)
+		pool.add(r)
 	}
-	r.words = words(b)
-	first := unsafe.SliceData(r.words)
-	_, _, errno := syscall.Syscall6(syscall.SYS_MMAP, uintptr(unsafe.Pointer(first)), uintptr(mapSize(n)),
-		syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_FIXED, uintptr(fd), uintptr(offset))
-	if errno != 0 {
+	shared := mapSize(n) / 4
+	if !remap(r.words[:shared], syscall.MAP_SHARED, fd, offset) {
+		pool.mapped -= r.size()
 		unmapRegion(r)
 		return nil
 	}
-	r.shared = mapSize(n) / 4
-	r.asked, r.ready = capacity, r.shared
-	pool.add(r)
-	pool.used[first] = r
+	r.shared, r.asked, r.ready = shared, capacity, max(r.ready, shared)
+	pool.used[unsafe.SliceData(r.words)] = r
 	return r.words[:n:capacity]
+}
+
+// mapCongruent maps n words at an address that is congruent to a file's offset. The file may lie on huge
+// pages, which are mapped whole only at such an address.
+func mapCongruent(n int, offset int64) region {
+	raw := mapBytes(mapSize(n) + hugePage)
+	b := raw[(toHugePage(raw)+int(offset%hugePage))%hugePage:][:mapSize(n)]
+	if hugePages() {
+		_ = syscall.Madvise(b, syscall.MADV_HUGEPAGE) // advice only
+	}
+	return region{words: words(b), raw: raw}
+}
+
+// remap replaces the pages of b. If it fails, b may have no pages at all.
+func remap(b []uint32, flags, fd int, offset int64) bool {
+	_, _, errno := syscall.Syscall6(syscall.SYS_MMAP, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(4*len(b)),
+		syscall.PROT_READ|syscall.PROT_WRITE, uintptr(flags|syscall.MAP_FIXED), uintptr(fd), uintptr(offset))
+	return errno == 0
+}
+
+// detach makes an ordinary region of a region that maps a file, and frees those pages of the file.
+func detach(r *region) bool {
+	freeShared(*r)
+	head := r.words[:r.shared]
+	r.shared, r.ready = 0, 0
+	return remap(head, syscall.MAP_ANON|syscall.MAP_PRIVATE, -1, 0)
 }
 
 // freeShared frees the pages of the file that a region maps, although other mappings keep the file.

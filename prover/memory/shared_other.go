@@ -6,3 +6,5 @@ package memory
 func GetShared(fd int, offset int64, n, capacity int) []uint32 { return nil }
 
 func freeShared(region) {}
+
+func detach(*region) bool { return true }

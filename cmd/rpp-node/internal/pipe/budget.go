@@ -71,6 +71,24 @@ func (b *budget) willMap(c *claim, bytes int64) {
 	}
 }
 
+// keep lets so many bytes stay mapped if memory is plentiful, and reports whether it is. The next admitted call decides again.
+func (b *budget) keep(bytes int64) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !buffersAreMapped || !b.ledger.mayKeep(b.room) {
+		return false
+	}
+	memory.Keep(bytes)
+	return true
+}
+
+// plentiful reports whether a call that ends may leave its garbage to the next call.
+func (b *budget) plentiful() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.ledger.mayKeep(b.room)
+}
+
 func (b *budget) leave(c *claim) {
 	b.update(func() {
 		b.ledger.leave(c, time.Now())

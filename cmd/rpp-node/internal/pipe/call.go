@@ -30,10 +30,9 @@ type call struct {
 	socket  *net.UnixConn
 	traces  *os.File
 
-	dev    *device.CPU
-	claim  *claim // on the budget; nil if the call has none
-	shared bool   // a table is a mapping of the traces file
-	large  bool
+	dev   *device.CPU
+	claim *claim // on the budget; nil if the call has none
+	large bool
 }
 
 // serve answers the call. Memory is given back after the answer, so that the client need not wait.
@@ -91,6 +90,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	key, st, mode := r.key, r.statement, r.Choice
+	if key.Sys.Hides() {
+		c.hasHidden.Store(true)
+	}
 	tidy, err := c.admit(r)
 	if err != nil {
 		return nil, err
@@ -158,9 +160,7 @@ func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Ma
 	}
 	defer unmap()
 	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
-		buffer := memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
-		c.shared = c.shared || buffer != nil
-		return buffer
+		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
 	}}
 	return file.Read(s, st.LogHeights, c.dev.For)
 }

@@ -18,7 +18,9 @@ const (
 	tinyKeyBytes      = 128 << 10
 	minorGarbageBytes = 8 << 20
 
-	// idleLifetime is how long an engine without calls keeps its keys and buffers. A key that was needed again
+	// buffersLifetime is how long an engine without calls keeps its buffers and its garbage.
+	buffersLifetime = 3 * time.Second
+	// idleLifetime is how long an engine without calls keeps its keys. A key that was needed again
 	// after it expired is kept for twice that pause, so that a program with regular pauses builds it only twice.
 	idleLifetime = 15 * time.Second
 	// maxLifetime is how long an unused key is kept at most, even by a busy engine.
@@ -159,7 +161,7 @@ func (l *ledger) decide(r reading) decisions {
 		}
 	}
 	l.shrinkCache(r, &d)
-	if l.untidy && l.idleTime(r.now) >= idleLifetime {
+	if l.untidy && l.idleTime(r.now) >= buffersLifetime {
 		l.untidy, d.reclaim = false, true
 	}
 	if d.reclaim {
@@ -253,6 +255,11 @@ func (l *ledger) shrinkCache(r reading, d *decisions) {
 func (l *ledger) evict(e *entry, d *decisions) {
 	l.keys, d.evicted = without(l.keys, e), append(d.evicted, e.value)
 	d.reclaim = d.reclaim || e.bytes > tinyKeyBytes
+}
+
+// mayKeep reports whether the only call may leave buffers mapped for the next call, which saves that call its page faults.
+func (l *ledger) mayKeep(room int64) bool {
+	return len(l.claims) == 1 && l.used()+mostSpareBytes < l.capacity(room, 0)/4
 }
 
 // heapLimit is the memory that the buffers of keys and running calls leave for the Go heap. It is math.MaxInt64

@@ -213,10 +213,13 @@ func TestCacheEviction(t *testing.T) {
 func TestKeysExpire(t *testing.T) {
 	r := newLedgerRig(100)
 	r.end(r.start(0, 10, 1))
-	if r.pass(idleLifetime - 1); len(r.keys) != 1 {
+	if r.pass(buffersLifetime); r.reclaims != 1 {
+		t.Errorf("the idle engine has returned its buffers %d times", r.reclaims)
+	}
+	if r.pass(idleLifetime - buffersLifetime - 1); len(r.keys) != 1 {
 		t.Error("the key has expired early")
 	}
-	if r.pass(1); !r.empty() || r.reclaims != 1 {
+	if r.pass(1); !r.empty() || r.reclaims != 2 {
 		t.Errorf("the idle engine has %d keys, and has reclaimed memory %d times", len(r.keys), r.reclaims)
 	}
 	for range 5 {

@@ -18,9 +18,13 @@ import (
 // The engine runs beside its caller, so it holds on to little memory. A proof that maps more than
 // largeBytes gives back whatever it can, between its stages and afterwards. Smaller proofs would
 // spend a good part of their time on that, and leave up to keptBytes mapped for the next one.
+//
+// Where memory is plentiful, every proof leaves its buffers mapped. A proof that finds such buffers gives
+// nothing back between its stages, and may keep up to mostSpareBytes more than it maps at once.
 const (
-	largeBytes = 64 << 20
-	keptBytes  = 16 << 20
+	largeBytes     = 64 << 20
+	keptBytes      = 16 << 20
+	mostSpareBytes = 64 << 20
 )
 
 // compactBytes is the least saving for which a key is compact, which makes each proof slower.
@@ -157,27 +161,38 @@ func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
 	}
 	// The footprint includes the key's tree, which the ledger counts with the key.
 	announce := func(mapped int64) { c.budget.willMap(c.claim, max(0, mapped-r.keyMemory.Tree)+r.keyMemory.Querying) }
-	if c.large = most+r.keyMemory.Querying > largeBytes; !c.large {
+	c.large = most+r.keyMemory.Querying > largeBytes
+	wanted := max(keptBytes, most+min(most/3, mostSpareBytes))
+	slim := func(stark.Stage) {}
+	switch left, _ := memory.Mapped(); {
+	case left > most/2 && c.budget.keep(wanted):
+		announce(most)
+		return slim, nil
+	case c.large:
+		slim, err = proving.Admit(r.Footprint, 0)
+	default:
 		memory.Keep(keptBytes)
 		announce(most)
-		return func(stark.Stage) {}, nil
 	}
-	slim, err := proving.Admit(r.Footprint, 0)
 	return func(stage stark.Stage) {
 		slim(stage)
-		if mapped, ok := r.Footprint.Mapped[stage]; ok {
+		if mapped, ok := r.Footprint.Mapped[stage]; ok && c.large {
 			announce(mapped)
+		}
+		if stage == stark.StageQuery { // The peak is over.
+			c.budget.keep(wanted)
 		}
 	}, err
 }
 
 // giveBack returns the memory of a finished call to the system, and then to the budget.
 func (c *call) giveBack() {
-	if c.shared || c.large {
-		memory.Trim()
-	}
 	memory.Shed()
-	if c.large {
+	hidden := c.hasHidden.Load() // A parallel call may have taken over a buffer of a hiding proof.
+	if hidden {
+		memory.Wipe()
+	}
+	if c.large && (hidden || !c.budget.plentiful()) {
 		debug.FreeOSMemory()
 	}
 	if c.claim != nil {

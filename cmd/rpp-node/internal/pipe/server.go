@@ -9,6 +9,7 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 
@@ -49,7 +50,8 @@ type Server struct {
 	// Orphaned reports whether the client's process has ended. It may be nil.
 	Orphaned func() bool
 
-	budget *budget
+	budget    *budget
+	hasHidden atomic.Bool // a hiding proof has run, so every call wipes the buffers that it leaves
 }
 
 // Serve accepts calls on the control socket until the client closes it or ends, or until the GPU hangs.
