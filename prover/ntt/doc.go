@@ -34,7 +34,7 @@
 // # Design of the kernels
 //
 //   - A panel is one cache line wide, because wider panels are slower from 2^15 rows on. A panel
-//     with fewer columns leaves some vector lanes unused.
+//     whose columns do not fill whole vectors is packed (packed.go).
 //   - A panel is not gathered in the order of its blocks, because all rows would then map to the
 //     same set of every cache.
 //   - With AVX2, non-temporal stores and other orders of the radices are no faster.

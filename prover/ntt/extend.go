@@ -27,6 +27,7 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 	inverse, forward := extensionTrees(f, log, logBlowup, from, shift)
 	last := lastNodes(f, log, inverse)
 	panels(f, each, width, log, buffers(logBlowup), func(w *worker, at int) {
+		w.pack()
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
 	})
@@ -74,6 +75,7 @@ func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []fiel
 	inverse, forward := extensionTrees(f, log, Log(len(cosets)), from, shift)
 	last := lastNodes(f, log, inverse)
 	panels(f, each, width, log, min(2, len(wanted)), func(w *worker, at int) {
+		w.pack()
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		for i, k := range wanted {
 			by := w.values
@@ -109,6 +111,7 @@ func Interpolate(f *field.Field, each For, dst, values []field.Elem, width, log 
 	inverse := treeOf(treeKey{f, log, from, true})
 	last := lastNodes(f, log, inverse)
 	panels(f, each, width, log, 1, func(w *worker, at int) {
+		w.pack()
 		w.interpolate(view{values, at, width}, in, inverse, last, view{dst, at, width})
 	})
 }
@@ -125,6 +128,7 @@ func Evaluate(f *field.Field, each For, dst, coeffs []field.Elem, width, logCoef
 	logBlowup := log - logCoeffs
 	forward := treeOf(treeKey{f, log, shift, false})
 	panels(f, each, width, logCoeffs, buffers(logBlowup), func(w *worker, at int) {
+		w.pack()
 		w.load(view{coeffs, at, width})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
 	})

@@ -68,11 +68,12 @@ func ScratchBytes(width, log, logBlowup, workers int) int {
 type worker struct {
 	set     *kernelSet
 	log     int
-	root    int   // the node of the inverse tree whose subtree it interpolates
-	radices []int // log2 of the passes' radices, from the root down
-	left    []int // log2 of the rows of a block, by pass
-	inside  int   // columns of the panel
-	columns int   // columns of the buffers: a multiple of the set's lanes
+	root    int          // the node of the inverse tree whose subtree it interpolates
+	radices []int        // log2 of the passes' radices, from the root down
+	left    []int        // log2 of the rows of a block, by pass
+	inside  int          // columns of the panel
+	columns int          // columns of the buffers: a multiple of the set's lanes, unless the panel is packed
+	padded  []field.Elem // the output of a packed panel's pass at the leaves
 	coeffs  []field.Elem
 	values  []field.Elem // on a coset
 	p       pass
@@ -92,13 +93,17 @@ func newWorker(f *field.Field, log int, store []field.Elem, buffers int) *worker
 	w := &worker{set: active(), log: log, root: 1}
 	n := len(store) / buffers
 	w.coeffs, w.values = store[:n], store[(buffers-1)*n:]
-	w.radices = radices(log, w.set.radix)
-	for _, r := range w.radices {
-		w.left = append(w.left, log)
-		log -= r
-	}
+	w.setRadices(radices(log, w.set.radix))
 	w.p.prime = uint64(f.Modulus())
 	return w
+}
+
+func (w *worker) setRadices(list []int) {
+	w.radices, w.left = list, w.left[:0]
+	left := w.log
+	for _, r := range list {
+		w.left, left = append(w.left, left), left-r
+	}
 }
 
 // radices divides the layers into passes. The passes at the root, which sweep most
@@ -116,7 +121,7 @@ func radices(log, most int) (list []int) {
 
 // whole reports whether the matrix has all of the buffers' columns, so that kernels may
 // read and write there.
-func (w *worker) whole() bool { return w.inside == w.columns }
+func (w *worker) whole() bool { return w.inside == w.columns && !w.packed() }
 
 // streams reports whether the rows of a view are to be written past the caches.
 func (v view) streams() bool { return len(v.matrix) >= streamWords && v.aligned() }
@@ -131,9 +136,7 @@ func (v view) address(row int) uintptr { return uintptr(unsafe.Pointer(&v.matrix
 
 // store copies a panel's rows to the matrix.
 func (w *worker) store(dst view, from []field.Elem) {
-	for r := range 1 << w.log {
-		copy(dst.matrix[dst.at+r*dst.stride:][:w.inside], from[r*w.columns:])
-	}
+	copyColumns(dst, view{from, 0, w.columns}, w.inside, 1<<w.log)
 }
 
 // load copies a panel's rows to the buffer of the coefficients.
@@ -146,9 +149,7 @@ func (w *worker) load(src view) {
 		p.do(w.set.copy, 0)
 		return
 	}
-	for r := range 1 << w.log {
-		copy(w.coeffs[r*c:][:w.inside], src.matrix[src.at+r*src.stride:])
-	}
+	copyColumns(view{w.coeffs, 0, c}, src, w.inside, 1<<w.log)
 }
 
 // How many blocks ahead of the one at work the matrix is prefetched.

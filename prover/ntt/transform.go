@@ -37,12 +37,12 @@ func (w *worker) interpolate(src view, in Order, nodes, last []twiddle, dst view
 // loadValues copies a panel's rows to the buffer of the coefficients, in bit-reversed
 // order. As gather does, it reads them one after the other.
 func (w *worker) loadValues(src view, in Order) {
+	if in == Reversed {
+		w.load(src)
+		return
+	}
 	for r := range 1 << w.log {
-		to := r
-		if in == Natural {
-			to = field.ReverseBits(r, w.log)
-		}
-		copy(w.coeffs[to*w.columns:][:w.inside], src.matrix[src.at+r*src.stride:])
+		copy(w.coeffs[field.ReverseBits(r, w.log)*w.columns:][:w.inside], src.matrix[src.at+r*src.stride:])
 	}
 }
 
@@ -84,6 +84,10 @@ func (w *worker) join(i, passes, node, blocks, row int, src view) {
 	if i == 0 {
 		return
 	}
+	if w.packed() && i == len(w.radices)-1 {
+		w.leaves(w.set.inverse[r], node, blocks, row, w.coeffs, view{w.coeffs, 0, c})
+		return
+	}
 	p.node, p.nodeStep, p.blocks = node, 1, blocks
 	p.dst, p.dstStep, p.dstGap = w.coeffs[row*c:], c<<left, c<<(left-r)
 	p.src, p.srcStep, p.srcGap = p.dst, p.dstStep, p.dstGap
@@ -101,7 +105,9 @@ func (w *worker) joinLast(last []twiddle, dst view) {
 	p.table, p.node, p.nodeStep = last, 1, 0
 	p.src, p.srcStep, p.srcGap = w.coeffs, c, c<<rest
 	p.dst, p.dstStep, p.dstGap = dst.matrix[dst.at:], dst.stride, dst.stride<<rest
-	p.run, p.blocks = c, 1<<rest
+	if p.run, p.blocks = c, 1<<rest; w.packed() { // dst is the buffer
+		p.run, p.blocks = c<<rest, 1
+	}
 	p.do(w.set.inverseLast[r], r)
 }
 
@@ -127,7 +133,7 @@ func (w *worker) evaluate(dst view, nodes []twiddle, node int, values []field.El
 	switch {
 	case w.log == 0:
 		w.store(dst, w.coeffs)
-	case w.whole():
+	case w.whole() || w.packed():
 		w.split(0, node, 1, 0, dst, values)
 	default:
 		w.split(0, node, 1, 0, view{values, 0, w.columns}, values)
@@ -144,6 +150,10 @@ func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) 
 	p.run = p.srcGap
 	if i == 0 {
 		p.src = w.coeffs
+	}
+	if w.packed() && i == len(w.radices)-1 {
+		w.leaves(w.set.forwardLast[r], node, blocks, row, values, dst)
+		return
 	}
 	if i == len(w.radices)-1 {
 		p.dst, p.dstStep, p.dstGap = dst.matrix[dst.at+row*dst.stride:], dst.stride<<r, dst.stride

@@ -1,0 +1,73 @@
+package ntt
+
+import (
+	"math/bits"
+	"unsafe"
+
+	"rpp-node/prover/field"
+)
+
+// A panel whose columns do not fill whole vectors is packed: the buffers hold its rows without padding. A butterfly
+// joins runs of consecutive rows with one twiddle factor, so these runs fill the vectors in all passes but the pass at the
+// leaves. That pass reads a whole vector for each row, and writes padded rows to a small buffer.
+
+// paddedRows is how many rows the pass at the leaves of a packed panel makes at a time.
+const paddedRows = 256
+
+// pack makes the worker's last panel a packed panel, unless it is whole or too short.
+func (w *worker) pack() {
+	leaves := max(2, Log(w.set.lanes)-bits.TrailingZeros(uint(w.inside)))
+	if w.whole() || w.log < leaves+2 {
+		return
+	}
+	w.padded = make([]field.Elem, w.columns<<min(w.log, Log(paddedRows)))
+	w.columns = w.inside
+	w.setRadices(append(radices(w.log-leaves, w.set.radix), leaves))
+}
+
+func (w *worker) packed() bool { return w.padded != nil }
+
+// leaves runs the pass at the leaves of a packed panel, for consecutive blocks that begin at a node and a row.
+// The buffer src has room for padded rows, so the vector of the last row lies within it.
+func (w *worker) leaves(k kernel, node, blocks, row int, src []field.Elem, dst view) {
+	p, r, c, padded := &w.p, w.radices[len(w.radices)-1], w.columns, bufferColumns(w.inside)
+	p.srcStep, p.srcGap, p.dstStep, p.dstGap = c<<r, c, padded<<r, padded
+	p.run, p.nodeStep, p.ahead = padded, 1, 0
+	for done := 0; done < blocks; done += paddedRows >> r {
+		n, first := min(blocks-done, paddedRows>>r), row+done<<r
+		p.src, p.dst, p.node, p.blocks = src[first*c:], w.padded, node+done, n
+		k(p)
+		copyColumns(view{dst.matrix, dst.at + first*dst.stride, dst.stride}, view{w.padded, 0, padded}, c, n<<r)
+	}
+}
+
+// copyColumns copies a few columns of some rows. It is several times faster than a call of copy for each row.
+func copyColumns(dst, src view, columns, rows int) {
+	if dst.stride == columns && src.stride == columns {
+		copy(dst.matrix[dst.at:][:rows*columns], src.matrix[src.at:])
+		return
+	}
+	for ; rows > 0; rows -= paddedRows { // so many rows stay in the cache
+		switch n := min(rows, paddedRows); {
+		case columns >= 4:
+			copyPieces[[4]field.Elem](dst, src, 4, columns, n)
+		case columns >= 2:
+			copyPieces[[2]field.Elem](dst, src, 2, columns, n)
+		default:
+			copyPieces[field.Elem](dst, src, 1, columns, n)
+		}
+		dst.at, src.at = dst.at+paddedRows*dst.stride, src.at+paddedRows*src.stride
+	}
+}
+
+// copyPieces copies rows in pieces of so many words. The last piece of a row may overlap the piece before it.
+func copyPieces[Piece any](dst, src view, words, columns, rows int) {
+	to, from := dst.matrix[dst.at:][:(rows-1)*dst.stride+columns], src.matrix[src.at:][:(rows-1)*src.stride+columns]
+	for next := 0; next < columns; next += words {
+		at := min(next, columns-words)
+		a, b := unsafe.Pointer(&to[at]), unsafe.Pointer(&from[at])
+		for r := range rows {
+			*(*Piece)(unsafe.Add(a, r*dst.stride*field.WordBytes)) = *(*Piece)(unsafe.Add(b, r*src.stride*field.WordBytes))
+		}
+	}
+}
