@@ -27,7 +27,7 @@ const ENGINE_CELL_SHARE: f64 = 0.7;
 /// decides nothing.
 const ENGINE_ROW_SHARE: f64 = 0.85;
 /// On arm64, the engine's share of all work with Keccak trees, if upstream is built with the SHA-3
-/// instructions. No time was measured on arm64. The engine executes up to 0.79 of upstream's
+/// instructions. No time was measured on arm64. The engine executes up to 0.80 of upstream's
 /// instructions, and this figure adds a margin for copying the traces.
 const ARM64_SHA3_SHARE: f64 = 0.85;
 /// The same with Poseidon2 trees, where the engine executes 0.91 of upstream's instructions, and
