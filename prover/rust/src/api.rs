@@ -14,7 +14,6 @@ macro_rules! declare {
         finish: $finish:path,
         field_bound: $field:path,
         $(challenger_bound: $challenger:path, pcs_error: $pcs_error:ty,)?
-        hiding_docs: { $(#[$hiding_docs:meta])* },
         error_docs: { $(#[$error_docs:meta])* },
     ) => {
         use std::path::{Path, PathBuf};
@@ -35,8 +34,8 @@ macro_rules! declare {
             VerifierConstraintFolder, verify_with_preprocessed,
         };
 
-        use super::batch::Batch;
-        use super::uni::Uni;
+        use super::body::batch::Batch;
+        use super::body::uni::Uni;
         use $crate::call::{Verified, release};
         use $crate::limits::{Deadline, Limits};
         use $crate::replay::Replay;
@@ -51,7 +50,8 @@ macro_rules! declare {
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        $(#[$hiding_docs])*
+        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
+        /// `RPP_ENGINE=off` prevents both of these panics.
         #[track_caller]
         pub fn prove<
             SC,
@@ -79,7 +79,8 @@ macro_rules! declare {
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        $(#[$hiding_docs])*
+        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
+        /// `RPP_ENGINE=off` prevents both of these panics.
         #[track_caller]
         pub fn prove_with_preprocessed<
             SC,
@@ -127,7 +128,8 @@ macro_rules! declare {
         /// # Panics
         ///
         /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        $(#[$hiding_docs])*
+        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
+        /// `RPP_ENGINE=off` prevents both of these panics.
         #[track_caller]
         pub fn prove_batch<
             SC,
@@ -203,6 +205,16 @@ macro_rules! declare {
             }
 
             crate::limits::declare_setters!();
+
+            /// Uses this seed for every local hiding proof, so that a conformance test can replay the masks.
+            ///
+            /// Whoever knows the seed can test guesses of the witness. This method may change in any release.
+            #[doc(hidden)]
+            #[must_use]
+            pub fn with_seed(self, seed: [u8; 32]) -> Self {
+                let replay = Some(Arc::new(Replay(seed)));
+                Self { replay, ..self }
+            }
 
             /// Proves one trace, as [`prove`] does.
             ///

@@ -1,5 +1,6 @@
 //! Downcasts a reference whose type has no `'static` bound, which `std::any::Any` would need.
 
+use std::alloc::Layout;
 use std::any::{TypeId, type_name};
 use std::fmt::Debug;
 use std::marker::PhantomData;
@@ -29,6 +30,7 @@ impl Type {
 #[derive(Clone, Copy)]
 pub(crate) struct Erased<'a> {
     of: Type,
+    layout: Layout,
     pointer: *const (),
     borrow: PhantomData<&'a ()>,
 }
@@ -40,6 +42,7 @@ impl<'a> Erased<'a> {
     pub(crate) fn new<T>(value: &'a T) -> Self {
         Self {
             of: Type::of::<T>(),
+            layout: Layout::new::<T>(),
             pointer: std::ptr::from_ref(value).cast(),
             borrow: PhantomData,
         }
@@ -52,6 +55,17 @@ impl<'a> Erased<'a> {
     /// Returns the type and the address. A later value can have the same place.
     pub(crate) fn place(&self) -> (TypeId, usize) {
         (self.of.id, self.pointer.addr())
+    }
+
+    /// Returns the position of the value's type in a list of types without lifetimes, and its address.
+    pub(crate) fn among(&self, types: &[TypeId]) -> Option<(usize, *const ())> {
+        let index = types.iter().position(|&id| id == self.of.id)?;
+        Some((index, self.pointer))
+    }
+
+    /// Reports whether the value has the size and the alignment of a `T`.
+    pub(crate) fn has_layout_of<T>(&self) -> bool {
+        self.layout == Layout::new::<T>()
     }
 
     /// Returns the reference if its value has the type `T`, which must have no lifetime argument.

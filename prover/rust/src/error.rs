@@ -128,8 +128,9 @@ impl Error {
                  with the files that RPP_DUMP=DIR writes, which contain the witness."
             }
             Self::Rejected { .. } => {
-                "If the verifier accepts Plonky3's own proof, report this with the files that \
-                 RPP_DUMP=DIR writes, which contain the witness."
+                "A git revision of Plonky3 may have another proof format than its version number \
+                 suggests. If a released verifier accepts Plonky3's own proof, report this with \
+                 the files that RPP_DUMP=DIR writes, which contain the witness."
             }
         }
     }

@@ -13,7 +13,7 @@
 //! |---|---|
 //! | `v07` | 0.7 |
 //! | `v08`, the default | 0.8 |
-//! | `v09` | 0.9, from 0.9.0-rc.2 |
+//! | `v09` | 0.9, from 0.9.0-rc.1 |
 //!
 //! Each module has `prove`, `prove_with_preprocessed`, `prove_batch` and `Prover`. They add no
 //! bound on the configuration, and one on the AIR: upstream's verifier must be able to evaluate it.
@@ -108,7 +108,7 @@
 //!
 //! # Hiding
 //!
-//! The modules `v08` and `v09` support `HidingFriPcs`. Each call draws 32 bytes from the operating
+//! Every module supports `HidingFriPcs`. Each call draws 32 bytes from the operating
 //! system, from which the engine derives all masks and salts. The engine does not use the
 //! configuration's generators, so a fixed seed does not give a fixed proof. Upstream still uses
 //! them for the salts of preprocessed columns, and for every proof that is small or falls back, so

@@ -1,7 +1,7 @@
 //! Names the one part of an unrecognised type that is not supported.
 //!
 //! These functions only choose a message. They follow the types that `release/known.rs`,
-//! `release/pcs.rs` and `release/hiding_08.rs` list.
+//! `release/pcs.rs` and `release/hiding.rs` list.
 
 use crate::type_names::{brief, last_segment, split};
 
@@ -23,10 +23,10 @@ pub(crate) fn part(role: &str, name: &str) -> String {
 }
 
 /// Explains why a PCS over a supported field and extension was not recognised.
-pub(crate) fn pcs(name: &str, format: u32, reads_bowers: bool) -> String {
-    let check = check_pcs(name, format, reads_bowers).err();
+pub(crate) fn pcs(name: &str, reads_twins: bool) -> String {
+    let check = check_pcs(name, reads_twins).err();
     check.unwrap_or_else(|| {
-        "the trees mix hashes or packings, or their generator is not from rand 0.10".into()
+        "the trees mix hashes or packings, or their generator is not from version 0.10 of its crate".into()
     })
 }
 
@@ -48,42 +48,45 @@ fn require(supported: bool, message: impl Into<String>) -> Check {
     supported.then_some(()).ok_or_else(|| message.into())
 }
 
-fn check_pcs(name: &str, format: u32, reads_bowers: bool) -> Check {
+fn check_pcs(name: &str, reads_twins: bool) -> Check {
     let (head, arguments) = upstream(name);
     let (dft, trees, fri_trees, generator) = match (head, &arguments[..]) {
-        ("HidingFriPcs", _) if format == 7 => {
-            return Err("hiding FRI is supported only with Plonky3 0.8 and later".into());
-        }
         ("HidingFriPcs", &[_, dft, trees, fri_trees, rng]) => (dft, trees, fri_trees, Some(rng)),
         ("TwoAdicFriPcs", &[_, dft, trees, fri_trees]) => (dft, trees, fri_trees, None),
         _ => return Err(part("PCS", split(name).0)),
     };
     require(DFTS.contains(&upstream(dft).0), part("DFT", dft))?;
     generator.map_or(Ok(()), check_generator)?;
-    check_trees(trees, generator)?;
+    check_trees(trees, generator, reads_twins)?;
     let (head, arguments) = upstream(fri_trees);
     require(
         head == "ExtensionMmcs" && arguments.last() == Some(&trees),
         "FRI's trees are not an ExtensionMmcs over the type of the traces' trees",
     )?;
     require(
-        reads_bowers || upstream(dft).0 != "Radix2Bowers",
+        reads_twins || upstream(dft).0 != "Radix2Bowers",
         "the DFT Radix2Bowers is not supported in a build that reorders struct fields",
     )
 }
 
 fn check_generator(name: &str) -> Check {
+    if name.starts_with("rand_chacha::") {
+        return require(
+            cfg!(feature = "rand_chacha"),
+            part("generator", name) + " without the feature `rand_chacha` of rpp-p3",
+        );
+    }
     // `rand` re-exports its ChaCha generators from the crate `chacha20`.
     let supported = match last_segment(name) {
         "StdRng" => name.starts_with("rand::"),
         "ChaCha8Rng" | "ChaCha12Rng" | "ChaCha20Rng" => name.starts_with("chacha20::"),
         _ => false,
     };
-    let only = " (only StdRng and ChaCha of rand::rngs)";
+    let only = " (only StdRng and ChaCha of rand::rngs or rand_chacha)";
     require(supported, part("generator", name) + only)
 }
 
-fn check_trees(name: &str, generator: Option<&str>) -> Check {
+fn check_trees(name: &str, generator: Option<&str>, reads_twins: bool) -> Check {
     let (head, arguments) = upstream(name);
     let (leaves, nodes, arity) = match (head, &arguments[..]) {
         ("MerkleTreeMmcs", &[_, _, leaves, nodes, arity, _]) => (leaves, nodes, arity),
@@ -98,8 +101,12 @@ fn check_trees(name: &str, generator: Option<&str>) -> Check {
                 format!("the trees' generator {name} differs in type from that of the PCS"),
             )?;
             require(
-                matches!(salt.parse(), Ok(4..=8)),
-                format!("salts of {salt} elements are not supported (only 4 to 8)"),
+                matches!(salt.parse(), Ok(1..=32)),
+                format!("salts of {salt} elements are not supported (only 1 to 32)"),
+            )?;
+            require(
+                reads_twins || matches!(salt.parse(), Ok(4..=8)),
+                "a build that reorders struct fields supports only salts of 4 to 8 elements",
             )?;
             (leaves, nodes, arity)
         }
@@ -219,7 +226,7 @@ mod tests {
 
     #[track_caller]
     fn assert_reason<P>(reason: &str) {
-        assert_eq!(pcs(type_name::<P>(), 8, true), reason);
+        assert_eq!(pcs(type_name::<P>(), true), reason);
     }
 
     #[test]
@@ -254,19 +261,20 @@ mod tests {
 
     #[test]
     fn the_unsupported_part_of_a_hiding_pcs_is_named() {
+        let refusal = check_generator("rand_chacha::chacha::ChaCha20Rng").err();
         assert_eq!(
-            pcs(type_name::<Hiding<Trees<Leaves>>>(), 7, true),
-            "hiding FRI is supported only with Plonky3 0.8 and later"
+            refusal.is_some_and(|reason| reason.contains("without the feature")),
+            !cfg!(feature = "rand_chacha")
         );
         assert_reason::<Hiding<Trees<Leaves>, ChaCha20Rng>>(
             "the generator rpp_p3::ChaCha20Rng is not supported \
-             (only StdRng and ChaCha of rand::rngs)",
+             (only StdRng and ChaCha of rand::rngs or rand_chacha)",
         );
         assert_reason::<Hiding<Salted<Leaves, 4>, ChaCha8Rng>>(
             "the trees' generator rand::StdRng differs in type from that of the PCS",
         );
-        assert_reason::<Hiding<Salted<Leaves, 3>>>(
-            "salts of 3 elements are not supported (only 4 to 8)",
+        assert_reason::<Hiding<Salted<Leaves, 33>>>(
+            "salts of 33 elements are not supported (only 1 to 32)",
         );
         assert_reason::<Hiding<Salted<SerializingHasher<Sponge<KeccakF, 25, 17, 8>>, 8>>>(
             "Keccak digests of 8 lanes are not supported (only 4)",

@@ -1,6 +1,6 @@
 //! A configuration, a circuit and a witness as plain data. Field elements are canonical integers.
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
 pub enum Release {
     V07,
     V08,

@@ -3,7 +3,6 @@
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng, TryCryptoRng, TryRng};
 
 /// The Montgomery words that Plonky3 must draw from each of its generators, in order.
@@ -19,26 +18,26 @@ const NAMES: [&str; 3] = ["masks", "salts", "salts of FRI's trees"];
 /// Returns the generators of the PCS, the input trees and FRI's trees.
 ///
 /// Their seeds are fixed, so that every configuration of a case has the same preprocessed salts.
-pub(crate) fn usual_generators() -> [StdRng; 3] {
-    [1, 2, 3].map(StdRng::seed_from_u64)
+pub(crate) fn usual_generators<R: SeedableRng>() -> [R; 3] {
+    [1, 2, 3].map(R::seed_from_u64)
 }
 
-struct State {
-    usual: StdRng,
+struct State<R> {
+    usual: R,
     /// The words that are being replayed, and the number that were asked for.
     script: Option<(Vec<u32>, usize)>,
 }
 
 /// A usual generator that replays a script while it has one. It is only fit for tests.
-pub(crate) struct Replay(Arc<Mutex<State>>);
+pub(crate) struct Replay<R>(Arc<Mutex<State<R>>>);
 
-impl Replay {
-    fn state(&self) -> MutexGuard<'_, State> {
+impl<R> Replay<R> {
+    fn state(&self) -> MutexGuard<'_, State<R>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl TryRng for Replay {
+impl<R: Rng> TryRng for Replay<R> {
     type Error = Infallible;
 
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
@@ -60,9 +59,9 @@ impl TryRng for Replay {
     }
 }
 
-impl TryCryptoRng for Replay {}
+impl<R: Rng> TryCryptoRng for Replay<R> {}
 
-impl SeedableRng for Replay {
+impl<R> SeedableRng for Replay<R> {
     type Seed = [u8; 0];
 
     /// Cloning a PCS or a tree forks its generator, and the fork would not replay anything.
@@ -72,9 +71,9 @@ impl SeedableRng for Replay {
 }
 
 /// The three generators of one configuration.
-pub(crate) struct Generators([Replay; 3]);
+pub(crate) struct Generators<R>([Replay<R>; 3]);
 
-impl Generators {
+impl<R: SeedableRng> Generators<R> {
     pub fn new() -> Self {
         let state = |usual| State {
             usual,
@@ -84,7 +83,7 @@ impl Generators {
     }
 
     /// Returns generators that share their state with these.
-    pub fn handles(&self) -> [Replay; 3] {
+    pub fn handles(&self) -> [Replay<R>; 3] {
         self.0.each_ref().map(|replay| Replay(replay.0.clone()))
     }
 

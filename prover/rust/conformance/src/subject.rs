@@ -32,6 +32,7 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
         v07::EXHAUSTIVE_ENTRIES,
         #[cfg(feature = "exhaustive")]
         v08::EXHAUSTIVE_ENTRIES,
+        v07::HIDING_ENTRIES,
         v08::HIDING_ENTRIES,
         v09::HIDING_ENTRIES,
     ]

@@ -4,6 +4,8 @@
 mod air;
 #[path = "release/hashes.rs"]
 mod hashes;
+#[path = "release/hiding.rs"]
+mod hiding;
 #[allow(unused_imports)]
 #[path = "../../src/release/p3_07.rs"]
 mod p3;
@@ -17,7 +19,8 @@ use crate::subject::Entry;
 use p3::fri::FriParameters;
 use p3::uni_stark::StarkConfig;
 use p3_poseidon2_07 as poseidon2;
-use provers::entry;
+use provers::{entry, hiding_entry};
+use rand::rngs::StdRng as Generator;
 use rpp_p3::v07::Prover;
 
 /// Returns the number of threads on which this release proves.
@@ -80,4 +83,13 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
     entry!(V07, Uni, KoalaBear5, Keccak),
     entry!(V07, Uni, KoalaBear5, KeccakBytes),
     entry!(V07, Batch, KoalaBear5, KeccakBytes),
+];
+
+pub(crate) const HIDING_ENTRIES: &[Entry] = &[
+    hiding_entry!(V07, Batch, BabyBear4, KeccakBytes, 32),
+    hiding_entry!(V07, Uni, KoalaBear4, Keccak, 1),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V07, Batch, KoalaBear5, Poseidon2W16, 0),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V07, Uni, BabyBear8, Poseidon2, 7),
 ];

@@ -19,7 +19,8 @@ mod subject;
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
 use p3_poseidon2_08 as poseidon2;
-use provers::entry;
+use provers::{entry, hiding_entry};
+use rand::rngs::StdRng as Generator;
 use rpp_p3::v08::Prover;
 
 /// Returns the number of threads on which this release proves.
@@ -65,36 +66,4 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
     entry!(V08, Uni, BabyBear5, Poseidon2),
 ];
 
-/// Expands to the `Entry` of a hiding combination of types.
-///
-/// The crate recognises only the usual generators, so it has a configuration of its own. Both
-/// configurations salt the preprocessed columns alike.
-macro_rules! hiding_entry {
-    ($kind:ident, $field:ident, $suite:ident, $salt:tt) => {
-        subject::typed_entry!(V08, $kind, $field, $suite, Some($salt), |case| {
-            use crate::replay::Generators;
-            use crate::subject::Request;
-
-            let generators = Generators::new();
-            let pcs = hiding::pcs!(case.scheme, $salt, generators.handles());
-            let replayed = subject::prepare!($kind, case, pcs);
-            let pcs = hiding::pcs!(case.scheme, $salt, crate::replay::usual_generators());
-            let usual = subject::prepare!($kind, case, pcs);
-            move |request: Request<'_>| match request {
-                Request::UpstreamProof(draws) => {
-                    generators.replay(draws, &|| provers::prove!($kind, replayed))
-                }
-                Request::EngineProof(seed) => {
-                    let prover = Prover::local().map(|prover| match seed {
-                        Some(seed) => prover.with_seed(seed),
-                        None => prover,
-                    });
-                    provers::prove!($kind, usual, prover)
-                }
-                Request::Verify(bytes) => subject::verify!($kind, usual, bytes),
-            }
-        })
-    };
-}
-
-pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(hiding_entry);
+pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(V08, hiding_entry);

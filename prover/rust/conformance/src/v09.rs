@@ -20,9 +20,10 @@ use p3_poseidon2_09 as poseidon2;
 
 /// Expands to the `Entry` of a hiding combination of types.
 macro_rules! hiding_entry {
-    ($kind:ident, $field:ident, $suite:ident, $salt:tt) => {
-        subject::typed_entry!(V09, $kind, $field, $suite, Some($salt), |case| {
-            let pcs = hiding::pcs!(case.scheme, $salt, crate::replay::usual_generators());
+    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt) => {
+        subject::typed_entry!($release, $kind, $field, $suite, Some($salt), |case| {
+            let generators = crate::replay::usual_generators::<rand::rngs::StdRng>();
+            let pcs = hiding::pcs!(case.scheme, $salt, generators);
             let prepared = subject::prepare!($kind, case, pcs);
             move |request: crate::subject::Request<'_>| match request {
                 crate::subject::Request::Verify(bytes) => subject::verify!($kind, prepared, bytes),
@@ -32,4 +33,4 @@ macro_rules! hiding_entry {
     };
 }
 
-pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(hiding_entry);
+pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(V09, hiding_entry);

@@ -16,7 +16,6 @@ crate::api::declare! {
     success: std::convert::identity,
     finish: crate::fallback::Fallback::finish,
     field_bound: PrimeField,
-    hiding_docs: {},
     error_docs: {},
 }
 
@@ -37,4 +36,9 @@ pub(super) fn has_boundary_io<F>(_: &impl BaseAir<F>) -> bool {
 /// release do not reveal the modulus.
 pub(super) const fn may_have_field<SC: StarkGenericConfig>(_: Prime) -> bool {
     size_of::<Val<SC>>() == size_of::<u32>()
+}
+
+/// Reports at compile time whether the PCS of a configuration hides.
+pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
+    <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ZK
 }

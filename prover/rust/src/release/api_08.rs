@@ -24,28 +24,12 @@ crate::api::declare! {
     field_bound: PrimeField64,
     challenger_bound: GrindingChallenger<Witness = Val<SC>>,
     pcs_error: PcsProverError<SC>,
-    hiding_docs: {
-        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
-        /// `RPP_ENGINE=off` prevents both of these panics.
-    },
     error_docs: {
         ///
         /// # Errors
         ///
         /// Every error is that of upstream's prover, after a fallback.
     },
-}
-
-impl Prover {
-    /// Uses this seed for every local hiding proof, so that a conformance test can replay the masks.
-    ///
-    /// Whoever knows the seed can test guesses of the witness. This method may change in any release.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_seed(self, seed: [u8; 32]) -> Self {
-        let replay = Some(Arc::new(Replay(seed)));
-        Self { replay, ..self }
-    }
 }
 
 fn finish<P: Serialize, E>(
@@ -75,4 +59,9 @@ pub(super) fn has_boundary_io<F>(air: &impl BaseAir<F>) -> bool {
 /// Reports at compile time whether a configuration can be over the given field.
 pub(super) const fn may_have_field<SC: StarkGenericConfig>(prime: Prime) -> bool {
     <Val<SC> as PrimeField64>::ORDER_U64 == prime as u64
+}
+
+/// Reports at compile time whether the PCS of a configuration hides.
+pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
+    <SC::Pcs as p3::commit::UnivariateStarkPcs<SC::Challenge, SC::Challenger>>::ZK
 }

@@ -10,7 +10,7 @@ use p3::matrix::Matrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::table::{Arguments, Constraints, encode_commitment};
-use super::{config, hiding, p3};
+use super::{config, p3, salts};
 use crate::Error;
 use crate::call::{Call, guarded};
 use crate::erased::Erased;
@@ -19,7 +19,7 @@ use crate::format::scheme::Kind;
 use crate::reading::Reading;
 
 /// The arguments of `prove_batch`.
-pub(super) struct Batch<'a, SC: StarkGenericConfig, A> {
+pub(crate) struct Batch<'a, SC: StarkGenericConfig, A> {
     pub config: &'a SC,
     pub instances: &'a [StarkInstance<'a, SC, A>],
     pub prover_data: &'a ProverData<SC>,
@@ -28,7 +28,7 @@ pub(super) struct Batch<'a, SC: StarkGenericConfig, A> {
 
 impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
     /// Returns the AIRs and the public values as the verifier takes them.
-    pub(super) fn verifier_inputs(&self) -> (Vec<A>, Vec<Vec<Val<SC>>>)
+    pub(crate) fn verifier_inputs(&self) -> (Vec<A>, Vec<Vec<Val<SC>>>)
     where
         A: Clone,
     {
@@ -109,7 +109,7 @@ where
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
         let parameters = self.outline()?.parameters;
-        let salts = |data| hiding::salts::<SC>(Erased::new(data), &parameters);
+        let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
         let data = &self.prover_data.prover_only.preprocessed_prover_data;
         data.as_ref().map_or(Ok(Vec::new()), salts)
     }

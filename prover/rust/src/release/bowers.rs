@@ -1,4 +1,4 @@
-//! Reads a PCS whose DFT is `Radix2Bowers`. Only this module relies on the layout of a struct.
+//! Reads a PCS whose DFT is `Radix2Bowers`. Only this module and `lengths` rely on layouts.
 //!
 //! `Radix2Bowers` does not implement `Debug`, so its PCS has no text. The PCS is read as its *twin*,
 //! the same type with `NaiveDft`. Both DFTs are empty structs. rustc lays out a struct from the

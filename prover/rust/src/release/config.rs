@@ -42,7 +42,7 @@ const FIELDS: &[&str] = &[
 ];
 
 /// Recognises a configuration and reads its numbers.
-pub(super) fn parameters<SC: StarkGenericConfig>(
+pub(crate) fn parameters<SC: StarkGenericConfig>(
     config: &SC,
     reading: &Reading,
     kind: Kind,
@@ -142,6 +142,12 @@ fn read_hiding(fields: &Fields, degree: u32, salt: u32) -> Result<Hiding, Error>
             "the Merkle trees do not hide, because HidingFriPcs is used over MerkleTreeMmcs, \
              whose leaves have no salts. Use MerkleTreeHidingMmcs for zero-knowledge proofs.",
         );
+    } else if salt < 4 {
+        warning::once(&format!(
+            "the Merkle trees hide weakly, because a salt has only about {} bits. \
+             Use salts of at least 4 elements for zero-knowledge proofs.",
+            31 * salt
+        ));
     }
     Ok(Hiding {
         random_codewords,

@@ -14,7 +14,7 @@ use p3::symmetric::{
 };
 use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::api::{FORMAT, may_have_field};
+use super::api::may_have_field;
 use super::pcs::Candidates;
 use super::{bowers, p3};
 use crate::erased::{Erased, Show, Type, show};
@@ -47,8 +47,7 @@ type ByteTrees<F> = MerkleTreeMmcs<
     2,
     32,
 >;
-pub(super) type KeccakChallenger<F> =
-    SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+type KeccakChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
 
 /// What the types of a configuration say about it.
 pub(super) struct Known<'a> {
@@ -109,9 +108,9 @@ fn recognise_types<'a>(
     candidates: &Candidates,
 ) -> Result<Known<'a>, Error> {
     let (prime, degree) = (prime(field)?, degree(extension)?);
-    let (pcs_text, leaves) = candidates.find(&pcs).ok_or_else(|| {
-        Error::unsupported(unsupported::pcs(pcs.type_name(), FORMAT, bowers::READABLE))
-    })?;
+    let (pcs_text, leaves) = candidates
+        .find(&pcs)
+        .ok_or_else(|| Error::unsupported(unsupported::pcs(pcs.type_name(), bowers::READABLE)))?;
     let (challenger, show_challenger) = find_challenger(prime, challenger)
         .ok_or_else(|| Error::unsupported(unsupported::challenger(challenger.name)))?;
     if leaves.suite.is_keccak() != (challenger == Challenger::Keccak) {

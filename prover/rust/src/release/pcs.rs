@@ -3,7 +3,7 @@
 //! A PCS is read through the `Debug` implementation of its true type, and thousands of types are
 //! supported. Stable Rust cannot compare two types in a constant, but it can compare their sizes.
 //! A constant therefore lists the *candidates*: the types that have the field, the extension and the
-//! size of the caller's PCS. Code is generated only for them, and `TypeId` decides at run time.
+//! layout of the caller's PCS. Code is generated only for them, and `TypeId` decides at run time.
 
 use std::fmt::Debug;
 use std::marker::PhantomData;
@@ -15,6 +15,7 @@ use p3::fri::TwoAdicFriPcs;
 use p3::monty_31::dft::RecursiveDft;
 use p3::uni_stark::StarkGenericConfig;
 
+use super::lengths::{self, Find, Salted};
 use super::{bowers, hiding, p3};
 use crate::erased::{Erased, Show, show};
 use crate::format::scheme::Suite;
@@ -42,12 +43,20 @@ pub(super) struct Leaves {
     pub salt: Option<u8>,
 }
 
-/// The supported types of PCS that have one size.
+/// One type of PCS, or a family of types that differ only in the length of their salts.
+#[derive(Clone, Copy)]
+enum Candidate {
+    One(Show, Leaves),
+    Family(Find, Suite),
+}
+
+/// The supported types of PCS that have one size and alignment.
 pub(super) struct Candidates {
     size: usize,
+    align: usize,
     len: usize,
     /// A list that outgrows this array is a compile error.
-    list: [Option<(Show, Leaves)>; 512],
+    list: [Option<Candidate>; 512],
 }
 
 impl Candidates {
@@ -55,6 +64,7 @@ impl Candidates {
     pub(super) const fn new<P>() -> Self {
         Self {
             size: size_of::<P>(),
+            align: align_of::<P>(),
             len: 0,
             list: [None; 512],
         }
@@ -83,27 +93,57 @@ impl Candidates {
         self.add::<S::Printable<Radix2DFTSmallBatch<F>>>(leaves);
         self.add::<S::Printable<RecursiveDft<F>>>(leaves);
         self.add::<S::Printable<NaiveDft>>(leaves);
-        if size_of::<S::Pcs<Radix2Bowers>>() == self.size
+        if self.fits::<S::Pcs<Radix2Bowers>>()
             && let Some(show) = bowers::show::<S>()
         {
-            self.push(show, leaves);
+            self.push(Candidate::One(show, leaves));
+        }
+    }
+
+    /// Adds the candidates of salted schemes with each of upstream's DFTs.
+    pub(super) const fn add_salted<F: TwoAdicField, S: Salted>(&mut self, suite: Suite) {
+        self.add_family::<S, Radix2DitParallel<F>>(suite);
+        self.add_family::<S, Radix2Dit<F>>(suite);
+        self.add_family::<S, Radix2DFTSmallBatch<F>>(suite);
+        self.add_family::<S, RecursiveDft<F>>(suite);
+        self.add_family::<S, NaiveDft>(suite);
+        if self.fits::<lengths::Pcs<S, Radix2Bowers, 4>>() {
+            let find = lengths::find_twin::<S, Radix2Bowers, NaiveDft>;
+            self.push(Candidate::Family(find, suite));
         }
     }
 
     const fn add<P: Debug + 'static>(&mut self, leaves: Leaves) {
-        if size_of::<P>() == self.size {
-            self.push(show::<P>, leaves);
+        if self.fits::<P>() {
+            self.push(Candidate::One(show::<P>, leaves));
         }
     }
 
-    const fn push(&mut self, show: Show, leaves: Leaves) {
-        self.list[self.len] = Some((show, leaves));
+    const fn add_family<S: Salted, D: Debug + 'static>(&mut self, suite: Suite) {
+        if self.fits::<lengths::Pcs<S, D, 4>>() {
+            self.push(Candidate::Family(lengths::find::<S, D>, suite));
+        }
+    }
+
+    const fn fits<P>(&self) -> bool {
+        size_of::<P>() == self.size && align_of::<P>() == self.align
+    }
+
+    const fn push(&mut self, candidate: Candidate) {
+        self.list[self.len] = Some(candidate);
         self.len += 1;
     }
 
     /// Finds the type of a PCS, and gives access to its text.
     pub(super) fn find<'a>(&self, pcs: &Erased<'a>) -> Option<(&'a dyn Debug, Leaves)> {
         let mut candidates = self.list[..self.len].iter().flatten();
-        candidates.find_map(|&(show, leaves)| Some((show(pcs)?, leaves)))
+        candidates.find_map(|&candidate| match candidate {
+            Candidate::One(show, leaves) => Some((show(pcs)?, leaves)),
+            Candidate::Family(find, suite) => {
+                let (text, salt) = find(pcs)?;
+                let salt = Some(salt);
+                Some((text, Leaves { suite, salt }))
+            }
+        })
     }
 }

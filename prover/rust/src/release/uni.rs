@@ -10,7 +10,7 @@ use p3::uni_stark::{
 };
 
 use super::table::{Arguments, Constraints, encode_commitment};
-use super::{config, hiding, p3};
+use super::{config, p3, salts};
 use crate::Error;
 use crate::call::Call;
 use crate::erased::Erased;
@@ -19,7 +19,7 @@ use crate::format::scheme::Kind;
 use crate::reading::Reading;
 
 /// The arguments of `prove_with_preprocessed`.
-pub(super) struct Uni<'a, SC: StarkGenericConfig, A> {
+pub(crate) struct Uni<'a, SC: StarkGenericConfig, A> {
     pub config: &'a SC,
     pub air: &'a A,
     pub trace: &'a RowMajorMatrix<Val<SC>>,
@@ -29,7 +29,7 @@ pub(super) struct Uni<'a, SC: StarkGenericConfig, A> {
 }
 
 impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
-    pub(super) fn verifier_key(&self) -> Option<PreprocessedVerifierKey<SC>> {
+    pub(crate) fn verifier_key(&self) -> Option<PreprocessedVerifierKey<SC>> {
         self.preprocessed.map(|data| PreprocessedVerifierKey {
             width: data.width,
             degree_bits: data.degree_bits,
@@ -84,7 +84,7 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
         let parameters = self.outline()?.parameters;
-        let salts = |data| hiding::salts::<SC>(Erased::new(data), &parameters);
+        let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
         let data = self.preprocessed.map(|data| &data.prover_data);
         data.map_or(Ok(Vec::new()), salts)
     }

@@ -153,6 +153,12 @@ impl Run {
                 index % TALL_EVERY == TALL_EVERY - 1,
             );
             match upstream(&case) {
+                // The engine requires a blow-up for hiding.
+                Ok(_) if types.hides() && case.scheme.log_blowup == 0 => {}
+                Ok(_) if hiding::is_over_budget(&case) => {
+                    hiding::check_too_short(&case, &mut self.counts)?;
+                    self.workspace.clear()?;
+                }
                 Ok((subject, _)) if hiding::has_unbound_columns(&case) => {
                     hiding::expect("the crate", subject.engine_proof(None), "cap_height")?;
                     let label =

@@ -64,7 +64,9 @@ pub fn check_fresh_seeds(
 ) -> Result<(), String> {
     let mut newer = case.clone();
     newer.types.release = Release::V09;
-    let verifiers = [("0.8", subject), ("0.9", &Subject::new(&newer)?)];
+    let shares_format = case.types.release == Release::V08;
+    let next = shares_format.then(|| Subject::new(&newer)).transpose()?;
+    let verifiers = [(case, Some(subject)), (&newer, next.as_ref())];
 
     workspace.write("crate.proof", &subject.engine_proof(None)?)?;
     let command = format!("prove {FILES} --traces case.traces -o command.proof");
@@ -72,9 +74,10 @@ pub fn check_fresh_seeds(
     let mut seen = commitments(case, seeded)?;
     for name in ["crate.proof", "command.proof"] {
         let proof = workspace.read(name)?;
-        for (release, verifier) in verifiers {
-            (verifier.verify(&proof))
-                .map_err(|why| format!("Plonky3 {release} refused {name}: {why}"))?;
+        for (case, verifier) in verifiers {
+            let release = case.types.release;
+            (verifier.map_or(Ok(()), |verifier| verifier.verify(&proof)))
+                .map_err(|why| format!("Plonky3 {release:?} refused {name}: {why}"))?;
         }
         if !has_table_below_cap(case) {
             node::run(workspace.path(), &format!("verify {FILES} {name}"))?;
@@ -84,11 +87,7 @@ pub fn check_fresh_seeds(
             return Err(format!("{name} shares a commitment with another proof"));
         }
         seen.extend(fresh);
-        counts.add(
-            RESULTS,
-            "proofs with fresh seeds that 0.8 and 0.9 accepted",
-            1,
-        );
+        counts.add(RESULTS, "proofs with fresh seeds that Plonky3 accepted", 1);
     }
     Ok(())
 }
@@ -108,7 +107,14 @@ pub fn has_unbound_columns(case: &Case) -> bool {
     case.types.hides() && tables_below_cap(case).any(|table| table.preprocessed_width > 0)
 }
 
-/// Requires that the crate refuses a case that Plonky3 refuses with `OVER_BUDGET`.
+/// Reports whether a hiding case has a table that is too short for its queries.
+///
+/// Plonky3 proves such a case before release 0.8, but the engine never does.
+pub fn is_over_budget(case: &Case) -> bool {
+    case.types.hides() && case.scheme.num_queries > case.query_budget()
+}
+
+/// Requires that the crate refuses a case that has a table too short for any query.
 pub fn check_too_short(case: &Case, counts: &mut Counts) -> Result<(), String> {
     // The engine would name these faults first.
     if case.scheme.log_blowup == 0 || has_unbound_columns(case) {
@@ -117,16 +123,13 @@ pub fn check_too_short(case: &Case, counts: &mut Counts) -> Result<(), String> {
     // Without the preprocessed commitment, nobody can call the crate.
     if let Ok(subject) = Subject::new(case) {
         expect("the crate", subject.engine_proof(None), "quer")?;
-        counts.add(
-            RESULTS,
-            "refusals of a table too short for any query by both",
-            1,
-        );
+        counts.add(RESULTS, "refusals of a table too short for any query", 1);
     }
     Ok(())
 }
 
-/// Takes a case that lies at a limit of hiding one step beyond it. All provers must refuse that.
+/// Takes a case that lies at a limit of hiding one step beyond it. All provers must refuse that,
+/// except Plonky3 before release 0.8, which has no such limits.
 pub fn check_limits(workspace: &Workspace, case: &Case, counts: &mut Counts) -> Result<(), String> {
     let circuit = workspace.read("case.circuit")?;
     if case.scheme.num_queries == case.query_budget() {
@@ -134,7 +137,7 @@ pub fn check_limits(workspace: &Workspace, case: &Case, counts: &mut Counts) -> 
         beyond.scheme.num_queries += 1;
         let circuit = with_word(&circuit, QUERIES_AT, beyond.scheme.num_queries);
         check_refused(workspace, &beyond, &circuit, OVER_BUDGET, "quer")?;
-        counts.add(RESULTS, "refusals of one query too many by both", 1);
+        counts.add(RESULTS, "refusals of one query too many", 1);
     }
     if case.scheme.random_codewords == case.types.field.degree() {
         let mut beyond = case.clone();
@@ -148,11 +151,7 @@ pub fn check_limits(workspace: &Workspace, case: &Case, counts: &mut Counts) -> 
             "InsufficientRandomCodewords",
             "codeword",
         )?;
-        counts.add(
-            RESULTS,
-            "refusals of one random codeword too few by both",
-            1,
-        );
+        counts.add(RESULTS, "refusals of one random codeword too few", 1);
     }
     Ok(())
 }
@@ -168,7 +167,9 @@ fn check_refused(
 ) -> Result<(), String> {
     match Subject::new(case) {
         Ok(subject) => {
-            expect("Plonky3", subject.upstream_proof(), error)?;
+            if case.types.release >= Release::V08 {
+                expect("Plonky3", subject.upstream_proof(), error)?;
+            }
             expect("the crate", subject.engine_proof(None), topic)?;
         }
         refusal => expect("Plonky3's set-up", refusal, error)?,

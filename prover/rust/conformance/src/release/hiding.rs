@@ -1,4 +1,4 @@
-//! The hiding configurations of releases 0.8 and 0.9.
+//! The hiding configurations.
 
 use super::p3::merkle_tree::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
 
@@ -40,39 +40,42 @@ macro_rules! pcs {
     }};
 }
 
-/// Applies a macro to each hiding combination of kind, field, hash suite and salt elements.
+/// Applies a macro to each hiding combination of kind, field, hash suite and salt elements
+/// of releases 0.8 and 0.9.
 ///
-/// The first six have both kinds, every suite, every salt, and every extension but KoalaBear's of
-/// degree 5.
+/// The first six have both kinds, every suite, every usual salt, and every extension but KoalaBear's
+/// of degree 5.
+#[allow(unused_macros)]
 macro_rules! entries {
-    ($entry:ident) => {
+    ($release:ident, $entry:ident) => {
         &[
-            $entry!(Uni, KoalaBear4, Poseidon2W16, 4),
-            $entry!(Batch, KoalaBear4, Keccak, 5),
-            $entry!(Batch, BabyBear4, Poseidon2, 0),
-            $entry!(Uni, BabyBear5, KeccakBytes, 7),
-            $entry!(Batch, KoalaBear8, Poseidon2, 8),
-            $entry!(Uni, BabyBear8, Poseidon2W16, 6),
+            $entry!($release, Uni, KoalaBear4, Poseidon2W16, 4),
+            $entry!($release, Batch, KoalaBear4, Keccak, 5),
+            $entry!($release, Batch, BabyBear4, Poseidon2, 0),
+            $entry!($release, Uni, BabyBear5, KeccakBytes, 7),
+            $entry!($release, Batch, KoalaBear8, Poseidon2, 8),
+            $entry!($release, Uni, BabyBear8, Poseidon2W16, 6),
             #[cfg(feature = "exhaustive")]
-            $entry!(Batch, KoalaBear4, Poseidon2W16, 4),
+            $entry!($release, Batch, KoalaBear4, Poseidon2W16, 2),
             #[cfg(feature = "exhaustive")]
-            $entry!(Uni, KoalaBear4, Keccak, 0),
+            $entry!($release, Uni, KoalaBear4, Keccak, 0),
             #[cfg(feature = "exhaustive")]
-            $entry!(Uni, BabyBear4, Keccak, 4),
+            $entry!($release, Uni, BabyBear4, Keccak, 3),
             #[cfg(feature = "exhaustive")]
-            $entry!(Batch, BabyBear4, KeccakBytes, 6),
+            $entry!($release, Batch, BabyBear4, KeccakBytes, 6),
             #[cfg(feature = "exhaustive")]
-            $entry!(Uni, KoalaBear5, Poseidon2, 5),
+            $entry!($release, Uni, KoalaBear5, Poseidon2, 9),
             #[cfg(feature = "exhaustive")]
-            $entry!(Batch, KoalaBear5, KeccakBytes, 8),
+            $entry!($release, Batch, KoalaBear5, KeccakBytes, 31),
             #[cfg(feature = "exhaustive")]
-            $entry!(Batch, BabyBear5, Poseidon2W16, 7),
+            $entry!($release, Batch, BabyBear5, Poseidon2W16, 32),
             #[cfg(feature = "exhaustive")]
-            $entry!(Uni, KoalaBear8, KeccakBytes, 0),
+            $entry!($release, Uni, KoalaBear8, KeccakBytes, 0),
             #[cfg(feature = "exhaustive")]
-            $entry!(Batch, BabyBear8, Keccak, 4),
+            $entry!($release, Batch, BabyBear8, Keccak, 16),
         ]
     };
 }
 
+#[allow(unused_imports)]
 pub(super) use {entries, pcs, tree};

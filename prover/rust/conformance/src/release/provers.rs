@@ -59,4 +59,40 @@ macro_rules! entry {
     };
 }
 
-pub(super) use {entry, prove};
+/// Expands to the `Entry` of a hiding combination of types.
+///
+/// The crate recognises only the usual generators, so it has a configuration of its own. Both
+/// configurations salt the preprocessed columns alike.
+macro_rules! hiding_entry {
+    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt) => {
+        subject::typed_entry!($release, $kind, $field, $suite, Some($salt), |case| {
+            use $crate::replay::Generators;
+            use $crate::subject::Request;
+
+            let generators = Generators::<Generator>::new();
+            let pcs = hiding::pcs!(case.scheme, $salt, generators.handles());
+            let replayed = subject::prepare!($kind, case, pcs);
+            let pcs = hiding::pcs!(
+                case.scheme,
+                $salt,
+                $crate::replay::usual_generators::<Generator>()
+            );
+            let usual = subject::prepare!($kind, case, pcs);
+            move |request: Request<'_>| match request {
+                Request::UpstreamProof(draws) => {
+                    generators.replay(draws, &|| provers::prove!($kind, replayed))
+                }
+                Request::EngineProof(seed) => {
+                    let prover = Prover::local().map(|prover| match seed {
+                        Some(seed) => prover.with_seed(seed),
+                        None => prover,
+                    });
+                    provers::prove!($kind, usual, prover)
+                }
+                Request::Verify(bytes) => subject::verify!($kind, usual, bytes),
+            }
+        })
+    };
+}
+
+pub(super) use {entry, hiding_entry, prove};

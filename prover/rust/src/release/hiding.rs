@@ -1,0 +1,149 @@
+//! The types of hiding FRI.
+
+use std::fmt::Debug;
+use std::marker::PhantomData;
+
+use p3::commit::ExtensionMmcs;
+use p3::field::{Field, TwoAdicField};
+use p3::fri::HidingFriPcs;
+use p3::merkle_tree::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
+use p3::uni_stark::StarkGenericConfig;
+use rand::rngs::{ChaCha8Rng, ChaCha12Rng, ChaCha20Rng, StdRng};
+
+use super::api::hides;
+use super::lengths::Salted;
+use super::p3;
+use super::pcs::{Candidates, Scheme};
+use crate::format::scheme::Suite;
+
+/// Plain Merkle trees, and the hiding trees with the same hashes and the generator `R`.
+pub(super) trait Trees: Debug + 'static {
+    type Salted<R: Debug + 'static, const SALT: usize>: Debug + 'static;
+}
+
+impl<P, PW, H, C, const DIGEST: usize> Trees for MerkleTreeMmcs<P, PW, H, C, 2, DIGEST>
+where
+    P: Debug + 'static,
+    PW: Debug + 'static,
+    H: Debug + 'static,
+    C: Debug + 'static,
+{
+    type Salted<R: Debug + 'static, const SALT: usize> =
+        MerkleTreeHidingMmcs<P, PW, H, C, R, 2, DIGEST, SALT>;
+}
+
+/// Hiding FRI over the field `F`, the extension `E`, the trees `T` and the generator `R`.
+struct Hiding<F, E, T, R>(PhantomData<(F, E, T, R)>);
+
+impl<F: Field, E: Field, T: Debug + 'static, R: Debug + 'static> Scheme for Hiding<F, E, T, R> {
+    type Pcs<D: 'static> = HidingFriPcs<F, D, T, ExtensionMmcs<F, E, T>, R>;
+    type Printable<D: Debug + 'static> = Self::Pcs<D>;
+}
+
+/// With the plain trees `T`, this type also stands for the schemes that add salts to them.
+impl<F: Field, E: Field, T: Trees, R: Debug + 'static> Salted for Hiding<F, E, T, R> {
+    type With<const SALT: usize> = Hiding<F, E, T::Salted<R, SALT>, R>;
+}
+
+/// Adds the hiding candidates over the field `F` with the hashes of the plain trees `T`.
+pub(super) const fn add_candidates<SC: StarkGenericConfig, F: TwoAdicField, T: Trees>(
+    list: &mut Candidates,
+    suite: Suite,
+) {
+    macro_rules! add_generators {
+        ($($generator:ty),*) => {$(
+            list.add_scheme::<F, Hiding<F, SC::Challenge, T, $generator>>(suite, Some(0));
+            list.add_salted::<F, Hiding<F, SC::Challenge, T, $generator>>(suite);
+        )*};
+    }
+    if !hides::<SC>() {
+        return;
+    }
+    add_generators!(StdRng, ChaCha20Rng, ChaCha12Rng, ChaCha8Rng);
+    #[cfg(feature = "rand_chacha")]
+    add_generators!(
+        rand_chacha::ChaCha20Rng,
+        rand_chacha::ChaCha12Rng,
+        rand_chacha::ChaCha8Rng
+    );
+}
+
+#[cfg(test)]
+mod tests {
+    use p3::baby_bear::{BabyBear, default_babybear_poseidon2_16};
+    use p3::challenger::DuplexChallenger;
+    use p3::dft::Radix2DitParallel;
+    use p3::field::extension::BinomialExtensionField;
+    use p3::fri::FriParameters;
+    use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
+    use p3::uni_stark::StarkConfig;
+    use rand::SeedableRng;
+
+    use super::super::{bowers, config};
+    use super::*;
+    use crate::Error;
+    use crate::format::scheme::Kind;
+    use crate::reading::Reading;
+
+    type Packed = <BabyBear as Field>::Packing;
+    type Challenge = BinomialExtensionField<BabyBear, 8>;
+
+    /// Requires that a configuration is read correctly, if it is read at all.
+    fn check<SC: StarkGenericConfig>(config: &SC, salt: u32) -> Result<(), Error> {
+        let reading = Reading::default();
+        let parameters = config::parameters(config, &reading, Kind::Uni)?;
+        assert_eq!((parameters.degree, parameters.queries), (8, 37));
+        let hiding = parameters.hiding.unwrap();
+        assert_eq!((hiding.random_codewords, hiding.salt), (11, salt));
+        let hashing = config::hashing(config, &reading)?;
+        assert_eq!(hashing.cap_heights, [3, 2]);
+        assert!(hashing.permutations.is_empty(), "the constants differ");
+        Ok(())
+    }
+
+    // The bounds on a generator differ between releases.
+    macro_rules! read {
+        ($generator:ty, $salt:literal) => {{
+            let (perm, rng) = (default_babybear_poseidon2_16(), <$generator>::seed_from_u64);
+            let trees = |cap_height| {
+                let leaves = PaddingFreeSponge::<_, 16, 8, 8>::new(perm.clone());
+                let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(perm.clone());
+                type Trees<H, C, R> = MerkleTreeHidingMmcs<Packed, Packed, H, C, R, 2, 8, $salt>;
+                Trees::new(leaves, nodes, cap_height, rng(1))
+            };
+            let fri_trees = ExtensionMmcs::<BabyBear, Challenge, _>::new(trees(2));
+            let mut fri = FriParameters::new_testing(fri_trees, 0);
+            fri.num_queries = 37;
+            let dft = Radix2DitParallel::<BabyBear>::default();
+            let pcs = HidingFriPcs::<BabyBear, _, _, _, _>::new(dft, trees(3), fri, 11, rng(2));
+            let challenger = DuplexChallenger::<BabyBear, _, 16, 8>::new(perm);
+            check(&StarkConfig::<_, Challenge, _>::new(pcs, challenger), $salt)
+        }};
+    }
+
+    #[test]
+    fn every_generator_and_usual_salt_is_read() {
+        read!(StdRng, 4).unwrap();
+        read!(StdRng, 5).unwrap();
+        read!(ChaCha8Rng, 6).unwrap();
+        read!(ChaCha12Rng, 7).unwrap();
+        read!(ChaCha20Rng, 8).unwrap();
+    }
+
+    #[test]
+    #[cfg(feature = "rand_chacha")]
+    fn the_generators_of_rand_chacha_are_read() {
+        read!(rand_chacha::ChaCha8Rng, 4).unwrap();
+        read!(rand_chacha::ChaCha12Rng, 4).unwrap();
+        read!(rand_chacha::ChaCha20Rng, 4).unwrap();
+    }
+
+    #[test]
+    fn other_salts_are_read_unless_layouts_are_randomised() {
+        for result in [read!(StdRng, 1), read!(StdRng, 9), read!(StdRng, 32)] {
+            assert_eq!(result.is_ok(), bowers::READABLE, "{result:?}");
+        }
+        let reason = "salts of 33 elements are not supported (only 1 to 32)";
+        assert_eq!(read!(StdRng, 33), Err(Error::unsupported(reason)));
+    }
+}

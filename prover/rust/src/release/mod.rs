@@ -1,0 +1,19 @@
+//! The body that the modules for all releases of Plonky3 share.
+//!
+//! It is compiled once for each enabled release, whose module provides three others: `p3` names the
+//! release's crates, `api` has its signatures and its particular facts, and `data` knows the
+//! prover's data of its hiding commitments.
+
+pub(super) mod batch;
+mod bowers;
+pub(super) mod config;
+mod expressions;
+mod hiding;
+mod known;
+mod lengths;
+mod pcs;
+pub(super) mod salts;
+mod table;
+pub(super) mod uni;
+
+use super::{api, data, p3};
