@@ -35,10 +35,13 @@ macro_rules! declare {
         };
 
         use super::body::batch::Batch;
+        use super::body::like;
         use super::body::uni::Uni;
         use $crate::call::{Verified, release};
         use $crate::limits::{Deadline, Limits};
+        use $crate::reading::Reading;
         use $crate::replay::Replay;
+        use $crate::stand_in::StandIn;
         use $crate::{Cancellation, Error, Pending, driver, engine, settings};
 
         /// Proves one trace, in place of `p3_uni_stark::prove`.
@@ -173,6 +176,7 @@ macro_rules! declare {
             cluster: Option<PathBuf>,
             replay: Option<Arc<Replay>>,
             limits: Limits,
+            stand_in: Option<Result<Arc<StandIn>, Error>>,
         }
 
         impl Prover {
@@ -201,10 +205,33 @@ macro_rules! declare {
 
             fn start(cluster: Option<PathBuf>) -> Result<Self, Error> {
                 engine::running(cluster.as_deref(), &Deadline::unlimited())?;
-                Ok(Self { cluster, replay: None, limits: Limits::default() })
+                Ok(Self { cluster, replay: None, limits: Limits::default(), stand_in: None })
             }
 
             crate::limits::declare_setters!();
+
+            /// Reads the parameters of every proof from a [stand-in](crate#your-own-types), instead of
+            /// from the configuration of the call.
+            ///
+            /// The stand-in is a supported configuration that has the same proofs as yours, including the
+            /// start of its transcript. It is read now, and its generators are never used. Your
+            /// configuration still verifies each proof, so a wrong stand-in causes an error.
+            ///
+            /// If either configuration hides, both must have the same random codewords and salts. Each
+            /// call checks that before it sends the traces, by committing to one short column with your PCS.
+            /// Your Merkle trees must therefore keep upstream's type of prover's data.
+            #[must_use]
+            pub fn like<SC: StarkGenericConfig>(self, stand_in: &SC) -> Self {
+                Self { stand_in: Some(like::read(stand_in)), ..self }
+            }
+
+            fn reading<SC: StarkGenericConfig>(&self, config: &SC) -> Result<Reading, Error> {
+                match &self.stand_in {
+                    None => Ok(Reading::default()),
+                    Some(Ok(stand_in)) => like::admit(config, stand_in),
+                    Some(Err(error)) => Err(error.clone()),
+                }
+            }
 
             /// Uses this seed for every local hiding proof, so that a conformance test can replay the masks.
             ///
@@ -285,7 +312,7 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
             {
-                let call = Uni { config, air, trace, public_values, preprocessed, reading: Default::default() };
+                let call = Uni { config, air, trace, public_values, preprocessed, reading: self.reading(config)? };
                 driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
@@ -319,7 +346,7 @@ macro_rules! declare {
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
                 <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
             {
-                let call = Batch { config, instances, prover_data, reading: Default::default() };
+                let call = Batch { config, instances, prover_data, reading: self.reading(config)? };
                 driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref(), &self.limits.begin())
             }
 
@@ -386,7 +413,7 @@ macro_rules! declare {
                 $(SC::Challenger: $challenger,)?
                 A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
             {
-                let call = Uni { config, air, trace, public_values, preprocessed, reading: Default::default() };
+                let call = Uni { config, air, trace, public_values, preprocessed, reading: self.reading(config)? };
                 let (key, public_values) = (call.verifier_key(), public_values.to_vec());
                 let verify = move |proof: &Proof<SC>| {
                     verify_with_preprocessed(config, air, proof, &public_values, key.as_ref())
@@ -416,7 +443,7 @@ macro_rules! declare {
                     + Clone
                     + 'a,
             {
-                let call = Batch { config, instances, prover_data, reading: Default::default() };
+                let call = Batch { config, instances, prover_data, reading: self.reading(config)? };
                 let (airs, public_values) = call.verifier_inputs();
                 let verify = move |proof: &BatchProof<SC>| {
                     verify_batch(config, &airs, proof, &public_values, &prover_data.common)

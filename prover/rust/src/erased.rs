@@ -21,6 +21,11 @@ impl Type {
         }
     }
 
+    /// Compares two types, apart from their lifetimes.
+    pub(crate) fn equals(self, other: Self) -> bool {
+        self.id == other.id
+    }
+
     pub(crate) fn is<T: 'static>(self) -> bool {
         self.id == TypeId::of::<T>()
     }

@@ -128,8 +128,8 @@ impl Error {
                  with the files that RPP_DUMP=DIR writes, which contain the witness."
             }
             Self::Rejected { .. } => {
-                "A git revision of Plonky3 may have another proof format than its version number \
-                 suggests. If a released verifier accepts Plonky3's own proof, report this with \
+                "A stand-in must have the same proofs as your configuration, and a git revision of \
+                 Plonky3 the same proofs as its release. If neither is the cause, report this with \
                  the files that RPP_DUMP=DIR writes, which contain the witness."
             }
         }
@@ -138,7 +138,8 @@ impl Error {
     pub(crate) fn unsupported(reason: impl Into<String>) -> Self {
         Self::Unsupported {
             reason: reason.into(),
-            remedy: "Use a configuration that the README of rpp-p3 lists as supported, \
+            remedy: "Use a configuration that the README of rpp-p3 lists as supported, or give \
+                     one to Prover::like as a stand-in for your own types, \
                      or call Plonky3's prover directly."
                 .into(),
         }

@@ -118,6 +118,17 @@
 //! crate cannot keep them out of swap or out of a core dump of your own program. No outside audit
 //! of the engine's masking exists.
 //!
+//! # Your own types
+//!
+//! A configuration with your own hash, challenger, DFT or generator type is not recognised, even if
+//! that type only forwards to a supported one. `Prover::like` takes a *stand-in*, a supported
+//! configuration that has the same proofs, and reads the parameters from it.
+//!
+//! ```text
+//! let prover = Prover::local()?.like(&standard_config);
+//! let proof = prover.prove(&my_config, &air, trace, &public_values)?;
+//! ```
+//!
 //! # Typed errors
 //!
 //! The methods of `Prover` never fall back, and return an [`Error`] instead.
@@ -196,6 +207,7 @@ mod pending;
 mod reading;
 mod replay;
 mod settings;
+mod stand_in;
 mod statistics;
 mod threshold;
 mod type_names;

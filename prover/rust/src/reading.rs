@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use crate::debug_text::Fields;
+use crate::stand_in::StandIn;
 
 /// A PCS with at most this many cached numbers is read at every call.
 const QUICK_NUMBERS: usize = 1 << 13;
@@ -55,9 +56,18 @@ struct Entry {
 pub(crate) struct Reading {
     needed: Cell<Accuracy>,
     held: RefCell<Option<Entry>>,
+    /// If there is a stand-in, the call's own configuration is not read.
+    pub stand_in: Option<Arc<StandIn>>,
 }
 
 impl Reading {
+    pub(crate) fn like(stand_in: Arc<StandIn>) -> Self {
+        Self {
+            stand_in: Some(stand_in),
+            ..Self::default()
+        }
+    }
+
     /// Raises the accuracy of the fields that this call gets from now on.
     pub(crate) fn require(&self, accuracy: Accuracy) {
         if accuracy > self.needed.get() {

@@ -1,4 +1,4 @@
-//! Shortens the names of types for messages. No decision depends on a name.
+//! Shortens the names of types for messages. No name can cause a type to be accepted.
 
 /// Returns the name of a type without the paths of its parts.
 pub(crate) fn short(name: &str) -> String {

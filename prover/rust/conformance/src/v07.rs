@@ -87,7 +87,7 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
 
 pub(crate) const HIDING_ENTRIES: &[Entry] = &[
     hiding_entry!(V07, Batch, BabyBear4, KeccakBytes, 32),
-    hiding_entry!(V07, Uni, KoalaBear4, Keccak, 1),
+    hiding_entry!(V07, Uni, KoalaBear4, Keccak, 1, like),
     #[cfg(feature = "exhaustive")]
     hiding_entry!(V07, Batch, KoalaBear5, Poseidon2W16, 0),
     #[cfg(feature = "exhaustive")]

@@ -20,7 +20,7 @@ use p3_poseidon2_09 as poseidon2;
 
 /// Expands to the `Entry` of a hiding combination of types.
 macro_rules! hiding_entry {
-    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt) => {
+    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt $(, $like:ident)?) => {
         subject::typed_entry!($release, $kind, $field, $suite, Some($salt), |case| {
             let generators = crate::replay::usual_generators::<rand::rngs::StdRng>();
             let pcs = hiding::pcs!(case.scheme, $salt, generators);

@@ -96,6 +96,7 @@ pub(crate) struct Grinding {
 }
 
 /// The rest of a configuration.
+#[derive(Clone)]
 pub(crate) struct Hashing {
     /// The cap heights of the trees over traces and of FRI's trees.
     pub cap_heights: [u32; 2],
@@ -105,7 +106,7 @@ pub(crate) struct Hashing {
 }
 
 /// The round constants of a Poseidon2 permutation, as Montgomery words.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Permutation {
     pub initial: Vec<u32>,
     pub internal: Vec<u32>,
@@ -113,6 +114,7 @@ pub(crate) struct Permutation {
 }
 
 /// The challenger before the proof begins.
+#[derive(Clone)]
 pub(crate) struct Transcript {
     pub state: Vec<u32>,
     pub input: Vec<u8>,

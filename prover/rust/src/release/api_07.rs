@@ -4,6 +4,7 @@
 // A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]
 
+pub(super) use p3::commit::Pcs as StarkPcs;
 use p3::field::PrimeField;
 use p3::lookup::folder::{ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups};
 
@@ -41,4 +42,9 @@ pub(super) const fn may_have_field<SC: StarkGenericConfig>(_: Prime) -> bool {
 /// Reports at compile time whether the PCS of a configuration hides.
 pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
     <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ZK
+}
+
+/// Returns the result of `Pcs::commit`, which cannot fail.
+pub(super) fn committed<T>(output: T) -> Option<T> {
+    Some(output)
 }

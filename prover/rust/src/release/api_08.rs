@@ -8,6 +8,7 @@ use p3::batch_stark::folder::{
     ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups,
 };
 use p3::challenger::GrindingChallenger;
+pub(super) use p3::commit::UnivariateStarkPcs as StarkPcs;
 use p3::field::PrimeField64;
 use p3::uni_stark::{PcsProverError, ProvingError};
 use serde::Serialize;
@@ -63,5 +64,10 @@ pub(super) const fn may_have_field<SC: StarkGenericConfig>(prime: Prime) -> bool
 
 /// Reports at compile time whether the PCS of a configuration hides.
 pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
-    <SC::Pcs as p3::commit::UnivariateStarkPcs<SC::Challenge, SC::Challenger>>::ZK
+    <SC::Pcs as StarkPcs<SC::Challenge, SC::Challenger>>::ZK
+}
+
+/// Returns the result of `Pcs::commit`, unless that has failed.
+pub(super) fn committed<T, E>(output: Result<T, E>) -> Option<T> {
+    output.ok()
 }

@@ -47,13 +47,18 @@ pub(crate) fn parameters<SC: StarkGenericConfig>(
     reading: &Reading,
     kind: Kind,
 ) -> Result<Parameters, Error> {
+    if let Some(stand_in) = &reading.stand_in {
+        return Ok(stand_in.parameters(kind));
+    }
     let known = recognise(config)?;
     if config.is_zk() != usize::from(known.salt.is_some()) {
-        return Err(Error::unsupported(
-            "a configuration whose `is_zk` contradicts its PCS is not supported",
-        ));
+        return Err(contradiction());
     }
     read_parameters(&known, reading, kind, outer_grinding(config))
+}
+
+pub(super) fn contradiction() -> Error {
+    Error::unsupported("a configuration whose `is_zk` contradicts its PCS is not supported")
 }
 
 /// Reads the cap heights, the round constants and the start of the transcript.
@@ -61,6 +66,9 @@ pub(super) fn hashing<SC: StarkGenericConfig>(
     config: &SC,
     reading: &Reading,
 ) -> Result<Hashing, Error> {
+    if let Some(stand_in) = &reading.stand_in {
+        return Ok(stand_in.hashing.clone());
+    }
     let known = recognise(config)?;
     let challenger = config.initialise_challenger();
     read_hashing(&known, reading, Erased::new(&challenger))

@@ -149,7 +149,7 @@ fn find_challenger(prime: Prime, given: Type) -> Option<(Challenger, Show)> {
     }
 }
 
-fn degree(extension: Type) -> Result<u32, Error> {
+pub(super) fn degree(extension: Type) -> Result<u32, Error> {
     if extension.is::<KoalaBear4>() || extension.is::<BabyBear4>() {
         Ok(4)
     } else if extension.is::<KoalaBear5>() || extension.is::<BabyBear5>() {
@@ -162,7 +162,7 @@ fn degree(extension: Type) -> Result<u32, Error> {
     }
 }
 
-fn prime(field: Type) -> Result<Prime, Error> {
+pub(super) fn prime(field: Type) -> Result<Prime, Error> {
     if field.is::<KoalaBear>() {
         Ok(Prime::KoalaBear)
     } else if field.is::<BabyBear>() {

@@ -11,6 +11,7 @@ mod expressions;
 mod hiding;
 mod known;
 mod lengths;
+pub(super) mod like;
 mod pcs;
 pub(super) mod salts;
 mod table;

@@ -40,6 +40,13 @@ impl Drop for Dev {
     }
 }
 
+/// Lets a running cluster accept the parameters of the tests.
+pub fn remove_floor(data: &Path) {
+    let mut lower = rpp_node();
+    lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
+    assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
+}
+
 fn bytes(proof: impl Serialize) -> Vec<u8> {
     postcard::to_allocvec(&proof).unwrap()
 }
@@ -134,9 +141,7 @@ fn a_cluster_proves_and_the_engine_stands_in_for_it() {
         // The parameters of the tests are far below the default floor.
         prove_tiny();
         assert_eq!(failure(), Some("refused"));
-        let mut lower = rpp_node();
-        lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
-        assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
+        remove_floor(&data);
 
         assert_same_proofs(&cluster);
         assert_broken_rows_are_named(&cluster);

@@ -16,6 +16,7 @@ mod limits;
 mod memory;
 mod reading;
 mod secrecy;
+mod stand_in;
 mod tables;
 mod urgency;
 mod variables;

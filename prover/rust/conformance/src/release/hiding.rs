@@ -50,7 +50,7 @@ macro_rules! entries {
     ($release:ident, $entry:ident) => {
         &[
             $entry!($release, Uni, KoalaBear4, Poseidon2W16, 4),
-            $entry!($release, Batch, KoalaBear4, Keccak, 5),
+            $entry!($release, Batch, KoalaBear4, Keccak, 5, like),
             $entry!($release, Batch, BabyBear4, Poseidon2, 0),
             $entry!($release, Uni, BabyBear5, KeccakBytes, 7),
             $entry!($release, Batch, KoalaBear8, Poseidon2, 8),
@@ -64,13 +64,13 @@ macro_rules! entries {
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, BabyBear4, KeccakBytes, 6),
             #[cfg(feature = "exhaustive")]
-            $entry!($release, Uni, KoalaBear5, Poseidon2, 9),
+            $entry!($release, Uni, KoalaBear5, Poseidon2, 9, like),
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, KoalaBear5, KeccakBytes, 31),
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, BabyBear5, Poseidon2W16, 32),
             #[cfg(feature = "exhaustive")]
-            $entry!($release, Uni, KoalaBear8, KeccakBytes, 0),
+            $entry!($release, Uni, KoalaBear8, KeccakBytes, 0, like),
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, BabyBear8, Keccak, 16),
         ]

@@ -62,36 +62,42 @@ macro_rules! entry {
 /// Expands to the `Entry` of a hiding combination of types.
 ///
 /// The crate recognises only the usual generators, so it has a configuration of its own. Both
-/// configurations salt the preprocessed columns alike.
+/// configurations salt the preprocessed columns alike. With `like`, the usual configuration is only
+/// a stand-in for the one whose generators replay.
 macro_rules! hiding_entry {
-    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt) => {
+    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:tt $(, $like:ident)?) => {
         subject::typed_entry!($release, $kind, $field, $suite, Some($salt), |case| {
-            use $crate::replay::Generators;
+            use $crate::replay::{Generators, usual_generators};
             use $crate::subject::Request;
 
             let generators = Generators::<Generator>::new();
             let pcs = hiding::pcs!(case.scheme, $salt, generators.handles());
             let replayed = subject::prepare!($kind, case, pcs);
-            let pcs = hiding::pcs!(
-                case.scheme,
-                $salt,
-                $crate::replay::usual_generators::<Generator>()
-            );
-            let usual = subject::prepare!($kind, case, pcs);
-            move |request: Request<'_>| match request {
-                Request::UpstreamProof(draws) => {
-                    generators.replay(draws, &|| provers::prove!($kind, replayed))
+            let pcs = hiding::pcs!(case.scheme, $salt, usual_generators::<Generator>());
+            let usual = provers::hiding_entry!(@usual $($like)?: $kind, case, pcs);
+            move |request: Request<'_>| {
+                let (ours, route) = provers::hiding_entry!(@route $($like)?: replayed, usual);
+                match request {
+                    Request::UpstreamProof(draws) => {
+                        generators.replay(draws, &|| provers::prove!($kind, replayed))
+                    }
+                    Request::EngineProof(seed) => {
+                        let prover = Prover::local().map(route).map(|prover| match seed {
+                            Some(seed) => prover.with_seed(seed),
+                            None => prover,
+                        });
+                        provers::prove!($kind, ours, prover)
+                    }
+                    Request::Verify(bytes) => subject::verify!($kind, ours, bytes),
                 }
-                Request::EngineProof(seed) => {
-                    let prover = Prover::local().map(|prover| match seed {
-                        Some(seed) => prover.with_seed(seed),
-                        None => prover,
-                    });
-                    provers::prove!($kind, usual, prover)
-                }
-                Request::Verify(bytes) => subject::verify!($kind, usual, bytes),
             }
         })
+    };
+    (@usual: $kind:ident, $case:ident, $pcs:ident) => { subject::prepare!($kind, $case, $pcs) };
+    (@usual like: $kind:ident, $case:ident, $pcs:ident) => { subject::config!($case.scheme, $pcs) };
+    (@route: $replayed:ident, $usual:ident) => { (&$usual, |prover: Prover| prover) };
+    (@route like: $replayed:ident, $usual:ident) => {
+        (&$replayed, |prover: Prover| prover.like(&$usual))
     };
 }
 

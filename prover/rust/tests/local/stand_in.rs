@@ -1,0 +1,226 @@
+//! Configurations with a user's own types are proved through a stand-in, and a wrong one is refused.
+
+use std::convert::Infallible;
+
+use p3_challenger_08::{HashChallenger, SerializingChallenger32};
+use p3_commit_08::ExtensionMmcs;
+use p3_dft_08::{Radix2Bowers, TwoAdicSubgroupDft};
+use p3_field_08::PrimeCharacteristicRing;
+use p3_field_08::extension::BinomialExtensionField;
+use p3_fri_08::{FriParameters, HidingFriPcs, TwoAdicFriPcs};
+use p3_keccak_08::Keccak256Hash;
+use p3_matrix_08::dense::RowMajorMatrix;
+use p3_merkle_tree_08::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
+use p3_symmetric_08::{CompressionFunctionFromHasher, CryptographicHasher, SerializingHasher};
+use p3_uni_stark_08::{StarkConfig, setup_preprocessed};
+use rand::rngs::StdRng;
+use rand::{SeedableRng, TryCryptoRng, TryRng};
+use rpp_p3::Error;
+use rpp_p3::v08::Prover;
+
+use crate::cluster::{Dev, remove_floor};
+use crate::hiding;
+use crate::isolation::{Isolated, assert_outcomes, scratch};
+use crate::v08::circuits::{
+    self, Challenge, Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, Trees,
+};
+
+/// A user's type that only forwards to a supported one.
+#[derive(Clone, Debug, Default)]
+struct Own<T>(T);
+
+impl<T: Clone, D, H: CryptographicHasher<T, D>> CryptographicHasher<T, D> for Own<H> {
+    fn hash_iter<I: IntoIterator<Item = T>>(&self, input: I) -> D {
+        self.0.hash_iter(input)
+    }
+}
+
+impl TwoAdicSubgroupDft<F> for Own<Radix2Bowers> {
+    type Evaluations = RowMajorMatrix<F>;
+
+    fn dft_batch(&self, matrix: RowMajorMatrix<F>) -> RowMajorMatrix<F> {
+        self.0.dft_batch(matrix)
+    }
+}
+
+impl TryRng for Own<StdRng> {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        self.0.try_next_u32()
+    }
+
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        self.0.try_next_u64()
+    }
+
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        self.0.try_fill_bytes(bytes)
+    }
+}
+
+impl TryCryptoRng for Own<StdRng> {}
+
+impl SeedableRng for Own<StdRng> {
+    type Seed = [u8; 32];
+
+    fn from_seed(seed: [u8; 32]) -> Self {
+        Self(StdRng::from_seed(seed))
+    }
+}
+
+type Leaves = SerializingHasher<Keccak256Hash>;
+type Nodes = CompressionFunctionFromHasher<Keccak256Hash, 2, 32>;
+type Salted<R, const SALT: usize> = MerkleTreeHidingMmcs<F, u8, Leaves, Nodes, R, 2, 32, SALT>;
+type Hiding<T, U, R> = StarkConfig<
+    HidingFriPcs<F, Radix2Bowers, T, ExtensionMmcs<F, Challenge, U>, R>,
+    Challenge,
+    Challenger,
+>;
+
+type OwnTrees = MerkleTreeMmcs<F, u8, Own<Leaves>, Nodes, 2, 32>;
+type OwnChallenger = SerializingChallenger32<F, HashChallenger<u8, Own<Keccak256Hash>, 32>>;
+type OwnPcs = TwoAdicFriPcs<F, Own<Radix2Bowers>, OwnTrees, ExtensionMmcs<F, Challenge, OwnTrees>>;
+
+const PUBLICS: &[F] = &[F::ZERO];
+
+/// Returns the configuration of the test circuits with an own DFT, leaf hash and transcript hash.
+fn own_config() -> StarkConfig<OwnPcs, Challenge, OwnChallenger> {
+    let trees = |cap_height| {
+        let leaves = Own(Leaves::new(Keccak256Hash));
+        OwnTrees::new(leaves, Nodes::new(Keccak256Hash), cap_height)
+    };
+    let mut fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0)), 0);
+    (fri.commit_proof_of_work_bits, fri.query_proof_of_work_bits) = (0, 0);
+    let challenger = OwnChallenger::from_hasher(b"tests".to_vec(), Own(Keccak256Hash));
+    StarkConfig::new(OwnPcs::new(Own(Radix2Bowers), trees(1), fri), challenger)
+}
+
+fn salted<R: SeedableRng, const SALT: usize>() -> Salted<R, SALT> {
+    let (leaves, nodes) = (Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash));
+    Salted::new(leaves, nodes, 0, R::seed_from_u64(1))
+}
+
+fn hiding_config<T: Clone, U: Clone, R: SeedableRng + TryCryptoRng<Error = Infallible>>(
+    (trees, fri_trees): (T, U),
+    codewords: usize,
+    log_blowup: usize,
+) -> Hiding<T, U, R> {
+    let mut fri = FriParameters::new_testing(ExtensionMmcs::new(fri_trees), 0);
+    fri.log_blowup = log_blowup;
+    let pcs = HidingFriPcs::new(Radix2Bowers, trees, fri, codewords, R::seed_from_u64(2));
+    StarkConfig::new(pcs, Challenger::from_hasher(Vec::new(), Keccak256Hash))
+}
+
+/// Returns a hiding configuration whose trees all have salts of one length.
+fn uniform<R: SeedableRng + TryCryptoRng<Error = Infallible>, const SALT: usize>(
+    codewords: usize,
+    log_blowup: usize,
+) -> Hiding<Salted<R, SALT>, Salted<R, SALT>, R> {
+    hiding_config((salted(), salted()), codewords, log_blowup)
+}
+
+#[track_caller]
+fn assert_refused<P>(result: Result<P, Error>, code: &str, words: &str) {
+    let error = result.err().expect("the call must fail");
+    assert_eq!(error.code(), code, "{error}");
+    let text = format!("{error}. {}", error.remedy());
+    assert!(text.contains(words), "{text}");
+}
+
+/// Makes two proofs with own types, which must be those of their stand-ins.
+fn assert_own_types_are_proved(prover: &Prover) {
+    let (own, standard) = (own_config(), circuits::config());
+    let like = prover.clone().like(&standard);
+    let ours = like.submit(&own, &PLAIN, Counter::trace(), PUBLICS);
+    let theirs = p3_uni_stark_08::prove(&standard, &PLAIN, Counter::trace(), PUBLICS);
+    assert_eq!(
+        postcard::to_allocvec(&ours.unwrap().wait().unwrap()),
+        postcard::to_allocvec(&theirs.unwrap())
+    );
+
+    let own = uniform::<Own<StdRng>, 16>(6, 2);
+    let data = setup_preprocessed(&own, &PREPROCESSED, ROWS.ilog2() as usize);
+    let (data, _) = data.unwrap().unwrap();
+    let like = prover.clone().like(&uniform::<StdRng, 16>(6, 2));
+    let proof = like.prove_borrowed(&own, &PREPROCESSED, &Counter::trace(), PUBLICS, Some(&data));
+    let (codewords, fri) = proof.unwrap().opening_proof;
+    assert_eq!(codewords[1][0][0].len(), 6);
+    assert_eq!(fri.input_openings[1].opening_proof.0[0][0].len(), 16);
+}
+
+#[test]
+fn own_types_need_a_stand_in() {
+    let prover = Prover::local().unwrap();
+    let result = prover.prove(&own_config(), &PLAIN, Counter::trace(), PUBLICS);
+    assert_refused(result, "unsupported", "Prover::like");
+    assert_own_types_are_proved(&prover);
+}
+
+#[test]
+fn a_cluster_proves_through_a_stand_in() {
+    let data = scratch().join("dev");
+    let _dev = Dev::start(&data);
+    remove_floor(&data);
+    assert_own_types_are_proved(&Prover::cluster(data.join("validator-dev")).unwrap());
+}
+
+#[test]
+fn a_wrong_stand_in_is_refused() {
+    let local = || Prover::local().unwrap();
+    let prove = |prover: Prover| prover.prove(&own_config(), &PLAIN, Counter::trace(), PUBLICS);
+    let challenger = || Challenger::from_hasher(b"other".to_vec(), Keccak256Hash);
+
+    let other_start = Config::new(circuits::pcs(), challenger());
+    assert_refused(prove(local().like(&other_start)), "rejected", "stand-in");
+    let result = prove(local().like(&own_config()));
+    assert_refused(result, "unsupported", "in the stand-in, the DFT");
+    let result = prove(local().like(&hiding::config(4, 2)));
+    assert_refused(result, "invalid", "only the stand-in hides");
+
+    type Wide = BinomialExtensionField<F, 8>;
+    let wide = StarkConfig::<_, Wide, _>::new(circuits::pcs::<F, Wide>(), challenger());
+    assert_refused(prove(local().like(&wide)), "invalid", "fields differ");
+}
+
+#[test]
+fn a_stand_in_that_hides_less_is_refused_before_the_traces_are_sent() {
+    Isolated::new().warns(&["trees do not hide"], || {
+        // This identity does not exist, so a call that reached the engine would have another error.
+        let nowhere = Prover::cluster("no-such-identity").unwrap();
+        let (prover, own) = (|| nowhere.clone(), uniform::<Own<StdRng>, 16>(6, 2));
+        let plain = || Trees::<F>::new(Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash), 0);
+        let unsalted = hiding_config::<_, _, StdRng>((plain(), plain()), 6, 2);
+        for (like, words) in [
+            (
+                prover().like(&circuits::config()),
+                "only the configuration hides",
+            ),
+            (prover().like(&unsalted), "in having salts"),
+            (
+                prover().like(&uniform::<StdRng, 16>(4, 2)),
+                "has 6 random codewords, but the stand-in has 4",
+            ),
+            (
+                prover().like(&uniform::<StdRng, 5>(6, 2)),
+                "has 16 elements in a salt, but the stand-in has 5",
+            ),
+            (
+                prover().like(&uniform::<StdRng, 16>(6, 3)),
+                "blowup does not match",
+            ),
+        ] {
+            let result = like.prove(&own, &PLAIN, Counter::trace(), PUBLICS);
+            assert_refused(result, "invalid", words);
+            let result = like.submit(&own, &PLAIN, Counter::trace(), PUBLICS);
+            assert_refused(result, "invalid", words);
+        }
+
+        let trees = (salted::<StdRng, 5>(), salted::<StdRng, 16>());
+        let longer_in_fri = hiding_config::<_, _, StdRng>(trees, 6, 2);
+        let like = prover().like(&uniform::<StdRng, 5>(6, 2));
+        let result = like.prove(&longer_in_fri, &PLAIN, Counter::trace(), PUBLICS);
+        assert_refused(result, "invalid", "has 16 elements in a salt");
+        assert_outcomes([0, 0, 0]);
+    });
+}
