@@ -30,13 +30,14 @@ macro_rules! declare {
         use p3::lookup::InteractionSymbolicBuilder;
         use p3::matrix::dense::RowMajorMatrix;
         use p3::uni_stark::{
-            Domain, PreprocessedProverData, Proof, QuotientAir, StarkGenericConfig, Val,
+            Domain, PreprocessedProverData, Proof, StarkGenericConfig, Val,
             VerifierConstraintFolder, verify_with_preprocessed,
         };
 
         use super::body::batch::Batch;
         use super::body::like;
         use super::body::uni::Uni;
+        use super::symbolic::QuotientAir;
         use $crate::call::{Verified, release};
         use $crate::limits::{Deadline, Limits};
         use $crate::reading::Reading;

@@ -23,6 +23,9 @@ pub(crate) trait Call {
     /// Returns the salts of each preprocessed matrix. The Merkle trees must have salts.
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error>;
 
+    /// Reports whether the engine's proof must be converted to the encoding of Plonky3 0.6.
+    fn converts(&self) -> bool;
+
     /// Returns the reading of the PCS that the other methods share.
     fn reading(&self) -> &Reading;
 

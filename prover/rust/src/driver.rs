@@ -5,6 +5,7 @@ use std::path::Path;
 use crate::call::{Call, Verified, Verifier, accept, retry_if_stale};
 use crate::dump::Dump;
 use crate::fallback::Fallback;
+use crate::format::definition::Encoded;
 use crate::limits::{Deadline, Limits};
 use crate::pending::{Pending, Source};
 use crate::reading::Accuracy;
@@ -78,14 +79,25 @@ pub(crate) fn submit<'a, P>(
     call.reading().require(Accuracy::Exact);
     let dump = Dump::write(call);
     let (outline, threads) = (call.outline()?, engine_threads(call));
-    let source = match cluster {
-        Some(identity) => Source::Job {
-            id: engine::submit(identity, call, &outline, threads, deadline)?,
-            identity: identity.to_owned(),
-        },
-        None => Source::Proof(engine::prove(call, &outline, threads, None, deadline)?),
+    let (source, encoded) = match cluster {
+        Some(identity) => {
+            let (id, encoded) = engine::submit(identity, call, &outline, threads, deadline)?;
+            let identity = identity.to_owned();
+            (Source::Job { identity, id }, encoded)
+        }
+        None => {
+            let (proof, encoded) = engine::prove(call, &outline, threads, None, deadline)?;
+            (Source::Proof(proof), encoded)
+        }
     };
-    Ok(Pending::new(source, dump, limits.clone(), verify))
+    let conversion = call.converts().then_some(encoded);
+    Ok(Pending::new(
+        source,
+        conversion,
+        dump,
+        limits.clone(),
+        verify,
+    ))
 }
 
 fn prove<C: Verified>(
@@ -101,9 +113,12 @@ fn prove<C: Verified>(
         call.reading().require(Accuracy::Exact);
     }
     let proof = retry_if_stale(call, &mut || {
-        let bytes = unverified_proof(call, cluster, replay, deadline)?;
+        let (mut bytes, encoded) = unverified_proof(call, cluster, replay, deadline)?;
         if let Some(dump) = dump.take() {
             dump.add_proof(&bytes);
+        }
+        if call.converts() {
+            bytes = engine::convert(cluster, &encoded, &bytes, deadline)?;
         }
         accept(&bytes, &|proof| call.verify(proof))
     })?;
@@ -116,7 +131,7 @@ fn unverified_proof(
     cluster: Option<&Path>,
     replay: Option<&Replay>,
     deadline: &Deadline,
-) -> Result<Vec<u8>, Error> {
+) -> Result<(Vec<u8>, Encoded), Error> {
     let (outline, threads) = (call.outline()?, engine_threads(call));
     match cluster {
         Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline),

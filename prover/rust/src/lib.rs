@@ -11,6 +11,7 @@
 //!
 //! | feature and module | Plonky3 |
 //! |---|---|
+//! | `v06` | 0.6, from 0.6.1 |
 //! | `v07` | 0.7 |
 //! | `v08`, the default | 0.8 |
 //! | `v09` | 0.9, from 0.9.0-rc.1 |
@@ -181,7 +182,7 @@
 // The modules in `release` are compiled once for each enabled release of Plonky3.
 #![allow(clippy::duplicate_mod)]
 #![cfg_attr(
-    not(any(feature = "v07", feature = "v08", feature = "v09")),
+    not(any(feature = "v06", feature = "v07", feature = "v08", feature = "v09")),
     allow(unused)
 )]
 
@@ -214,6 +215,8 @@ mod type_names;
 mod unsupported;
 mod warning;
 
+#[cfg(feature = "v06")]
+pub mod v06;
 #[cfg(feature = "v07")]
 pub mod v07;
 #[cfg(feature = "v08")]

@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 
 use crate::call::{Verifier, accept};
 use crate::dump::Dump;
+use crate::format::definition::Encoded;
 use crate::limits::Limits;
 use crate::statistics::{Outcome, record};
 use crate::{Error, engine};
@@ -29,7 +30,7 @@ pub(crate) enum Source {
 /// The handle borrows the configuration and the AIR, with which [`wait`](Self::wait) verifies the
 /// proof. It holds no trace and no connection, so a program can keep thousands of handles. Dropping
 /// a handle does not cancel its job. Submitting the same arguments again finds the same job, unless
-/// the proof hides.
+/// the proof hides. With Plonky3 0.6, a handle also keeps the exported circuit.
 ///
 /// The engine keeps a copy of [attached](crate#clusters) traces until their job has ended. Such a
 /// job fails if the program ends before a worker has the traces.
@@ -45,12 +46,14 @@ pub struct Pending<'a, P> {
 impl<'a, P> Pending<'a, P> {
     pub(crate) fn new(
         source: Source,
+        conversion: Option<Encoded>,
         dump: Option<Dump>,
         limits: Limits,
         verify: Box<Verifier<'a, P>>,
     ) -> Self {
         let ticket = Ticket {
             source,
+            conversion,
             dump: Mutex::new(dump),
             limits,
             proof: PhantomData,
@@ -94,6 +97,8 @@ impl<'a, P> Pending<'a, P> {
 #[must_use = "the proof is returned by `wait`"]
 pub struct Ticket<P> {
     source: Source,
+    /// The definition and the statement, if the proof must be converted for Plonky3 0.6.
+    conversion: Option<Encoded>,
     dump: Mutex<Option<Dump>>,
     limits: Limits,
     proof: PhantomData<fn() -> P>,
@@ -124,18 +129,20 @@ impl<P: DeserializeOwned> Ticket<P> {
         let deadline = self.limits.begin();
         deadline.check()?;
         let collected;
-        let (bytes, outcome) = match &self.source {
-            Source::Proof(bytes) => (bytes, Outcome::Engine),
+        let (bytes, identity) = match &self.source {
+            Source::Proof(bytes) => (bytes, None),
             Source::Job { identity, id } => {
                 collected = engine::collect(identity, id, &deadline)?;
-                (&collected, Outcome::Cluster)
+                (&collected, Some(identity.as_path()))
             }
         };
         if let Ok(Some(dump)) = self.dump.lock().map(|mut dump| dump.take()) {
             dump.add_proof(bytes);
         }
-        let proof = accept(bytes, verify)?;
-        record(outcome);
+        let convert = |encoded| engine::convert(identity, encoded, bytes, &deadline);
+        let converted = self.conversion.as_ref().map(convert).transpose()?;
+        let proof = accept(converted.as_ref().unwrap_or(bytes), verify)?;
+        record(identity.map_or(Outcome::Engine, |_| Outcome::Cluster));
         Ok(proof)
     }
 }

@@ -23,8 +23,8 @@ pub(crate) fn part(role: &str, name: &str) -> String {
 }
 
 /// Explains why a PCS over a supported field and extension was not recognised.
-pub(crate) fn pcs(name: &str, reads_twins: bool) -> String {
-    let check = check_pcs(name, reads_twins).err();
+pub(crate) fn pcs(name: &str, is_06: bool, reads_twins: bool) -> String {
+    let check = check_pcs(name, is_06, reads_twins).err();
     check.unwrap_or_else(|| {
         "the trees mix hashes or packings, or their generator is not from version 0.10 of its crate".into()
     })
@@ -48,7 +48,7 @@ fn require(supported: bool, message: impl Into<String>) -> Check {
     supported.then_some(()).ok_or_else(|| message.into())
 }
 
-fn check_pcs(name: &str, reads_twins: bool) -> Check {
+fn check_pcs(name: &str, is_06: bool, reads_twins: bool) -> Check {
     let (head, arguments) = upstream(name);
     let (dft, trees, fri_trees, generator) = match (head, &arguments[..]) {
         ("HidingFriPcs", &[_, dft, trees, fri_trees, rng]) => (dft, trees, fri_trees, Some(rng)),
@@ -56,7 +56,7 @@ fn check_pcs(name: &str, reads_twins: bool) -> Check {
         _ => return Err(part("PCS", split(name).0)),
     };
     require(DFTS.contains(&upstream(dft).0), part("DFT", dft))?;
-    generator.map_or(Ok(()), check_generator)?;
+    generator.map_or(Ok(()), |name| check_generator(name, is_06))?;
     check_trees(trees, generator, reads_twins)?;
     let (head, arguments) = upstream(fri_trees);
     require(
@@ -69,12 +69,17 @@ fn check_pcs(name: &str, reads_twins: bool) -> Check {
     )
 }
 
-fn check_generator(name: &str) -> Check {
+fn check_generator(name: &str, is_06: bool) -> Check {
     if name.starts_with("rand_chacha::") {
         return require(
             cfg!(feature = "rand_chacha"),
             part("generator", name) + " without the feature `rand_chacha` of rpp-p3",
         );
+    }
+    if is_06 {
+        let supported = name.starts_with("rand::") && last_segment(name) == "SmallRng";
+        let only = " (only SmallRng and those of rand_chacha)";
+        return require(supported, part("generator", name) + only);
     }
     // `rand` re-exports its ChaCha generators from the crate `chacha20`.
     let supported = match last_segment(name) {
@@ -226,7 +231,7 @@ mod tests {
 
     #[track_caller]
     fn assert_reason<P>(reason: &str) {
-        assert_eq!(pcs(type_name::<P>(), true), reason);
+        assert_eq!(pcs(type_name::<P>(), false, true), reason);
     }
 
     #[test]
@@ -261,7 +266,7 @@ mod tests {
 
     #[test]
     fn the_unsupported_part_of_a_hiding_pcs_is_named() {
-        let refusal = check_generator("rand_chacha::chacha::ChaCha20Rng").err();
+        let refusal = check_generator("rand_chacha::chacha::ChaCha20Rng", false).err();
         assert_eq!(
             refusal.is_some_and(|reason| reason.contains("without the feature")),
             !cfg!(feature = "rand_chacha")

@@ -11,5 +11,7 @@ mod body;
 mod data;
 #[path = "release/p3_07.rs"]
 mod p3;
+#[path = "release/symbolic_07.rs"]
+mod symbolic;
 
 pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};

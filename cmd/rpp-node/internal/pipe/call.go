@@ -66,7 +66,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	if q.seed != nil {
 		defer clear(q.seed[:])
 	}
-	if q.action >= actionSubmit && c.Cluster == nil {
+	if (q.action == actionSubmit || q.action == actionCollect) && c.Cluster == nil {
 		return 0, nil, fmt.Errorf("%w: this engine was started without the identity of a cluster", errProtocol)
 	}
 	c.report(stageSetUp)
@@ -76,6 +76,8 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 		return frameJob, answer, err
 	case actionCollect:
 		answer, err = c.collect([jobBytes]byte(q.job))
+	case actionConvert:
+		answer, err = convert(q)
 	default:
 		answer, err = c.proveOrCheck(q)
 	}

@@ -33,8 +33,8 @@ const (
 	headerBytes = 12
 	seedBytes   = 32
 	jobBytes    = 32
-	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body and the statement.
-	maxRequestBytes = 40 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
+	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement and a proof.
+	maxRequestBytes = 44 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -71,6 +71,7 @@ const (
 	actionCheck
 	actionSubmit
 	actionCollect
+	actionConvert
 )
 
 // request is the first frame of a call.
@@ -82,6 +83,7 @@ type request struct {
 	job             []byte           // the ID of the job to collect
 	deferred        bool             // the client fills the shared memory only when the engine asks for the traces
 	urgency         caller.Urgency   // of the job to submit
+	proof           []byte           // to convert
 }
 
 func readRequest(r io.Reader, version byte) (*request, error) {
@@ -133,6 +135,12 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 			q.urgency.Deadline = time.Now().Add(time.Duration(min(ms, uint64(api.DeadlineMax.Milliseconds()))) * time.Millisecond)
 		}
 		q.urgency.Priority, q.urgency.MaxWorkers, b = int32(binary.LittleEndian.Uint32(b[8:])), binary.LittleEndian.Uint32(b[12:]), b[16:]
+	}
+	if version >= version6 {
+		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) != uint64(len(b)-4) {
+			return nil, malformed
+		}
+		q.proof, b, lastAction = b[4:], nil, actionConvert
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

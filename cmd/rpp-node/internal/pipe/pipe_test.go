@@ -74,7 +74,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x05" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x06" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -304,7 +304,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version5 + 1}))
+	must(c.control.Write([]byte{version6 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}

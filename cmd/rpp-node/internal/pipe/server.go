@@ -17,14 +17,15 @@ import (
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
-// the jobs of a cluster, version 4 adds heartbeats and deferred traces, and version 5 adds the
-// deadline, the priority and the limit on workers of a job.
+// the jobs of a cluster, version 4 adds heartbeats and deferred traces, version 5 adds the
+// deadline, the priority and the limit on workers of a job, and version 6 converts proofs for Plonky3 0.6.
 const (
 	version1 = 1
 	version2 = 2
 	version3 = 3
 	version4 = 4
 	version5 = 5
+	version6 = 6
 )
 
 const ballastBytes = 48 << 20
@@ -69,7 +70,7 @@ func (s *Server) Serve(control *os.File) error {
 	defer runtime.KeepAlive(ballast)
 	s.budget = newBudget(s.limit(), s.Available)
 	memory.ReleaseProgram()
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version5)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version6)); err != nil {
 		return clientGone(err)
 	}
 	done := make(chan struct{})

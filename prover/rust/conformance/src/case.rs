@@ -2,6 +2,7 @@
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
 pub enum Release {
+    V06,
     V07,
     V08,
     V09,
@@ -96,7 +97,7 @@ impl Types {
     }
 }
 
-/// The proof-of-work bits at the five places. Release 0.7.0 has only the last two.
+/// The proof-of-work bits at the five places. Releases before 0.8 have only the last two.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Grinding {
     pub lookup: usize,

@@ -14,6 +14,8 @@ pub mod replay;
 #[cfg(feature = "checks")]
 pub mod subject;
 #[cfg(feature = "checks")]
+mod v06;
+#[cfg(feature = "checks")]
 mod v07;
 #[cfg(feature = "checks")]
 mod v08;

@@ -31,6 +31,13 @@ struct State<R> {
 /// A usual generator that replays a script while it has one. It is only fit for tests.
 pub(crate) struct Replay<R>(Arc<Mutex<State<R>>>);
 
+/// Plonky3 0.6 requires this. A clone shares the state, so it draws from the same script.
+impl<R> Clone for Replay<R> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
+}
+
 impl<R> Replay<R> {
     fn state(&self) -> MutexGuard<'_, State<R>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
@@ -84,7 +91,7 @@ impl<R: SeedableRng> Generators<R> {
 
     /// Returns generators that share their state with these.
     pub fn handles(&self) -> [Replay<R>; 3] {
-        self.0.each_ref().map(|replay| Replay(replay.0.clone()))
+        self.0.clone()
     }
 
     /// Runs a prover. If there are draws, it must take each of them and nothing else.

@@ -6,7 +6,7 @@ use std::sync::Once;
 
 use crate::case::{Case, Kind, Release, Types};
 use crate::replay::Draws;
-use crate::{v07, v08, v09};
+use crate::{v06, v07, v08, v09};
 
 pub(crate) enum Request<'a> {
     UpstreamProof(Option<&'a Draws>),
@@ -32,6 +32,8 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
         v07::EXHAUSTIVE_ENTRIES,
         #[cfg(feature = "exhaustive")]
         v08::EXHAUSTIVE_ENTRIES,
+        v06::ENTRIES,
+        v06::HIDING_ENTRIES,
         v07::HIDING_ENTRIES,
         v08::HIDING_ENTRIES,
         v09::HIDING_ENTRIES,
@@ -48,7 +50,7 @@ pub fn compiled_types() -> Vec<(Types, Kind)> {
 
 /// Returns the number of threads on which Plonky3 proves.
 pub fn upstream_threads() -> usize {
-    v07::threads().max(v08::threads())
+    v06::threads().max(v07::threads()).max(v08::threads())
 }
 
 /// A case and Plonky3's preprocessed data for it. Its methods return a panic as an error.

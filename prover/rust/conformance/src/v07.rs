@@ -2,10 +2,14 @@
 
 #[path = "release/air.rs"]
 mod air;
+#[path = "release/config_07.rs"]
+mod config;
 #[path = "release/hashes.rs"]
 mod hashes;
 #[path = "release/hiding.rs"]
 mod hiding;
+#[path = "release/lookups_07.rs"]
+mod lookups;
 #[allow(unused_imports)]
 #[path = "../../src/release/p3_07.rs"]
 mod p3;
@@ -14,10 +18,8 @@ mod provers;
 #[path = "release/subject.rs"]
 mod subject;
 
-use crate::case::Scheme;
 use crate::subject::Entry;
-use p3::fri::FriParameters;
-use p3::uni_stark::StarkConfig;
+use config::{fri_parameters, outcome, stark_config};
 use p3_poseidon2_07 as poseidon2;
 use provers::{entry, hiding_entry};
 use rand::rngs::StdRng as Generator;
@@ -26,31 +28,6 @@ use rpp_p3::v07::Prover;
 /// Returns the number of threads on which this release proves.
 pub(crate) fn threads() -> usize {
     p3::maybe_rayon::prelude::current_num_threads()
-}
-
-fn fri_parameters<M>(scheme: &Scheme, mmcs: M) -> FriParameters<M> {
-    FriParameters {
-        log_blowup: scheme.log_blowup,
-        log_final_poly_len: scheme.log_final_poly_len,
-        max_log_arity: scheme.max_log_arity,
-        num_queries: scheme.num_queries,
-        commit_proof_of_work_bits: scheme.grinding.fold,
-        query_proof_of_work_bits: scheme.grinding.query,
-        mmcs,
-    }
-}
-
-fn stark_config<P: Clone, E: Clone, C: Clone>(
-    _: &Scheme,
-    pcs: P,
-    challenger: C,
-) -> StarkConfig<P, E, C> {
-    StarkConfig::new(pcs, challenger)
-}
-
-/// This release reports errors of set-up and proving by panicking.
-fn outcome<T>(value: T) -> Result<T, String> {
-    Ok(value)
 }
 
 /// The command `families` needs the first four entries.

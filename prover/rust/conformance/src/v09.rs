@@ -8,6 +8,8 @@ mod config;
 mod hashes;
 #[path = "release/hiding.rs"]
 mod hiding;
+#[path = "release/lookups_07.rs"]
+mod lookups;
 #[allow(unused_imports)]
 #[path = "../../src/release/p3_09.rs"]
 mod p3;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::Error;
 use crate::call::Call;
-use crate::format::definition::Outline;
+use crate::format::definition::{Encoded, Outline};
 use crate::limits::Deadline;
 use crate::pending::JobId;
 use crate::replay::Replay;
@@ -26,7 +26,7 @@ pub(crate) fn prove(
     _: usize,
     _: Option<&Replay>,
     _: &Deadline,
-) -> Result<Vec<u8>, Error> {
+) -> Result<(Vec<u8>, Encoded), Error> {
     absent()
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn prove_in_cluster(
     _: &Outline<'_>,
     _: usize,
     _: &Deadline,
-) -> Result<Vec<u8>, Error> {
+) -> Result<(Vec<u8>, Encoded), Error> {
     absent()
 }
 
@@ -46,11 +46,20 @@ pub(crate) fn submit(
     _: &Outline<'_>,
     _: usize,
     _: &Deadline,
-) -> Result<JobId, Error> {
+) -> Result<(JobId, Encoded), Error> {
     absent()
 }
 
 pub(crate) fn collect(_: &Path, _: &JobId, _: &Deadline) -> Result<Vec<u8>, Error> {
+    absent()
+}
+
+pub(crate) fn convert(
+    _: Option<&Path>,
+    _: &Encoded,
+    _: &[u8],
+    _: &Deadline,
+) -> Result<Vec<u8>, Error> {
     absent()
 }
 

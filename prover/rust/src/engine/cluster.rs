@@ -13,19 +13,16 @@ use crate::format::traces::Traces;
 use crate::limits::Deadline;
 use crate::pending::JobId;
 
-/// Returns the cluster's proof, which is not yet verified.
+/// Returns the cluster's proof, which is not yet verified, and the export of the call.
 pub(crate) fn prove_in_cluster(
     identity: &Path,
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
     deadline: &Deadline,
-) -> Result<Vec<u8>, Error> {
-    match collect(
-        identity,
-        &submit(identity, call, outline, threads, deadline)?,
-        deadline,
-    ) {
+) -> Result<(Vec<u8>, Encoded), Error> {
+    let (job, encoded) = submit(identity, call, outline, threads, deadline)?;
+    match collect(identity, &job, deadline) {
         // The cluster names a table, but several tables can have the same name.
         Err(vague @ Error::Unsatisfied { table: None, .. }) => {
             match ask_about(None, Action::Check, call, outline, threads, deadline) {
@@ -33,19 +30,19 @@ pub(crate) fn prove_in_cluster(
                 _ => Err(vague),
             }
         }
-        answer => answer,
+        answer => Ok((answer?, encoded)),
     }
 }
 
-/// Returns the ID of the job once the cluster has accepted it.
+/// Returns the ID of the job once the cluster has accepted it, and the export of the call.
 pub(crate) fn submit(
     identity: &Path,
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
     deadline: &Deadline,
-) -> Result<JobId, Error> {
-    let id = ask_about(
+) -> Result<(JobId, Encoded), Error> {
+    let (id, encoded) = ask_about(
         Some(identity),
         Action::Submit,
         call,
@@ -53,7 +50,7 @@ pub(crate) fn submit(
         threads,
         deadline,
     )?;
-    id.try_into().map_err(|_| exchange::malformed())
+    Ok((id.try_into().map_err(|_| exchange::malformed())?, encoded))
 }
 
 /// Waits for a job, and returns its proof, which is not yet verified.
@@ -68,11 +65,37 @@ pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Resu
         encoded: &nothing,
         seed: None,
         job: Some(job),
+        proof: &[],
         deadline,
     };
+    ask_without_traces(Some(identity), &request)
+}
+
+/// Returns a proof in the encoding of Plonky3 0.6. The engine of an identity does that on this machine too.
+pub(crate) fn convert(
+    identity: Option<&Path>,
+    encoded: &Encoded,
+    proof: &[u8],
+    deadline: &Deadline,
+) -> Result<Vec<u8>, Error> {
+    let _span = tracing::info_span!("convert").entered();
+    exchange::check_conversion(&*running(identity, deadline)?, true)?;
+    let request = Request {
+        action: Action::Convert,
+        threads: 1,
+        encoded,
+        seed: None,
+        job: None,
+        proof,
+        deadline,
+    };
+    ask_without_traces(identity, &request)
+}
+
+fn ask_without_traces(identity: Option<&Path>, request: &Request<'_>) -> Result<Vec<u8>, Error> {
     let traces = Traces::new(&[]);
     let memory = Transfer::new(&traces, 1)?.copy()?;
-    ask(Some(identity), &request, memory, &|| Ok(Vec::new()))
+    ask(identity, request, memory, &|| Ok(Vec::new()))
 }
 
 /// Makes a request that carries the circuit and the traces of a call.
@@ -83,8 +106,8 @@ fn ask_about(
     outline: &Outline<'_>,
     threads: usize,
     deadline: &Deadline,
-) -> Result<Vec<u8>, Error> {
-    running(identity, deadline)?;
+) -> Result<(Vec<u8>, Encoded), Error> {
+    exchange::check_conversion(&*running(identity, deadline)?, call.converts())?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) =
         Transfer::new(&traces, threads)?.copy_during(|| export(call, outline))?;
@@ -96,11 +119,11 @@ fn ask_about(
         encoded: &encoded,
         seed: seed.as_ref(),
         job: None,
+        proof: &[],
         deadline,
     };
-    ask(identity, &request, memory, &|| {
-        preprocessed_values(call, outline)
-    })
+    let values = || preprocessed_values(call, outline);
+    Ok((ask(identity, &request, memory, &values)?, encoded))
 }
 
 /// Makes a request, and repeats it once if the engine had died while it was idle.

@@ -29,6 +29,9 @@ pub(super) const DEFERRAL_VERSION: u8 = 4;
 /// From this version of the protocol on, a job can have a deadline, a priority and a limit on its workers.
 const URGENCY_VERSION: u8 = 5;
 
+/// From this version of the protocol on, the engine converts proofs for Plonky3 0.6.
+const CONVERSION_VERSION: u8 = 6;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -37,6 +40,7 @@ pub(super) enum Action {
     Check = 1,
     Submit = 2,
     Collect = 3,
+    Convert = 4,
 }
 
 /// The first frame of a call. It has no `Debug` text, so that no message can contain the seed.
@@ -48,7 +52,19 @@ pub(super) struct Request<'a> {
     pub seed: Option<&'a [u8; 32]>,
     /// The job whose proof is collected.
     pub job: Option<&'a JobId>,
+    /// The proof that is converted.
+    pub proof: &'a [u8],
     pub deadline: &'a Deadline,
+}
+
+/// Refuses a call whose proof must be converted, if the engine cannot do that.
+pub(super) fn check_conversion(engine: &Engine, converts: bool) -> Result<(), Error> {
+    if converts && engine.version() < CONVERSION_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for Plonky3 0.6, which needs version 6 of the protocol",
+        ));
+    }
+    Ok(())
 }
 
 impl Request<'_> {
@@ -87,6 +103,9 @@ impl Request<'_> {
                 "this rpp-node is too old for deadlines, priorities and limits on workers, \
                  which need version 5 of the protocol",
             ));
+        }
+        if version >= CONVERSION_VERSION {
+            frame.bytes(self.proof);
         }
         Ok(frame)
     }

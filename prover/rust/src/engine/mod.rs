@@ -17,7 +17,7 @@ mod transfer;
 
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
-pub(crate) use cluster::{collect, prove_in_cluster, submit};
+pub(crate) use cluster::{collect, convert, prove_in_cluster, submit};
 use exchange::{Action, Failure, Request};
 pub(crate) use host::{check_file_size, disable_core_dumps, unpin_thread};
 pub(crate) use supervisor::{running, stop};
@@ -25,7 +25,7 @@ use transfer::{Memory, Transfer};
 
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
-use crate::format::definition::Outline;
+use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
 use crate::replay::Replay;
@@ -61,16 +61,17 @@ impl Drop for InFlight {
     }
 }
 
-/// Returns the engine's proof, which is not yet verified.
+/// Returns the engine's proof, which is not yet verified, and the export of the call.
 pub(crate) fn prove(
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
     replay: Option<&Replay>,
     deadline: &Deadline,
-) -> Result<Vec<u8>, Error> {
+) -> Result<(Vec<u8>, Encoded), Error> {
     let in_flight = InFlight::begin();
     let first = running(None, deadline)?;
+    exchange::check_conversion(&first, call.converts())?;
     let traces = Traces::new(&outline.shapes);
     let transfer = Transfer::new(&traces, threads)?;
     let (memory, encoded) = if in_flight.defers(&first, &traces) {
@@ -92,6 +93,7 @@ pub(crate) fn prove(
             encoded: &encoded,
             seed: seed.as_ref(),
             job: None,
+            proof: &[],
             deadline,
         };
         exchange::run(engine, &request, memory, &values)
@@ -121,7 +123,7 @@ pub(crate) fn prove(
             Err(precise @ Error::Unsatisfied { .. }) => Err(precise),
             _ => Err(vague),
         },
-        answer => answer,
+        answer => Ok((answer?, encoded)),
     }
 }
 

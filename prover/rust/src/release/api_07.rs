@@ -1,5 +1,5 @@
-//! The public functions with the signatures of Plonky3 0.7, and the facts in which
-//! this release differs from later ones.
+//! The public functions with the signatures of Plonky3 0.6 and 0.7, and the facts in which
+//! these releases differ from later ones.
 
 // A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]
@@ -33,8 +33,8 @@ pub(super) fn has_boundary_io<F>(_: &impl BaseAir<F>) -> bool {
     false
 }
 
-/// Reports at compile time whether a configuration can be over the given field. The bounds of this
-/// release do not reveal the modulus.
+/// Reports at compile time whether a configuration can be over the given field. The bounds of these
+/// releases do not reveal the modulus.
 pub(super) const fn may_have_field<SC: StarkGenericConfig>(_: Prime) -> bool {
     size_of::<Val<SC>>() == size_of::<u32>()
 }

@@ -1,5 +1,5 @@
 //! The public functions with the signatures of Plonky3 0.8 and 0.9, and the facts in which
-//! these releases differ from 0.7.
+//! these releases differ from earlier ones.
 
 // A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]

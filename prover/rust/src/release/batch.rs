@@ -9,6 +9,7 @@ use p3::lookup::{InteractionSymbolicBuilder, LogUpGadget, LookupProtocol};
 use p3::matrix::Matrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
+use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, encode_commitment};
 use super::{config, p3, salts};
 use crate::Error;
@@ -96,10 +97,11 @@ where
             })?
         });
         let preprocessed = self.prover_data.common.preprocessed.as_ref();
+        let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Batch)?.suite);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
             tables: tables.collect::<Result<_, _>>()?,
-            commitment: encode_commitment(preprocessed.map(|global| &global.commitment))?,
+            commitment: encode_commitment(preprocessed.map(|global| &global.commitment), suite)?,
         })
     }
 
@@ -112,6 +114,10 @@ where
         let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
         let data = &self.prover_data.prover_only.preprocessed_prover_data;
         data.as_ref().map_or(Ok(Vec::new()), salts)
+    }
+
+    fn converts(&self) -> bool {
+        IS_06
     }
 
     fn reading(&self) -> &Reading {
@@ -147,8 +153,7 @@ where
     drop(builder);
     table.export(constraints, |air| {
         let height = table.trace.height();
-        get_log_num_quotient_chunks::<_, SC::Challenge, _, _>(
-            air, layout, height, lookups, is_zk, &gadget,
-        ) + is_zk
+        let rule = get_log_num_quotient_chunks::<_, SC::Challenge, _, _>;
+        log_chunks!(rule, air, layout, height, lookups, is_zk, &gadget) + is_zk
     })
 }

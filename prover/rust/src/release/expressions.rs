@@ -10,7 +10,7 @@ use p3::field::{ExtensionField, Field};
 use p3::lookup::{Kind, Lookup};
 
 use super::known::words;
-use super::p3;
+use super::{p3, symbolic};
 use crate::Error;
 use crate::format::definition::{LookupColumn, LookupKind, Message};
 use crate::format::graph::{Graph, Node, NodeId, Operation, QuickMap};
@@ -76,7 +76,8 @@ impl<'a> Walker<'a> {
         &mut self,
         lookup: &'a Lookup<F>,
     ) -> Result<LookupColumn, Error> {
-        let (kind, bus) = match (&lookup.kind, &lookup.flags) {
+        let flags = symbolic::flags(lookup);
+        let (kind, bus) = match (&lookup.kind, flags) {
             (Kind::Local, None) => (LookupKind::Local, ""),
             (Kind::Global(bus), None) => (LookupKind::Global, bus.as_str()),
             (Kind::Global(bus), Some(_)) => (LookupKind::Exclusive, bus.as_str()),
@@ -87,12 +88,7 @@ impl<'a> Walker<'a> {
             }
         };
         let len = lookup.elements.len();
-        if lookup.multiplicities.len() != len
-            || lookup
-                .flags
-                .as_ref()
-                .is_some_and(|flags| flags.len() != len)
-        {
+        if lookup.multiplicities.len() != len || flags.is_some_and(|flags| flags.len() != len) {
             return Err(Error::invalid(
                 "a lookup has unequal numbers of tuples, counts and flags",
             ));
@@ -100,10 +96,7 @@ impl<'a> Walker<'a> {
         let mut messages = Vec::with_capacity(len);
         for (i, tuple) in lookup.elements.iter().enumerate() {
             messages.push(Message {
-                flag: lookup
-                    .flags
-                    .as_ref()
-                    .map_or(Ok(0), |flags| self.base(&flags[i]))?,
+                flag: flags.map_or(Ok(0), |flags| self.base(&flags[i]))?,
                 count: self.base(&lookup.multiplicities[i])?,
                 fields: tuple
                     .iter()

@@ -8,12 +8,13 @@ use p3::field::{Field, TwoAdicField};
 use p3::fri::HidingFriPcs;
 use p3::merkle_tree::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
 use p3::uni_stark::StarkGenericConfig;
-use rand::rngs::{ChaCha8Rng, ChaCha12Rng, ChaCha20Rng, StdRng};
+use rand::rngs::{ChaCha8Rng, ChaCha12Rng, ChaCha20Rng, SmallRng, StdRng};
 
 use super::api::hides;
 use super::lengths::Salted;
 use super::p3;
 use super::pcs::{Candidates, Scheme};
+use super::symbolic::IS_06;
 use crate::format::scheme::Suite;
 
 /// Plain Merkle trees, and the hiding trees with the same hashes and the generator `R`.
@@ -59,7 +60,12 @@ pub(super) const fn add_candidates<SC: StarkGenericConfig, F: TwoAdicField, T: T
     if !hides::<SC>() {
         return;
     }
-    add_generators!(StdRng, ChaCha20Rng, ChaCha12Rng, ChaCha8Rng);
+    if IS_06 {
+        // This release clones its generators, and no other generator of `rand` allows that.
+        add_generators!(SmallRng);
+    } else {
+        add_generators!(StdRng, ChaCha20Rng, ChaCha12Rng, ChaCha8Rng);
+    }
     #[cfg(feature = "rand_chacha")]
     add_generators!(
         rand_chacha::ChaCha20Rng,
@@ -87,6 +93,22 @@ mod tests {
 
     type Packed = <BabyBear as Field>::Packing;
     type Challenge = BinomialExtensionField<BabyBear, 8>;
+
+    /// Names the generators of `rand` that a release can use.
+    struct Choice<const IS_06: bool, const INDEX: usize>;
+    trait Chosen {
+        type Generator;
+    }
+    type Generator<const INDEX: usize> = <Choice<IS_06, INDEX> as Chosen>::Generator;
+    impl<const INDEX: usize> Chosen for Choice<true, INDEX> {
+        type Generator = SmallRng;
+    }
+    macro_rules! choose {
+        ($($index:literal: $generator:ty),*) => {
+            $(impl Chosen for Choice<false, $index> { type Generator = $generator; })*
+        };
+    }
+    choose!(0: StdRng, 1: ChaCha8Rng, 2: ChaCha12Rng, 3: ChaCha20Rng);
 
     /// Requires that a configuration is read correctly, if it is read at all.
     fn check<SC: StarkGenericConfig>(config: &SC, salt: u32) -> Result<(), Error> {
@@ -123,11 +145,11 @@ mod tests {
 
     #[test]
     fn every_generator_and_usual_salt_is_read() {
-        read!(StdRng, 4).unwrap();
-        read!(StdRng, 5).unwrap();
-        read!(ChaCha8Rng, 6).unwrap();
-        read!(ChaCha12Rng, 7).unwrap();
-        read!(ChaCha20Rng, 8).unwrap();
+        read!(Generator<0>, 4).unwrap();
+        read!(Generator<0>, 5).unwrap();
+        read!(Generator<1>, 6).unwrap();
+        read!(Generator<2>, 7).unwrap();
+        read!(Generator<3>, 8).unwrap();
     }
 
     #[test]
@@ -140,10 +162,14 @@ mod tests {
 
     #[test]
     fn other_salts_are_read_unless_layouts_are_randomised() {
-        for result in [read!(StdRng, 1), read!(StdRng, 9), read!(StdRng, 32)] {
+        for result in [
+            read!(Generator<0>, 1),
+            read!(Generator<0>, 9),
+            read!(Generator<0>, 32),
+        ] {
             assert_eq!(result.is_ok(), bowers::READABLE, "{result:?}");
         }
         let reason = "salts of 33 elements are not supported (only 1 to 32)";
-        assert_eq!(read!(StdRng, 33), Err(Error::unsupported(reason)));
+        assert_eq!(read!(Generator<0>, 33), Err(Error::unsupported(reason)));
     }
 }

@@ -16,6 +16,7 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::api::may_have_field;
 use super::pcs::Candidates;
+use super::symbolic::IS_06;
 use super::{bowers, p3};
 use crate::erased::{Erased, Show, Type, show};
 use crate::format::scheme::{Challenger, Prime, Suite};
@@ -108,9 +109,9 @@ fn recognise_types<'a>(
     candidates: &Candidates,
 ) -> Result<Known<'a>, Error> {
     let (prime, degree) = (prime(field)?, degree(extension)?);
-    let (pcs_text, leaves) = candidates
-        .find(&pcs)
-        .ok_or_else(|| Error::unsupported(unsupported::pcs(pcs.type_name(), bowers::READABLE)))?;
+    let (pcs_text, leaves) = candidates.find(&pcs).ok_or_else(|| {
+        Error::unsupported(unsupported::pcs(pcs.type_name(), IS_06, bowers::READABLE))
+    })?;
     let (challenger, show_challenger) = find_challenger(prime, challenger)
         .ok_or_else(|| Error::unsupported(unsupported::challenger(challenger.name)))?;
     if leaves.suite.is_keccak() != (challenger == Challenger::Keccak) {

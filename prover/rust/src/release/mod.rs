@@ -1,8 +1,8 @@
 //! The body that the modules for all releases of Plonky3 share.
 //!
-//! It is compiled once for each enabled release, whose module provides three others: `p3` names the
-//! release's crates, `api` has its signatures and its particular facts, and `data` knows the
-//! prover's data of its hiding commitments.
+//! It is compiled once for each enabled release, whose module provides four others: `p3` names the
+//! release's crates, `api` has its signatures and its particular facts, `data` knows the prover's
+//! data of its hiding commitments, and `symbolic` knows how it describes an AIR.
 
 pub(super) mod batch;
 mod bowers;
@@ -17,4 +17,4 @@ pub(super) mod salts;
 mod table;
 pub(super) mod uni;
 
-use super::{api, data, p3};
+use super::{api, data, p3, symbolic};

@@ -1,7 +1,6 @@
 //! Checks and exports one table. Both provers share this.
 
 use std::any::type_name;
-use std::borrow::Cow;
 
 use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
 use p3::air::{Air, BaseAir, ExtensionBuilder};
@@ -15,8 +14,9 @@ use super::api::has_boundary_io;
 use super::expressions::Walker;
 use super::known::words;
 use super::p3;
+use super::symbolic::{IS_06, Periodic};
 use crate::format::definition::{Shape, Table};
-use crate::format::scheme::Parameters;
+use crate::format::scheme::{Parameters, Suite};
 use crate::{Error, type_names};
 
 /// The arguments that describe one table.
@@ -173,15 +173,28 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
     }
 }
 
-/// Encodes the commitment to the preprocessed columns, if there is one.
-pub(super) fn encode_commitment(commitment: Option<&impl Serialize>) -> Result<Vec<u8>, Error> {
-    commitment
-        .map_or(Ok(Vec::new()), postcard::to_allocvec)
-        .map_err(|error| {
-            Error::invalid(format!(
-                "the preprocessed commitment cannot be encoded: {error}"
-            ))
-        })
+/// Encodes the commitment to the preprocessed columns as a definition has it, if there is one.
+pub(super) fn encode_commitment(
+    commitment: Option<&impl Serialize>,
+    suite: impl FnOnce() -> Result<Suite, Error>,
+) -> Result<Vec<u8>, Error> {
+    let Some(commitment) = commitment else {
+        return Ok(Vec::new());
+    };
+    let mut encoded = postcard::to_allocvec(commitment);
+    if IS_06 && matches!(suite()?, Suite::Poseidon2 | Suite::Poseidon2Width16) {
+        // Plonky3 0.6 writes a field element as a varint, and later releases as four bytes.
+        encoded = encoded.and_then(|bytes| {
+            let cap: Vec<[u32; 8]> = postcard::from_bytes(&bytes)?;
+            let fixed = cap.iter().map(|digest| digest.map(u32::to_le_bytes));
+            postcard::to_allocvec(&Vec::from_iter(fixed))
+        });
+    }
+    encoded.map_err(|error| {
+        Error::invalid(format!(
+            "the preprocessed commitment cannot be encoded: {error}"
+        ))
+    })
 }
 
 /// What an AIR asserted on a symbolic builder.
@@ -219,8 +232,8 @@ impl<F: Field, EF: ExtensionField<F>> BaseAir<F> for Replay<'_, F, EF> {
         self.layout.num_periodic_columns
     }
 
-    fn periodic_columns(&self) -> Cow<'_, [Vec<F>]> {
-        Cow::Borrowed(self.periodic)
+    fn periodic_columns(&self) -> Periodic<'_, F> {
+        self.periodic.into()
     }
 
     fn max_constraint_degree(&self) -> Option<usize> {

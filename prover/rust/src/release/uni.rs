@@ -9,6 +9,7 @@ use p3::uni_stark::{
     get_log_num_quotient_chunks,
 };
 
+use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, encode_commitment};
 use super::{config, p3, salts};
 use crate::Error;
@@ -69,12 +70,14 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         drop(builder);
         let table = table.export(constraints, |air| {
             let (height, is_zk) = (self.trace.height(), self.config.is_zk());
-            get_log_num_quotient_chunks::<Val<SC>, _>(air, layout, height, is_zk) + is_zk
+            let rule = get_log_num_quotient_chunks::<Val<SC>, _>;
+            log_chunks!(rule, air, layout, height, is_zk) + is_zk
         })?;
+        let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Uni)?.suite);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
             tables: vec![table],
-            commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment))?,
+            commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment), suite)?,
         })
     }
 
@@ -87,6 +90,10 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
         let data = self.preprocessed.map(|data| &data.prover_data);
         data.map_or(Ok(Vec::new()), salts)
+    }
+
+    fn converts(&self) -> bool {
+        IS_06
     }
 
     fn reading(&self) -> &Reading {

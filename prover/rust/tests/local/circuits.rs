@@ -1,6 +1,5 @@
 //! A small configuration and two small circuits.
 
-use std::borrow::Cow;
 use std::cell::Cell;
 
 use super::p3::air::{Air, AirBuilder, BaseAir, ExtensionBuilder, WindowAccess};
@@ -17,6 +16,7 @@ use super::p3::matrix::dense::RowMajorMatrix;
 use super::p3::merkle_tree::MerkleTreeMmcs;
 use super::p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
 use super::p3::uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
+use super::symbolic::Periodic;
 
 pub type F = super::p3::koala_bear::KoalaBear;
 pub type Trees<V> = MerkleTreeMmcs<
@@ -52,7 +52,7 @@ pub fn config() -> Config {
     )
 }
 
-/// Gives the results of Plonky3 0.7, which cannot fail, and those of later releases one form.
+/// Gives the results of Plonky3 0.6 and 0.7, which cannot fail, and those of later releases one form.
 pub trait Done<T> {
     fn done(self) -> T;
 }
@@ -122,8 +122,8 @@ impl<V: PrimeCharacteristicRing + Send + Sync> BaseAir<V> for Counter {
         1
     }
 
-    fn periodic_columns(&self) -> Cow<'_, [Vec<V>]> {
-        vec![vec![V::ONE; 2]].into()
+    fn periodic_columns(&self) -> Periodic<'_, V> {
+        std::iter::once(vec![V::ONE; 2]).collect()
     }
 
     fn preprocessed_width(&self) -> usize {

@@ -144,7 +144,7 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\006\007' >&0", "it speaks versions 6 to 7");
+    assert_mismatch(r"printf 'RPPPIPE\007\010' >&0", "it speaks versions 7 to 8");
 }
 
 #[test]

@@ -6,6 +6,8 @@
 #![allow(clippy::duplicate_mod)]
 
 mod cluster;
+#[cfg(feature = "v06")]
+mod conversion;
 mod dump;
 mod errors;
 mod fallback;
@@ -23,7 +25,7 @@ mod variables;
 
 /// Declares the test circuits for one release of Plonky3.
 macro_rules! release {
-    ($module:ident, $crates:literal) => {
+    ($module:ident, $crates:literal, $symbolic:literal) => {
         #[path = "."]
         mod $module {
             use rpp_p3::$module as rpp;
@@ -33,12 +35,33 @@ macro_rules! release {
             #[path = $crates]
             mod p3;
             mod proofs;
+            #[allow(unused)]
+            #[path = $symbolic]
+            mod symbolic;
         }
     };
 }
 
+#[cfg(feature = "v06")]
+release!(
+    v06,
+    "../../src/release/p3_06.rs",
+    "../../src/release/symbolic_06.rs"
+);
 #[cfg(feature = "v07")]
-release!(v07, "../../src/release/p3_07.rs");
-release!(v08, "../../src/release/p3_08.rs");
+release!(
+    v07,
+    "../../src/release/p3_07.rs",
+    "../../src/release/symbolic_07.rs"
+);
+release!(
+    v08,
+    "../../src/release/p3_08.rs",
+    "../../src/release/symbolic_07.rs"
+);
 #[cfg(feature = "v09")]
-release!(v09, "../../src/release/p3_09.rs");
+release!(
+    v09,
+    "../../src/release/p3_09.rs",
+    "../../src/release/symbolic_07.rs"
+);

@@ -1,6 +1,6 @@
 //! The differential test: equal proofs, and no mutated proof that only our verifier accepts.
 
-use rpp_p3_conformance::case::{Case, Kind, Types};
+use rpp_p3_conformance::case::{Case, Kind, Release, Types};
 use rpp_p3_conformance::flags::Flags;
 use rpp_p3_conformance::node;
 use rpp_p3_conformance::subject::{self, Subject};
@@ -10,7 +10,7 @@ use crate::coverage::{Counts, has_table_below_cap};
 use crate::layout::{self, Part, Shape};
 use crate::mutate::mutate;
 use crate::random::Random;
-use crate::{draw, hiding};
+use crate::{converted, draw, hiding};
 
 /// One of the two differential tests.
 pub struct Test {
@@ -197,6 +197,16 @@ impl Run {
         subject: &Subject<'_>,
         proof: &[u8],
     ) -> Result<(), String> {
+        if case.types.release == Release::V06 {
+            return converted::check(
+                random,
+                &self.workspace,
+                case,
+                subject,
+                proof,
+                &mut self.counts,
+            );
+        }
         let shape = layout::proof_shape(case);
         let parts = layout::parts(&shape, proof).ok_or("Plonky3's proof has an unknown layout")?;
         self.counts.add_case(case, &parts);

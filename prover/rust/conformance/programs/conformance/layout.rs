@@ -38,9 +38,9 @@ fn optional(name: &'static str, value: Shape) -> Shape {
     Optional(name, Box::new(value))
 }
 
-/// Returns the shape of the proofs of a case.
+/// Returns the shape of the proofs of a case. For release 0.6, it is the shape before the conversion.
 pub fn proof_shape(case: &Case) -> Shape {
-    let new = case.types.release != Release::V07;
+    let new = case.types.release >= Release::V08;
     let only = |present: bool, shape| if present { shape } else { Tuple(Vec::new()) };
     let extension = |name| Tuple(vec![Element(name); case.types.field.degree()]);
     let row = |name| list(name, extension(name));

@@ -1,5 +1,6 @@
 //! Checks the engine against the released Plonky3 crates.
 
+mod converted;
 mod coverage;
 mod differential;
 mod draw;

@@ -1,7 +1,6 @@
 //! A table as a Plonky3 AIR.
 
-use std::borrow::Cow;
-
+use super::lookups::{Periodic, push_exclusive};
 use super::p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
 use super::p3::field::{Field, PrimeCharacteristicRing};
 use super::p3::lookup::{Count, InteractionBuilder};
@@ -56,8 +55,8 @@ impl<F: Field, const LOOKUPS: bool> BaseAir<F> for TableAir<'_, F, LOOKUPS> {
         self.periodic.len()
     }
 
-    fn periodic_columns(&self) -> Cow<'_, [Vec<F>]> {
-        Cow::Borrowed(&self.periodic)
+    fn periodic_columns(&self) -> Periodic<'_, F> {
+        self.periodic.as_slice().into()
     }
 
     fn main_next_row_columns(&self) -> Vec<usize> {
@@ -140,7 +139,7 @@ impl<AB: InteractionBuilder<F: Field>> Air<AB> for TableAir<'_, AB::F, true> {
                         let (fields, count) = evaluated(&values, message);
                         (values[*flag].clone(), count, fields)
                     });
-                    builder.push_exclusive_interaction(bus, branches);
+                    push_exclusive(builder, bus, branches);
                 }
             }
         }

@@ -16,7 +16,7 @@ impl<P, W, H, C, R, const DIGEST: usize, const SALT: usize> Salted<R, SALT>
 /// Expands to a function that builds a tree from its hash functions and its cap height.
 macro_rules! tree {
     (0, $generator:ident) => {{
-        drop($generator);
+        let _ = $generator;
         type Tree = <Hash as hashes::Hashes<F>>::Tree;
         |(leaves, nodes), cap_height| Tree::new(leaves, nodes, cap_height)
     }};

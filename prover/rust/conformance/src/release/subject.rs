@@ -46,14 +46,7 @@ macro_rules! prepare {
         let publics: Vec<_> = airs.iter().map(air::TableAir::publics).collect();
         let masking = $case.types.log_masking();
         let heights: Vec<_> = tables.iter().map(|t| t.log_height + masking).collect();
-        let budgets: Vec<_> = tables.iter().map(|t| t.lookup_budget).collect();
-        let data = p3::batch_stark::ProverData::from_airs_and_degrees_with_lookup_budgets(
-            &config,
-            &airs,
-            &heights,
-            &budgets,
-            $case.scheme.log_blowup,
-        );
+        let data = lookups::prover_data!(&config, &airs, &heights, $case);
         (config, airs, publics, outcome(data)?)
     }};
 }

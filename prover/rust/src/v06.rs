@@ -1,0 +1,21 @@
+//! The provers for Plonky3 0.6.
+//!
+//! The functions return the proof itself, as those of Plonky3 0.6 do. They are otherwise used as
+//! the [crate's example](crate#example) shows.
+//!
+//! A proof of 0.6 has the values of a proof of 0.7 in another encoding. The engine or the cluster
+//! makes the proof of 0.7, and this machine's engine converts it.
+
+#[path = "release/api_07.rs"]
+mod api;
+#[path = "release/mod.rs"]
+mod body;
+#[path = "release/data_07.rs"]
+mod data;
+#[path = "release/p3_06.rs"]
+mod p3;
+#[path = "release/symbolic_06.rs"]
+mod symbolic;
+
+pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};
+pub use symbolic::QuotientAir;

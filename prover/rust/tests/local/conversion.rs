@@ -1,0 +1,50 @@
+//! The engine converts the proofs of Plonky3 0.6, also those of a cluster.
+
+use p3_field_06::PrimeCharacteristicRing;
+use rpp_p3::v06::Prover;
+
+use crate::cluster::{Dev, remove_floor};
+use crate::fallback::impostor;
+use crate::isolation::{Isolated, scratch};
+use crate::v06::circuits::{Counter, F, PLAIN, PREPROCESSED, config};
+
+#[test]
+fn every_way_to_a_proof_gives_upstreams_bytes() {
+    let directory = scratch().join("dev");
+    let _dev = Dev::start(&directory);
+    remove_floor(&directory);
+    let (config, air, trace, publics) = (config(), &PREPROCESSED, Counter::trace, [F::ZERO]);
+    let data = Counter::setup(&config);
+    let data = Some(&data);
+    let expected = p3_uni_stark_06::prove_with_preprocessed(&config, air, trace(), &publics, data);
+    for prover in [
+        Prover::local(),
+        Prover::cluster(directory.join("validator-dev")),
+    ] {
+        let prover = prover.unwrap();
+        let pending = prover.submit_with_preprocessed(&config, air, trace(), &publics, data);
+        let direct = prover.prove_with_preprocessed(&config, air, trace(), &publics, data);
+        for proof in [direct, pending.unwrap().wait()] {
+            assert_eq!(
+                postcard::to_allocvec(&proof.unwrap()),
+                postcard::to_allocvec(&expected)
+            );
+        }
+    }
+}
+
+#[test]
+fn an_older_engine_is_not_asked_for_a_proof() {
+    let binary = impostor(r"printf 'RPPPIPE\001\003' >&0; exec cat");
+    Isolated::new().env("RPP_NODE", &binary).warns(&[], || {
+        for prover in [Prover::local(), Prover::cluster("identity")] {
+            let result = (prover.unwrap()).prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO]);
+            let error = result.err().unwrap();
+            assert_eq!(error.code(), "unavailable");
+            assert!(
+                error.to_string().contains("too old for Plonky3 0.6"),
+                "{error}"
+            );
+        }
+    });
+}

@@ -1,0 +1,34 @@
+package verifier
+
+import (
+	"rpp-node/prover/codec"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/system"
+)
+
+// Inspect is Verify for any extension, and for a caller that needs what a proof leaves out. It returns the index
+// of each query in the tallest committed matrix. It hashes the Merkle trees on the caller's goroutine, with the
+// suites that watch returns for those of the system. They must compute the same digests.
+func Inspect[T field.Element](s *system.System, st *Statement, p *codec.ProofOf[T], watch func(merkle.Suite) merkle.Suite) ([]int, error) {
+	if !field.Holds[T](s.Ext) {
+		return nil, field.ErrElementType
+	}
+	v := newVerification(s, st, p, &fri.VerifierOf[T]{})
+	v.fri.Suite, v.fri.Folds.Suite = watch(v.fri.Suite), watch(v.fri.Folds.Suite)
+	if err := v.run(); err != nil {
+		return nil, reject(err)
+	}
+	again := newVerification(s, st, p, v.fri)
+	again.rounds = v.rounds
+	claim, err := again.replay()
+	if err != nil {
+		return nil, reject(err)
+	}
+	challenges, err := again.fri.Replay(again.t, again.openings(claim.Point.Zeta), &p.FRI)
+	if err != nil {
+		return nil, reject(err)
+	}
+	return challenges.Indices, nil
+}
