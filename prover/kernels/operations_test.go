@@ -24,10 +24,6 @@ import (
 
 // These are all known cases in which a vector set does not have a kernel of its own.
 var (
-	withoutIFMA = exception{kernels.AVX512, kernels.AVX2, !cpu.X86.HasAVX512IFMA,
-		"the AVX-512 kernels of Poseidon2 need IFMA"}
-	otherRounds = exception{kernels.AVX512, kernels.AVX2, true,
-		"the AVX-512 kernels of Poseidon2 have the default numbers of rounds"}
 	byteHashesAVX512 = exception{kernels.AVX512, kernels.AVX2, true,
 		"SHA-256 and BLAKE3 have no AVX-512 kernels"}
 	byteHashesNEON = exception{kernels.NEON, kernels.Portable, true,
@@ -98,21 +94,29 @@ func byteHashOperations() (list []operation) {
 func poseidon2Operations(t *testing.T) (list []operation) {
 	const width = 64
 	rows, digests := make([]field.Elem, size*4), make([]field.Elem, size*4/width*poseidon2.DigestLen)
-	hash := func(p *poseidon2.Perm) operation {
+	// AVX-512 has two kinds of kernels. Those for IFMA serve only the default numbers of rounds.
+	hash := func(p *poseidon2.Perm, ifma bool) operation {
 		leaves := []poseidon2.Segment{{Values: rows, Width: width, Stride: width}}
-		name := fmt.Sprint("permute", shortName[p.Field()], p.Width())
+		name := "permute"
+		if kernels.Active() == kernels.AVX512 && !ifma {
+			name = "permuteNarrow"
+		}
+		name = fmt.Sprint(name, shortName[p.Field()], p.Width())
 		return op("poseidon2", func() { p.SpongeRows(digests, p.Width()-poseidon2.DigestLen, leaves) }, name)
 	}
 	for f := range shortName {
-		list = append(list, hash(poseidon2.New(f, 16)).unless(withoutIFMA), hash(poseidon2.New(f, 24)).unless(withoutIFMA))
+		for _, stateWidth := range []int{16, 24} {
+			standard := poseidon2.New(f, stateWidth)
+			c := standard.Constants()
+			c.Internal = c.Internal[2:]
+			shorter, err := poseidon2.FromConstants(f, stateWidth, c)
+			if err != nil {
+				t.Fatal(err)
+			}
+			list = append(list, hash(standard, cpu.X86.HasAVX512IFMA), hash(shorter, false))
+		}
 	}
-	c := poseidon2.New(field.KoalaBear, 16).Constants()
-	c.Internal = c.Internal[2:]
-	shorter, err := poseidon2.FromConstants(field.KoalaBear, 16, c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return append(list, hash(shorter).unless(otherRounds))
+	return list
 }
 
 func nttOperations() []operation {

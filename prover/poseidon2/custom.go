@@ -34,7 +34,7 @@ type Constants struct {
 //
 // All kernels serve any constants with the default numbers of rounds, which are also the
 // numbers that Plonky3 chooses for 128 bits of security. Other numbers of rounds run on the
-// AVX2 or NEON kernels, even where the processor has AVX-512. A permutation without partial
+// kernels for 32-bit words, even where the processor has IFMA. A permutation without partial
 // rounds runs on the portable code.
 func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
 	standard := lookup(f, width)

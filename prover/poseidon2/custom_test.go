@@ -186,7 +186,7 @@ func TestSteeredConstants(t *testing.T) {
 }
 
 // constantsForTable returns the constants that put the residue u into every place of the
-// AVX-512 table that holds a round constant. A round's constants reach the table by a linear
+// IFMA table that holds a round constant. A round's constants reach the table by a linear
 // map that keeps equal elements equal, so the table of constants that are all 1 gives the factors.
 func constantsForTable(t *testing.T, p *Perm, u uint64) Constants {
 	f := p.f

@@ -19,12 +19,14 @@
 //
 // # Design of the kernels
 //
-//   - With AVX-512, the kernels use 52-bit products, because their sums need no correction. On a
-//     Zen 5 core, 32-bit Montgomery arithmetic takes 77 ns per permutation instead of 48 ns.
+//   - With AVX-512 and IFMA, the kernels use 52-bit products, because their sums need no correction.
+//     On a Zen 5 core, 32-bit Montgomery arithmetic takes 77 ns per permutation instead of 48 ns.
 //   - With AVX2, the kernels use integers. Floating-point fused multiply-add needs fewer
 //     operations, but its dependency chains are too long for the core's instruction window.
-//   - Other round constants run on the same kernels. Other numbers of rounds run on the AVX2
-//     kernels, even if the CPU has AVX-512.
+//   - With AVX-512 but without IFMA, the kernels are those of AVX2 with 16 lanes. Up to eight states
+//     still run on the AVX2 kernels.
+//   - Other round constants run on the same kernels. Other numbers of rounds never run on the IFMA
+//     kernels.
 //   - The permutations of a transcript depend on each other and cannot run in parallel. A kernel
 //     with half the lanes therefore serves the transcript and the Merkle levels that have few
 //     nodes. On a Zen 5 core, it takes 0.49 µs per permutation of width 24, against 0.87 µs in Go.

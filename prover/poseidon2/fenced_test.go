@@ -105,8 +105,7 @@ func FuzzLanes(f *testing.F) {
 	f.Add(uint64(1), uint8(Lanes), uint8(8), uint8(17), uint8(31), uint8(0), true)
 	f.Add(uint64(2), uint8(2*Lanes+3), uint8(24), uint8(48), uint8(3), uint8(40), false)
 	f.Fuzz(func(t *testing.T, seed uint64, n, rate, width0, width1, width2 uint8, inPlace bool) {
-		for _, set := range kernels.Supported() {
-			old := kernels.Use(set)
+		eachKernel(func(string) {
 			rng := rand.New(rand.NewPCG(seed, 7))
 			side := guard.Sides[seed%2]
 			for _, p := range perms {
@@ -117,7 +116,6 @@ func FuzzLanes(f *testing.F) {
 					checkPairs(t, p, rng, int(n)%40, side, inPlace)
 				}
 			}
-			kernels.Use(old)
-		}
+		})
 	})
 }

@@ -6,23 +6,23 @@ import (
 	"golang.org/x/sys/cpu"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// hasIFMA: the AVX-512 kernels multiply integers of 52 bits. Processors that have AVX-512
-// without these (before Ice Lake) run the AVX2 ones.
+// hasIFMA selects the AVX-512 kernels that multiply integers of 52 bits. Processors that have
+// AVX-512 without IFMA (before Ice Lake) run the narrow AVX-512 kernels. Tests clear it to run
+// those kernels on later processors too.
 var hasIFMA = cpu.X86.HasAVX512IFMA
 
-// ifma reports whether the AVX-512 kernels run.
-func ifma() bool { return kernels.Active() == kernels.AVX512 && hasIFMA }
+// ifma reports whether the IFMA kernels run.
+func ifma() bool { return avx512() && hasIFMA }
 
 func kernelsOf(name plan.Name) kernelSet {
 	return map[plan.Name]kernelSet{
-		"KB16": {permuteKB16AVX512, permuteFewKB16AVX512, permuteKB16AVX2},
-		"KB24": {permuteKB24AVX512, permuteFewKB24AVX512, permuteKB24AVX2},
-		"BB16": {permuteBB16AVX512, permuteFewBB16AVX512, permuteBB16AVX2},
-		"BB24": {permuteBB24AVX512, permuteFewBB24AVX512, permuteBB24AVX2},
+		"KB16": {permuteKB16AVX512, permuteFewKB16AVX512, permuteKB16AVX2, permuteNarrowKB16AVX512},
+		"KB24": {permuteKB24AVX512, permuteFewKB24AVX512, permuteKB24AVX2, permuteNarrowKB24AVX512},
+		"BB16": {permuteBB16AVX512, permuteFewBB16AVX512, permuteBB16AVX2, permuteNarrowBB16AVX512},
+		"BB24": {permuteBB24AVX512, permuteFewBB24AVX512, permuteBB24AVX2, permuteNarrowBB24AVX512},
 	}[name]
 }
 
@@ -63,6 +63,18 @@ func permuteFewBB16AVX512(words *uint32, table *uint64, want uint64)
 func permuteFewBB24AVX512(words *uint32, table *uint64, want uint64)
 
 //go:noescape
+func permuteNarrowKB16AVX512(words, constants *uint32, count int, want uint64, full, partial int)
+
+//go:noescape
+func permuteNarrowKB24AVX512(words, constants *uint32, count int, want uint64, full, partial int)
+
+//go:noescape
+func permuteNarrowBB16AVX512(words, constants *uint32, count int, want uint64, full, partial int)
+
+//go:noescape
+func permuteNarrowBB24AVX512(words, constants *uint32, count int, want uint64, full, partial int)
+
+//go:noescape
 func loadRows16AVX512(words, rows *uint32, stride uintptr)
 
 //go:noescape
@@ -81,12 +93,21 @@ func transpose(dst, src *uint32, dstStride, srcStride int) {
 //go:noescape
 func fetchBlockAVX2(at uintptr)
 
+//go:noescape
+func fetchBlockAVX512(at uintptr)
+
 // fetchNext prefetches, of the Lanes rows after those from row on, as much as a block of each has: in the
 // order of memory, and as far into them as used is into a row. The loads' own prefetching comes too late for
-// the first lines of a row, and short rows have no others. The kernels of AVX-512 are left to theirs.
+// the first lines of a row, and short rows have no others. The IFMA kernels are left to theirs.
 func (s *Segment) fetchNext(row, used int) {
-	if next := (row+Lanes)*s.Stride + used*Lanes; next < len(s.Values) && !ifma() {
-		fetchBlockAVX2(uintptr(unsafe.Pointer(&s.Values[next])))
+	next := (row+Lanes)*s.Stride + used*Lanes
+	if next >= len(s.Values) || ifma() {
+		return
+	}
+	if at := uintptr(unsafe.Pointer(&s.Values[next])); avx512() {
+		fetchBlockAVX512(at)
+	} else {
+		fetchBlockAVX2(at)
 	}
 }
 

@@ -1,19 +1,38 @@
 package poseidon2
 
 import (
-	"math/rand/v2"
+	"reflect"
 	"testing"
 
 	"rpp-node/prover/kernels"
 )
 
-// TestWithoutIFMA has a processor with AVX-512 but without its products of 52 bits run the
-// AVX2 kernels.
-func TestWithoutIFMA(t *testing.T) {
-	defer kernels.Use(kernels.Use(kernels.Supported()[len(kernels.Supported())-1]))
-	defer func(has bool) { hasIFMA = has }(hasIFMA)
-	hasIFMA = false
-	for _, p := range perms {
-		checkRows(t, p, rand.New(rand.NewPCG(5, 5)), 2*Lanes+1, p.width-8, []int{p.width + 3})
+// withoutIFMA runs work as on a processor that lacks IFMA, if the IFMA kernels are active.
+func withoutIFMA(work func()) {
+	if ifma() {
+		hasIFMA = false
+		defer func() { hasIFMA = true }()
+		work()
+	}
+}
+
+// The choice does not execute a kernel, so this test needs neither instruction set.
+func TestChoiceOfNarrowKernel(t *testing.T) {
+	defer kernels.Use(kernels.Active())
+	for _, c := range []struct {
+		set   kernels.Set
+		count int
+		want  narrowKernel
+	}{
+		{kernels.AVX2, Lanes, permuteKB16AVX2},
+		{kernels.AVX512, fewLanes, permuteKB16AVX2},
+		{kernels.AVX512, fewLanes + 1, permuteNarrowKB16AVX512},
+		{kernels.AVX512, Lanes, permuteNarrowKB16AVX512},
+	} {
+		kernels.Use(c.set)
+		got := instances["koala-bear-16"].kernels.narrowFor(c.count)
+		if reflect.ValueOf(got).Pointer() != reflect.ValueOf(c.want).Pointer() {
+			t.Errorf("%s: %d states get the wrong kernel", c.set, c.count)
+		}
 	}
 }

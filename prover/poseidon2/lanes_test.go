@@ -10,14 +10,20 @@ import (
 	"rpp-node/prover/kernels"
 )
 
+// eachKernel calls work with each set of kernels active. A processor with IFMA runs both kinds of
+// AVX-512 kernels.
+func eachKernel(work func(name string)) {
+	defer kernels.Use(kernels.Active())
+	for _, set := range kernels.Supported() {
+		kernels.Use(set)
+		work(set.String())
+		withoutIFMA(func() { work(set.String() + "-without-ifma") })
+	}
+}
+
 // everySet runs a test with each set of kernels.
 func everySet(t *testing.T, test func(t *testing.T)) {
-	for _, set := range kernels.Supported() {
-		t.Run(set.String(), func(t *testing.T) {
-			defer kernels.Use(kernels.Use(set))
-			test(t)
-		})
-	}
+	eachKernel(func(name string) { t.Run(name, test) })
 }
 
 // sideBySide arranges states as PermuteLanes wants them.
@@ -86,10 +92,9 @@ func TestPermuteLanesVectors(t *testing.T) {
 }
 
 func BenchmarkPermuteLanes(b *testing.B) {
-	for _, set := range kernels.Supported() {
+	eachKernel(func(set string) {
 		for _, p := range perms {
 			b.Run(fmt.Sprintf("%s/%s-%d", set, p.f.Name(), p.width), func(b *testing.B) {
-				defer kernels.Use(kernels.Use(set))
 				s := make([]field.Elem, p.width*Lanes)
 				for b.Loop() {
 					p.PermuteLanes(s)
@@ -97,5 +102,5 @@ func BenchmarkPermuteLanes(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/Lanes, "ns/perm")
 			})
 		}
-	}
+	})
 }

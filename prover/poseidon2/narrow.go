@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// A narrowKernel permutes at least the first count states, on words of 32 bits: by AVX2 or NEON.
+// A narrowKernel permutes at least the first count states, on words of 32 bits.
 // full is the number of full rounds on each side, and partial is the number of partial rounds.
 // Neither may be zero.
 type narrowKernel func(words, constants *uint32, count int, want uint64, full, partial int)

@@ -31,8 +31,8 @@ type Perm struct {
 	diagonal  []field.Elem
 	digest    [32]byte
 	arranged  *plan.Plan
-	table     []uint64  // constants of the AVX-512 kernel
-	flat      []uint32  // constants of the narrow kernel
+	table     []uint64  // constants of the IFMA kernel
+	flat      []uint32  // constants of the narrow kernels
 	kernels   kernelSet // those that support the numbers of rounds
 }
 
@@ -81,9 +81,9 @@ func build(f *field.Field, arranged *plan.Plan, k kernelSet, c Constants) *Perm 
 		p.diagonal[i] = ratio(f, v)
 	}
 	if p.PartialRounds() > 0 {
-		p.kernels.narrow, p.flat = k.narrow, narrowConstants(p)
+		p.kernels, p.flat = kernelSet{narrow: k.narrow, narrow512: k.narrow512}, narrowConstants(p)
 	}
-	// The AVX-512 kernels leave some sums unreduced through all partial rounds, so their
+	// The IFMA kernels leave some sums unreduced through all partial rounds, so their
 	// bounds only hold for the default numbers of rounds.
 	if p.FullRoundsHalf() == fullRoundsHalf && p.PartialRounds() == arranged.Rounds {
 		p.kernels, p.table = k, newTable(p)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 )
 
 // rowCounts surround multiples of the number of lanes.
@@ -131,8 +130,7 @@ func FuzzRows(f *testing.F) {
 	f.Add(slices.Repeat([]byte{0xff}, 64), uint8(16), uint8(48), uint64(2))
 	f.Fuzz(func(t *testing.T, b []byte, n, width uint8, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, uint64(n)))
-		for _, set := range kernels.Supported() {
-			old := kernels.Use(set)
+		eachKernel(func(set string) {
 			for _, p := range perms {
 				w := int(width) % 50
 				v := someElems(p, rng, int(n)%40*w)
@@ -151,17 +149,15 @@ func FuzzRows(f *testing.F) {
 					t.Fatalf("%s %s-%d: %d rows of %d: other digests", set, p.f.Name(), p.width, int(n)%40, w)
 				}
 			}
-			kernels.Use(old)
-		}
+		})
 	})
 }
 
 func BenchmarkSpongeRows(b *testing.B) {
-	for _, set := range kernels.Supported() {
+	eachKernel(func(set string) {
 		for _, p := range perms {
 			const width, n = 1312, 64
 			b.Run(fmt.Sprintf("%s/%s-%d", set, p.f.Name(), p.width), func(b *testing.B) {
-				defer kernels.Use(kernels.Use(set))
 				rate := p.width - 8
 				src, dst := make([]field.Elem, n*width), make([]field.Elem, n*DigestLen)
 				for b.Loop() {
@@ -170,15 +166,14 @@ func BenchmarkSpongeRows(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n*(width/rate)), "ns/perm")
 			})
 		}
-	}
+	})
 }
 
 func BenchmarkCompressPairs(b *testing.B) {
-	for _, set := range kernels.Supported() {
+	eachKernel(func(set string) {
 		for _, name := range []string{"koala-bear-16", "baby-bear-16"} {
 			p := instances[name]
 			b.Run(fmt.Sprintf("%s/%s", set, name), func(b *testing.B) {
-				defer kernels.Use(kernels.Use(set))
 				const n = 1024
 				src, dst := make([]field.Elem, 16*n), make([]field.Elem, 8*n)
 				for b.Loop() {
@@ -187,5 +182,5 @@ func BenchmarkCompressPairs(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/perm")
 			})
 		}
-	}
+	})
 }

@@ -43,7 +43,7 @@ func newSuccessive(p *Perm, state []field.Elem, at int) *successive {
 }
 
 // afterFirstRound are the coefficients of the elements before the second round's S-box, of
-// w³, w², w and 1, if w stands at a place of the state. For AVX-512 they have that round's
+// w³, w², w and 1, if w stands at a place of the state. For IFMA they have that round's
 // constants, and the factor of the kernel's words there: see table.full.
 func (p *Perm) afterFirstRound(state []field.Elem, at int) (q [4][]field.Elem) {
 	f := p.f

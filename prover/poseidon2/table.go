@@ -5,7 +5,7 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// tableBuilder fills the constants of the AVX-512 kernel (internal/gen says how they are
+// tableBuilder fills the constants of the IFMA kernel (internal/gen says how they are
 // used). The kernel's elements carry a factor, the same for the whole state; its products
 // are divided by r = 2^52.
 type tableBuilder struct {

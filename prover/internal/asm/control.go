@@ -57,7 +57,8 @@ func (f *File) While(label, reg string, step int, body func()) {
 // Zero clears one of NEON's registers.
 func (f *File) Zero(reg int) { f.I("VMOVI $0, V%d.B16", reg) }
 
-// A Pool has constants of a function, each in all lanes of a vector.
+// A Pool has constants of a function, each in all lanes of a vector. For AVX-512 it has each constant
+// once, to be broadcast, because the linker does not align data to 64 bytes.
 type Pool struct {
 	f     *File
 	base  string
@@ -72,23 +73,36 @@ func (f *File) Pool(name, base string, build func(*Pool)) {
 	f.Words(name, p.words...)
 }
 
-// At is the address of a constant.
+// At is the address of a constant, for Flow.Constant.
 func (p *Pool) At(v uint32) string { return p.Lanes(v) }
 
-// Lanes is the address of a vector that repeats some words.
+// Lanes is the address of a vector that repeats some words. For AVX-512 it holds the words once.
 func (p *Pool) Lanes(words ...uint32) string {
-	vector, at := slices.Repeat(words, p.f.Lanes()/len(words)), 0
-	for at < len(p.words) && !slices.Equal(p.words[at:at+len(vector)], vector) {
+	vector, at := words, 0
+	if p.f.ISA != AVX512 {
+		vector = slices.Repeat(words, p.f.Lanes()/len(words))
+	}
+	for at < len(p.words) && !slices.Equal(p.words[at:min(at+len(vector), len(p.words))], vector) {
 		at += len(vector)
 	}
-	if at == len(p.words) {
-		p.words = append(p.words, vector...)
+	if at >= len(p.words) {
+		at, p.words = len(p.words), append(p.words, vector...)
 	}
 	return fmt.Sprintf("%d(%s)", 4*at, p.base)
 }
 
 // Keep loads a constant into a vector register for good.
 func (p *Pool) Keep(v uint32, reg int) *Value {
-	p.f.I("%s %s, %s%d", p.f.move(), p.At(v), p.f.either("Y", "F"), reg)
+	if p.f.ISA == AVX512 {
+		p.f.I("VPBROADCASTD %s, %s", p.At(v), p.f.V(reg))
+	} else {
+		p.f.I("%s %s, %s%d", p.f.move(), p.At(v), p.f.either("Y", "F"), reg)
+	}
+	return Fixed(reg)
+}
+
+// KeepFour is Keep for a vector that repeats four words. AVX-512 only.
+func (p *Pool) KeepFour(words [4]uint32, reg int) *Value {
+	p.f.I("VBROADCASTI32X4 %s, %s", p.Lanes(words[:]...), p.f.V(reg))
 	return Fixed(reg)
 }

@@ -4,6 +4,6 @@
 //
 // A generator emits one file for each instruction set. Code that is common to the instruction sets
 // is written once, with File.V (a vector register), Lanes and the arithmetic in field.go. Code that
-// AVX2 and NEON share is written as a Flow, which schedules the instructions and allocates the
-// registers.
+// NEON shares with AVX2 or AVX-512 is written as a Flow, which schedules the instructions and
+// allocates the registers.
 package asm

@@ -2,7 +2,7 @@ package asm
 
 import "slices"
 
-// A Flow is straight-line vector code, for AVX2 or NEON. It is written in any order that needs
+// A Flow is straight-line vector code, for any of the sets. It is written in any order that needs
 // few registers, then interleaved, and its values get their registers. Processors reorder too,
 // but they look a few dozen instructions ahead, and one product of a field is that long.
 type Flow struct {
@@ -18,6 +18,7 @@ type Flow struct {
 type Value struct {
 	reg     int
 	address string // of one that stays in memory: see Operand
+	word    bool   // the address holds one word for all lanes: see Constant
 	fixed   bool   // in a register that the flow does not manage
 
 	text  func(d *Value) string
@@ -51,8 +52,9 @@ type core struct {
 
 // cores are nobody's, and near to all of their set.
 var cores = map[ISA]core{
-	AVX2: {4, 2, [...]int{simple: 1, product: 3, load: 1, store: 3}},
-	NEON: {3, 1, [...]int{simple: 1, product: 4, load: 3, store: 3}},
+	AVX2:   {4, 2, [...]int{simple: 1, product: 3, load: 1, store: 3}},
+	AVX512: {3, 2, [...]int{simple: 1, product: 5, load: 1, store: 3}},
+	NEON:   {3, 1, [...]int{simple: 1, product: 4, load: 3, store: 3}},
 }
 
 // lookAhead is how far a step may overtake the first one that waits.

@@ -37,7 +37,7 @@ func (m Modular) Product(x *Value, chain Chain) *Value {
 		}))
 	}
 	even, odd := m.halves(x, chain)
-	return m.Canonical(m.Do(blendOdd, m.oddToEven(even), odd))
+	return m.Canonical(m.oddsInterleaved(even, odd))
 }
 
 // A Factor is a word w of many products, with w·p^-1 mod 2^32. NEON only.
@@ -54,15 +54,15 @@ func (m Modular) signedProduct(x *Value, f Factor) *Value {
 	return m.Do(subHalved, m.Do(mulHighTwice, x, f.W), m.Do(mulHighTwice, q, m.P))
 }
 
-// Crossed is AVX2's Product without its last steps: the result is in (-p, p), and has the two
+// Crossed is Product on amd64 without its last steps: the result is in (-p, p), and has the two
 // middle lanes of every four exchanged.
 func (m Modular) Crossed(x *Value, chain Chain) *Value {
 	even, odd := m.halves(x, chain)
 	return m.Do(oddsOfBoth, even, odd)
 }
 
-// halves are the chain's results for the even lanes and for the odd ones. AVX2 multiplies even
-// lanes, and leaves results in odd ones.
+// halves are the chain's results for the even lanes and for the odd ones. AVX2 and AVX-512
+// multiply even lanes, and leave results in odd ones.
 func (m Modular) halves(x *Value, chain Chain) (ofEven, ofOdd *Value) {
 	moved := map[*Value]*Value{}
 	even := func(v *Value) *Value {

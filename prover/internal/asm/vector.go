@@ -1,6 +1,9 @@
 package asm
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // An Op is an instruction on two vectors of 32-bit lanes. Go's assembler lacks most of NEON's, so
 // these are written as their words (Arm Architecture Reference Manual, DDI 0487, C7.2).
@@ -10,7 +13,7 @@ type Op struct {
 	kind       kind
 }
 
-// Instructions of both sets.
+// Instructions of all sets.
 var (
 	Add    = Op{"VPADDD", "add", 0x4ea08400, simple}
 	Sub    = Op{"VPSUBD", "sub", 0x6ea08400, simple}
@@ -24,7 +27,7 @@ var (
 	andNot    = Op{"VPANDN", "bic", 0x4e601c00, simple} // AVX2 inverts the first operand, NEON the second
 )
 
-// AVX2's instructions on the unsigned halves of words.
+// Instructions of AVX2 and AVX-512 on the unsigned halves of words.
 var (
 	AddHalves       = Op{avx2: "VPADDW"}
 	SubHalvesToZero = Op{avx2: "VPSUBUSW"}
@@ -61,6 +64,38 @@ var (
 	mulBySecond  = Op{neon: "mul.s[1]", word: 0x4fa08000, kind: product}
 )
 
+// The mask registers of a flow for AVX-512, which LoadMasks sets.
+const (
+	evenLanesMask  = "K1"
+	highHalvesMask = "K2"
+)
+
+// LoadMasks emits what a function with flows for AVX-512 needs first. It overwrites AX.
+func (f *File) LoadMasks() {
+	f.I("MOVL $0x5555, AX")
+	f.I("KMOVW AX, %s", evenLanesMask)
+	f.I("MOVL $0xaaaaaaaa, AX")
+	f.I("KMOVD AX, %s", highHalvesMask)
+}
+
+// broadcasts reports whether AVX-512 can read the second operand of op from one word in memory.
+func (op Op) broadcasts() bool { return slices.Contains([]Op{Add, Sub, Min, MulLow, andNot}, op) }
+
+// spellAVX512 is spell for AVX-512, which has most of AVX2's instructions under the same names.
+func (w *Flow) spellAVX512(op Op, d, x, y *Value) string {
+	name, operands := op.avx2, w.name(y)+", "+w.name(x)
+	switch op {
+	case andNot:
+		name = "VPANDND"
+	case BlendHighHalves:
+		name, operands = "VPBLENDMW", operands+", "+highHalvesMask
+	}
+	if y.word {
+		name += ".BCST"
+	}
+	return fmt.Sprintf("%s %s, %s", name, operands, w.name(d))
+}
+
 func (w *Flow) name(v *Value) string {
 	switch {
 	case v.address != "":
@@ -72,8 +107,11 @@ func (w *Flow) name(v *Value) string {
 }
 
 func (w *Flow) spell(op Op, d, x, y *Value) string {
-	if w.ISA == NEON {
+	switch w.ISA {
+	case NEON:
 		return op.encode(d.reg, x.reg, y.reg)
+	case AVX512:
+		return w.spellAVX512(op, d, x, y)
 	}
 	return fmt.Sprintf("%s %s, %s, %s", op.avx2, w.name(y), w.name(x), w.name(d))
 }
@@ -85,8 +123,11 @@ func (op Op) encode(d, x, y int) string {
 // AndNot emits d = x &^ y for NEON's registers, outside a flow.
 func (f *File) AndNot(d, x, y int) { f.I("%s", andNot.encode(d, x, y)) }
 
-// Do is x op y. Only y may be an Operand.
+// Do is x op y. Only y may be an Operand or a Constant.
 func (w *Flow) Do(op Op, x, y *Value) *Value {
+	if y.word && !op.broadcasts() {
+		y = w.Broadcast(y.address)
+	}
 	return w.step(op.kind, func(d *Value) string { return w.spell(op, d, x, y) }, x, y)
 }
 
@@ -123,7 +164,20 @@ func (w *Flow) oddToEven(x *Value) *Value {
 	return w.step(simple, func(d *Value) string { return "VMOVSHDUP " + w.name(x) + ", " + w.name(d) }, x)
 }
 
-func (f *File) move() string { return f.either("VMOVDQU", "FMOVQ") }
+// oddsInterleaved has the odd lanes of x in its even lanes, and those of y in its odd lanes. With
+// AVX-512 it overwrites y.
+func (w *Flow) oddsInterleaved(x, y *Value) *Value {
+	if w.ISA != AVX512 {
+		return w.Do(blendOdd, w.oddToEven(x), y)
+	}
+	r := w.step(simple, func(d *Value) string {
+		return fmt.Sprintf("VMOVSHDUP %s, %s, %s", w.name(x), evenLanesMask, w.name(d))
+	}, y, x)
+	r.tied = true
+	return r
+}
+
+func (f *File) move() string { return [...]string{"VMOVDQU", "VMOVDQU32", "FMOVQ"}[f.ISA] }
 
 // Load is the vector at an address.
 func (w *Flow) Load(address string) *Value { return w.LoadBy(w.move(), address) }
@@ -139,6 +193,22 @@ func (w *Flow) Operand(address string) *Value {
 		return w.Load(address)
 	}
 	return &Value{address: address}
+}
+
+// Constant is Operand for a vector that has the same word in all lanes. AVX-512 reads only the first
+// word, so the address needs to hold no more.
+func (w *Flow) Constant(address string) *Value {
+	x := w.Operand(address)
+	x.word = w.ISA == AVX512
+	return x
+}
+
+// LoadConstant is Constant in a register.
+func (w *Flow) LoadConstant(address string) *Value {
+	if w.ISA == AVX512 {
+		return w.Broadcast(address)
+	}
+	return w.Load(address)
 }
 
 // Broadcast has the word at an address in all lanes.
@@ -190,7 +260,7 @@ func (w *Flow) StoreNext(x *Value, at, stride string) {
 	}, x), at)
 }
 
-// Transpose turns as many rows as there are lanes into columns.
+// Transpose turns as many rows as there are lanes into columns. AVX2 and NEON only.
 func (w *Flow) Transpose(rows []*Value) []*Value {
 	var t []*Value
 	for r := rows; len(r) > 0; r = r[4:] {

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// The AVX-512 kernel permutes sixteen states, whose words lie side by side, as two times
+// The IFMA kernel permutes sixteen states, whose words lie side by side, as two times
 // eight states of 64-bit lanes: the even words, then the odd ones. There is a second one,
 // of the even words alone, for no more than eight states: it takes little more than half as
 // long.

@@ -8,15 +8,15 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// In AVX2's partial rounds a lane stays unreduced if its next value fits a word whatever it is now,
-// and lanes are added up by their estimates, as in the full rounds.
+// In the partial rounds on amd64, a lane stays unreduced if its next value fits a word whatever it is
+// now, and lanes are added up by their estimates, as in the full rounds.
 
 // unreduced reports whether a lane may be any word.
 func (n *narrow) unreduced(l *plan.Lane) bool {
 	const anyWord = 1 << 32
 	p := float64(n.P())
 	switch {
-	case n.f.ISA != asm.AVX2 || l.Negative:
+	case !n.estimates() || l.Negative:
 		return false
 	case l.Kind == plan.Shift:
 		return math.Ldexp(anyWord-p, -int(l.Shift))+2*p < anyWord

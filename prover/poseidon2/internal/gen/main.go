@@ -22,10 +22,16 @@ func main() {
 		k.permute("Few" + string(name))
 	}
 	f.Write("kernels_few_avx512_amd64.s")
-	for isa, path := range map[asm.ISA]string{asm.AVX2: "kernels_avx2_amd64.s", asm.NEON: "kernels_neon_arm64.s"} {
+	for isa, path := range map[asm.ISA]string{
+		asm.AVX2:   "kernels_avx2_amd64.s",
+		asm.AVX512: "kernels_narrow_avx512_amd64.s",
+		asm.NEON:   "kernels_neon_arm64.s",
+	} {
 		f = asm.NewFile(isa)
-		transposeNarrow(f)
-		if isa == asm.AVX2 {
+		if isa != asm.AVX512 { // Both kinds of AVX-512 kernels use the transpositions above.
+			transposeNarrow(f)
+		}
+		if isa != asm.NEON {
 			fetchBlock(f)
 		}
 		for _, name := range names() {

@@ -7,15 +7,22 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// narrow writes the kernel of AVX2 or NEON, which works on 32-bit words. The states stay in
-// memory. Each round goes over all vectors of a row before the next begins, so that the end of
-// one piece of code never waits for the beginning of the next.
+// narrow writes the kernel that works on 32-bit words, for AVX2, NEON or AVX-512 without IFMA. The
+// states stay in memory. Each round goes over all vectors of a row before the next begins, so that
+// the end of one piece of code never waits for the beginning of the next.
+//
+// With AVX-512 a row is one vector, so nothing hides the delay from a store to its load. That kernel
+// keeps in registers the two rows for which each partial round waits.
 type narrow struct {
 	*plan.Plan
 	f      *asm.File
 	m      asm.Modular // of the flow in the making
 	fixed  *asm.Pool
 	rounds fullRounds
+
+	reserved int                // vector registers that flows leave alone
+	held     map[int]*asm.Value // rows that stay in registers during the partial rounds
+	swap     *asm.Value         // swapHalves, if it has a register
 
 	at, constants, lanes, count, half string // general registers
 }
@@ -55,21 +62,37 @@ func primeOf(p *plan.Plan) asm.Prime {
 func permuteNarrow(f *asm.File, name plan.Name) {
 	n := &narrow{Plan: plan.Instances[name], f: f, at: f.R(0), constants: f.R(1), lanes: f.R(3), count: f.R(4), half: f.R(5)}
 	n.rounds = reduced{n}
-	if f.ISA == asm.AVX2 {
+	if n.estimates() {
 		n.rounds = wrapped{n}
+	}
+	if f.ISA == asm.AVX512 {
+		name = "Narrow" + name // The kernel that uses IFMA has the plain name.
 	}
 	f.Text("permute"+string(name), 0, 48)
 	f.Pool("fixed"+string(name), f.R(2), func(p *asm.Pool) {
 		prime := primeOf(n.Plan)
 		n.fixed, n.m.P, n.m.MU = p, p.Keep(prime.P, 0), p.Keep(prime.MU, 1)
+		n.reserved = 2
+		if f.ISA == asm.AVX512 {
+			f.LoadMasks()
+			n.swap = p.KeepFour(swapHalves, 2)
+			n.held = map[int]*asm.Value{0: asm.Fixed(3), sigmaRow: asm.Fixed(4)}
+			n.reserved = 5
+		}
 		n.permute()
 	})
 }
+
+// estimates reports whether the kernel lets sums wrap around, and reduces them by estimates.
+func (n *narrow) estimates() bool { return n.f.ISA != asm.NEON }
 
 func (n *narrow) permute() {
 	f := n.f
 	f.Set(n.constants, "constants+8(FP)")
 	f.Set(n.half, "$0")
+	if f.Lanes() == plan.Lanes {
+		f.Set(n.at, "words+0(FP)")
+	}
 	if n.Degree == 3 {
 		f.Set(n.count, "want+24(FP)")
 		f.JumpIf(n.count, plan.Sampled, "search")
@@ -119,13 +142,20 @@ func (n *narrow) permute() {
 // each emits a flow for one vector of lanes after the other, as far as there are states.
 func (n *narrow) each(build func()) {
 	f := n.f
-	f.Set(n.at, "words+0(FP)")
-	f.Set(n.lanes, "count+16(FP)")
-	f.Loop(n.lanes, f.Lanes(), func() {
-		f.Flow(2, func(w *asm.Flow) {
+	flow := func() {
+		f.Flow(n.reserved, func(w *asm.Flow) {
 			n.m.Flow = w
 			build()
 		})
+	}
+	if f.Lanes() == plan.Lanes {
+		flow()
+		return
+	}
+	f.Set(n.at, "words+0(FP)")
+	f.Set(n.lanes, "count+16(FP)")
+	f.Loop(n.lanes, f.Lanes(), func() {
+		flow()
 		f.Advance(n.at, f.Bytes())
 	})
 }
@@ -133,10 +163,10 @@ func (n *narrow) each(build func()) {
 func (n *narrow) row(i int) string             { return fmt.Sprintf("%d(%s)", plan.RowBytes*i, n.at) }
 func (n *narrow) load(i int) *asm.Value        { return n.m.Load(n.row(i)) }
 func (n *narrow) store(x *asm.Value, i int)    { n.m.Store(x, n.row(i)) }
-func (n *narrow) constant(v uint64) *asm.Value { return n.m.Operand(n.fixed.At(uint32(v))) }
+func (n *narrow) constant(v uint64) *asm.Value { return n.m.Constant(n.fixed.At(uint32(v))) }
 
 func (n *narrow) roundConstant(i int) *asm.Value {
-	return n.m.Operand(fmt.Sprintf("%d(%s)", i*plan.ConstantBytes, n.constants))
+	return n.m.Constant(fmt.Sprintf("%d(%s)", i*plan.ConstantBytes, n.constants))
 }
 
 // sbox adds round constant i, which is stored less p, and takes the power.

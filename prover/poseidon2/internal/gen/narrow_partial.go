@@ -17,7 +17,7 @@ func (n *narrow) partialRounds() {
 	// The count is the number of updates that remain, of which leave makes the last.
 	later := func(parity int, last string) {
 		f.JumpIf(n.count, 1, last)
-		n.round(n.load, func() laneFunc { return n.update(parity) }, 2)
+		n.round(n.carried, func() laneFunc { return n.update(parity) }, 2)
 		f.Advance(n.count, -1)
 	}
 	f.Set(n.count, "partial+40(FP)")
@@ -33,6 +33,23 @@ func (n *narrow) partialRounds() {
 	f.Label("left")
 }
 
+// carry passes a row to the next partial round. x must depend on every use of the row's old value.
+func (n *narrow) carry(x *asm.Value, row int) {
+	if register := n.held[row]; register != nil {
+		n.m.Assign(register, x)
+	} else {
+		n.store(x, row)
+	}
+}
+
+// carried is a row that the previous partial round has passed on.
+func (n *narrow) carried(row int) *asm.Value {
+	if register := n.held[row]; register != nil {
+		return register
+	}
+	return n.load(row)
+}
+
 // A laneFunc stores what a lane adds to a round's sum, and returns it.
 type laneFunc func(*plan.Lane) *asm.Value
 
@@ -44,14 +61,14 @@ func (n *narrow) round(element func(int) *asm.Value, lanes func() laneFunc, pace
 			n.m.Begin(i * pace)
 			return lane(&n.Lanes[i])
 		})
-		n.store(n.m.Minus(rest, y), 0) // its entry is -2
-		n.store(n.m.Plus(rest, y), sigmaRow)
+		n.carry(n.m.Minus(rest, y), 0) // its entry is -2
+		n.carry(n.m.Plus(rest, y), sigmaRow)
 	})
 	n.f.Advance(n.constants, plan.ConstantBytes)
 }
 
 func (n *narrow) sum(count int, term func(i int) *asm.Value) *asm.Value {
-	if n.f.ISA == asm.AVX2 {
+	if n.estimates() {
 		return n.estimatedSum(count, term)
 	}
 	sum := term(0)
@@ -84,7 +101,7 @@ func rowOf(l *plan.Lane, parity int) int {
 }
 
 func (n *narrow) update(parity int) laneFunc {
-	once := n.load(sigmaRow)
+	once := n.carried(sigmaRow)
 	twice := n.m.Plus(once, once)
 	return func(l *plan.Lane) *asm.Value {
 		sigma, with := once, n.m.Plus
@@ -125,6 +142,9 @@ func (n *narrow) leave(parity int) {
 			n.store(reduce(x), l.Plus)
 		}
 	}
+	if first := n.held[0]; first != nil {
+		n.store(first, 0)
+	}
 	n.rounds.whole()
 }
 
@@ -140,7 +160,7 @@ func (n *narrow) scale(x *asm.Value, l *plan.Lane) *asm.Value {
 	case l.Kind == plan.Shift:
 		low := m.Do(asm.MulLow, m.Missing(x, n.constant(1<<l.Shift-1)), n.constant(n.P()>>l.Shift))
 		return m.Do(asm.Add, m.ShiftRight(x, l.Shift), low)
-	case l.Factor > 2 && n.f.ISA == asm.AVX2:
+	case l.Factor > 2 && n.estimates():
 		return n.multiple(x, l)
 	case l.Factor > doubledUpTo:
 		return n.times(x, int64(l.Factor), 1)

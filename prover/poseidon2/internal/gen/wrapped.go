@@ -5,8 +5,8 @@ import (
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
-// wrapped has AVX2's full rounds. A sum that is reduced takes three instructions, so the matrix is
-// applied twice without any reduction: to the words, whose sums wrap around, and to estimates of
+// wrapped has the full rounds on amd64. A sum that is reduced takes three instructions, so the matrix
+// is applied twice without any reduction: to the words, whose sums wrap around, and to estimates of
 // 16 bits (plan.EstimateBits). The second says which multiple of p to take from the first.
 //
 // Between rounds the rows have the blocks' products with M4 and the sums over the blocks, of words
@@ -21,6 +21,9 @@ const (
 
 // inOrder is the order in which the elements of a block are worked on.
 var inOrder = [4]int{0, 2, 1, 3}
+
+// swapHalves is the order of bytes that exchanges the halves of each word.
+var swapHalves = [4]uint32{0x01000302, 0x05040706, 0x09080b0a, 0x0d0c0f0e}
 
 // elements returns the elements after the matrix and a round's constants, in (-0.61p, 0.61p).
 func (w wrapped) elements(constant func(row int) *asm.Value) func(i int) *asm.Value {
@@ -56,7 +59,10 @@ func (w wrapped) external(input func(i int) *asm.Value, pace int) {
 	add := func(x, y *asm.Value) *asm.Value { return m.Do(asm.Add, x, y) }
 	halves := func(x, y *asm.Value) *asm.Value { return m.Do(asm.AddHalves, x, y) }
 	swapped := func(x *asm.Value) *asm.Value {
-		return m.Do(asm.ShuffleBytes, x, m.Operand(w.fixed.Lanes(0x01000302, 0x05040706, 0x09080b0a, 0x0d0c0f0e)))
+		if w.swap != nil {
+			return m.Do(asm.ShuffleBytes, x, w.swap)
+		}
+		return m.Do(asm.ShuffleBytes, x, m.Operand(w.fixed.Lanes(swapHalves[:]...)))
 	}
 	for i := 0; i < w.Width; i += 4 {
 		var x [4]*asm.Value
@@ -123,7 +129,7 @@ func (w wrapped) whole() {
 			w.store(w.estimate(w.load(i+j), w.load(i+j+2)), estimatesRow+i/2+j)
 		}
 	}
-	zero := w.m.Load(w.fixed.At(0))
+	zero := w.m.LoadConstant(w.fixed.At(0))
 	for _, row := range []int{sumsRow, sumsRow + 1, sumsRow + 2, sumsRow + 3, estimateSumsRow, estimateSumsRow + 1} {
 		w.store(zero, row)
 	}

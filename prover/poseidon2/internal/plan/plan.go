@@ -120,7 +120,8 @@ func (p *Plan) Excess(l *Lane) uint64 {
 	return e
 }
 
-// ConstantBytes is the size of a round constant of those kernels: a vector of AVX2.
+// ConstantBytes is the size of a round constant of those kernels: a vector of AVX2. AVX-512
+// broadcasts its first word.
 const ConstantBytes = 32
 
 // EstimateBits is the precision of an estimate: x·2^EstimateBits/p, in 16 bits. After the matrix of a
