@@ -14,17 +14,17 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// ErrUnsupported is wrapped by the errors for circuits and heights whose proofs cannot be converted.
+// ErrUnsupported is wrapped by the errors for heights with which proofs cannot be converted.
 var ErrUnsupported = errors.New("the proof cannot be converted for Plonky3 0.6")
 
 // Convert verifies a proof in format 0.7, and returns the same proof as Plonky3 0.6 encodes it.
 func Convert(s *system.System, st *verifier.Statement, proof []byte) ([]byte, error) {
 	if format := s.Protocol().Format; format != system.Format07 {
-		return nil, fmt.Errorf("%w: it has format %s", ErrUnsupported, format)
+		return nil, fmt.Errorf("%w: only format 0.7 can be converted for Plonky3 0.6, but the circuit has format %s", system.ErrProtocol, format)
 	}
 	// The prover allows a table that is shorter than the Merkle cap, but the verifier does not.
 	if err := s.CheckHeights(st.LogHeights); err != nil {
-		return nil, fmt.Errorf("%w: %s", ErrUnsupported, err.Error())
+		return nil, fmt.Errorf("%w: %w", ErrUnsupported, err)
 	}
 	if s.Ext.Wide() {
 		return convert[field.E8](s, st, proof)

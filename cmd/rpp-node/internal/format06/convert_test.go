@@ -39,7 +39,7 @@ func TestOnlyValidProofsOfFormat07AreConverted(t *testing.T) {
 		st, proof := must(definition.DecodeStatement(read(".statement"), s)), read(".proof")
 		got, err := Convert(s, st, proof)
 		if s.Custom.Format != system.Format07 {
-			if !errors.Is(err, ErrUnsupported) {
+			if !errors.Is(err, system.ErrProtocol) {
 				t.Errorf("%s: %v", path, err)
 			}
 			continue

@@ -22,6 +22,9 @@ use crate::format::scheme::{Hiding, Kind, Parameters};
 use crate::reading::{Accuracy, Reading};
 use crate::stand_in::{StandIn, blame, longest_named_salt, mismatch};
 
+/// The engine refuses more queries, so they need no taller trial commitment.
+const MAX_QUERIES: u32 = 1 << 16;
+
 type Data<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
     <SC as StarkGenericConfig>::Challenge,
     <SC as StarkGenericConfig>::Challenger,
@@ -105,7 +108,7 @@ fn compare_hiding<SC: StarkGenericConfig>(
 fn measure<SC: StarkGenericConfig>(config: &SC, parameters: &Parameters) -> Result<Hiding, Error> {
     let pcs = config.pcs();
     // From Plonky3 0.8 on, a shorter column is refused.
-    let least = 2 * (parameters.queries as usize + parameters.degree as usize);
+    let least = 2 * (parameters.queries.min(MAX_QUERIES) + parameters.degree) as usize;
     let rows = least.next_power_of_two();
     let domain = pcs.natural_domain_for_degree(2 * rows);
     let column = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
