@@ -4,6 +4,8 @@
 mod air;
 #[path = "release/config_07.rs"]
 mod config;
+// Only the feature `exhaustive` uses every hash suite with this release.
+#[allow(dead_code)]
 #[path = "release/hashes.rs"]
 mod hashes;
 #[path = "release/hiding.rs"]
