@@ -18,8 +18,8 @@ import (
 // the transcript.
 func TestGoldenFiles(t *testing.T) {
 	circuits, err := filepath.Glob("testdata/*.circuit")
-	if err != nil || len(circuits) != 8 {
-		t.Fatalf("%d golden definitions, want 8 (%v)", len(circuits), err)
+	if err != nil || len(circuits) != 10 {
+		t.Fatalf("%d golden definitions, want 10 (%v)", len(circuits), err)
 	}
 	for _, circuit := range circuits {
 		name := strings.TrimSuffix(circuit, ".circuit")

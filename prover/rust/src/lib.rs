@@ -16,6 +16,8 @@
 //! | `v08`, the default | 0.8 |
 //! | `v09` | 0.9, from 0.9.0-rc.1 |
 //!
+//! Features such as `v08-sha256` and `v08-blake3` add Plonky3's SHA-256 or BLAKE3 to one module.
+//!
 //! Each module has `prove`, `prove_with_preprocessed`, `prove_batch` and `Prover`. They add no
 //! bound on the configuration, and one on the AIR: upstream's verifier must be able to evaluate it.
 //! The README lists the supported configurations and the environment variables.
@@ -204,6 +206,7 @@ mod error;
 mod fallback;
 mod format;
 mod limits;
+mod optional;
 mod pending;
 mod reading;
 mod replay;

@@ -17,6 +17,8 @@ const DFTS: [&str; 6] = [
     "RecursiveDft",
 ];
 
+const BYTE_HASHES: [&str; 3] = ["Blake3", "Keccak256Hash", "Sha256"];
+
 /// Says that a whole type is not supported in its role.
 pub(crate) fn part(role: &str, name: &str) -> String {
     format!("the {role} {} is not supported", brief(name))
@@ -128,11 +130,11 @@ fn check_trees(name: &str, generator: Option<&str>, reads_twins: bool) -> Check 
 fn check_hash(role: &str, name: &str) -> Check {
     let (head, arguments) = upstream(name);
     match (head, &arguments[..]) {
-        ("Keccak256Hash", []) => Ok(()),
+        (head, []) if BYTE_HASHES.contains(&head) => Ok(()),
         ("SerializingHasher", &[inner]) => check_hash(role, inner),
         ("CompressionFunctionFromHasher", &[inner, ..]) => {
             check_hash(role, inner)?;
-            require(inner.contains("Keccak"), part(role, name))
+            require(!inner.contains("Poseidon2"), part(role, name))
         }
         ("PaddingFreeSponge", &[perm, _, rate, digest]) if upstream(perm).0 == "KeccakF" => {
             require(
@@ -187,7 +189,7 @@ fn check_challenger(name: &str) -> Check {
         }
         ("SerializingChallenger32", &[_, inner]) => check_challenger(inner),
         ("HashChallenger", &[_, hash, _]) => require(
-            upstream(hash).0 == "Keccak256Hash",
+            BYTE_HASHES.contains(&upstream(hash).0),
             part("challenger's hash", hash),
         ),
         _ => Err(part("challenger", name)),
@@ -256,11 +258,15 @@ mod tests {
             "FRI's trees are not an ExtensionMmcs over the type of the traces' trees",
         );
         assert_eq!(
+            check_hash("node hash", "p3_sha256::Sha256Compress"),
+            Err("the node hash Sha256Compress is not supported".into())
+        );
+        assert_eq!(
             check_hash(
                 "leaf hash",
                 "p3_symmetric::SerializingHasher<p3_blake3::Blake3>"
             ),
-            Err("the leaf hash Blake3 is not supported".into())
+            Ok(())
         );
     }
 

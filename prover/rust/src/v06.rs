@@ -6,6 +6,8 @@
 //! A proof of 0.6 has the values of a proof of 0.7 in another encoding. The engine or the cluster
 //! makes the proof of 0.7, and this machine's engine converts it.
 
+crate::optional::declare_hashes!("v06-sha256": p3_sha256_06, "v06-blake3": p3_blake3_06);
+
 #[path = "release/api_07.rs"]
 mod api;
 #[path = "release/mod.rs"]

@@ -3,6 +3,8 @@
 //! The functions return the proof itself, as those of Plonky3 0.7 do. They are otherwise used as
 //! the [crate's example](crate#example) shows.
 
+crate::optional::declare_hashes!("v07-sha256": p3_sha256_07, "v07-blake3": p3_blake3_07);
+
 #[path = "release/api_07.rs"]
 mod api;
 #[path = "release/mod.rs"]

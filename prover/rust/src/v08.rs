@@ -2,6 +2,8 @@
 //!
 //! The [crate's example](crate#example) shows a whole program.
 
+crate::optional::declare_hashes!("v08-sha256": p3_sha256_08, "v08-blake3": p3_blake3_08);
+
 #[path = "release/api_08.rs"]
 mod api;
 #[path = "release/mod.rs"]

@@ -3,6 +3,8 @@
 //! They are used as the [crate's example](crate#example) shows. The module works with 0.9.0-rc.1
 //! and 0.9.0-rc.2, whose proofs have the format of 0.8.
 
+crate::optional::declare_hashes!("v09-sha256": p3_sha256_09, "v09-blake3": p3_blake3_09);
+
 #[path = "release/api_08.rs"]
 mod api;
 #[path = "release/mod.rs"]

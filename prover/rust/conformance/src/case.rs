@@ -63,15 +63,17 @@ pub enum Suite {
     Poseidon2W16,
     Keccak,
     KeccakBytes,
+    Sha256,
+    Blake3,
 }
 
 impl Suite {
-    /// Returns the widths of the five permutations, or nothing for a Keccak suite.
+    /// Returns the widths of the five permutations, or nothing for a suite without Poseidon2.
     pub fn permutation_widths(self) -> &'static [usize] {
         match self {
             Self::Poseidon2 => &[24, 16, 24, 16, 24],
             Self::Poseidon2W16 => &[16; 5],
-            Self::Keccak | Self::KeccakBytes => &[],
+            Self::Keccak | Self::KeccakBytes | Self::Sha256 | Self::Blake3 => &[],
         }
     }
 }

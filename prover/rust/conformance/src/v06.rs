@@ -22,7 +22,9 @@ mod subject;
 
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
+use p3_blake3_06 as blake3;
 use p3_poseidon2_06 as poseidon2;
+use p3_sha256_06 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::SmallRng as Generator;
 use rpp_p3::v06::Prover;
@@ -47,6 +49,10 @@ pub(crate) const ENTRIES: &[Entry] = &[
     entry!(V06, Uni, KoalaBear8, Poseidon2W16),
     #[cfg(feature = "exhaustive")]
     entry!(V06, Batch, BabyBear5, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Uni, KoalaBear4, Sha256),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Batch, BabyBear4, Blake3),
 ];
 
 pub(crate) const HIDING_ENTRIES: &[Entry] = &[

@@ -20,7 +20,9 @@ mod subject;
 
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
+use p3_blake3_07 as blake3;
 use p3_poseidon2_07 as poseidon2;
+use p3_sha256_07 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::StdRng as Generator;
 use rpp_p3::v07::Prover;
@@ -60,6 +62,8 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
     entry!(V07, Uni, KoalaBear5, Keccak),
     entry!(V07, Uni, KoalaBear5, KeccakBytes),
     entry!(V07, Batch, KoalaBear5, KeccakBytes),
+    entry!(V07, Uni, BabyBear4, Sha256),
+    entry!(V07, Batch, KoalaBear4, Blake3),
 ];
 
 pub(crate) const HIDING_ENTRIES: &[Entry] = &[
@@ -69,4 +73,6 @@ pub(crate) const HIDING_ENTRIES: &[Entry] = &[
     hiding_entry!(V07, Batch, KoalaBear5, Poseidon2W16, 0),
     #[cfg(feature = "exhaustive")]
     hiding_entry!(V07, Uni, BabyBear8, Poseidon2, 7),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V07, Batch, KoalaBear4, Sha256, 4),
 ];

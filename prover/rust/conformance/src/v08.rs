@@ -20,7 +20,9 @@ mod subject;
 
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
+use p3_blake3_08 as blake3;
 use p3_poseidon2_08 as poseidon2;
+use p3_sha256_08 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::StdRng as Generator;
 use rpp_p3::v08::Prover;
@@ -66,6 +68,12 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
     entry!(V08, Uni, KoalaBear8, KeccakBytes),
     entry!(V08, Batch, BabyBear8, Keccak),
     entry!(V08, Uni, BabyBear5, Poseidon2),
+    entry!(V08, Uni, KoalaBear8, Sha256),
+    entry!(V08, Batch, KoalaBear4, Sha256),
+    entry!(V08, Batch, BabyBear5, Sha256),
+    entry!(V08, Uni, BabyBear4, Blake3),
+    entry!(V08, Batch, KoalaBear5, Blake3),
+    entry!(V08, Uni, BabyBear8, Blake3),
 ];
 
 pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(V08, hiding_entry);

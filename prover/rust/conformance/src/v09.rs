@@ -18,7 +18,9 @@ mod subject;
 
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
+use p3_blake3_09 as blake3;
 use p3_poseidon2_09 as poseidon2;
+use p3_sha256_09 as sha256;
 
 /// Expands to the `Entry` of a hiding combination of types.
 macro_rules! hiding_entry {

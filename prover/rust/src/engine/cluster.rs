@@ -107,7 +107,10 @@ fn ask_about(
     threads: usize,
     deadline: &Deadline,
 ) -> Result<(Vec<u8>, Encoded), Error> {
-    exchange::check_conversion(&*running(identity, deadline)?, call.converts())?;
+    let engine = running(identity, deadline)?;
+    exchange::check_conversion(&engine, call.converts())?;
+    exchange::check_hashes(&engine, &outline.parameters)?;
+    drop(engine);
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) =
         Transfer::new(&traces, threads)?.copy_during(|| export(call, outline))?;

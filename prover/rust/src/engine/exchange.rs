@@ -7,6 +7,7 @@ use super::connection::Connection;
 use super::process::Engine;
 use super::transfer::{Memory, Transfer};
 use crate::format::definition::Encoded;
+use crate::format::scheme::{Challenger, Parameters, Suite};
 use crate::format::{Put, as_bytes};
 use crate::limits::Deadline;
 use crate::pending::JobId;
@@ -32,6 +33,9 @@ const URGENCY_VERSION: u8 = 5;
 /// From this version of the protocol on, the engine converts proofs for Plonky3 0.6.
 const CONVERSION_VERSION: u8 = 6;
 
+/// From this version of the protocol on, the engine has SHA-256 and BLAKE3.
+const BYTE_HASHES_VERSION: u8 = 6;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -55,6 +59,21 @@ pub(super) struct Request<'a> {
     /// The proof that is converted.
     pub proof: &'a [u8],
     pub deadline: &'a Deadline,
+}
+
+/// Refuses SHA-256 and BLAKE3 by name. An older engine would only report an unknown number.
+pub(super) fn check_hashes(engine: &Engine, parameters: &Parameters) -> Result<(), Error> {
+    let needed = matches!(parameters.suite, Suite::Sha256 | Suite::Blake3)
+        || matches!(
+            parameters.challenger,
+            Challenger::Sha256 | Challenger::Blake3
+        );
+    if needed && engine.version() < BYTE_HASHES_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for SHA-256 and BLAKE3, which need version 6 of the protocol",
+        ));
+    }
+    Ok(())
 }
 
 /// Refuses a call whose proof must be converted, if the engine cannot do that.

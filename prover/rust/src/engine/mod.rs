@@ -72,6 +72,7 @@ pub(crate) fn prove(
     let in_flight = InFlight::begin();
     let first = running(None, deadline)?;
     exchange::check_conversion(&first, call.converts())?;
+    exchange::check_hashes(&first, &outline.parameters)?;
     let traces = Traces::new(&outline.shapes);
     let transfer = Transfer::new(&traces, threads)?;
     let (memory, encoded) = if in_flight.defers(&first, &traces) {

@@ -25,11 +25,15 @@ pub(crate) enum Suite {
     Keccak = 1,
     Poseidon2Width16 = 2,
     KeccakBytes = 3,
+    #[allow(dead_code, reason = "the hash is optional")]
+    Sha256 = 4,
+    #[allow(dead_code, reason = "the hash is optional")]
+    Blake3 = 5,
 }
 
 impl Suite {
-    pub(crate) fn is_keccak(self) -> bool {
-        matches!(self, Self::Keccak | Self::KeccakBytes)
+    pub(crate) fn is_poseidon2(self) -> bool {
+        matches!(self, Self::Poseidon2 | Self::Poseidon2Width16)
     }
 }
 
@@ -39,6 +43,16 @@ pub(crate) enum Challenger {
     Duplex24 = 0,
     Keccak = 1,
     Duplex16 = 2,
+    #[allow(dead_code, reason = "the hash is optional")]
+    Sha256 = 3,
+    #[allow(dead_code, reason = "the hash is optional")]
+    Blake3 = 4,
+}
+
+impl Challenger {
+    pub(crate) fn is_duplex(self) -> bool {
+        matches!(self, Self::Duplex24 | Self::Duplex16)
+    }
 }
 
 /// The prover whose proof is wanted.

@@ -175,7 +175,7 @@ fn read_hashing(
         fields.lists("input_buffer")?,
         fields.lists("output_buffer")?,
     );
-    if known.challenger == Challenger::Keccak {
+    if !known.challenger.is_duplex() {
         let bytes = |list: &[u32]| list.iter().map(|&byte| byte as u8).collect();
         let start = Transcript {
             state: Vec::new(),

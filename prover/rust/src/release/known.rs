@@ -17,10 +17,10 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::api::may_have_field;
 use super::pcs::Candidates;
 use super::symbolic::IS_06;
-use super::{bowers, p3};
+use super::{DISABLED_HASHES, bowers, p3};
 use crate::erased::{Erased, Show, Type, show};
 use crate::format::scheme::{Challenger, Prime, Suite};
-use crate::{Error, unsupported};
+use crate::{Error, optional, unsupported};
 
 type KoalaBear4 = BinomialExtensionField<KoalaBear, 4>;
 type KoalaBear5 = QuinticTrinomialExtensionField<KoalaBear>;
@@ -40,15 +40,9 @@ type KeccakTrees<P, PW> = MerkleTreeMmcs<
     2,
     4,
 >;
-type ByteTrees<F> = MerkleTreeMmcs<
-    F,
-    u8,
-    SerializingHasher<Keccak256Hash>,
-    CompressionFunctionFromHasher<Keccak256Hash, 2, 32>,
-    2,
-    32,
->;
-type KeccakChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+type ByteTrees<F, H> =
+    MerkleTreeMmcs<F, u8, SerializingHasher<H>, CompressionFunctionFromHasher<H, 2, 32>, 2, 32>;
+type ByteChallenger<F, H> = SerializingChallenger32<F, HashChallenger<u8, H, 32>>;
 
 /// What the types of a configuration say about it.
 pub(super) struct Known<'a> {
@@ -81,7 +75,13 @@ const fn candidates<SC: StarkGenericConfig>() -> Candidates {
                 list.add_trees::<SC, $f, Trees<$f, Narrow>>(Suite::Poseidon2Width16);
                 list.add_trees::<SC, $f, Lanes>(Suite::Keccak);
                 list.add_trees::<SC, $f, KeccakTrees<$f, u64>>(Suite::Keccak);
-                list.add_trees::<SC, $f, ByteTrees<$f>>(Suite::KeccakBytes);
+                macro_rules! add_bytes {
+                    ($hash:ty, $suite:ident, $challenger:ident) => {
+                        list.add_trees::<SC, $f, ByteTrees<$f, $hash>>(Suite::$suite)
+                    };
+                }
+                add_bytes!(Keccak256Hash, KeccakBytes, Keccak);
+                optional_hashes!(add_bytes);
             }
         };
     }
@@ -109,14 +109,19 @@ fn recognise_types<'a>(
     candidates: &Candidates,
 ) -> Result<Known<'a>, Error> {
     let (prime, degree) = (prime(field)?, degree(extension)?);
+    let refuse = |name, reason| {
+        optional::missing_feature(name, DISABLED_HASHES)
+            .unwrap_or_else(|| Error::unsupported(reason))
+    };
     let (pcs_text, leaves) = candidates.find(&pcs).ok_or_else(|| {
-        Error::unsupported(unsupported::pcs(pcs.type_name(), IS_06, bowers::READABLE))
+        let name = pcs.type_name();
+        refuse(name, unsupported::pcs(name, IS_06, bowers::READABLE))
     })?;
     let (challenger, show_challenger) = find_challenger(prime, challenger)
-        .ok_or_else(|| Error::unsupported(unsupported::challenger(challenger.name)))?;
-    if leaves.suite.is_keccak() != (challenger == Challenger::Keccak) {
+        .ok_or_else(|| refuse(challenger.name, unsupported::challenger(challenger.name)))?;
+    if leaves.suite.is_poseidon2() != challenger.is_duplex() {
         return Err(Error::unsupported(
-            "a challenger and Merkle trees that mix Keccak and Poseidon2 are not supported",
+            "a challenger and Merkle trees that mix Poseidon2 with another hash are not supported",
         ));
     }
     Ok(Known {
@@ -139,9 +144,16 @@ fn find_challenger(prime: Prime, given: Type) -> Option<(Challenger, Show)> {
         ($f:ty, $perm:ident) => {{
             type Wide = DuplexChallenger<$f, $perm<24>, 24, 16>;
             type Narrow = DuplexChallenger<$f, $perm<16>, 16, 8>;
-            of::<Wide>(given, Challenger::Duplex24)
-                .or(of::<Narrow>(given, Challenger::Duplex16))
-                .or(of::<KeccakChallenger<$f>>(given, Challenger::Keccak))
+            let mut found = of::<Wide>(given, Challenger::Duplex24)
+                .or(of::<Narrow>(given, Challenger::Duplex16));
+            macro_rules! try_bytes {
+                ($hash:ty, $suite:ident, $kind:ident) => {
+                    found = found.or(of::<ByteChallenger<$f, $hash>>(given, Challenger::$kind))
+                };
+            }
+            try_bytes!(Keccak256Hash, KeccakBytes, Keccak);
+            optional_hashes!(try_bytes);
+            found
         }};
     }
     match prime {

@@ -17,4 +17,4 @@ pub(super) mod salts;
 mod table;
 pub(super) mod uni;
 
-use super::{api, data, p3, symbolic};
+use super::{DISABLED_HASHES, api, data, p3, symbolic};

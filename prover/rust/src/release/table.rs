@@ -182,7 +182,7 @@ pub(super) fn encode_commitment(
         return Ok(Vec::new());
     };
     let mut encoded = postcard::to_allocvec(commitment);
-    if IS_06 && matches!(suite()?, Suite::Poseidon2 | Suite::Poseidon2Width16) {
+    if IS_06 && suite()?.is_poseidon2() {
         // Plonky3 0.6 writes a field element as a varint, and later releases as four bytes.
         encoded = encoded.and_then(|bytes| {
             let cap: Vec<[u32; 8]> = postcard::from_bytes(&bytes)?;

@@ -5,6 +5,8 @@
 // The circuits are compiled once for each release of Plonky3.
 #![allow(clippy::duplicate_mod)]
 
+#[cfg(all(feature = "v08-blake3", feature = "v08-sha256"))]
+mod byte_hashes;
 mod cluster;
 #[cfg(feature = "v06")]
 mod conversion;

@@ -48,7 +48,7 @@ pub fn proof_shape(case: &Case) -> Shape {
         let digest = match case.types.suite {
             Suite::Poseidon2 | Suite::Poseidon2W16 => Tuple(vec![Element(name); 8]),
             Suite::Keccak => Tuple(vec![Number(name); 4]),
-            Suite::KeccakBytes => Bytes(name, 32),
+            Suite::KeccakBytes | Suite::Sha256 | Suite::Blake3 => Bytes(name, 32),
         };
         list(name, digest)
     };

@@ -261,5 +261,6 @@ pub fn set_up(cell: Cell, side: Side) -> Run {
             );
             with_hashes!(cell, side, tree, bytes)
         }
+        Suite::Sha256 | Suite::Blake3 => unreachable!("--suites does not offer these"),
     }
 }

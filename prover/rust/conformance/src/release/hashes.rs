@@ -110,7 +110,6 @@ pub struct Sponge<const WIDTH: usize, const RATE: usize>;
 pub type Poseidon2 = Sponge<24, 16>;
 pub type Poseidon2W16 = Sponge<16, 8>;
 pub struct Keccak;
-pub struct KeccakBytes;
 
 type Permutation<F, const W: usize> = <F as Permutes<W>>::Permutation;
 
@@ -131,14 +130,14 @@ impl<F: Permutes<W> + Permutes<16>, const W: usize, const R: usize> Hashes<F> fo
     }
 }
 
-type ByteChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+type ByteChallenger<F, H> = SerializingChallenger32<F, HashChallenger<u8, H, 32>>;
 type Lanes = PaddingFreeSponge<KeccakF, 25, 17, 4>;
 
 impl<F: PrimeField32> Hashes<F> for Keccak {
     type Leaves = SerializingHasher<Lanes>;
     type Nodes = CompressionFunctionFromHasher<Lanes, 2, 4>;
     type Tree = MerkleTreeMmcs<F, u64, Self::Leaves, Self::Nodes, 2, 4>;
-    type Challenger = ByteChallenger<F>;
+    type Challenger = ByteChallenger<F, Keccak256Hash>;
 
     fn hashers(_: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
         let hash = Lanes::new(KeccakF);
@@ -151,18 +150,30 @@ impl<F: PrimeField32> Hashes<F> for Keccak {
     }
 }
 
-impl<F: PrimeField32> Hashes<F> for KeccakBytes {
-    type Leaves = SerializingHasher<Keccak256Hash>;
-    type Nodes = CompressionFunctionFromHasher<Keccak256Hash, 2, 32>;
-    type Tree = MerkleTreeMmcs<F, u8, Self::Leaves, Self::Nodes, 2, 32>;
-    type Challenger = ByteChallenger<F>;
+/// Declares the suite that uses one hash of bytes for leaves, nodes and the transcript.
+macro_rules! byte_suite {
+    ($suite:ident, $hash:path) => {
+        #[allow(dead_code, reason = "not every release has an entry for every suite")]
+        pub struct $suite;
 
-    fn hashers(_: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
-        let nodes = CompressionFunctionFromHasher::new(Keccak256Hash);
-        (SerializingHasher::new(Keccak256Hash), nodes)
-    }
+        impl<F: PrimeField32> Hashes<F> for $suite {
+            type Leaves = SerializingHasher<$hash>;
+            type Nodes = CompressionFunctionFromHasher<$hash, 2, 32>;
+            type Tree = MerkleTreeMmcs<F, u8, Self::Leaves, Self::Nodes, 2, 32>;
+            type Challenger = ByteChallenger<F, $hash>;
 
-    fn challenger(scheme: &Scheme) -> Self::Challenger {
-        <Keccak as Hashes<F>>::challenger(scheme)
-    }
+            fn hashers(_: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
+                let nodes = CompressionFunctionFromHasher::new($hash);
+                (SerializingHasher::new($hash), nodes)
+            }
+
+            fn challenger(scheme: &Scheme) -> Self::Challenger {
+                ByteChallenger::from_hasher(scheme.start_bytes.clone(), $hash)
+            }
+        }
+    };
 }
+
+byte_suite!(KeccakBytes, Keccak256Hash);
+byte_suite!(Sha256, super::sha256::Sha256);
+byte_suite!(Blake3, super::blake3::Blake3);

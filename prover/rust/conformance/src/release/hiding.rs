@@ -43,7 +43,7 @@ macro_rules! pcs {
 /// Applies a macro to each hiding combination of kind, field, hash suite and salt elements
 /// of releases 0.8 and 0.9.
 ///
-/// The first six have both kinds, every suite, every usual salt, and every extension but KoalaBear's
+/// The first six have both kinds, the first four suites, every usual salt, and every extension but KoalaBear's
 /// of degree 5.
 #[allow(unused_macros)]
 macro_rules! entries {
@@ -73,6 +73,14 @@ macro_rules! entries {
             $entry!($release, Uni, KoalaBear8, KeccakBytes, 0, like),
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, BabyBear8, Keccak, 16),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Uni, KoalaBear8, Blake3, 4),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Batch, BabyBear4, Blake3, 8, like),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Uni, KoalaBear5, Sha256, 5),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Batch, BabyBear8, Sha256, 16),
         ]
     };
 }
