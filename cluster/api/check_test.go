@@ -2,6 +2,7 @@ package api
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/scheduler"
 )
 
 // checked finds a message's check as the handlers do.
@@ -278,6 +280,11 @@ func TestRestoreMessages(t *testing.T) {
 }
 
 func TestSessionMessages(t *testing.T) {
+	inGroupOf := func(seats int) func(*internalv1.Hello) {
+		return func(h *internalv1.Hello) {
+			h.Resident[0].Crew = &internalv1.Crew{Seats: slices.Repeat([]*internalv1.Seat{{Device: "w/0"}}, seats)}
+		}
+	}
 	hello := func(change func(*internalv1.Hello)) *internalv1.WorkerMessage {
 		h := &internalv1.Hello{Version: "v1", Devices: []*internalv1.DeviceOffer{{Name: "w/0", Kind: "cpu", Threads: 1}},
 			Resident: []*internalv1.Resident{{Job: digest(1), Fence: fence, Device: "w/0"}}}
@@ -314,6 +321,8 @@ func TestSessionMessages(t *testing.T) {
 		{"device without threads", true, hello(func(h *internalv1.Hello) { h.Devices[0].Threads = 0 }), false},
 		{"rate", true, hello(func(h *internalv1.Hello) { h.Devices[0].Rates = map[string]float64{"pruning": math.NaN()} }), false},
 		{"residents", true, hello(func(h *internalv1.Hello) { h.Resident = make([]*internalv1.Resident, residentCountMax+1) }), false},
+		{"the largest group", true, hello(inGroupOf(scheduler.SeatsMax)), true},
+		{"too large a group", true, hello(inGroupOf(scheduler.SeatsMax + 1)), false},
 		{"resident without a fence", true, hello(func(h *internalv1.Hello) { h.Resident[0].Fence = nil }), false},
 		{"heartbeat", false, beat(func(*internalv1.Heartbeat) {}), true},
 		{"reclaim", false, beat(func(h *internalv1.Heartbeat) { h.ReclaimMs = -1 }), false},

@@ -45,7 +45,7 @@ const (
 	familyCountMax      = 16
 	variantCountMax     = 128
 	stageCountMax       = 32
-	seatCountMax        = 4
+	seatCountMax        = 16 // scheduler.SeatsMax
 	entryCountMax       = 4096
 )
 

@@ -104,7 +104,7 @@ func TestHeavyFaultsGate(t *testing.T) {
 		h.useRust()
 	} else {
 		small := shapetest.A
-		small.Tables, workers = slices.Clone(small.Tables), 4
+		small.Tables, workers = slices.Clone(small.Tables), 6
 		small.Tables[0].LogRows = 12
 		h.useCommand(small)
 	}
