@@ -111,8 +111,13 @@ fn check_trees(name: &str, generator: Option<&str>, reads_twins: bool) -> Check 
                 matches!(salt.parse(), Ok(1..=32)),
                 format!("salts of {salt} elements are not supported (only 1 to 32)"),
             )?;
+            let usual = matches!(salt.parse(), Ok(4..=8));
             require(
-                reads_twins || matches!(salt.parse(), Ok(4..=8)),
+                usual || cfg!(feature = "any-salt"),
+                format!("salts of {salt} elements need the feature `any-salt` of rpp-p3"),
+            )?;
+            require(
+                usual || reads_twins,
                 "a build that reorders struct fields supports only salts of 4 to 8 elements",
             )?;
             (leaves, nodes, arity)

@@ -161,13 +161,14 @@ mod tests {
     }
 
     #[test]
-    fn other_salts_are_read_unless_layouts_are_randomised() {
+    fn other_salts_need_their_feature_and_ordinary_layouts() {
         for result in [
             read!(Generator<0>, 1),
             read!(Generator<0>, 9),
             read!(Generator<0>, 32),
         ] {
-            assert_eq!(result.is_ok(), bowers::READABLE, "{result:?}");
+            let expected = bowers::READABLE && cfg!(feature = "any-salt");
+            assert_eq!(result.is_ok(), expected, "{result:?}");
         }
         let reason = "salts of 33 elements are not supported (only 1 to 32)";
         assert_eq!(read!(Generator<0>, 33), Err(Error::unsupported(reason)));

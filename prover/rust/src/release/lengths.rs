@@ -2,9 +2,9 @@
 //!
 //! The length is a parameter of the type, but not of its size, so the compiler cannot narrow the
 //! candidates down. Compiling the `Debug` code of all 32 types would take six times as long as that
-//! of the usual five. A PCS with an unusual length is therefore read as its *twin*, the same type
-//! with salts of 4 elements. No field depends on the length, and `bowers` states the assumption
-//! about layouts under which twins can be exchanged.
+//! of the usual five. With the feature `any-salt`, a PCS with an unusual length is therefore read as
+//! its *twin*, the same type with salts of 4 elements. No field depends on the length, and `bowers`
+//! states the assumption about layouts under which twins can be exchanged.
 
 use std::any::TypeId;
 use std::fmt::Debug;
@@ -54,12 +54,14 @@ pub(super) fn find_twin<'a, S: Salted, D: 'static, T: Debug + 'static>(
         1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31 32
     );
     let (index, address) = pcs.among(&types)?;
-    if !READABLE || !pcs.has_layout_of::<Printable<S, T, 4>>() {
+    let salt = index as u8 + 1;
+    let allowed = cfg!(feature = "any-salt") || (4..=8).contains(&salt);
+    if !allowed || !READABLE || !pcs.has_layout_of::<Printable<S, T, 4>>() {
         return None;
     }
     // SAFETY: The address is that of a live PCS of one of the types above. The twin differs from it
     // only in a constant that no field uses, and possibly in an empty DFT. The checks have passed,
     // and the documentation of `bowers` states the remaining assumption.
     let twin = unsafe { &*address.cast::<Printable<S, T, 4>>() };
-    Some((twin, index as u8 + 1))
+    Some((twin, salt))
 }
