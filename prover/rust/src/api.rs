@@ -40,6 +40,7 @@ macro_rules! declare {
         use super::symbolic::QuotientAir;
         use $crate::call::{Verified, release};
         use $crate::limits::{Deadline, Limits};
+        use $crate::prepared::Exports;
         use $crate::reading::Reading;
         use $crate::replay::Replay;
         use $crate::stand_in::StandIn;
@@ -178,6 +179,7 @@ macro_rules! declare {
             replay: Option<Arc<Replay>>,
             limits: Limits,
             stand_in: Option<Result<Arc<StandIn>, Error>>,
+            prepared: Option<Arc<Exports>>,
         }
 
         impl Prover {
@@ -206,7 +208,7 @@ macro_rules! declare {
 
             fn start(cluster: Option<PathBuf>) -> Result<Self, Error> {
                 engine::running(cluster.as_deref(), &Deadline::unlimited())?;
-                Ok(Self { cluster, replay: None, limits: Limits::default(), stand_in: None })
+                Ok(Self { cluster, replay: None, limits: Limits::default(), stand_in: None, prepared: None })
             }
 
             crate::limits::declare_setters!();
@@ -227,11 +229,13 @@ macro_rules! declare {
             }
 
             fn reading<SC: StarkGenericConfig>(&self, config: &SC) -> Result<Reading, Error> {
-                match &self.stand_in {
-                    None => Ok(Reading::default()),
-                    Some(Ok(stand_in)) => like::admit(config, stand_in),
-                    Some(Err(error)) => Err(error.clone()),
-                }
+                let mut reading = match &self.stand_in {
+                    None => Reading::default(),
+                    Some(Ok(stand_in)) => like::admit(config, stand_in)?,
+                    Some(Err(error)) => return Err(error.clone()),
+                };
+                reading.prepared.clone_from(&self.prepared);
+                Ok(reading)
             }
 
             /// Uses this seed for every local hiding proof, so that a conformance test can replay the masks.
@@ -453,6 +457,8 @@ macro_rules! declare {
                 driver::submit(&call, self.cluster.as_deref(), &self.limits, Box::new(verify))
             }
         }
+
+        crate::prepared::declare!($field $(, $challenger)?);
 
         impl<SC, A> Verified for Uni<'_, SC, A>
         where

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::Error;
-use crate::format::definition::{Circuit, Encoded, Outline, encode};
+use crate::format::definition::{Circuit, Encoded, Outline, Table, encode};
 use crate::reading::{Accuracy, Reading};
 
 /// The arguments of a call. The driver uses them as a trait object, so it is compiled only once.
@@ -14,7 +14,10 @@ pub(crate) trait Call {
     /// Recognises the configuration and checks the dimensions. This is cheap.
     fn outline(&self) -> Result<Outline<'_>, Error>;
 
-    /// Evaluates the AIRs symbolically and reads the rest of the configuration.
+    /// Evaluates the AIRs symbolically.
+    fn tables(&self) -> Result<Vec<Table>, Error>;
+
+    /// Reads the rest of the configuration, and the commitment to the preprocessed columns.
     fn circuit(&self) -> Result<Circuit, Error>;
 
     /// Has the AIR of a table compute its preprocessed columns, and returns their width and rows.
@@ -72,9 +75,15 @@ pub(crate) fn retry_if_stale<P>(
 /// Returns the body of the definition and the statement.
 pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, Error> {
     let _span = tracing::info_span!("export").entered();
-    let circuit = guarded(|| call.circuit())
-        .map_err(|panic| Error::invalid(format!("evaluating the AIR panicked: {panic}")))??;
-    Ok(encode(outline, &circuit))
+    guarded(|| {
+        let circuit = call.circuit()?;
+        let tables = match &call.reading().prepared {
+            Some(prepared) => prepared.tables(outline, || call.tables())?,
+            None => call.tables()?.into(),
+        };
+        Ok(encode(outline, &circuit, &tables))
+    })
+    .map_err(|panic| Error::invalid(format!("evaluating the AIR panicked: {panic}")))?
 }
 
 /// Returns the rows of every table that has preprocessed columns, and then their salts, if any.

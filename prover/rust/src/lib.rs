@@ -132,6 +132,16 @@
 //! let proof = prover.prove(&my_config, &air, trace, &public_values)?;
 //! ```
 //!
+//! # Many proofs of one circuit
+//!
+//! Each call evaluates the AIR symbolically, which is a large part of the time for short, wide
+//! tables. `Prover::prepare` and `Prover::prepare_batch` return a circuit that does this only once.
+//!
+//! ```text
+//! let circuit = Prover::local()?.prepare(&config, &air, None);
+//! let proof = circuit.prove(&trace, &public_values)?;
+//! ```
+//!
 //! # Typed errors
 //!
 //! The methods of `Prover` never fall back, and return an [`Error`] instead.
@@ -208,6 +218,7 @@ mod format;
 mod limits;
 mod optional;
 mod pending;
+mod prepared;
 mod reading;
 mod replay;
 mod settings;

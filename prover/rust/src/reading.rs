@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use crate::debug_text::Fields;
+use crate::prepared::Exports;
 use crate::stand_in::StandIn;
 
 /// A PCS with at most this many cached numbers is read at every call.
@@ -58,6 +59,8 @@ pub(crate) struct Reading {
     held: RefCell<Option<Entry>>,
     /// If there is a stand-in, the call's own configuration is not read.
     pub stand_in: Option<Arc<StandIn>>,
+    /// A call of a prepared circuit takes its tables from here.
+    pub prepared: Option<Arc<Exports>>,
 }
 
 impl Reading {

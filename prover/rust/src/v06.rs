@@ -19,5 +19,7 @@ mod p3;
 #[path = "release/symbolic_06.rs"]
 mod symbolic;
 
-pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};
+pub use api::{
+    PreparedBatch, PreparedCircuit, Prover, prove, prove_batch, prove_with_preprocessed,
+};
 pub use symbolic::QuotientAir;

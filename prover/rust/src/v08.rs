@@ -15,4 +15,6 @@ mod p3;
 #[path = "release/symbolic_07.rs"]
 mod symbolic;
 
-pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};
+pub use api::{
+    PreparedBatch, PreparedCircuit, Prover, prove, prove_batch, prove_with_preprocessed,
+};

@@ -49,8 +49,11 @@ impl InFlight {
     /// A call that is alone saves time by copying during its export. The engine sees that copy in
     /// the available memory, but could not keep it within a fixed limit.
     fn defers(&self, engine: &process::Engine, traces: &Traces<'_>) -> bool {
-        engine.version() >= exchange::DEFERRAL_VERSION
-            && traces.len() > SMALL_TRACES_BYTES
+        engine.version() >= exchange::DEFERRAL_VERSION && self.must_reserve(traces)
+    }
+
+    fn must_reserve(&self, traces: &Traces<'_>) -> bool {
+        traces.len() > SMALL_TRACES_BYTES
             && (CALLS_IN_FLIGHT.load(SeqCst) > 1 || std::env::var_os("RPP_MEMORY_LIMIT").is_some())
     }
 }
@@ -70,10 +73,17 @@ pub(crate) fn prove(
     deadline: &Deadline,
 ) -> Result<(Vec<u8>, Encoded), Error> {
     let in_flight = InFlight::begin();
-    let first = running(None, deadline)?;
-    exchange::check_conversion(&first, call.converts())?;
-    exchange::check_hashes(&first, &outline.parameters)?;
+    let first = supervisor::launched(None, deadline)?;
+    let check_engine = || {
+        first.wait_for_start(deadline)?;
+        exchange::check_conversion(&first, call.converts())?;
+        exchange::check_hashes(&first, &outline.parameters)
+    };
     let traces = Traces::new(&outline.shapes);
+    // A new engine starts during the export and the copy, unless its version decides about the copy.
+    if first.version() > 0 || in_flight.must_reserve(&traces) {
+        check_engine()?;
+    }
     let transfer = Transfer::new(&traces, threads)?;
     let (memory, encoded) = if in_flight.defers(&first, &traces) {
         (Memory::Deferred(transfer), export(call, outline)?)
@@ -81,6 +91,7 @@ pub(crate) fn prove(
         let (memory, encoded) = transfer.copy_during(|| export(call, outline))?;
         (Memory::Filled(memory), encoded)
     };
+    check_engine()?;
     let seed = match (replay, outline.parameters.hiding) {
         (Some(replay), hiding) => hiding.and(Some(replay.0)),
         (None, Some(_)) => Some(fresh_seed()?),

@@ -44,6 +44,8 @@ pub(crate) struct Engine {
 
 enum State {
     Starting,
+    /// The process exists, but has not sent its greeting.
+    Launched,
     /// The process is still starting, and calls fail instead of waiting for it.
     Slow(Error),
     Failed {
@@ -88,9 +90,9 @@ impl Engine {
     /// Starts the child, passes on its standard error until it ends, and then reaps it.
     fn run(&self, program: &Program, theirs: UnixStream) {
         let begun = Instant::now();
-        match program.start(&self.control, theirs, |error| {
-            self.enter(State::Slow(error))
-        }) {
+        let on_launch = || self.enter(State::Launched);
+        let on_slow = |error| self.enter(State::Slow(error));
+        match program.start(&self.control, theirs, on_launch, on_slow) {
             Ok((mut child, version)) => {
                 self.version.store(version, SeqCst);
                 self.enter(State::Running(Pid::from_child(&child)));
@@ -126,20 +128,31 @@ impl Engine {
         waited.unwrap_or_else(PoisonError::into_inner).0
     }
 
+    /// Waits until the engine's process exists. A missing binary is an error here.
+    pub(super) fn wait_for_launch(&self, deadline: &Deadline) -> Result<(), Error> {
+        self.wait_for(deadline, |state| matches!(state, State::Starting))
+    }
+
     /// Waits for the engine's greeting.
     pub(super) fn wait_for_start(&self, deadline: &Deadline) -> Result<(), Error> {
+        self.wait_for(deadline, |state| {
+            matches!(state, State::Starting | State::Launched)
+        })
+    }
+
+    fn wait_for(&self, deadline: &Deadline, pending: fn(&State) -> bool) -> Result<(), Error> {
         loop {
-            let state = self.wait_while(socket::TIMEOUT, |state| matches!(state, State::Starting));
+            let state = self.wait_while(socket::TIMEOUT, pending);
             deadline.check()?;
             match &*state {
-                State::Starting => {}
+                state if pending(state) => {}
                 State::Slow(error) | State::Failed { error, .. } => return Err(error.clone()),
-                State::Running(_) | State::Ended(_) => return Ok(()),
+                _ => return Ok(()),
             }
         }
     }
 
-    /// Returns the highest version of the protocol that both sides speak.
+    /// Returns the highest version of the protocol that both sides speak, or 0 before the greeting.
     pub(super) fn version(&self) -> u8 {
         self.version.load(SeqCst)
     }
@@ -149,7 +162,7 @@ impl Engine {
     /// `other_binary` says that the environment may now select a different binary.
     pub(super) fn needs_replacement(&self, other_binary: bool) -> bool {
         match *self.state() {
-            State::Starting => false,
+            State::Starting | State::Launched => false,
             State::Slow(_) => other_binary,
             State::Failed { retry_at, .. } => other_binary || Instant::now() >= retry_at,
             State::Running(_) => self.unreachable.load(SeqCst),

@@ -36,11 +36,13 @@ impl Program {
     /// Returns the running child and the version of the protocol to use.
     ///
     /// It changes the affinity and the priority of the current thread, which the child inherits.
-    /// If the start is slow, `on_slow` receives the error for the calls that are made meanwhile.
+    /// `on_launch` runs once the process exists. If the start is slow, `on_slow` receives the error
+    /// for the calls that are made meanwhile.
     pub(super) fn start(
         &self,
         control: &UnixStream,
         theirs: UnixStream,
+        on_launch: impl FnOnce(),
         on_slow: impl FnOnce(Error),
     ) -> Result<(Child, u8), Error> {
         host::unpin_thread();
@@ -64,6 +66,7 @@ impl Program {
             .process_group(0)
             .spawn()
             .map_err(|error| self.cannot_start(error))?;
+        on_launch();
 
         let error = match read_greeting(control, || on_slow(self.slow())).map(version) {
             Ok(Ok(version)) => return Ok((child, version)),

@@ -25,6 +25,12 @@ struct Slot {
 
 /// Returns the running engine of an identity, or the local one, and starts it if there is none.
 pub(crate) fn running(identity: Option<&Path>, deadline: &Deadline) -> Result<Arc<Engine>, Error> {
+    let engine = launched(identity, deadline)?;
+    engine.wait_for_start(deadline).map(|()| engine)
+}
+
+/// Does the same as `running`, but returns as soon as a new engine's process exists.
+pub(super) fn launched(identity: Option<&Path>, deadline: &Deadline) -> Result<Arc<Engine>, Error> {
     let identity = identity.map(Path::to_owned);
     let search = (settings::binary(), std::env::var_os("PATH"));
     let mut engines = engines();
@@ -44,7 +50,7 @@ pub(crate) fn running(identity: Option<&Path>, deadline: &Deadline) -> Result<Ar
         }
     };
     drop(engines);
-    engine.wait_for_start(deadline).map(|()| engine)
+    engine.wait_for_launch(deadline).map(|()| engine)
 }
 
 /// Stops all engines. `cancel_calls` runs under the lock, so that no running call starts a new engine.

@@ -55,10 +55,9 @@ pub(crate) struct Message {
     pub fields: Vec<NodeId>,
 }
 
-/// What the export adds to an outline.
+/// What the export adds to an outline, besides the tables.
 pub(crate) struct Circuit {
     pub hashing: Hashing,
-    pub tables: Vec<Table>,
     /// The encoded commitment to the preprocessed columns, or nothing.
     pub commitment: Vec<u8>,
 }
@@ -69,8 +68,8 @@ pub(crate) struct Encoded {
     pub statement: Vec<u8>,
 }
 
-pub(crate) fn encode(outline: &Outline<'_>, circuit: &Circuit) -> Encoded {
-    let tables: Vec<_> = outline.shapes.iter().zip(&circuit.tables).collect();
+pub(crate) fn encode(outline: &Outline<'_>, circuit: &Circuit, tables: &[Table]) -> Encoded {
+    let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
 
     let mut body = b"RPPCIRC".to_vec();
     body.push(if outline.parameters.hiding.is_some() {

@@ -89,18 +89,21 @@ where
         Ok(Outline { parameters, shapes })
     }
 
-    fn circuit(&self) -> Result<Circuit, Error> {
+    fn tables(&self) -> Result<Vec<Table>, Error> {
         let is_zk = self.config.is_zk();
         let tables = (0..self.instances.len()).map(|i| {
             guarded(|| export::<SC, A>(&self.table(i), is_zk)).map_err(|panic| {
                 Error::invalid(format!("table {i}: evaluating the AIR panicked: {panic}"))
             })?
         });
+        tables.collect()
+    }
+
+    fn circuit(&self) -> Result<Circuit, Error> {
         let preprocessed = self.prover_data.common.preprocessed.as_ref();
         let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Batch)?.suite);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
-            tables: tables.collect::<Result<_, _>>()?,
             commitment: encode_commitment(preprocessed.map(|global| &global.commitment), suite)?,
         })
     }

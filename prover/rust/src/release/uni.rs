@@ -15,7 +15,7 @@ use super::{config, p3, salts};
 use crate::Error;
 use crate::call::Call;
 use crate::erased::Erased;
-use crate::format::definition::{Circuit, Outline};
+use crate::format::definition::{Circuit, Outline, Table};
 use crate::format::scheme::Kind;
 use crate::reading::Reading;
 
@@ -57,7 +57,7 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         Ok(Outline { parameters, shapes })
     }
 
-    fn circuit(&self) -> Result<Circuit, Error> {
+    fn tables(&self) -> Result<Vec<Table>, Error> {
         let table = self.table();
         let layout = table.layout();
         let mut builder = SymbolicAirBuilder::new(layout);
@@ -73,10 +73,13 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
             let rule = get_log_num_quotient_chunks::<Val<SC>, _>;
             log_chunks!(rule, air, layout, height, is_zk) + is_zk
         })?;
+        Ok(vec![table])
+    }
+
+    fn circuit(&self) -> Result<Circuit, Error> {
         let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Uni)?.suite);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
-            tables: vec![table],
             commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment), suite)?,
         })
     }

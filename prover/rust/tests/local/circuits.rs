@@ -73,6 +73,8 @@ thread_local! {
     /// Runs when a `Counter` is next asked for its preprocessed column. The engine is then waiting
     /// in the middle of a call.
     pub static ON_PREPROCESSED: Cell<Option<fn()>> = const { Cell::new(None) };
+    /// How often this thread has evaluated the constraints of a `Counter`.
+    pub static EVALUATIONS: Cell<usize> = const { Cell::new(0) };
 }
 
 /// Counts up from the public value in column 0, and has the squares in column 1.
@@ -141,6 +143,7 @@ impl<V: PrimeCharacteristicRing + Send + Sync> BaseAir<V> for Counter {
 
 impl<AB: AirBuilder<F: Send>> Air<AB> for Counter {
     fn eval(&self, builder: &mut AB) {
+        EVALUATIONS.set(EVALUATIONS.get() + 1);
         let main = builder.main();
         let (this, next) = (main.current_slice(), main.next_slice());
         let (start, step) = (builder.public_values()[0], builder.periodic_values()[0]);

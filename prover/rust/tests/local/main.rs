@@ -18,6 +18,7 @@ mod isolation;
 mod lifetime;
 mod limits;
 mod memory;
+mod prepared;
 mod reading;
 mod secrecy;
 mod stand_in;

@@ -65,6 +65,6 @@ fn a_prover_does_not_show_its_seed() {
         format!("{prover:?}"),
         "Prover { cluster: None, replay: Some(Replay { .. }), \
          limits: Limits { time: None, cancellation: None, local_deadline: None, \
-         job_deadline: None, priority: 0, max_workers: 0 }, stand_in: None }"
+         job_deadline: None, priority: 0, max_workers: 0 }, stand_in: None, prepared: None }"
     );
 }

@@ -1,0 +1,189 @@
+//! Circuits whose AIRs are exported once for many proofs.
+//!
+//! An AIR can hold constants of one instance, so the crate never remembers an export under the type
+//! or the address of an AIR. A prepared circuit borrows its AIRs, which therefore cannot change.
+
+use std::fmt;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use crate::Error;
+use crate::format::definition::{Outline, Table};
+
+/// A circuit remembers its export for this many combinations of heights.
+const MAX_ENTRIES: usize = 8;
+
+/// The logarithms of the heights, on which the size of a quotient can depend, and the tables.
+type Entry = (Vec<u32>, Arc<[Table]>);
+
+/// The exported tables of one prepared circuit.
+#[derive(Default)]
+pub(crate) struct Exports(Mutex<Vec<Entry>>);
+
+impl fmt::Debug for Exports {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Exports")
+    }
+}
+
+impl Exports {
+    /// Returns the tables for the heights of a call. The lock is not held while an AIR runs.
+    pub(crate) fn tables(
+        &self,
+        outline: &Outline<'_>,
+        export: impl FnOnce() -> Result<Vec<Table>, Error>,
+    ) -> Result<Arc<[Table]>, Error> {
+        let entries = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let heights = Vec::from_iter(outline.shapes.iter().map(|shape| shape.log_height));
+        if let Some((_, tables)) = entries().iter().find(|entry| entry.0 == heights) {
+            return Ok(tables.clone());
+        }
+        let tables = Arc::<[Table]>::from(export()?);
+        let mut entries = entries();
+        entries.retain(|entry| entry.0 != heights);
+        entries.truncate(MAX_ENTRIES - 1);
+        entries.insert(0, (heights, tables.clone()));
+        Ok(tables)
+    }
+}
+
+/// Declares the prepared circuits of one release, inside the macro `api::declare`.
+macro_rules! declare {
+    ($field:path $(, $challenger:path)?) => {
+        /// One AIR that is exported at its first proof, and again only for another height.
+        ///
+        /// [`Prover::prepare`] returns it, and it has that prover's settings. Threads can share it.
+        pub struct PreparedCircuit<'a, SC: StarkGenericConfig, A> {
+            prover: Prover,
+            config: &'a SC,
+            air: &'a A,
+            preprocessed: Option<&'a PreprocessedProverData<SC>>,
+        }
+
+        /// The AIRs of a batch, which are exported at the first proof, and again only for other heights.
+        ///
+        /// [`Prover::prepare_batch`] returns it, and it has that prover's settings. Threads can share it.
+        pub struct PreparedBatch<'a, SC: StarkGenericConfig, A> {
+            prover: Prover,
+            config: &'a SC,
+            airs: &'a [A],
+            prover_data: &'a ProverData<SC>,
+        }
+
+        impl Prover {
+            /// Returns a circuit for [many proofs](crate#many-proofs-of-one-circuit) of one AIR.
+            ///
+            /// The AIR must assert the same constraints whenever it is evaluated.
+            pub fn prepare<'a, SC: StarkGenericConfig, A>(
+                &self,
+                config: &'a SC,
+                air: &'a A,
+                preprocessed: Option<&'a PreprocessedProverData<SC>>,
+            ) -> PreparedCircuit<'a, SC, A> {
+                PreparedCircuit { prover: self.with_new_exports(), config, air, preprocessed }
+            }
+
+            /// Returns a circuit for many proofs of one batch, as [`prepare`](Self::prepare) does.
+            pub fn prepare_batch<'a, SC: StarkGenericConfig, A>(
+                &self,
+                config: &'a SC,
+                airs: &'a [A],
+                prover_data: &'a ProverData<SC>,
+            ) -> PreparedBatch<'a, SC, A> {
+                PreparedBatch { prover: self.with_new_exports(), config, airs, prover_data }
+            }
+
+            fn with_new_exports(&self) -> Self {
+                Self { prepared: Some(Arc::default()), ..self.clone() }
+            }
+        }
+
+        impl<'a, SC, A> PreparedCircuit<'a, SC, A>
+        where
+            SC: StarkGenericConfig,
+            $(SC::Challenger: $challenger,)?
+            A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
+        {
+            /// Proves one trace, as [`Prover::prove_borrowed`] does.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
+            pub fn prove(
+                &self,
+                trace: &RowMajorMatrix<Val<SC>>,
+                public_values: &[Val<SC>],
+            ) -> Result<Proof<SC>, Error> {
+                self.prover.prove_borrowed(self.config, self.air, trace, public_values, self.preprocessed)
+            }
+
+            /// Requests the proof of one trace, as [`Prover::submit_borrowed`] does.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+            pub fn submit(
+                &self,
+                trace: &RowMajorMatrix<Val<SC>>,
+                public_values: &[Val<SC>],
+            ) -> Result<Pending<'a, Proof<SC>>, Error> {
+                self.prover.submit_borrowed(self.config, self.air, trace, public_values, self.preprocessed)
+            }
+        }
+
+        impl<'a, SC, A> PreparedBatch<'a, SC, A>
+        where
+            SC: StarkGenericConfig,
+            $(SC::Challenger: $challenger,)?
+            Val<SC>: $field,
+            SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+            A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>
+                + for<'b> Air<VerifierConstraintFolderWithLookups<'b, SC>>
+                + Clone,
+        {
+            /// Proves one trace for each AIR, as [`Prover::prove_batch`] does.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
+            pub fn prove(
+                &self,
+                traces: &[&RowMajorMatrix<Val<SC>>],
+                public_values: &[Vec<Val<SC>>],
+            ) -> Result<BatchProof<SC>, Error> {
+                let Self { prover, config, prover_data, .. } = self;
+                let instances = &self.instances(traces, public_values)?;
+                let call = Batch { config: *config, instances, prover_data, reading: prover.reading(*config)? };
+                driver::demand(&call, prover.cluster.as_deref(), prover.replay.as_deref(), &prover.limits.begin())
+            }
+
+            /// Requests the proof of one trace for each AIR, as [`Prover::submit_batch`] does.
+            ///
+            /// # Errors
+            ///
+            /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+            pub fn submit(
+                &self,
+                traces: &[&RowMajorMatrix<Val<SC>>],
+                public_values: &[Vec<Val<SC>>],
+            ) -> Result<Pending<'a, BatchProof<SC>>, Error> {
+                self.prover.submit_batch(self.config, &self.instances(traces, public_values)?, self.prover_data)
+            }
+
+            fn instances<'b>(
+                &'b self,
+                traces: &'b [&'b RowMajorMatrix<Val<SC>>],
+                public_values: &[Vec<Val<SC>>],
+            ) -> Result<Vec<StarkInstance<'b, SC, A>>, Error> {
+                let (airs, given, lists) = (self.airs.len(), traces.len(), public_values.len());
+                if given != airs || lists != airs {
+                    return Err(Error::invalid(format!(
+                        "the batch has {airs} AIRs, but {given} traces and {lists} lists of public values"
+                    )));
+                }
+                Ok(StarkInstance::new_multiple(self.airs, traces, public_values))
+            }
+        }
+    };
+}
+
+pub(crate) use declare;
