@@ -107,17 +107,23 @@ func permuteBatch(dst, src *[25][Batch]uint64) {
 	case kernels.AVX512:
 		permuteAVX512(&dst[0][0], &src[0][0])
 	case kernels.AVX2:
+		var s [2][25][4]uint64 // the states and the kernel's scratch
 		for half := 0; half < Batch; half += 4 {
-			var s [2][25][4]uint64 // the states and the kernel's scratch
 			for i := range s[0] {
-				s[0][i] = [4]uint64(src[i][half:])
+				copyLanes(&s[0][i], (*[4]uint64)(src[i][half:]))
 			}
 			permuteAVX2(&s[0][0][0])
 			for i := range s[0] {
-				copy(dst[i][half:], s[0][i][:])
+				copyLanes((*[4]uint64)(dst[i][half:]), &s[0][i])
 			}
 		}
 	default:
 		permuteEach(dst, src)
 	}
+}
+
+// copyLanes copies in two halves, because the compiler calls memmove for larger arrays that may overlap.
+func copyLanes(dst, src *[4]uint64) {
+	*(*[2]uint64)(dst[:]) = [2]uint64(src[:])
+	*(*[2]uint64)(dst[2:]) = [2]uint64(src[2:])
 }
