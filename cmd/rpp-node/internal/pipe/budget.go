@@ -111,6 +111,7 @@ func (b *budget) update(event func()) {
 	if d.reclaim {
 		ntt.ReleaseConstants()
 		returnMemory()
+		memory.ReleaseProgram()
 	}
 	b.limitHeap()
 	for c, g := range d.grants {

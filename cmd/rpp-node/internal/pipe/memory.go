@@ -19,8 +19,8 @@ import (
 // largeBytes gives back whatever it can, between its stages and afterwards. Smaller proofs would
 // spend a good part of their time on that, and leave up to keptBytes mapped for the next one.
 //
-// Where memory is plentiful, every proof leaves its buffers mapped. A proof that finds such buffers gives
-// nothing back between its stages, and may keep up to mostSpareBytes more than it maps at once.
+// Where memory is plentiful, a proof keeps its garbage and the program's pages, and leaves its buffers mapped. A proof
+// that finds such buffers gives nothing back between its stages, and may keep up to mostSpareBytes more than it maps at once.
 const (
 	largeBytes     = 64 << 20
 	keptBytes      = 16 << 20
@@ -168,6 +168,8 @@ func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
 	case left > most/2 && c.budget.keep(wanted):
 		announce(most)
 		return slim, nil
+	case c.large && c.LimitBytes == 0 && c.budget.plentiful():
+		memory.Keep(0)
 	case c.large:
 		slim, err = proving.Admit(r.Footprint, 0)
 	default:

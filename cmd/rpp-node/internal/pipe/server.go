@@ -69,7 +69,9 @@ func (s *Server) Serve(control *os.File) error {
 	ballast := make([]byte, ballastBytes)
 	defer runtime.KeepAlive(ballast)
 	s.budget = newBudget(s.limit(), s.Available)
-	memory.ReleaseProgram()
+	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
+		memory.ReleaseProgram()
+	}
 	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version6)); err != nil {
 		return clientGone(err)
 	}
