@@ -4,7 +4,7 @@ use std::any::type_name;
 
 use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
 use p3::air::{Air, BaseAir, ExtensionBuilder};
-use p3::field::{ExtensionField, Field};
+use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
 use p3::lookup::Lookup;
 use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
@@ -204,10 +204,11 @@ pub(super) struct Constraints<F, EF> {
     pub order: ConstraintLayout,
 }
 
-/// An AIR that asserts recorded constraints.
+/// An AIR that asserts the sum of recorded constraints, which has the highest degree among them.
 ///
 /// Upstream derives the size of the quotient from an AIR, by rules that differ between releases.
-/// Giving it this one applies those rules without building every expression a second time.
+/// Giving it this one applies those rules without building every expression a second time. With
+/// periodic columns, upstream walks each constraint, so one sum also visits shared expressions only once.
 pub(super) struct Replay<'a, F, EF> {
     layout: AirLayout,
     degree_hint: Option<usize>,
@@ -243,14 +244,23 @@ impl<F: Field, EF: ExtensionField<F>> BaseAir<F> for Replay<'_, F, EF> {
 
 impl<F: Field, EF: ExtensionField<F>, AB> Air<AB> for Replay<'_, F, EF>
 where
+    SymbolicExpressionExt<F, EF>: PrimeCharacteristicRing,
     AB: ExtensionBuilder<F = F, Expr = SymbolicExpression<F>, ExprEF = SymbolicExpressionExt<F, EF>>,
 {
     fn eval(&self, builder: &mut AB) {
-        for constraint in &self.constraints.base {
-            builder.assert_zero(constraint.clone());
-        }
-        for constraint in &self.constraints.extension {
-            builder.assert_zero_ext(constraint.clone());
+        builder.assert_zero(balanced_sum(&self.constraints.base));
+        builder.assert_zero_ext(balanced_sum(&self.constraints.extension));
+    }
+}
+
+/// Adds expressions as a balanced tree, because upstream walks and drops them recursively.
+fn balanced_sum<E: PrimeCharacteristicRing>(terms: &[E]) -> E {
+    match terms {
+        [] => E::ZERO,
+        [term] => term.clone(),
+        _ => {
+            let (left, right) = terms.split_at(terms.len() / 2);
+            balanced_sum(left) + balanced_sum(right)
         }
     }
 }
