@@ -147,14 +147,14 @@ fn engine_threads(call: &dyn Call) -> usize {
 fn is_small(call: &dyn Call, hides: bool) -> bool {
     let build = threshold::Build::current(call.pool_size().unwrap_or(1), engine_threads(call));
     let small = || {
-        call.outline()
-            .is_ok_and(|outline| threshold::upstream_is_faster(&outline, &build))
+        let outline = call.outline().ok()?;
+        Some(threshold::Estimate::new(&outline, &build)).filter(threshold::Estimate::is_small)
     };
-    let estimate = small();
-    if estimate && hides {
+    let mut estimate = small();
+    if estimate.is_some() && hides {
         // A stale reading must not decide which generator makes the masks.
         call.reading().require(Accuracy::Exact);
-        return small();
+        estimate = small();
     }
-    estimate
+    estimate.inspect(threshold::Estimate::forgo).is_some()
 }

@@ -215,6 +215,7 @@ mod erased;
 mod error;
 mod fallback;
 mod format;
+mod kernels;
 mod limits;
 mod optional;
 mod pending;

@@ -65,6 +65,11 @@ pub(crate) fn engine_is_on() -> bool {
     is_on("RPP_ENGINE", r#""on" or "off""#)
 }
 
+/// Returns the instruction set that `RPP_KERNELS` selects for the engine, in lower case.
+pub(crate) fn kernels() -> Option<OsString> {
+    variable("RPP_KERNELS").map(|name| name.to_ascii_lowercase())
+}
+
 /// Returns the identity that `RPP_AS` names.
 ///
 /// `RPP_IDENTITY`, which the command line reads, is ignored on purpose. A shell that is set up to

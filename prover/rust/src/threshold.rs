@@ -1,98 +1,62 @@
-//! Estimates whether a proof is so small that upstream finishes it sooner.
+//! Estimates whether upstream finishes a proof sooner than a call through the engine.
 //!
 //! The engine does the same work in less time, but a call also pays for the export, the round trip
-//! and the verification, which hardly shrink with the height. The constants are nanoseconds on one
-//! Zen 4 core, for Plonky3 built with AVX-512. Only their ratios matter.
+//! and the verification, which hardly shrink with the height. The first call also starts the engine.
+//! The constants have the unit of the module `kernels`, and those for arithmetic hold for AVX2.
+
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use crate::format::definition::Outline;
-use crate::format::scheme::Suite;
+use crate::format::scheme::{Parameters, Suite};
+use crate::kernels::{Arithmetic, Hash, Set};
 
-/// Upstream's work for each row of an extended trace: Merkle nodes, the quotient and FRI.
-const ROW: f64 = 1200.0;
-/// The same with hiding, which has one more Merkle tree and more quotient chunks.
-const HIDING_ROW: f64 = 1600.0;
+/// The arithmetic for each row of an extended trace.
+const ROW: f64 = 920.0;
+/// The arithmetic for each cell of an extended trace.
+const EXTENDED_CELL: f64 = 4.0;
+/// The further arithmetic for each cell of a trace, mostly for its constraints.
+const TRACE_CELL: f64 = 18.0;
+/// The arithmetic for each lookup message in each row of an extended trace.
+const MESSAGE: f64 = 160.0;
+/// The hashes for each row of an extended trace besides the cells: Merkle nodes, short leaves and FRI.
+const ROW_HASHES: f64 = 4.0;
+/// The further hashes for each row of a Merkle tree for lookups or for the random polynomial.
+const TREE_HASHES: f64 = 2.0;
 /// The matrices of a typical table that hiding gives random columns and salts: the trace, the
 /// random polynomial, and eight quotient chunks.
 const MASKED_MATRICES: f64 = 10.0;
-/// Upstream's work for each cell of an extended trace.
-const CELL: f64 = 12.0;
-/// Upstream's work for each lookup message in each row of an extended trace.
-const MESSAGE: f64 = 120.0;
-/// Upstream's work for one attempt at a proof of work.
-const ATTEMPT: f64 = 100.0;
 
-/// The engine's share of the work on cells.
-const ENGINE_CELL_SHARE: f64 = 0.7;
-/// The engine's share of the work on rows and messages. It is smaller for large proofs, where it
-/// decides nothing.
-const ENGINE_ROW_SHARE: f64 = 0.85;
-/// On arm64, the engine's share of all work with Keccak trees, if upstream is built with the SHA-3
-/// instructions. No time was measured on arm64. The engine executes up to 0.80 of upstream's
-/// instructions, and this figure adds a margin for copying the traces.
-const ARM64_SHA3_SHARE: f64 = 0.85;
-/// The same with Poseidon2 trees, where the engine executes 0.91 of upstream's instructions, and
-/// with Keccak trees without the SHA-3 instructions, where hashing dominates on both sides.
-const ARM64_SHARE: f64 = 0.95;
-/// The same for a hash that has no NEON kernel in the engine. Only more threads can make up for it.
-const ARM64_SCALAR_HASH_SHARE: f64 = 2.0;
-/// The engine grinds about as fast as upstream, but the two search in another order. A proof that
-/// is mostly grinding would be faster or slower by chance, so this factor leaves it to upstream.
-const ENGINE_GRINDING_SHARE: f64 = 2.0;
 /// The round trip to the engine, and the engine's own start on a proof.
-const ROUND_TRIP: f64 = 2_000_000.0;
-/// Starting the engine. A proof that takes less time is never worth a second process.
-const START: f64 = 10_000_000.0;
-/// Exporting the constraints of a column, and evaluating them in the verifier.
-const EXPORT_COLUMN: f64 = 4000.0;
-/// Verifying one opened cell.
-const VERIFY_CELL: f64 = 100.0;
-/// Verifying one query, for each level of the tallest tree.
-const VERIFY_LEVEL: f64 = 3000.0;
+const ROUND_TRIP: f64 = 1_000_000.0;
+/// Exporting the constraints of a column, and evaluating them in the verifier. Upstream's prover
+/// also evaluates them symbolically, so this is the difference.
+const EXPORT_COLUMN: f64 = 2500.0;
+/// Decoding and verifying one opened cell, without its hash.
+const VERIFY_CELL: f64 = 25.0;
+/// The hashes of the verifier for one query and one level of the tallest tree.
+const VERIFY_HASHES: f64 = 6.5;
+/// An attempt at a proof of work costs the engine this many hashes of a tree, and upstream one.
+const GRINDING_HASHES: f64 = 1.2;
 
-/// How many times slower upstream proves without vector instructions.
-const SCALAR_SLOWDOWN: f64 = 4.0;
-/// How many times slower Plonky3 0.7 proves with Keccak over bytes, which it does not vectorise.
-/// This does not apply to arm64, where a vector holds only two states.
-const BYTES_SLOWDOWN_07: f64 = 2.0;
+/// Starting the engine.
+const START: f64 = 20_000_000.0;
+/// Compiling the constraints of a column, at the engine's first proof of a circuit.
+const COMPILE_COLUMN: f64 = 3000.0;
+/// A proof that takes less time is never worth a second process.
+const LEAST_WORK: f64 = 10_000_000.0;
+/// The estimates are rough, so the engine must be expected to need at most this share of upstream's time.
+const MARGIN: f64 = 0.95;
+
 /// How many times slower all Rust code is in a debug build, at least.
 const DEBUG_SLOWDOWN: f64 = 10.0;
 /// Proofs near the threshold do not get faster with more threads than this.
 const USEFUL_THREADS: usize = 8;
 
-/// The architecture, which decides which kernels the engine has.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Target {
-    Arm64,
-    /// Upstream is built with the SHA-3 instructions, as it is by default for Apple's processors.
-    Arm64Sha3,
-    Other,
-}
-
-impl Target {
-    const CURRENT: Self = match (cfg!(target_arch = "aarch64"), cfg!(target_feature = "sha3")) {
-        (true, false) => Self::Arm64,
-        (true, true) => Self::Arm64Sha3,
-        (false, _) => Self::Other,
-    };
-
-    /// Returns the engine's shares of the work on cells and of the work on rows.
-    fn engine_shares(self, suite: Suite) -> (f64, f64) {
-        let keccak = matches!(suite, Suite::Keccak | Suite::KeccakBytes);
-        let poseidon2 = matches!(suite, Suite::Poseidon2 | Suite::Poseidon2Width16);
-        let share = match self {
-            Self::Other => return (ENGINE_CELL_SHARE, ENGINE_ROW_SHARE),
-            Self::Arm64Sha3 if keccak => ARM64_SHA3_SHARE,
-            _ if keccak || poseidon2 => ARM64_SHARE,
-            _ => ARM64_SCALAR_HASH_SHARE,
-        };
-        (share, share)
-    }
-}
-
-/// The properties of the user's program that decide how fast upstream is.
+/// The properties of the user's program and machine that decide how fast both provers are.
 pub(crate) struct Build {
-    target: Target,
-    vectors: bool,
+    upstream: Set,
+    cpu: Set,
+    engine: Set,
     debug: bool,
     upstream_threads: usize,
     engine_threads: usize,
@@ -100,107 +64,190 @@ pub(crate) struct Build {
 
 impl Build {
     pub(crate) fn current(upstream_threads: usize, engine_threads: usize) -> Self {
+        let cpu = Set::detect();
         Self {
-            target: Target::CURRENT,
-            vectors: cfg!(any(target_feature = "avx2", target_feature = "neon")),
+            upstream: Set::UPSTREAM,
+            cpu,
+            engine: cpu.of_engine(),
             debug: cfg!(debug_assertions),
             upstream_threads,
             engine_threads,
         }
     }
-}
 
-/// Reports whether upstream is expected to finish before a call through the engine would.
-pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
-    let parameters = &outline.parameters;
-    let power = |exponent: u32| f64::from(exponent).exp2();
-    let (mut cells, mut rows, mut columns, mut levels) = (0.0, 0.0, 0.0, 0.0f64);
-    let (mask_columns, row) = parameters.hiding.map_or((0.0, ROW), |hiding| {
-        let each = f64::from(hiding.random_codewords) + f64::from(hiding.salt);
-        (MASKED_MATRICES * each, HIDING_ROW)
-    });
-    for shape in &outline.shapes {
-        let log_committed = shape.log_height + parameters.log_masking();
-        let log_rows = log_committed.saturating_add(parameters.log_blowup);
-        let (width, messages) = (shape.width as f64 + mask_columns, shape.messages as f64);
-        cells += power(log_rows) * CELL * width;
-        rows += power(log_rows) * (row + MESSAGE * messages);
-        columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
-        levels = levels.max(log_rows.into());
-    }
-    let bits = &parameters.grinding;
-    let once = [bits.lookup, bits.out_of_domain, bits.batching, bits.query].map(power);
-    let folds = levels / f64::from(parameters.max_log_arity.max(1));
-    let grinding = ATTEMPT * (once.iter().sum::<f64>() + folds * power(bits.fold));
-
-    let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
-    let kernels = match (build.vectors, parameters.suite) {
-        (false, _) => SCALAR_SLOWDOWN,
-        (true, Suite::KeccakBytes) if parameters.format == 7 && build.target == Target::Other => {
-            BYTES_SLOWDOWN_07
+    /// Returns upstream's cost of a hash in the Merkle trees of a configuration.
+    fn upstream_hash(&self, parameters: &Parameters, hash: Hash) -> f64 {
+        match (parameters.suite, parameters.format) {
+            // Before 0.8, Keccak over bytes has no vectors. From 0.9 on, it uses those of the CPU, and
+            // the format does not tell 0.9 from 0.8.
+            (Suite::KeccakBytes, 7) => hash.single(),
+            (Suite::KeccakBytes, _) => hash.upstream(self.cpu),
+            _ => hash.upstream(self.upstream),
         }
-        (true, _) => 1.0,
-    };
-    let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
-    let upstream = (cells + rows + grinding) * rust * kernels / threads(build.upstream_threads);
-
-    let query = VERIFY_CELL * columns + VERIFY_LEVEL * levels;
-    let checks = EXPORT_COLUMN * columns + f64::from(parameters.queries) * query;
-    let (cell_share, row_share) = build.target.engine_shares(parameters.suite);
-    let work = cells * cell_share + rows * row_share + grinding * ENGINE_GRINDING_SHARE;
-    let engine = ROUND_TRIP + work / threads(build.engine_threads);
-    upstream <= START.max(engine + checks * rust)
+    }
 }
+
+/// The size of a proof, in units that depend on no instruction set.
+#[derive(Default)]
+struct Work {
+    cell_arithmetic: f64,
+    row_arithmetic: f64,
+    hashed_cells: f64,
+    node_hashes: f64,
+    /// The extended cells of the preprocessed columns, which the engine commits to at its first proof.
+    preprocessed_cells: f64,
+    attempts: f64,
+    columns: f64,
+    levels: f64,
+}
+
+impl Work {
+    fn of(outline: &Outline<'_>) -> Self {
+        let (parameters, mut work) = (&outline.parameters, Self::default());
+        let power = |exponent: u32| f64::from(exponent).exp2();
+        let (mask_columns, mask_hashes) = parameters.hiding.map_or((0.0, 0.0), |hiding| {
+            let each = f64::from(hiding.random_codewords) + f64::from(hiding.salt);
+            (MASKED_MATRICES * each, TREE_HASHES)
+        });
+        for shape in &outline.shapes {
+            let log_committed = shape.log_height + parameters.log_masking();
+            let log_rows = log_committed.saturating_add(parameters.log_blowup);
+            let (rows, messages) = (power(log_rows), shape.messages as f64);
+            let width = shape.width as f64 + mask_columns;
+            let lookup_hashes = if shape.messages > 0 { TREE_HASHES } else { 0.0 };
+            work.cell_arithmetic += rows * (EXTENDED_CELL * width + MESSAGE * messages)
+                + power(log_committed) * TRACE_CELL * shape.width as f64;
+            work.row_arithmetic += rows * ROW;
+            work.hashed_cells += rows * width;
+            work.node_hashes += rows * (ROW_HASHES + mask_hashes + lookup_hashes);
+            work.preprocessed_cells += rows * shape.preprocessed_width as f64;
+            work.columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
+            work.levels = work.levels.max(log_rows.into());
+        }
+        let bits = &parameters.grinding;
+        let once = [bits.lookup, bits.out_of_domain, bits.batching, bits.query].map(power);
+        let folds = work.levels / f64::from(parameters.max_log_arity.max(1));
+        work.attempts = once.iter().sum::<f64>() + folds * power(bits.fold);
+        work
+    }
+
+    /// Returns the time of one thread without grinding.
+    fn time(&self, suite: Suite, arithmetic: &Arithmetic, hash: impl Fn(Hash) -> f64) -> f64 {
+        let (leaves, nodes) = Hash::of_tree(suite);
+        self.cell_arithmetic * arithmetic.cells
+            + self.row_arithmetic * arithmetic.rows
+            + self.hashed_cells / leaves.rate() * hash(leaves)
+            + self.node_hashes * hash(nodes)
+    }
+}
+
+/// What a call through the engine is expected to save.
+pub(crate) struct Estimate {
+    /// The saving once the engine has made a proof. It is 0 if upstream is faster.
+    saving: u64,
+    /// The further cost of the engine's first proof.
+    start: u64,
+}
+
+impl Estimate {
+    pub(crate) fn new(outline: &Outline<'_>, build: &Build) -> Self {
+        let (parameters, work) = (&outline.parameters, Work::of(outline));
+        let (suite, transcript) = (parameters.suite, Hash::of_transcript(parameters.challenger));
+        let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
+        let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
+
+        let hash = |hash| build.upstream_hash(parameters, hash);
+        let upstream = work.time(suite, &Arithmetic::upstream(build.upstream), hash)
+            + work.attempts * transcript.upstream(build.upstream);
+        let upstream = upstream * rust / threads(build.upstream_threads);
+
+        let hash = |hash: Hash| hash.engine(build.engine);
+        let engine = work.time(suite, &Arithmetic::engine(build.engine), hash)
+            + work.attempts * GRINDING_HASHES * hash(transcript);
+        let (leaves, nodes) = Hash::of_tree(suite);
+        let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate())
+            + work.levels * VERIFY_HASHES * nodes.single();
+        let checks = EXPORT_COLUMN * work.columns + f64::from(parameters.queries) * query;
+        let ours = ROUND_TRIP + engine / threads(build.engine_threads) + checks * rust;
+
+        let saving = if upstream > LEAST_WORK {
+            MARGIN * upstream - ours
+        } else {
+            0.0
+        };
+        let commitment = work.preprocessed_cells * (EXTENDED_CELL + hash(leaves) / leaves.rate());
+        let start = START + COMPILE_COLUMN * work.columns + commitment;
+        // The conversions saturate, so a negative saving becomes 0.
+        Self {
+            saving: saving as u64,
+            start: start as u64,
+        }
+    }
+
+    /// Reports whether the call goes to upstream. `missed` is what the earlier calls of this process
+    /// would have saved with a running engine, or `None` once the engine has made a proof.
+    ///
+    /// A program that proves once thus never pays for a start that is not worth it, and a program
+    /// with many small proofs loses at most the cost of one start.
+    fn prefers_upstream(&self, missed: Option<u64>) -> bool {
+        self.saving == 0
+            || missed.is_some_and(|missed| missed.saturating_add(self.saving) < self.start)
+    }
+
+    /// Reports whether the call is small, given the earlier calls of this process.
+    pub(crate) fn is_small(&self) -> bool {
+        let started = crate::statistics().engine > 0;
+        self.prefers_upstream((!started).then(|| MISSED_SAVINGS.load(Relaxed)))
+    }
+
+    /// Records that the call has gone to upstream because it is small.
+    pub(crate) fn forgo(&self) {
+        MISSED_SAVINGS.fetch_add(self.saving, Relaxed);
+    }
+}
+
+static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 
 #[cfg(test)]
 mod tests {
+    use super::Set::{Avx2, Avx512, Neon, NeonSha3, Scalar};
     use super::*;
     use crate::format::definition::Shape;
-    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind, Parameters, Prime};
+    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind, Prime};
 
-    fn parameters(query_bits: u32) -> Parameters {
+    fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
         Parameters {
             format: 8,
             kind: Kind::Uni,
             prime: Prime::KoalaBear,
             degree: 4,
-            suite: Suite::Poseidon2,
-            challenger: Challenger::Duplex24,
-            log_blowup: 1,
+            suite,
+            challenger: if suite.is_poseidon2() {
+                Challenger::Duplex16
+            } else {
+                Challenger::Keccak
+            },
+            log_blowup,
             log_final_poly_len: 0,
             max_log_arity: 3,
-            queries: 100,
-            grinding: Grinding {
-                query: query_bits,
-                ..Grinding::default()
-            },
+            queries: 100u32.div_ceil(log_blowup),
+            grinding: Grinding::default(),
             hiding: None,
         }
     }
 
-    fn is_small(log_height: u32, width: usize, query_bits: u32, vectors: bool) -> bool {
-        is_small_with(parameters(query_bits), log_height, width, vectors)
-    }
-
-    fn is_small_with(parameters: Parameters, log_height: u32, width: usize, vectors: bool) -> bool {
-        let build = Build {
-            vectors,
-            ..build(Target::Other, 2)
-        };
-        is_small_in(&build, parameters, log_height, width)
-    }
-
-    fn build(target: Target, upstream_threads: usize) -> Build {
+    fn build(upstream: Set, engine: Set) -> Build {
         Build {
-            target,
-            vectors: true,
+            upstream,
+            cpu: engine,
+            engine,
             debug: false,
-            upstream_threads,
-            engine_threads: 2,
+            upstream_threads: 1,
+            engine_threads: 1,
         }
     }
 
-    fn is_small_in(build: &Build, parameters: Parameters, log_height: u32, width: usize) -> bool {
+    fn estimate(build: &Build, parameters: Parameters, log_height: u32, width: usize) -> Estimate {
         let shapes = vec![Shape {
             log_height,
             width,
@@ -209,54 +256,100 @@ mod tests {
             rows: &[],
             public_values: &[],
         }];
-        upstream_is_faster(&Outline { parameters, shapes }, build)
+        Estimate::new(&Outline { parameters, shapes }, build)
+    }
+
+    /// Returns the first height at which a table of 261 columns goes to a running engine.
+    fn first_height(build: &Build, suite: Suite) -> Option<u32> {
+        (1..24).find(|&log| !estimate(build, parameters(suite, 1), log, 261).prefers_upstream(None))
     }
 
     #[test]
-    fn arm64_needs_larger_proofs_or_more_threads() {
-        // The first height at which a table of 261 columns goes to the engine.
-        let first = |target, suite, format, upstream_threads| {
-            let with = || Parameters {
-                suite,
-                format,
-                ..parameters(0)
-            };
-            let build = build(target, upstream_threads);
-            (1..24).find(|&log_height| !is_small_in(&build, with(), log_height, 261))
+    fn the_decision_agrees_with_measured_warm_calls() {
+        // The last column is our time divided by upstream's, as the speed program measures it.
+        let cases = [
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 5, 2633, 2.92),
+            (Avx2, Avx2, Suite::Keccak, 1, 11, 2633, 0.72),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 12, 8, 1.16),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 16, 8, 0.56),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 4, 7, 261, 1.04),
+            (Avx2, Avx2, Suite::Keccak, 2, 10, 11920, 0.72),
+            (Scalar, Avx2, Suite::Poseidon2Width16, 4, 7, 261, 0.14),
+            (Scalar, Avx2, Suite::Keccak, 1, 12, 8, 0.55),
+            (Scalar, Avx2, Suite::Keccak, 1, 5, 2633, 2.09),
+            (Scalar, Scalar, Suite::Keccak, 4, 7, 261, 1.58),
+            (Scalar, Scalar, Suite::Poseidon2, 1, 12, 8, 1.17),
+        ];
+        for (upstream, engine, suite, log_blowup, log_height, width, ratio) in cases {
+            let estimate = estimate(
+                &build(upstream, engine),
+                parameters(suite, log_blowup),
+                log_height,
+                width,
+            );
+            assert_eq!(
+                estimate.prefers_upstream(None),
+                ratio > 1.0,
+                "2^{log_height} x {width}, {ratio}"
+            );
+        }
+    }
+
+    #[test]
+    fn weaker_kernels_of_the_engine_need_larger_proofs_or_more_threads() {
+        let first = |upstream, engine, suite| first_height(&build(upstream, engine), suite);
+        assert!(first(Avx2, Avx512, Suite::Poseidon2) < first(Avx2, Avx2, Suite::Poseidon2));
+        assert!(first(Avx2, Avx2, Suite::Keccak) < first(NeonSha3, NeonSha3, Suite::Keccak));
+        assert!(first(Neon, NeonSha3, Suite::Keccak) < first(Neon, Neon, Suite::Keccak));
+        for suite in [Suite::Keccak, Suite::Poseidon2, Suite::Sha256] {
+            assert_eq!(first(Scalar, Scalar, suite), None);
+        }
+        assert_eq!(first(NeonSha3, NeonSha3, Suite::Blake3), None);
+        let parallel = Build {
+            engine_threads: 4,
+            ..build(Scalar, Scalar)
         };
-        assert_eq!(first(Target::Other, Suite::Keccak, 8, 2), Some(14));
-        assert_eq!(first(Target::Arm64Sha3, Suite::Keccak, 8, 2), Some(14));
-        assert_eq!(first(Target::Arm64Sha3, Suite::KeccakBytes, 7, 2), Some(14));
-        assert_eq!(first(Target::Arm64Sha3, Suite::Poseidon2, 8, 2), Some(16));
-        assert_eq!(first(Target::Arm64, Suite::Keccak, 8, 2), Some(16));
-        assert_eq!(first(Target::Arm64, Suite::Poseidon2, 8, 1), Some(11));
+        assert!(first_height(&parallel, Suite::Keccak).is_some());
     }
 
     #[test]
-    fn the_decision_follows_size_grinding_and_build() {
-        assert!(is_small(3, 2, 0, false));
-        assert!(is_small(5, 2633, 0, true));
-        assert!(!is_small(14, 2633, 0, true));
-        assert!(!is_small(20, 4, 0, true));
-        assert!(!is_small(3, 2, 24, false));
-        assert!(is_small(11, 50, 0, true));
-        assert!(!is_small(11, 50, 0, false));
+    fn the_engine_starts_once_the_missed_savings_pay_for_it() {
+        let tuned = build(Avx2, Avx2);
+        let small = estimate(&tuned, parameters(Suite::Keccak, 1), 12, 164);
+        assert!(!small.prefers_upstream(None));
+        let calls = (0..100).take_while(|calls| small.prefers_upstream(Some(calls * small.saving)));
+        assert!((1..10).contains(&calls.count()));
+        assert!(!estimate(&tuned, parameters(Suite::Keccak, 1), 15, 164).prefers_upstream(Some(0)));
+        assert!(
+            estimate(&tuned, parameters(Suite::Keccak, 1), 3, 2).prefers_upstream(Some(u64::MAX))
+        );
+    }
+
+    #[test]
+    fn grinding_goes_to_the_faster_kernel() {
+        let is_small = |upstream, engine| {
+            let mut parameters = parameters(Suite::Keccak, 1);
+            parameters.grinding.query = 24;
+            estimate(&build(upstream, engine), parameters, 3, 2).prefers_upstream(Some(0))
+        };
+        assert!(is_small(Avx2, Avx2));
+        assert!(!is_small(Scalar, Avx2));
+        assert!(!is_small(Avx512, Avx512));
     }
 
     #[test]
     fn hiding_counts_as_more_work() {
-        let with = |hiding| Parameters {
-            log_blowup: 4,
-            queries: 48,
-            hiding,
-            ..parameters(0)
+        let saving = |hiding| {
+            let parameters = Parameters {
+                hiding,
+                ..parameters(Suite::Keccak, 4)
+            };
+            estimate(&build(Avx2, Avx2), parameters, 9, 261).saving
         };
-        let hiding = Some(Hiding {
+        let hiding = Hiding {
             random_codewords: 4,
             salt: 4,
-        });
-        assert!(is_small_with(with(hiding), 7, 261, true));
-        assert!(is_small_with(with(None), 9, 261, true));
-        assert!(!is_small_with(with(hiding), 9, 261, true));
+        };
+        assert!(saving(Some(hiding)) > 2 * saving(None));
     }
 }
