@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Measures the crate rpp-p3 against the released Plonky3 0.8.0:
-#   scripts/compare_rust.sh time [--build tuned|default|both] [--pairs 5] [CELLS]
+# Measures the crate rpp-p3 against released Plonky3:
+#   scripts/compare_rust.sh time [--build tuned|default|both] [--release 0.8|0.9] [--call warm|first] [--pairs 5] [CELLS]
 #   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
 #   scripts/compare_rust.sh cap [--build tuned|default]
-#   scripts/compare_rust.sh build [--build tuned|default]
+#   scripts/compare_rust.sh build [--build tuned|default] [--release 0.8|0.9]
 # 'time' compares the duration of whole calls in alternating runs. Default: both builds. 'memory'
 # compares peak memory. 'cap' has the engine make a hiding proof in half of Plonky3's memory. These
 # commands exit with 1 if a measurement exceeds its limit. 'build' only builds the program and
 # prints its path. 'make compare' also uses the tuned build.
 #
-# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, hiding, or names such as keccak-f-14), --suites
-# (poseidon2, poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
+# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, hiding, projects, or names such as keccak-f-14), --suites
+# (poseidon2, poseidon2-w16, keccak, keccak-bytes; with 0.9: keccak-bytes, sha256, blake3) and --pow-bits. Lists are separated by commas.
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #
 # A tuned build has -C target-cpu=native, thin LTO and one codegen unit. A default build is
@@ -28,19 +28,28 @@ build() (
     export RUSTFLAGS='-C target-cpu=native' CARGO_PROFILE_RELEASE_LTO=thin CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
   fi
   cargo build --release --locked --manifest-path "$root/prover/rust/Cargo.toml" --target-dir "$target/$1" \
-    -p rpp-p3-conformance --bin speed --no-default-features --features speed,parallel >&2 &&
+    -p rpp-p3-conformance --bin speed --no-default-features --features "$feature,parallel" >&2 &&
     echo "$target/$1/release/speed"
 )
 
 [ $# -gt 0 ] || usage
-command=$1 builds=tuned flags=()
+command=$1 builds=tuned release=0.8 flags=()
 shift
 [ "$command" != time ] || builds=both
 while [ $# -gt 0 ]; do
   [ $# -ge 2 ] || usage
-  if [ "$1" = --build ]; then builds=$2; else flags+=("$1" "$2"); fi
+  case $1 in
+    --build) builds=$2 ;;
+    --release) release=$2 ;;
+    *) flags+=("$1" "$2") ;;
+  esac
   shift 2
 done
+case $release in
+  0.8) feature=speed ;;
+  0.9) feature=speed-09 ;;
+  *) usage ;;
+esac
 case $command:$builds in
   time:both) builds='tuned default' ;;
   time:tuned | time:default | memory:tuned | memory:default | cap:tuned | cap:default) ;;
@@ -58,7 +67,7 @@ status=0
 for kind in $builds; do
   program=$(build "$kind")
   if [ "$command" = time ]; then
-    "$program" time --build "$kind" --tuned-times "$target/tuned-times.txt" "${flags[@]}" || status=1
+    "$program" time --build "$kind" --tuned-times "$target/tuned-times-$release.txt" "${flags[@]}" || status=1
   else
     "$program" "$command" "${flags[@]}" || status=1
   fi

@@ -8,6 +8,7 @@ use rpp_p3_conformance::workspace::Workspace;
 
 use crate::cell::{BENCH_POW_BITS, Cell, HIDING_SUITES, HIDING_WIDE};
 use crate::memory::{SAMPLE_EVERY, measure};
+use crate::provers::Side;
 use crate::resident;
 
 const PROVE: &str = "prove --circuit case.circuit --statement case.statement \
@@ -16,7 +17,7 @@ const PROVE: &str = "prove --circuit case.circuit --statement case.statement \
 pub fn run() -> Result<(), String> {
     println!("The figures are in MiB. The last two are peaks of `rpp-node prove`.\n");
     println!(
-        "| shape         | suite         | upstream |     cap | uncapped |  capped | verdict |"
+        "| shape           | suite         | upstream |     cap | uncapped |  capped | verdict |"
     );
     println!("|---|---|---:|---:|---:|---:|---|");
     let mut missed = 0;
@@ -27,7 +28,7 @@ pub fn run() -> Result<(), String> {
             pow_bits: BENCH_POW_BITS,
         };
         let workspace = files(cell)?;
-        let (upstream, _) = measure(cell, "upstream", &[])?;
+        let (upstream, _) = measure(cell, Side::Upstream, &[])?;
         let cap = upstream / 2;
         let uncapped = peak(&workspace, &format!("{PROVE} -o uncapped.proof"))?;
         let command = format!("{PROVE} --memory-limit {}KiB -o capped.proof", cap >> 10);
@@ -57,7 +58,11 @@ pub fn run() -> Result<(), String> {
 /// Returns a workspace with the files that the crate dumps for a cell, and a seed.
 fn files(cell: Cell) -> Result<Workspace, String> {
     let workspace = Workspace::new()?;
-    measure(cell, "ours", &[("RPP_DUMP", workspace.path().as_os_str())])?;
+    measure(
+        cell,
+        Side::Ours,
+        &[("RPP_DUMP", workspace.path().as_os_str())],
+    )?;
     for extension in ["circuit", "statement", "traces"] {
         workspace.adopt(extension)?;
     }

@@ -5,6 +5,9 @@ use std::fmt;
 use rpp_p3_conformance::case::Suite;
 use rpp_p3_conformance::flags::Flags;
 
+use crate::projects::{PROJECTS, Project};
+use crate::release;
+
 #[derive(Clone, Copy)]
 pub enum Circuit {
     /// Plonky3's Poseidon2 AIR with eight permutations in a row, proved by uni-stark.
@@ -17,6 +20,8 @@ pub enum Circuit {
         messages: usize,
         periodic: usize,
     },
+    /// A circuit that has its own heights and configuration.
+    Project(Project),
 }
 
 #[derive(Clone, Copy)]
@@ -82,15 +87,35 @@ impl Shape {
         }
     }
 
+    fn project(project: Project) -> Self {
+        Self {
+            group: "projects",
+            circuit: Circuit::Project(project),
+            log_rows: 0,
+            log_blowup: project.log_blowup,
+        }
+    }
+
+    /// Reports whether this build has a prover for the shape with a suite.
+    fn has(&self, suite: Suite) -> bool {
+        match self.circuit {
+            Circuit::Project(project) => suite == project.suite,
+            _ => {
+                release::SUITES.contains(&suite)
+                    && (!self.hides() || HIDING_SUITES.contains(&suite))
+            }
+        }
+    }
+
     pub fn hides(&self) -> bool {
         self.group == "hiding"
     }
 
     pub fn queries(&self) -> usize {
-        if self.hides() {
-            48
-        } else {
-            100usize.div_ceil(self.log_blowup)
+        match self.circuit {
+            Circuit::Project(project) => project.queries,
+            _ if self.hides() => 48,
+            _ => 100usize.div_ceil(self.log_blowup),
         }
     }
 
@@ -99,6 +124,7 @@ impl Shape {
             Circuit::Cubic { width, .. } if self.hides() => {
                 format!("hiding-{}x{width}", self.log_rows)
             }
+            Circuit::Project(project) => project.name.into(),
             Circuit::Poseidon2 => format!("poseidon2-{}", self.log_rows),
             Circuit::Keccak => format!("keccak-f-{}", self.log_rows),
             Circuit::Cubic { width, .. } => format!("cubic-{}x{width}", self.log_rows),
@@ -145,11 +171,13 @@ pub const HIDING_WIDE: Shape = Shape::hiding(14, 261, 0, 0, 4);
 /// The suites for which hiding provers are compiled.
 pub const HIDING_SUITES: [Suite; 2] = [Suite::Poseidon2W16, Suite::Keccak];
 
-const SUITES: [(&str, Suite); 4] = [
+const SUITES: [(&str, Suite); 6] = [
     ("poseidon2", Suite::Poseidon2),
     ("poseidon2-w16", Suite::Poseidon2W16),
     ("keccak", Suite::Keccak),
     ("keccak-bytes", Suite::KeccakBytes),
+    ("sha256", Suite::Sha256),
+    ("blake3", Suite::Blake3),
 ];
 
 /// The grinding of rpp-node's profile `bench`.
@@ -165,9 +193,8 @@ pub struct Cell {
 impl Cell {
     /// Takes the flags that choose cells.
     pub fn chosen(flags: &mut Flags) -> Result<Vec<Self>, String> {
-        let shapes = choose(flags, "--shapes", &SHAPES, |s| {
-            vec![s.group.into(), s.name()]
-        })?;
+        let all = [&SHAPES[..], &PROJECTS.map(Shape::project)].concat();
+        let shapes = choose(flags, "--shapes", &all, |s| vec![s.group.into(), s.name()])?;
         let suites = choose(flags, "--suites", &SUITES, |s| vec![s.0.into()])?;
         let pow_bits = flags.take("--pow-bits")?;
         let mut cells = Vec::new();
@@ -179,8 +206,10 @@ impl Cell {
                 BENCH_POW_BITS
             };
             let pow_bits = pow_bits.unwrap_or(usual);
-            let compiled = |suite: &Suite| !shape.hides() || HIDING_SUITES.contains(suite);
-            let suites = suites.iter().map(|named| named.1).filter(compiled);
+            let suites = suites
+                .iter()
+                .map(|named| named.1)
+                .filter(|&suite| shape.has(suite));
             cells.extend(suites.map(|suite| Self {
                 shape,
                 suite,
@@ -188,7 +217,7 @@ impl Cell {
             }));
         }
         if cells.is_empty() {
-            return Err("The hiding shapes have only the suites poseidon2-w16 and keccak.".into());
+            return Err("This build has none of these shapes with these suites.".into());
         }
         Ok(cells)
     }
@@ -201,7 +230,7 @@ impl Cell {
 
 impl fmt::Display for Cell {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:13} | {:13}", self.shape.name(), self.suite_name())
+        write!(f, "{:15} | {:13}", self.shape.name(), self.suite_name())
     }
 }
 

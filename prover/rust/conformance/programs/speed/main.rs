@@ -1,12 +1,23 @@
-//! Measures released Plonky3 0.8.0, alone and in turns with rpp-p3.
+//! Measures released Plonky3, alone and in turns with rpp-p3.
 
 mod cap;
 mod cell;
+mod child;
+mod config;
 mod cubic;
 mod memory;
+#[allow(unused_imports)]
+#[cfg_attr(feature = "speed-09", path = "../../../src/release/p3_09.rs")]
+#[cfg_attr(not(feature = "speed-09"), path = "../../../src/release/p3_08.rs")]
+mod p3;
 mod peer;
+mod projects;
 mod provers;
+#[cfg_attr(feature = "speed-09", path = "release_09.rs")]
+#[cfg_attr(not(feature = "speed-09"), path = "release_08.rs")]
+mod release;
 mod resident;
+mod rounds;
 mod time;
 
 use std::process::ExitCode;
@@ -14,21 +25,23 @@ use std::process::ExitCode;
 use rpp_p3_conformance::flags::Flags;
 
 const USAGE: &str = "\
-usage: speed time   [CELLS] [--pairs 5] [--build tuned|default] [--tuned-times FILE]
+usage: speed time   [CELLS] [--pairs 5] [--call warm|first] [--build tuned|default] [--tuned-times FILE]
        speed memory [CELLS]
        speed cap
        speed --field koala-bear --objective ... (the flags of `rpp-node bench compare --upstream`)
 
-time    Times the whole call of Plonky3's prover and of rpp-p3's in turns, after one warm-up call
-        of each. A tuned build records Plonky3's times in FILE. A default build reads them, because
+time    Times the whole call of Plonky3's prover and of rpp-p3's in turns. A warm call follows an
+        untimed call, and a first call is the only call of a new process. A tuned build records
+        Plonky3's times in FILE. A default build reads them, because
         its bound applies where the tuned build needs over a second.
 memory  Compares Plonky3's peak memory with that of rpp-p3 and the engine together.
 cap     Has the engine prove hiding-14x261 in half of Plonky3's peak memory. The proof must equal
         the one that the same seed gives without a limit.
 
 CELLS:
-  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding) or shapes, such as keccak-f-14.
-  --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes.
+  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects) or shapes, such as keccak-f-14.
+  --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes. A build for Plonky3 0.9 has
+                  keccak-bytes, sha256 and blake3. Each project has a suite of its own.
   --pow-bits N    The grinding before the queries; by default 16, and 0 for tiny shapes.
 
 Lists are separated by commas, and all cells run by default. RAYON_NUM_THREADS sets the threads.
@@ -42,6 +55,7 @@ fn run(arguments: &[String]) -> Result<(), String> {
         "memory" => memory::run(flags(rest)?),
         "cap" => flags(rest)?.finish().and_then(|()| cap::run()),
         memory::CHILD_COMMAND => memory::child(flags(rest)?),
+        time::CHILD_COMMAND => time::child(flags(rest)?),
         "--field" => peer::run(flags(arguments)?),
         _ => Err(USAGE.into()),
     }

@@ -1,7 +1,6 @@
 //! Compares peak memory. Each side of each cell runs in a process of its own.
 
 use std::ffi::OsStr;
-use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
@@ -9,7 +8,7 @@ use rpp_p3_conformance::flags::Flags;
 
 use crate::cell::Cell;
 use crate::provers::{Side, set_up};
-use crate::resident;
+use crate::{child, resident};
 
 pub const CHILD_COMMAND: &str = "memory-of-one-side";
 
@@ -22,13 +21,13 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     flags.finish()?;
     println!("The figures are peaks over two calls, in MiB. Ours includes the engine.\n");
     println!(
-        "| shape         | suite         |   trace | upstream |    ours |   bound | verdict |"
+        "| shape           | suite         |   trace | upstream |    ours |   bound | verdict |"
     );
     println!("|---|---|---:|---:|---:|---:|---|");
     let mut missed = 0;
     for cell in cells {
-        let (upstream, trace) = measure(cell, "upstream", &[])?;
-        let (ours, _) = measure(cell, "ours", &[])?;
+        let (upstream, trace) = measure(cell, Side::Upstream, &[])?;
+        let (ours, _) = measure(cell, Side::Ours, &[])?;
         let bound = upstream + trace + ALLOWANCE;
         missed += usize::from(ours > bound);
         let verdict = if ours > bound { "MISSED" } else { "ok" };
@@ -45,57 +44,22 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
 }
 
 /// Returns the peak of one side and the size of its trace, in bytes.
-pub fn measure(cell: Cell, side: &str, variables: &[(&str, &OsStr)]) -> Result<(u64, u64), String> {
-    let output = Command::new(std::env::current_exe().map_err(|error| error.to_string())?)
-        .args([
-            CHILD_COMMAND,
-            "--side",
-            side,
-            "--shapes",
-            &cell.shape.name(),
-        ])
-        .args([
-            "--suites",
-            cell.suite_name(),
-            "--pow-bits",
-            &cell.pow_bits.to_string(),
-        ])
-        .envs(variables.iter().copied())
-        .stderr(Stdio::inherit())
-        .output()
-        .map_err(|error| error.to_string())?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let figures = text
-        .trim()
-        .split_once(' ')
-        .filter(|_| output.status.success());
-    figures
-        .and_then(|(peak, trace)| peak.parse().ok().zip(trace.parse().ok()))
-        .ok_or_else(|| {
-            format!(
-                "The measurement of {} ended with {}.",
-                cell.shape.name(),
-                output.status
-            )
-        })
+pub fn measure(cell: Cell, side: Side, variables: &[(&str, &OsStr)]) -> Result<(u64, u64), String> {
+    child::run(CHILD_COMMAND, cell, side, variables)
 }
 
 /// Proves one cell twice on one side, and prints the peak and the size of the trace.
-pub fn child(mut flags: Flags) -> Result<(), String> {
-    let cell = Cell::chosen(&mut flags)?[0];
-    let ours = flags
-        .take::<String>("--side")?
-        .is_some_and(|side| side == "ours");
-    flags.finish()?;
+pub fn child(flags: Flags) -> Result<(), String> {
+    let (cell, side) = child::task(flags)?;
 
     // The second call shows what the first one left behind.
     let prover = thread::spawn(move || {
-        let run = set_up(cell, if ours { Side::Ours } else { Side::Upstream });
+        let run = set_up(cell, side);
         run();
         run().trace_bytes
     });
     let (mut sampled, mut family) = (0, Vec::new());
-    while ours && !prover.is_finished() {
+    while side == Side::Ours && !prover.is_finished() {
         if family.len() < 2 {
             family = resident::family();
         }

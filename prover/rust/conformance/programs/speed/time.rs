@@ -1,15 +1,19 @@
 //! Times both provers in turns and holds each ratio against its bound.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use p3_maybe_rayon_08::prelude::current_num_threads;
 use rpp_p3_conformance::case::Suite;
 use rpp_p3_conformance::flags::Flags;
 
-use crate::cell::Cell;
-use crate::provers::{Side, set_up};
+use crate::cell::{Cell, Circuit};
+use crate::p3::maybe_rayon::prelude::current_num_threads;
+use crate::projects::PROJECTS;
+use crate::provers::{Run, Side, set_up};
+use crate::{child, release};
+
+pub const CHILD_COMMAND: &str = "first-call-of-one-side";
 
 /// A quick cell gets further pairs, up to `MAX_PAIRS`, until Plonky3 has run for this long.
 const MIN_SECONDS: f64 = 0.5;
@@ -23,7 +27,11 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     let pairs = flags.take("--pairs")?.unwrap_or(5usize).max(1);
     let build = flags.take::<String>("--build")?.unwrap_or("tuned".into());
     let file: Option<PathBuf> = flags.take("--tuned-times")?;
+    let call = flags.take::<String>("--call")?.unwrap_or("warm".into());
     flags.finish()?;
+    if call != "warm" && call != "first" {
+        return Err("--call must be warm or first".into());
+    }
     if build != "tuned" && build != "default" {
         return Err("--build must be tuned or default".into());
     }
@@ -31,20 +39,21 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     let threads = current_num_threads();
 
     println!(
-        "Plonky3 0.8.0, {build} build, {threads} threads. The times are medians of whole calls.\n"
+        "Plonky3 {}, {build} build, {threads} threads. The times are medians of whole {call} calls.\n",
+        release::NAME
     );
     println!(
-        "| shape         | suite         | pairs | upstream ms |    ours ms | ratio | bound | prover   | verdict |"
+        "| shape           | suite         | pairs | upstream ms |    ours ms | ratio | bound | prover   | verdict |"
     );
     println!("|---|---|---:|---:|---:|---:|---:|---|---|");
-    let mut missed = 0;
+    let (mut missed, mut project_ratios) = (0, Vec::new());
     for cell in cells {
         let Timing {
             pairs,
             upstream,
             ours,
             prover,
-        } = measure(cell, pairs);
+        } = measure(cell, pairs, call == "first")?;
         let key = format!(
             "{} {} {} {threads}",
             cell.shape.name(),
@@ -55,7 +64,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             tuned_times.insert(key, upstream);
             file.as_deref()
                 .map_or(Ok(()), |file| write_times(file, &tuned_times))?;
-            Some(tuned_bound(cell, upstream))
+            Some(tuned_bound(cell, upstream, call == "first"))
         } else {
             tuned_times
                 .get(&key)
@@ -63,6 +72,9 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
                 .map(|_| 0.25)
         };
         let ratio = ours / upstream;
+        if matches!(cell.shape.circuit, Circuit::Project(_)) {
+            project_ratios.push(ratio);
+        }
         let miss = prover == FALLBACK || bound.is_some_and(|bound| ratio > bound);
         missed += usize::from(miss);
         println!(
@@ -71,6 +83,17 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             ours * 1e3,
             bound.map_or("none".into(), |bound| format!("{bound:.2}")),
             if miss { "MISSED" } else { "ok" },
+        );
+    }
+    if project_ratios.len() == PROJECTS.len() {
+        let product: f64 = project_ratios.iter().product();
+        let mean = product.powf(1.0 / PROJECTS.len() as f64);
+        let bound = if build == "tuned" { 0.7 } else { 0.25 };
+        let miss = threads == 1 && mean > bound;
+        missed += usize::from(miss);
+        println!(
+            "\nThe geometric mean of the projects is {mean:.3}. Its bound on one thread is {bound}{}.",
+            if miss { ": MISSED" } else { "" }
         );
     }
     match missed {
@@ -82,23 +105,18 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
 }
 
 /// Returns the largest ratio that is allowed beside a tuned build that takes so many seconds.
-fn tuned_bound(cell: Cell, seconds: f64) -> f64 {
-    let (avx512, avx2) = (
-        cfg!(target_feature = "avx512f"),
-        cfg!(target_feature = "avx2"),
-    );
+fn tuned_bound(cell: Cell, seconds: f64, first: bool) -> f64 {
     // The bound of a hiding shape depends on its size, however fast the machine is.
-    let large = if cell.shape.hides() {
-        cell.shape.log_rows > 7
-    } else {
-        seconds > 1.0
+    let large = seconds > 1.0 || (cell.shape.hides() && cell.shape.log_rows > 7);
+    let small_bound = match cell.shape.circuit {
+        Circuit::Project(_) => 1.05,
+        _ => 1.15,
     };
     match cell.suite {
-        _ if !large || !avx2 => 1.15,
-        _ if !avx512 => 0.9,
-        Suite::Poseidon2W16 if cell.shape.hides() => 0.8,
-        _ if cell.shape.hides() => 0.65,
-        Suite::Poseidon2W16 => 0.85,
+        _ if first || !large || !cfg!(target_feature = "avx2") => small_bound,
+        Suite::Keccak | Suite::KeccakBytes if cfg!(target_feature = "avx512f") => 0.45,
+        Suite::Keccak | Suite::KeccakBytes => 0.55,
+        Suite::Poseidon2 | Suite::Poseidon2W16 if cfg!(target_feature = "avx512ifma") => 0.7,
         _ => 0.75,
     }
 }
@@ -110,38 +128,66 @@ struct Timing {
     upstream: f64,
     ours: f64,
     /// Who made the proofs that rpp-p3 returned.
-    prover: &'static str,
+    prover: String,
 }
 
-fn measure(cell: Cell, min_pairs: usize) -> Timing {
-    let runs = [Side::Upstream, Side::Ours].map(|side| set_up(cell, side));
-    for warm_up in &runs {
+/// Makes one call, and returns its seconds and the prover that rpp-p3 chose.
+fn call(run: &Run) -> (f64, String) {
+    let before = rpp_p3::statistics();
+    let seconds = run().prove.as_secs_f64();
+    let after = rpp_p3::statistics();
+    let prover = match after.engine > before.engine {
+        _ if after.fallbacks > before.fallbacks => FALLBACK,
+        true => "engine",
+        false => "upstream",
+    };
+    (seconds, prover.into())
+}
+
+/// Makes the first call of this process, and prints its seconds and its prover.
+pub fn child(flags: Flags) -> Result<(), String> {
+    let (cell, side) = child::task(flags)?;
+    let (seconds, prover) = call(&set_up(cell, side));
+    println!("{seconds} {prover}");
+    // The engine would otherwise still be freeing its memory during the next measurement.
+    rpp_p3::stop_engine();
+    Ok(())
+}
+
+fn measure(cell: Cell, min_pairs: usize, first: bool) -> Result<Timing, String> {
+    const SIDES: [Side; 2] = [Side::Upstream, Side::Ours];
+    let runs = (!first).then(|| SIDES.map(|side| set_up(cell, side)));
+    for warm_up in runs.iter().flatten() {
         warm_up();
     }
-    let before = rpp_p3::statistics();
     let mut seconds = [Vec::new(), Vec::new()];
-    let mut pairs = 0;
+    let (mut pairs, mut provers) = (0, BTreeSet::new());
     while pairs < min_pairs || (pairs < MAX_PAIRS && seconds[0].iter().sum::<f64>() < MIN_SECONDS) {
         // The order alternates, so that a machine whose speed drifts treats both sides alike.
         for side in [pairs % 2, 1 - pairs % 2] {
-            seconds[side].push(runs[side]().prove.as_secs_f64());
+            let (time, prover) = match &runs {
+                Some(runs) => call(&runs[side]),
+                None => child::run(CHILD_COMMAND, cell, SIDES[side], &[])?,
+            };
+            seconds[side].push(time);
+            if SIDES[side] == Side::Ours {
+                provers.insert(prover);
+            }
         }
         pairs += 1;
     }
-    let after = rpp_p3::statistics();
-    let prover = match (after.engine > before.engine, after.small > before.small) {
-        _ if after.fallbacks > before.fallbacks => FALLBACK,
-        (true, true) => "both",
-        (true, false) => "engine",
-        (false, _) => "upstream",
+    let prover = match provers.len() {
+        _ if provers.contains(FALLBACK) => FALLBACK.into(),
+        1 => provers.into_iter().collect(),
+        _ => "both".into(),
     };
     let [upstream, ours] = seconds.map(median);
-    Timing {
+    Ok(Timing {
         pairs,
         upstream,
         ours,
         prover,
-    }
+    })
 }
 
 fn median(mut values: Vec<f64>) -> f64 {

@@ -1,0 +1,81 @@
+//! Seven circuits with the shapes, fields and hash suites that public Plonky3 projects use.
+
+use rpp_p3_conformance::case::Suite;
+
+use crate::cell::Cell;
+use crate::provers::{Run, Side, batch, uni};
+use crate::rounds::RoundsAir;
+use crate::{config, p3};
+
+#[derive(Clone, Copy)]
+pub struct Project {
+    pub name: &'static str,
+    pub suite: Suite,
+    pub log_blowup: usize,
+    pub queries: usize,
+    pub set_up: fn(Cell, Side) -> Run,
+}
+
+const fn table<const LOOKUPS: bool>(log_rows: usize, width: usize) -> RoundsAir<LOOKUPS> {
+    RoundsAir {
+        log_rows,
+        width,
+        periodic: 0,
+        preprocessed: 0,
+        messages: if LOOKUPS { 4 } else { 0 },
+    }
+}
+
+/// Expands to a project. `$airs` is one AIR for `uni`, and an array of AIRs for `batch`.
+macro_rules! project {
+    (
+        $name:literal, $field:ty, $degree:literal, $suite:ident, $mode:ident,
+        log_blowup: $log_blowup:literal, queries: $queries:literal, $kind:ident: $airs:expr
+    ) => {
+        Project {
+            name: $name,
+            suite: Suite::$suite,
+            log_blowup: $log_blowup,
+            queries: $queries,
+            set_up: |cell, side| {
+                type F = $field;
+                let (config, airs) = (config::stark!(cell, $degree, $suite, $mode), $airs);
+                $kind!(config, side, airs)
+            },
+        }
+    };
+}
+
+use p3::baby_bear::BabyBear;
+use p3::koala_bear::KoalaBear;
+
+/// The logarithms of the rows, and the columns.
+const TEN_TABLES: [(usize, usize); 10] = [
+    (15, 240),
+    (15, 96),
+    (14, 164),
+    (14, 64),
+    (13, 48),
+    (13, 32),
+    (12, 120),
+    (11, 24),
+    (10, 20),
+    (8, 20),
+];
+
+pub const PROJECTS: [Project; 7] = [
+    project!("ten-tables", KoalaBear, 8, Poseidon2W16, plain, log_blowup: 2, queries: 50,
+        batch: TEN_TABLES.map(|(log_rows, width)| table::<true>(log_rows, width))),
+    project!("lookups-14x50", KoalaBear, 4, Poseidon2W16, plain, log_blowup: 2, queries: 50,
+        batch: [RoundsAir { periodic: 4, preprocessed: 8, ..table::<true>(14, 50) }]),
+    project!("rounds-13x164", KoalaBear, 4, Keccak, plain, log_blowup: 1, queries: 100,
+        uni: table::<false>(13, 164)),
+    project!("rounds-10x11920", BabyBear, 5, Keccak, plain, log_blowup: 2, queries: 50,
+        uni: table::<false>(10, 11920)),
+    project!("masked-9x3086", KoalaBear, 8, Keccak, hiding, log_blowup: 3, queries: 160,
+        uni: RoundsAir { periodic: 256, ..table::<false>(9, 3086) }),
+    project!("masked-8x343", BabyBear, 5, KeccakBytes, hiding, log_blowup: 3, queries: 48,
+        uni: table::<false>(8, 343)),
+    project!("masked-7x261", KoalaBear, 4, Poseidon2W16, hiding, log_blowup: 4, queries: 48,
+        uni: RoundsAir { periodic: 35, ..table::<false>(7, 261) }),
+];
