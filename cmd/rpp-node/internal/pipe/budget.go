@@ -96,6 +96,9 @@ func (b *budget) leave(c *claim) {
 	})
 }
 
+// leaveGarbage ends work that had no claim.
+func (b *budget) leaveGarbage() { b.update(func() { b.ledger.leaveGarbage(time.Now()) }) }
+
 // update applies an event to the ledger and carries out the decisions that follow.
 func (b *budget) update(event func()) {
 	b.mu.Lock()

@@ -77,6 +77,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	case actionCollect:
 		answer, err = c.collect([jobBytes]byte(q.job))
 	case actionConvert:
+		defer c.budget.leaveGarbage()
 		answer, err = convert(q)
 	default:
 		answer, err = c.proveOrCheck(q)

@@ -5,7 +5,7 @@ import (
 	"rpp-node/prover/definition"
 )
 
-// convert returns the request's proof in the encoding of Plonky3 0.6. It needs no key, and about the memory of the request.
+// convert returns the request's proof in the encoding of Plonky3 0.6. It needs no key and no traces.
 func convert(q *request) ([]byte, error) {
 	s, err := definition.DecodeBody(q.body)
 	if err != nil {

@@ -128,7 +128,7 @@ func (l *ledger) built(c *claim, key cachedKey) { l.find(c.id).value, c.builds =
 // leave ends a claim in any state. If its key is unfinished, another call takes over.
 func (l *ledger) leave(c *claim, now time.Time) {
 	l.claims = without(l.claims, c)
-	l.lastLeave, l.untidy = now, true
+	l.leaveGarbage(now)
 	if c.state != running {
 		return
 	}
@@ -138,6 +138,9 @@ func (l *ledger) leave(c *claim, now time.Time) {
 		l.keys = append(l.keys, e)
 	}
 }
+
+// leaveGarbage records the end of some work, so that an idle engine returns its memory.
+func (l *ledger) leaveGarbage(now time.Time) { l.lastLeave, l.untidy = now, true }
 
 // empty reports whether nothing is left to decide until the next call joins.
 func (l *ledger) empty() bool { return len(l.claims) == 0 && len(l.keys) == 0 && !l.untidy }

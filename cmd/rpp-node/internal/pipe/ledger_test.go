@@ -235,6 +235,17 @@ func TestKeysExpire(t *testing.T) {
 	}
 }
 
+func TestWorkWithoutAClaimIsReclaimed(t *testing.T) {
+	r := newLedgerRig(100)
+	r.leaveGarbage(r.now)
+	if r.pass(buffersLifetime - 1); r.empty() || r.reclaims != 0 {
+		t.Errorf("the engine has reclaimed memory %d times before it was idle", r.reclaims)
+	}
+	if r.pass(1); !r.empty() || r.reclaims != 1 {
+		t.Errorf("the idle engine has reclaimed memory %d times", r.reclaims)
+	}
+}
+
 // Calls arrive, advance and cancel at random. They stay within the limit, and all of them get their turn.
 func TestRandomCallsStayWithinTheLimit(t *testing.T) {
 	for seed := range uint64(200) {

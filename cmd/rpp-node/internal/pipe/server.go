@@ -75,6 +75,7 @@ func (s *Server) Serve(control *os.File) error {
 	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version6)); err != nil {
 		return clientGone(err)
 	}
+	s.budget.leaveGarbage()
 	done := make(chan struct{})
 	defer close(done)
 	if s.Orphaned != nil {
