@@ -218,11 +218,12 @@ macro_rules! declare {
             ///
             /// The stand-in is a supported configuration that has the same proofs as yours, including the
             /// start of its transcript. It is read now, and its generators are never used. Your
-            /// configuration still verifies each proof, so a wrong stand-in causes an error.
+            /// configuration still verifies each proof, so a wrong stand-in never gives an invalid proof.
             ///
             /// If either configuration hides, both must have the same random codewords and salts. Each
             /// call checks that before it sends the traces, by committing to one short column with your PCS.
-            /// Your Merkle trees must therefore keep upstream's type of prover's data.
+            /// Your Merkle trees must therefore keep upstream's type of prover's data. With a cluster,
+            /// a hiding configuration must also have upstream's types for the PCS and for FRI's trees.
             #[must_use]
             pub fn like<SC: StarkGenericConfig>(self, stand_in: &SC) -> Self {
                 Self { stand_in: Some(like::read(stand_in)), ..self }
@@ -231,7 +232,7 @@ macro_rules! declare {
             fn reading<SC: StarkGenericConfig>(&self, config: &SC) -> Result<Reading, Error> {
                 let mut reading = match &self.stand_in {
                     None => Reading::default(),
-                    Some(Ok(stand_in)) => like::admit(config, stand_in)?,
+                    Some(Ok(stand_in)) => like::admit(config, stand_in, self.cluster.is_some())?,
                     Some(Err(error)) => return Err(error.clone()),
                 };
                 reading.prepared.clone_from(&self.prepared);

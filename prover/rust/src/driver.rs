@@ -23,8 +23,12 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
         return Err(Fallback::disabled(dump));
     }
     let (mode, cluster) = (settings::fallback_mode(), settings::identity());
-    if mode == FallbackMode::On && cluster.is_none() && is_small(call, call.hides()) {
-        return Err(Fallback::small(dump, call.hides()));
+    if mode == FallbackMode::On
+        && cluster.is_none()
+        && let Some(estimate) = faster_upstream(call, call.hides())
+    {
+        estimate.forgo();
+        return Err(Fallback::small(dump, call.hides(), estimate.large));
     }
     let mut result = prove(call, &mut dump, cluster.as_deref(), None, &deadline);
     if let Err(error) = &result
@@ -143,18 +147,24 @@ fn engine_threads(call: &dyn Call) -> usize {
     call.pool_size().unwrap_or_else(settings::default_threads)
 }
 
-/// An unsupported call is never small, so that users learn of it from their first small test.
-fn is_small(call: &dyn Call, hides: bool) -> bool {
-    let build = threshold::Build::current(call.pool_size().unwrap_or(1), engine_threads(call));
+/// Returns the estimate of a call if upstream is the faster prover. An unsupported call has no
+/// estimate, so that users learn of it from their first small test.
+fn faster_upstream(call: &dyn Call, hides: bool) -> Option<threshold::Estimate> {
+    let build = threshold::Build::current(
+        call.pool_size().unwrap_or(1),
+        engine_threads(call),
+        call.converts(),
+    );
     let small = || {
         let outline = call.outline().ok()?;
-        Some(threshold::Estimate::new(&outline, &build)).filter(threshold::Estimate::is_small)
+        Some(threshold::Estimate::new(&outline, &build))
+            .filter(threshold::Estimate::upstream_is_faster)
     };
-    let mut estimate = small();
+    let estimate = small();
     if estimate.is_some() && hides {
         // A stale reading must not decide which generator makes the masks.
         call.reading().require(Accuracy::Exact);
-        estimate = small();
+        return small();
     }
-    estimate.inspect(threshold::Estimate::forgo).is_some()
+    estimate
 }

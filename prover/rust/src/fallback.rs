@@ -31,10 +31,17 @@ impl Fallback {
         }
     }
 
-    /// Hands over a small call. Verifying its proof could take as long as making it.
-    pub(crate) fn small(dump: Option<Dump>, hides: bool) -> Self {
+    /// Hands over a call for which upstream is faster. Unless the proof is large, verifying it could take
+    /// as long as making it.
+    pub(crate) fn small(dump: Option<Dump>, hides: bool, large: bool) -> Self {
         record(Outcome::Small);
-        if hides {
+        if hides && large {
+            let message = format!(
+                "hiding proofs go to Plonky3's prover, which is faster on this CPU. {MASKS} \
+                 Set RPP_FALLBACK=unsupported to send them to the engine."
+            );
+            warning::once_for("hiding", "large", &message);
+        } else if hides {
             warning::once_for(
                 "hiding",
                 "small",
@@ -47,7 +54,7 @@ impl Fallback {
         }
         Self {
             dump,
-            verified: false,
+            verified: hides && large,
         }
     }
 

@@ -12,7 +12,9 @@ use crate::settings;
 pub(crate) enum Set {
     Scalar,
     Avx2,
+    /// AVX-512 without IFMA, which only the engine's Poseidon2 uses.
     Avx512,
+    Avx512Ifma,
     Neon,
     /// NEON with the SHA-3 instructions, which is the default build for Apple's processors.
     NeonSha3,
@@ -36,8 +38,13 @@ impl Set {
     pub(crate) fn detect() -> Self {
         #[cfg(target_arch = "x86_64")]
         if std::arch::is_x86_feature_detected!("avx2") {
-            let wide = std::arch::is_x86_feature_detected!("avx512f");
-            return if wide { Self::Avx512 } else { Self::Avx2 };
+            use std::arch::is_x86_feature_detected as has;
+            let wide = has!("avx512bw") && has!("avx512dq") && has!("avx512vl");
+            return match (wide, has!("avx512ifma")) {
+                (true, true) => Self::Avx512Ifma,
+                (true, false) => Self::Avx512,
+                (false, _) => Self::Avx2,
+            };
         }
         #[cfg(target_arch = "aarch64")]
         if std::arch::is_aarch64_feature_detected!("sha3") {
@@ -50,7 +57,9 @@ impl Set {
     pub(crate) fn of_engine(self) -> Self {
         match settings::kernels() {
             Some(name) if name == "portable" => Self::Scalar,
-            Some(name) if name == "avx2" && self == Self::Avx512 => Self::Avx2,
+            Some(name) if name == "avx2" && matches!(self, Self::Avx512 | Self::Avx512Ifma) => {
+                Self::Avx2
+            }
             _ => self,
         }
     }
@@ -107,14 +116,14 @@ impl Hash {
         }
     }
 
-    /// Returns upstream's cost of a call in a tree. SHA-256 and BLAKE3 do not depend on its build.
+    /// Returns upstream's cost of a call in a tree.
     pub(crate) fn upstream(self, set: Set) -> f64 {
         let costs = match self {
-            Self::Poseidon2W16 => [1050.0, 130.0, 80.0, 260.0, 260.0],
-            Self::Poseidon2W24 => [1550.0, 195.0, 120.0, 390.0, 390.0],
-            Self::Keccak => [285.0, 135.0, 60.0, 300.0, 160.0],
-            Self::Sha256 => [60.0; 5],
-            Self::Blake3 => [30.0, 30.0, 20.0, 100.0, 100.0],
+            Self::Poseidon2W16 => [1050.0, 130.0, 80.0, 80.0, 260.0, 260.0],
+            Self::Poseidon2W24 => [1550.0, 195.0, 120.0, 120.0, 390.0, 390.0],
+            Self::Keccak => [285.0, 135.0, 60.0, 60.0, 300.0, 160.0],
+            Self::Sha256 => [60.0; 6],
+            Self::Blake3 => [30.0, 30.0, 20.0, 20.0, 100.0, 100.0],
         };
         costs[set as usize]
     }
@@ -122,11 +131,11 @@ impl Hash {
     /// Returns the engine's cost of a call in a tree. It has no NEON kernels for SHA-256 and BLAKE3.
     pub(crate) fn engine(self, set: Set) -> f64 {
         let costs = match self {
-            Self::Poseidon2W16 => [1000.0, 118.0, 65.0, 240.0, 240.0],
-            Self::Poseidon2W24 => [1500.0, 175.0, 95.0, 360.0, 360.0],
-            Self::Keccak => [500.0, 118.0, 40.0, 290.0, 130.0],
-            Self::Sha256 => [150.0, 55.0, 55.0, 150.0, 150.0],
-            Self::Blake3 => [250.0, 25.0, 25.0, 250.0, 250.0],
+            Self::Poseidon2W16 => [1000.0, 118.0, 78.0, 65.0, 240.0, 240.0],
+            Self::Poseidon2W24 => [1500.0, 175.0, 117.0, 95.0, 360.0, 360.0],
+            Self::Keccak => [500.0, 118.0, 40.0, 40.0, 290.0, 130.0],
+            Self::Sha256 => [150.0, 55.0, 55.0, 55.0, 150.0, 150.0],
+            Self::Blake3 => [250.0, 25.0, 25.0, 25.0, 250.0, 250.0],
         };
         costs[set as usize]
     }
@@ -145,7 +154,7 @@ impl Arithmetic {
         let (cells, rows) = match set {
             Set::Scalar => (3.2, 1.3),
             Set::Avx2 => (1.0, 1.0),
-            Set::Avx512 => (0.65, 0.9),
+            Set::Avx512 | Set::Avx512Ifma => (0.65, 0.9),
             Set::Neon | Set::NeonSha3 => (1.8, 1.1),
         };
         Self { cells, rows }
@@ -155,7 +164,7 @@ impl Arithmetic {
         let (cells, rows) = match set {
             Set::Scalar => (3.5, 2.5),
             Set::Avx2 => (0.48, 0.4),
-            Set::Avx512 => (0.33, 0.3),
+            Set::Avx512 | Set::Avx512Ifma => (0.33, 0.3),
             Set::Neon | Set::NeonSha3 => (1.55, 0.95),
         };
         Self { cells, rows }

@@ -65,9 +65,22 @@ pub(crate) fn engine_is_on() -> bool {
     is_on("RPP_ENGINE", r#""on" or "off""#)
 }
 
-/// Returns the instruction set that `RPP_KERNELS` selects for the engine, in lower case.
-pub(crate) fn kernels() -> Option<OsString> {
-    variable("RPP_KERNELS").map(|name| name.to_ascii_lowercase())
+/// Returns the instruction set that `RPP_KERNELS` selects for the engine, in its standard spelling.
+pub(crate) fn kernels() -> Option<String> {
+    let name = variable("RPP_KERNELS")?.into_string().ok()?;
+    Some(match switch(&name) {
+        Some(false) => "portable".into(),
+        _ => name.to_ascii_lowercase().replace('-', ""),
+    })
+}
+
+/// Reports whether the user has given the engine a GPU or a memory limit, which upstream would ignore.
+pub(crate) fn engine_is_configured() -> bool {
+    let is_set = |name, neutral: &[&str]| {
+        let value = variable(name).filter(|value| switch(value) != Some(false));
+        value.is_some_and(|value| !neutral.iter().any(|word| value.eq_ignore_ascii_case(word)))
+    };
+    is_set("RPP_GPU", &["cpu"]) || is_set("RPP_MEMORY_LIMIT", &["unlimited", "max"])
 }
 
 /// Returns the identity that `RPP_AS` names.

@@ -64,3 +64,32 @@ pub(crate) fn longest_named_salt(name: &str) -> u32 {
         .map(longest_named_salt)
         .fold(own, u32::max)
 }
+
+/// Reports whether the name of a PCS's type shows FRI's trees, and with them the length of their salts.
+pub(crate) fn names_fri_trees(name: &str) -> bool {
+    let is = |name: &str, suffix| {
+        let head = type_names::split(name).0;
+        head.starts_with("p3_") && head.ends_with(suffix)
+    };
+    let arguments = type_names::split(name).1;
+    let is_tree = |tree: &&str| is(tree, "::MerkleTreeHidingMmcs") || is(tree, "::MerkleTreeMmcs");
+    (is(name, "::ExtensionMmcs") && arguments.last().is_some_and(is_tree))
+        || arguments.into_iter().any(names_fri_trees)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn own_types_can_conceal_the_trees_of_fri() {
+        let tree = "p3_merkle_tree::MerkleTreeHidingMmcs<F, u8, H, C, own::Rng, 2, 32, 8>";
+        let pcs = |fri: &str| {
+            format!("p3_fri::HidingFriPcs<F, D, {tree}, p3_commit::ExtensionMmcs<F, E, {fri}>, R>")
+        };
+        assert!(names_fri_trees(&pcs(tree)));
+        assert!(names_fri_trees(&format!("own::Wrapper<{}>", pcs(tree))));
+        assert!(!names_fri_trees(&pcs("own::Tree")));
+        assert!(!names_fri_trees("own::Pcs"));
+    }
+}

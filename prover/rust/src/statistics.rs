@@ -13,7 +13,7 @@ use crate::Error;
 pub struct Statistics {
     /// The proofs that this machine's engine made and upstream's verifier accepted.
     pub engine: u64,
-    /// The calls that went to upstream because they were small.
+    /// The calls that went to upstream because it was faster, usually because they were small.
     pub small: u64,
     /// The calls that went to upstream because the engine made no proof.
     pub fallbacks: u64,

@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use crate::format::definition::Outline;
 use crate::format::scheme::{Parameters, Suite};
 use crate::kernels::{Arithmetic, Hash, Set};
+use crate::settings;
 
 /// The arithmetic for each row of an extended trace.
 const ROW: f64 = 920.0;
@@ -44,6 +45,8 @@ const START: f64 = 20_000_000.0;
 const COMPILE_COLUMN: f64 = 3000.0;
 /// A proof that takes less time is never worth a second process.
 const LEAST_WORK: f64 = 10_000_000.0;
+/// A proof that takes one thread more time is large, even if upstream is the faster prover.
+const LARGE_WORK: f64 = 1_000_000_000.0;
 /// The estimates are rough, so the engine must be expected to need at most this share of upstream's time.
 const MARGIN: f64 = 0.95;
 
@@ -57,18 +60,24 @@ pub(crate) struct Build {
     upstream: Set,
     cpu: Set,
     engine: Set,
+    /// The engine has a GPU or a memory limit, so it gets every large proof.
+    configured: bool,
+    /// Each proof needs a second request, in which the engine verifies and converts it.
+    converts: bool,
     debug: bool,
     upstream_threads: usize,
     engine_threads: usize,
 }
 
 impl Build {
-    pub(crate) fn current(upstream_threads: usize, engine_threads: usize) -> Self {
+    pub(crate) fn current(upstream_threads: usize, engine_threads: usize, converts: bool) -> Self {
         let cpu = Set::detect();
         Self {
             upstream: Set::UPSTREAM,
             cpu,
             engine: cpu.of_engine(),
+            configured: settings::engine_is_configured(),
+            converts,
             debug: cfg!(debug_assertions),
             upstream_threads,
             engine_threads,
@@ -81,7 +90,7 @@ impl Build {
             // Before 0.8, Keccak over bytes has no vectors. From 0.9 on, it uses those of the CPU, and
             // the format does not tell 0.9 from 0.8.
             (Suite::KeccakBytes, 7) => hash.single(),
-            (Suite::KeccakBytes, _) => hash.upstream(self.cpu),
+            (Suite::KeccakBytes | Suite::Blake3, _) => hash.upstream(self.cpu),
             _ => hash.upstream(self.upstream),
         }
     }
@@ -147,6 +156,7 @@ pub(crate) struct Estimate {
     saving: u64,
     /// The further cost of the engine's first proof.
     start: u64,
+    pub large: bool,
 }
 
 impl Estimate {
@@ -159,6 +169,7 @@ impl Estimate {
         let hash = |hash| build.upstream_hash(parameters, hash);
         let upstream = work.time(suite, &Arithmetic::upstream(build.upstream), hash)
             + work.attempts * transcript.upstream(build.upstream);
+        let large = upstream > LARGE_WORK;
         let upstream = upstream * rust / threads(build.upstream_threads);
 
         let hash = |hash: Hash| hash.engine(build.engine);
@@ -168,9 +179,12 @@ impl Estimate {
         let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate())
             + work.levels * VERIFY_HASHES * nodes.single();
         let checks = EXPORT_COLUMN * work.columns + f64::from(parameters.queries) * query;
-        let ours = ROUND_TRIP + engine / threads(build.engine_threads) + checks * rust;
+        let requests = if build.converts { 2.0 } else { 1.0 };
+        let ours = requests * (ROUND_TRIP + checks * rust) + engine / threads(build.engine_threads);
 
-        let saving = if upstream > LEAST_WORK {
+        let saving = if large && build.configured {
+            f64::INFINITY
+        } else if upstream > LEAST_WORK {
             MARGIN * upstream - ours
         } else {
             0.0
@@ -181,6 +195,7 @@ impl Estimate {
         Self {
             saving: saving as u64,
             start: start as u64,
+            large,
         }
     }
 
@@ -194,13 +209,13 @@ impl Estimate {
             || missed.is_some_and(|missed| missed.saturating_add(self.saving) < self.start)
     }
 
-    /// Reports whether the call is small, given the earlier calls of this process.
-    pub(crate) fn is_small(&self) -> bool {
+    /// Reports whether upstream is the faster prover, given the earlier calls of this process.
+    pub(crate) fn upstream_is_faster(&self) -> bool {
         let started = crate::statistics().engine > 0;
         self.prefers_upstream((!started).then(|| MISSED_SAVINGS.load(Relaxed)))
     }
 
-    /// Records that the call has gone to upstream because it is small.
+    /// Records that the call has gone to upstream.
     pub(crate) fn forgo(&self) {
         MISSED_SAVINGS.fetch_add(self.saving, Relaxed);
     }
@@ -210,7 +225,7 @@ static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 
 #[cfg(test)]
 mod tests {
-    use super::Set::{Avx2, Avx512, Neon, NeonSha3, Scalar};
+    use super::Set::{Avx2, Avx512, Avx512Ifma, Neon, NeonSha3, Scalar};
     use super::*;
     use crate::format::definition::Shape;
     use crate::format::scheme::{Challenger, Grinding, Hiding, Kind, Prime};
@@ -241,6 +256,8 @@ mod tests {
             upstream,
             cpu: engine,
             engine,
+            configured: false,
+            converts: false,
             debug: false,
             upstream_threads: 1,
             engine_threads: 1,
@@ -310,6 +327,30 @@ mod tests {
             ..build(Scalar, Scalar)
         };
         assert!(first_height(&parallel, Suite::Keccak).is_some());
+    }
+
+    #[test]
+    fn a_gpu_or_a_memory_limit_gets_large_proofs_whatever_the_kernels() {
+        let configured = Build {
+            configured: true,
+            ..build(Scalar, Scalar)
+        };
+        let first = first_height(&configured, Suite::Keccak).unwrap();
+        assert!(estimate(&configured, parameters(Suite::Keccak, 1), first, 261).large);
+        assert!(!estimate(&configured, parameters(Suite::Keccak, 1), first - 1, 261).large);
+    }
+
+    #[test]
+    fn conversion_and_missing_ifma_lower_the_saving() {
+        let saving = |build| estimate(&build, parameters(Suite::Poseidon2, 1), 16, 261).saving;
+        let best = || build(Avx512, Avx512Ifma);
+        assert!(
+            saving(Build {
+                converts: true,
+                ..best()
+            }) < saving(best())
+        );
+        assert!(saving(build(Avx512, Avx512)) < saving(best()));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Reads a stand-in, and checks that it hides no less than the caller's configuration.
 //!
-//! The caller's verifier refuses the proof of any other wrong stand-in. But by then a cluster has
-//! made and stored that proof, and verifiers before Plonky3 0.8 do not count the random codewords.
+//! The caller's verifier does not suffice. By then a cluster has made and stored the proof, and
+//! verifiers before Plonky3 0.8 do not count the random codewords.
 
 use std::any::type_name;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::erased::{Erased, Type};
 use crate::format::saturate;
 use crate::format::scheme::{Hiding, Kind, Parameters};
 use crate::reading::{Accuracy, Reading};
-use crate::stand_in::{StandIn, blame, longest_named_salt, mismatch};
+use crate::stand_in::{StandIn, blame, longest_named_salt, mismatch, names_fri_trees};
 
 /// The engine refuses more queries, so they need no taller trial commitment.
 const MAX_QUERIES: u32 = 1 << 16;
@@ -45,6 +45,7 @@ pub(crate) fn read<SC: StarkGenericConfig>(config: &SC) -> Result<Arc<StandIn>, 
 pub(crate) fn admit<SC: StarkGenericConfig>(
     config: &SC,
     stand_in: &Arc<StandIn>,
+    in_cluster: bool,
 ) -> Result<Reading, Error> {
     let parameters = &stand_in.parameters;
     let prime = known::prime(Type::of::<Val<SC>>())?;
@@ -69,6 +70,15 @@ pub(crate) fn admit<SC: StarkGenericConfig>(
         (Some(compare), Some(hiding)) => compare(config, stand_in, hiding)?,
         (Some(_), None) => return Err(mismatch("only the configuration hides")),
         (None, Some(_)) => return Err(mismatch("only the stand-in hides")),
+    }
+    if in_cluster && compare.is_some() && !names_fri_trees(type_name::<SC::Pcs>()) {
+        return Err(Error::Unsupported {
+            reason: "the configuration's type conceals the salts of FRI's trees, \
+                     so a cluster might store a proof that hides less"
+                .into(),
+            remedy: "Prove locally, or use Plonky3's own types for the PCS and for FRI's trees."
+                .into(),
+        });
     }
     Ok(Reading::like(stand_in.clone()))
 }
