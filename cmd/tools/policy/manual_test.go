@@ -54,15 +54,14 @@ func columnValues(t *testing.T, page, heading string, columns ...string) (values
 func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	readme := strings.Join(strings.Fields(readPage(t, "README.md")), " ")
 	page := readPage(t, "docs/performance.md")
-	hashes := []string{"Poseidon2 24", "Poseidon2 16", "Keccak lanes", "Keccak bytes"}
+	hashes := []string{"Poseidon2 24", "Poseidon2 16", "Keccak lanes", "Keccak bytes", "SHA-256", "BLAKE3"}
 	for _, c := range []struct {
 		row, heading string
 		columns      []string
 	}{
-		{"AVX-512 with IFMA | commit `5dc50e5`, tuned | %.2f to %.2f |", "Against Plonky3", []string{"AVX-512 ratio"}},
-		{"AVX2 | commit `5dc50e5`, tuned | %.2f to %.2f |", "Against Plonky3", []string{"AVX2 ratio"}},
-		{"AVX2 | 0.8.0, tuned | %.2f to %.2f |", "Tuned build", hashes},
-		{"AVX2 | 0.8.0, default build | %.2f to %.2f |", "Default build", hashes},
+		{"large proof | tuned | %.2f to %.2f |", "Large proofs", hashes},
+		{"projects | default build | %.2f to %.2f |", "Projects' shapes", []string{"0.8 default", "0.8 default, two threads", "0.9 default"}},
+		{"projects | tuned | %.2f to %.2f |", "Projects' shapes", []string{"0.8 tuned", "0.8 tuned, two threads", "0.9 tuned", "0.9 tuned, two threads"}},
 	} {
 		values := columnValues(t, page, c.heading, c.columns...)
 		if want := fmt.Sprintf(c.row, slices.Min(values), slices.Max(values)); !strings.Contains(readme, want) {
