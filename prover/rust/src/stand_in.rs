@@ -50,14 +50,20 @@ pub(crate) fn blame(mut error: Error) -> Error {
     error
 }
 
+const HIDING_TREE: &str = "::MerkleTreeHidingMmcs";
+
+/// Reports whether a name is that of one of upstream's types, whose path has the given end.
+fn is_upstream(name: &str, suffix: &str) -> bool {
+    let path = type_names::split(name).0;
+    path.starts_with("p3_") && path.ends_with(suffix)
+}
+
 /// Returns the longest salt among upstream's hiding trees that the name of a type mentions.
 ///
 /// A name can omit trees, so the result may only be a reason to refuse a stand-in.
 pub(crate) fn longest_named_salt(name: &str) -> u32 {
-    let (head, arguments) = type_names::split(name);
-    let own = arguments
-        .last()
-        .filter(|_| head.starts_with("p3_") && head.ends_with("::MerkleTreeHidingMmcs"));
+    let arguments = type_names::split(name).1;
+    let own = arguments.last().filter(|_| is_upstream(name, HIDING_TREE));
     let own = own.and_then(|salt| salt.parse().ok()).unwrap_or(0);
     arguments
         .into_iter()
@@ -67,13 +73,10 @@ pub(crate) fn longest_named_salt(name: &str) -> u32 {
 
 /// Reports whether the name of a PCS's type shows FRI's trees, and with them the length of their salts.
 pub(crate) fn names_fri_trees(name: &str) -> bool {
-    let is = |name: &str, suffix| {
-        let head = type_names::split(name).0;
-        head.starts_with("p3_") && head.ends_with(suffix)
-    };
     let arguments = type_names::split(name).1;
-    let is_tree = |tree: &&str| is(tree, "::MerkleTreeHidingMmcs") || is(tree, "::MerkleTreeMmcs");
-    (is(name, "::ExtensionMmcs") && arguments.last().is_some_and(is_tree))
+    let is_tree =
+        |tree: &&str| is_upstream(tree, HIDING_TREE) || is_upstream(tree, "::MerkleTreeMmcs");
+    (is_upstream(name, "::ExtensionMmcs") && arguments.last().is_some_and(is_tree))
         || arguments.into_iter().any(names_fri_trees)
 }
 

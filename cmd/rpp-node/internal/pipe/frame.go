@@ -98,6 +98,15 @@ func readRequest(r io.Reader, version byte) (*request, error) {
 	return decodeRequest(payload, version)
 }
 
+// cutBytes splits off a field that begins with its length. It reports whether b holds the whole field.
+func cutBytes(b []byte) (field, rest []byte, ok bool) {
+	if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) > uint64(len(b)-4) {
+		return nil, nil, false
+	}
+	end := 4 + int(binary.LittleEndian.Uint32(b))
+	return b[4:end], b[end:], true
+}
+
 func decodeRequest(b []byte, version byte) (*request, error) {
 	malformed := fmt.Errorf("%w: the request frame is malformed", errProtocol)
 	if len(b) < 8 {
@@ -106,6 +115,7 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	q := &request{action: binary.LittleEndian.Uint32(b), threads: int(min(binary.LittleEndian.Uint32(b[4:]), maxThreads))}
 	b = b[8:]
 	var seed []byte
+	var ok bool
 	parts := []*[]byte{&q.body, &q.statement}
 	if version >= version2 {
 		parts = append(parts, &seed)
@@ -115,11 +125,9 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		parts, lastAction = append(parts, &q.job), actionCollect
 	}
 	for _, part := range parts {
-		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) > uint64(len(b)-4) {
+		if *part, b, ok = cutBytes(b); !ok {
 			return nil, malformed
 		}
-		end := 4 + int(binary.LittleEndian.Uint32(b))
-		*part, b = b[4:end], b[end:]
 	}
 	if version >= version4 {
 		if len(b) < 4 || binary.LittleEndian.Uint32(b) > 1 || b[0] == 1 && q.action > actionCheck {
@@ -137,10 +145,10 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		q.urgency.Priority, q.urgency.MaxWorkers, b = int32(binary.LittleEndian.Uint32(b[8:])), binary.LittleEndian.Uint32(b[12:]), b[16:]
 	}
 	if version >= version6 {
-		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) != uint64(len(b)-4) {
+		if q.proof, b, ok = cutBytes(b); !ok {
 			return nil, malformed
 		}
-		q.proof, b, lastAction = b[4:], nil, actionConvert
+		lastAction = actionConvert
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
