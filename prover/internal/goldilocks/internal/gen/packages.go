@@ -1,0 +1,31 @@
+package main
+
+// packages lists the packages below prover that depend on the width of an element.
+var packages = []string{
+	"air",
+	"air/packet",
+	"capability",
+	"challenger",
+	"codec",
+	"definition",
+	"device",
+	"driver",
+	"field",
+	"fri",
+	"internal/crew",
+	"internal/separator",
+	"key",
+	"lookup",
+	"mask",
+	"matrix",
+	"merkle",
+	"merkle/tree",
+	"ntt",
+	"poseidon2",
+	"proving",
+	"registered",
+	"shard",
+	"stark",
+	"system",
+	"verifier",
+}
