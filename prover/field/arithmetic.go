@@ -1,10 +1,5 @@
 package field
 
-import (
-	"errors"
-	"unsafe"
-)
-
 // Arithmetic is an extension together with the type T of its elements. It has the methods of Ext
 // for every degree. It is a small value, so pass it by copy.
 //
@@ -16,13 +11,10 @@ type Arithmetic[T Element] struct {
 	ext  *Ext
 }
 
-// ErrElementType refuses an element type that does not fit the extension.
-var ErrElementType = errors.New("field: use the element type E8 for extensions of degree 8, and E for the others")
-
 // Holds reports whether T is the element type of x.
 func Holds[T Element](x *Ext) bool { return x.Wide() == (Stride[T]() == WideDegree) }
 
-// Over returns the arithmetic of x. It panics unless T is E8 for a Wide extension, or E for any
+// Over returns the arithmetic of x. It panics unless T is EWide for a Wide extension, or E for any
 // other.
 func Over[T Element](x *Ext) Arithmetic[T] {
 	if !Holds[T](x) {
@@ -60,16 +52,6 @@ func (x Arithmetic[T]) AddTo(r, a, b *T) {
 	}
 }
 
-// Sub returns a - b.
-func (x Arithmetic[T]) Sub(a, b T) (r T) {
-	f := x.Base
-	r[0], r[1], r[2], r[3], r[4] = f.Sub(a[0], b[0]), f.Sub(a[1], b[1]), f.Sub(a[2], b[2]), f.Sub(a[3], b[3]), f.Sub(a[4], b[4])
-	for i := MaxDegree; i < len(r); i++ {
-		r[i] = f.Sub(a[i], b[i])
-	}
-	return r
-}
-
 // Neg returns -a.
 func (x Arithmetic[T]) Neg(a T) T {
 	var zero T
@@ -82,36 +64,10 @@ func (x Arithmetic[T]) AddBase(a T, b Elem) T { a[0] = x.Base.Add(a[0], b); retu
 // SubBase returns a - b for b in the base field.
 func (x Arithmetic[T]) SubBase(a T, b Elem) T { a[0] = x.Base.Sub(a[0], b); return a }
 
-// MulBase returns a·b for b in the base field.
-func (x Arithmetic[T]) MulBase(a T, b Elem) (r T) {
-	f := x.Base
-	r[0], r[1], r[2], r[3], r[4] = f.Mul(a[0], b), f.Mul(a[1], b), f.Mul(a[2], b), f.Mul(a[3], b), f.Mul(a[4], b)
-	for i := MaxDegree; i < len(r); i++ {
-		r[i] = f.Mul(a[i], b)
-	}
-	return r
-}
-
 // Mul returns a·b.
 func (x Arithmetic[T]) Mul(a, b T) (r T) {
 	x.MulTo(&r, &a, &b)
 	return r
-}
-
-// MulTo sets r = a·b, any of which may be the same. Long chains of products are twice as
-// fast without the copies of Mul.
-func (x Arithmetic[T]) MulTo(r, a, b *T) {
-	pr, pa, pb := unsafe.Pointer(r), unsafe.Pointer(a), unsafe.Pointer(b)
-	switch {
-	case len(*r) == WideDegree:
-		x.ext.mul8((*E8)(pr), (*E8)(pa), (*E8)(pb))
-	case x.D == 4:
-		x.ext.mul4((*E)(pr), (*E)(pa), (*E)(pb))
-	case x.ext.w == 0:
-		x.ext.mulTrinomial((*E)(pr), (*E)(pa), (*E)(pb))
-	default:
-		x.ext.mul5((*E)(pr), (*E)(pa), (*E)(pb))
-	}
 }
 
 // Square returns a².
@@ -135,20 +91,6 @@ func (x Arithmetic[T]) Exp2(a T, k int) T {
 		x.MulTo(&a, &a, &a)
 	}
 	return a
-}
-
-// Frobenius returns a^(p^k), for k below D.
-func (x Arithmetic[T]) Frobenius(a T, k int) (r T) {
-	f, images := x.Base, &x.ext.frob[k]
-	m := f.m()
-	for e := range x.D {
-		var sum uint64
-		for i := range x.D {
-			sum = below(sum+prod(images[i][e], a[i]), m)
-		}
-		r[e] = f.reduce(sum)
-	}
-	return r
 }
 
 // Inv returns 1/a, and 0 for 0. With r = 1 + p + … + p^(D-1), a^r lies in the base
@@ -193,15 +135,40 @@ func (x Arithmetic[T]) FromBasis(c []T) (r T) {
 	return r
 }
 
-// timesX multiplies a by X, using X^D = W or, for the trinomial, X^5 = 1 - X^2.
-func (x Arithmetic[T]) timesX(a *T) {
-	var top Elem
-	for i := range x.D {
-		(*a)[i], top = top, (*a)[i]
+func findExt(f *Field, d int, among ...*Ext) *Ext {
+	for _, x := range among {
+		if x.Base == f && x.D == d {
+			return x
+		}
 	}
-	if w, ok := x.ext.Binomial(); ok {
-		(*a)[0] = x.Base.Mul(top, w)
-	} else {
-		(*a)[0], (*a)[2] = top, x.Base.Sub((*a)[2], top)
+	return nil
+}
+
+func newExt[T Element](f *Field, d int, w uint64) *Ext {
+	ext := &Ext{Base: f, D: d, w: f.FromUint(w)}
+	x := Over[T](ext)
+	step := x.Monomial(1) // X^(p^k)
+	xp := x.Exp(step, uint64(f.p))
+	for k := range d {
+		power := x.One()
+		for i := range d {
+			copy(ext.frob[k][i][:], Parts(&power))
+			power = x.Mul(power, step)
+		}
+		step = x.Frobenius(xp, k)
 	}
+	return ext
+}
+
+// Wide reports whether the elements of x are EWide and not E.
+func (x *Ext) Wide() bool { return x.D > MaxDegree }
+
+// Binomial returns W if the modulus of x is X^D - W. The result ok is false for the trinomial.
+func (x *Ext) Binomial() (w Elem, ok bool) { return x.w, x.w != 0 }
+
+// Reduction returns X^D as a combination of lower powers of X, which defines the extension.
+func (x Arithmetic[T]) Reduction() T {
+	r := x.Monomial(x.D - 1)
+	x.timesX(&r)
+	return r
 }

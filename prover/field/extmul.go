@@ -1,3 +1,5 @@
+//width:31
+
 package field
 
 // The products in this file set r = a·b, and any of the three may be the same element.

@@ -1,3 +1,5 @@
+//width:31
+
 package field
 
 import (
@@ -22,7 +24,7 @@ func bb(a []Elem) babybear.Vector {
 	return unsafe.Slice((*babybear.Element)(unsafe.Pointer(unsafe.SliceData(a))), len(a))
 }
 
-func (f *Field) gnarkAdd(dst, a, b []Elem) {
+func (f *Field) fallbackAdd(dst, a, b []Elem) {
 	switch {
 	case len(a) < vectorMin:
 		for i := range a {
@@ -37,7 +39,7 @@ func (f *Field) gnarkAdd(dst, a, b []Elem) {
 	}
 }
 
-func (f *Field) gnarkSub(dst, a, b []Elem) {
+func (f *Field) fallbackSub(dst, a, b []Elem) {
 	switch {
 	case len(a) < vectorMin:
 		for i := range a {
@@ -52,7 +54,7 @@ func (f *Field) gnarkSub(dst, a, b []Elem) {
 	}
 }
 
-func (f *Field) gnarkMul(dst, a, b []Elem) {
+func (f *Field) fallbackMul(dst, a, b []Elem) {
 	switch {
 	case len(a) < vectorMin:
 		for i := range a {
@@ -67,7 +69,7 @@ func (f *Field) gnarkMul(dst, a, b []Elem) {
 	}
 }
 
-func (f *Field) gnarkScale(dst, a []Elem, s Elem) {
+func (f *Field) fallbackScale(dst, a []Elem, s Elem) {
 	switch {
 	case len(a) < vectorMin:
 		for i := range a {
@@ -82,7 +84,7 @@ func (f *Field) gnarkScale(dst, a []Elem, s Elem) {
 	}
 }
 
-func (f *Field) gnarkDot(a, b []Elem) Elem {
+func (f *Field) fallbackDot(a, b []Elem) Elem {
 	switch {
 	case len(a) < vectorMin:
 		var acc Elem

@@ -1,3 +1,5 @@
+//width:31
+
 package field
 
 import "slices"
@@ -92,22 +94,4 @@ func (p *PowersOf[T]) dot(row []Elem, shift *T) (r T) {
 		}
 	}
 	return r
-}
-
-// Powers is PowersOf for elements of type E.
-type Powers PowersOf[E]
-
-// NewPowers prepares base^0, …, base^(n-1).
-func (x *Ext) NewPowers(base E, n int) *Powers { return (*Powers)(Over[E](x).NewPowers(base, n)) }
-
-// Set is NewPowers in the memory of powers that nobody uses any more.
-func (p *Powers) Set(x *Ext, base E, n int) { (*PowersOf[E])(p).Set(Over[E](x), base, n) }
-
-// RowDots sets dst[i] = Σ base^c·rows[i·stride+c] for c below width, which is at most the
-// number of powers.
-//
-//go:noinline
-func (p *Powers) RowDots(dst []E, rows []Elem, width, stride int) {
-	// If this call were inlined in another package, the compiler would move the operands to the heap.
-	(*PowersOf[E])(p).RowDots(dst, rows, width, stride)
 }

@@ -1,3 +1,5 @@
+//width:31
+
 package field
 
 // Sums over the rows of large matrices multiply every element of a matrix by extension

@@ -1,3 +1,5 @@
+//width:31
+
 package field
 
 // A RowSumOf adds up the rows of a matrix, each times a weight of the extension: for
@@ -140,26 +142,3 @@ func (s *RowSumOf[T]) Sum(point int) []T {
 	}
 	return out
 }
-
-// A RowSum is a RowSumOf for elements of type E.
-type RowSum RowSumOf[E]
-
-// NewRowSum prepares sums over rows of the given width at a number of points.
-func (x *Ext) NewRowSum(width, points int) *RowSum {
-	return (*RowSum)(Over[E](x).NewRowSum(width, points))
-}
-
-// Add adds the rows that begin at rows[0], rows[stride], …, as many as there are weights;
-// weights[k] are those for point k.
-//
-//go:noinline
-func (s *RowSum) Add(rows []Elem, stride int, weights [][]E) {
-	// If this call were inlined in another package, the compiler would move the operands to the heap.
-	(*RowSumOf[E])(s).Add(rows, stride, weights)
-}
-
-// Merge adds the sums of o, which has the same shape.
-func (s *RowSum) Merge(o *RowSum) { (*RowSumOf[E])(s).Merge((*RowSumOf[E])(o)) }
-
-// Sum returns the sum of every column at one of the points.
-func (s *RowSum) Sum(point int) []E { return (*RowSumOf[E])(s).Sum(point) }

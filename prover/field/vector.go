@@ -1,10 +1,8 @@
 package field
 
-//go:generate go run ./internal/gen
-
 // The vector operations run the kernels of the active set. All slices of a call have
-// equal length, any length; dst may be one of the operands. Without kernels they are
-// gnark-crypto's (gnark.go).
+// equal length, any length; dst may be one of the operands. Without kernels they call the
+// fallback methods.
 
 type binaryOp int
 
@@ -27,7 +25,7 @@ const (
 func (f *Field) AddVec(dst, a, b []Elem) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	if !f.binaryKernel(opAdd, dst, a, b) {
-		f.gnarkAdd(dst, a, b)
+		f.fallbackAdd(dst, a, b)
 	}
 }
 
@@ -35,7 +33,7 @@ func (f *Field) AddVec(dst, a, b []Elem) {
 func (f *Field) SubVec(dst, a, b []Elem) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	if !f.binaryKernel(opSub, dst, a, b) {
-		f.gnarkSub(dst, a, b)
+		f.fallbackSub(dst, a, b)
 	}
 }
 
@@ -43,7 +41,7 @@ func (f *Field) SubVec(dst, a, b []Elem) {
 func (f *Field) MulVec(dst, a, b []Elem) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	if !f.binaryKernel(opMul, dst, a, b) {
-		f.gnarkMul(dst, a, b)
+		f.fallbackMul(dst, a, b)
 	}
 }
 
@@ -51,7 +49,7 @@ func (f *Field) MulVec(dst, a, b []Elem) {
 func (f *Field) ScaleVec(dst, a []Elem, s Elem) {
 	dst = dst[:len(a)]
 	if !f.scalarKernel(opScale, dst, a, s) {
-		f.gnarkScale(dst, a, s)
+		f.fallbackScale(dst, a, s)
 	}
 }
 
@@ -61,7 +59,7 @@ func (f *Field) Dot(a, b []Elem) Elem {
 	if v, ok := f.dotKernel(a, b); ok {
 		return v
 	}
-	return f.gnarkDot(a, b)
+	return f.fallbackDot(a, b)
 }
 
 // AddScalarVec sets dst[i] = a[i] + s.
@@ -89,7 +87,7 @@ func (f *Field) RSubScalarVec(dst []Elem, s Elem, a []Elem) {
 func (f *Field) MulAddVec(dst, a []Elem, s Elem, tmp []Elem) {
 	dst = dst[:len(a)]
 	if !f.scalarKernel(opMulAdd, dst, a, s) {
-		f.gnarkScale(tmp[:len(a)], a, s)
-		f.gnarkAdd(dst, dst, tmp[:len(a)])
+		f.fallbackScale(tmp[:len(a)], a, s)
+		f.fallbackAdd(dst, dst, tmp[:len(a)])
 	}
 }

@@ -2,8 +2,10 @@ package field
 
 import "unsafe"
 
-// Words lends elements as the Montgomery words that they are.
-func Words(v []Elem) []uint32 { return unsafe.Slice((*uint32)(unsafe.SliceData(v)), len(v)) }
+// Words returns the memory of v as 32-bit words, without a copy.
+func Words(v []Elem) []uint32 {
+	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(v))), WordBytes/4*len(v))
+}
 
 // Bytes returns the memory of v as bytes, without a copy. Every supported processor is little-endian.
 func Bytes(v []Elem) []byte {
