@@ -101,6 +101,12 @@ func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) *membe
 	m.TCPTimeout = 3 * time.Second
 	m.ProbeInterval = c.ProbeInterval
 	m.ProbeTimeout = c.ProbeTimeout
+	// Each member passes news on RetransmitMult times (twice that from ten members on), to GossipNodes
+	// random members in a round. With the defaults of 4 and 3, the news misses one of five members about
+	// once in 300 times, and that member must wait for a push or pull. With 6 and 6, one round reaches
+	// all of up to seven members, and a miss in a larger cluster is at least 50 times rarer.
+	m.RetransmitMult = 6
+	m.GossipNodes = 6
 	m.SuspicionMult = 4
 	m.SuspicionMaxTimeoutMult = 2
 	m.AwarenessMaxMultiplier = 4 // how much a node with troubles of its own slows its probes
