@@ -85,7 +85,7 @@ func (buses busCounts) add(m *message) {
 	if !ok {
 		i = len(b.list)
 		b.seen[string(key)] = i
-		values := make([]uint32, len(m.fields))
+		values := make([]field.Word, len(m.fields))
 		for j, v := range m.fields {
 			values[j] = m.f.Uint(v)
 		}
@@ -127,7 +127,7 @@ func (m *message) bucket() (int, field.Elem) {
 // Locate is Check for traces that are known to have no proof, of any size, and with periodic
 // columns. Its memory hardly grows with the traces, because it first adds the messages up by a
 // hash, and then counts only some of those that can be unbalanced. Every error that it returns is
-// true, but it can overlook an unbalanced bus, with a chance of about 2^-31. If stop is not nil,
+// true, but it can overlook an unbalanced bus, with a chance of at most about 2^-31. If stop is not nil,
 // an error from stop ends the search.
 func (c *Circuit) Locate(traces []matrix.Matrix, publics [][]field.Elem, periodic Periodic, stop func() error) error {
 	w := &witness{Circuit: c, traces: traces, publics: publics, periodic: periodic, stop: stop}

@@ -76,7 +76,10 @@ func (b *Builder) node(n Node) Expr {
 	return Expr{b, NodeID(id)}
 }
 
-func (n Node) hash() uint32 { return intern.Hash(int32(n.Op), n.A, n.B, int32(n.Value)) }
+// hash puts the upper half of a 64-bit constant in the place of B, which a constant does not use.
+func (n Node) hash() uint32 {
+	return intern.Hash(int32(n.Op), n.A, n.B^int32(uint64(n.Value)>>32), int32(n.Value))
+}
 
 // Main is main column col of this row.
 func (b *Builder) Main(col int) Expr { return b.column(OpMain, 0, col, b.table.Width) }

@@ -1,7 +1,6 @@
 package air
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -9,31 +8,12 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// ErrWitness is wrapped by every error of Check: the traces do not satisfy the circuit.
-var ErrWitness = errors.New("witness does not satisfy the circuit")
-
-// ConstraintError is a constraint that does not vanish.
-type ConstraintError struct {
-	Table      string
-	Constraint int // place in the table's assertion order
-	Row        int
-	TableIndex int  // place of the table in the circuit
-	SharedName bool // another table has the same name, so the text includes TableIndex
-}
-
-func (e *ConstraintError) Error() string {
-	return fmt.Sprintf("%v: %stable %q: constraint %d does not vanish on row %d", ErrWitness, indexNote(e.SharedName, e.TableIndex), e.Table, e.Constraint, e.Row)
-}
-
-// Unwrap makes errors.Is(err, ErrWitness) hold.
-func (e *ConstraintError) Unwrap() error { return ErrWitness }
-
 // BalanceError is a bus on which a message was not received as often as it was sent.
 type BalanceError struct {
 	Bus        string // or the table's name for a local lookup
-	Message    []uint32
-	Excess     uint32 // sends minus receipts, modulo p
-	Table      string // where the message was first seen
+	Message    []field.Word
+	Excess     field.Word // sends minus receipts, modulo p
+	Table      string     // where the message was first seen
 	Row        int
 	TableIndex int  // place of that table in the circuit
 	SharedName bool // another table has the same name, so the text includes TableIndex

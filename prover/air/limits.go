@@ -1,3 +1,5 @@
+//width:any
+
 package air
 
 // Limits on what a circuit may be. They bound the work and memory of everything that
@@ -12,7 +14,6 @@ const (
 	MaxTuples      = 4096 // in one interaction
 	MaxTupleWidth  = 256
 	MaxLogHeight   = 24
-	maxHintDegree  = 1 << 10
 )
 
 // Limits bound the size of a circuit.
@@ -36,25 +37,5 @@ func PackedLimits() Limits {
 	return Limits{
 		Tables: 1 << 10, Width: 1 << 18, Publics: 1 << 20, Nodes: 1 << 22, Constraints: 1 << 22,
 		Lookups: 1 << 16, Tuples: 1 << 16, TupleWidth: 1 << 16, LogHeight: 27,
-	}
-}
-
-// Packed reports whether every table of the circuit is packed.
-func (c *Circuit) Packed() bool {
-	for i := range c.Tables {
-		if !c.Tables[i].Packed {
-			return false
-		}
-	}
-	return len(c.Tables) > 0
-}
-
-func (c *Circuit) limits() Limits {
-	if c.Packed() {
-		return PackedLimits()
-	}
-	return Limits{
-		Tables: MaxTables, Width: MaxWidth, Publics: MaxPublics, Nodes: MaxNodes, Constraints: MaxConstraints,
-		Lookups: MaxLookups, Tuples: MaxTuples, TupleWidth: MaxTupleWidth, LogHeight: MaxLogHeight, MinTupleWidth: 1,
 	}
 }

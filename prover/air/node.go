@@ -122,3 +122,13 @@ func (c *Circuit) HasLookups() bool {
 	}
 	return false
 }
+
+// Packed reports whether every table of the circuit is packed.
+func (c *Circuit) Packed() bool {
+	for i := range c.Tables {
+		if !c.Tables[i].Packed {
+			return false
+		}
+	}
+	return len(c.Tables) > 0
+}

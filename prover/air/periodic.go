@@ -1,7 +1,6 @@
 package air
 
 import (
-	"errors"
 	"fmt"
 
 	"rpp-node/prover/field"
@@ -10,9 +9,6 @@ import (
 // Periodic holds one period of every periodic column, by table and column. Row i of a column has
 // value i mod P of its period of P values. A nil Periodic stands for a circuit without such columns.
 type Periodic [][][]field.Elem
-
-// ErrPeriodic is wrapped by every error of CheckPeriodic.
-var ErrPeriodic = errors.New("invalid periodic columns")
 
 // Of returns the periodic columns of a table.
 func (p Periodic) Of(table int) [][]field.Elem {

@@ -58,11 +58,3 @@ func EvalPointOf[T field.Element](t *Table, x field.Arithmetic[T], in *PointOf[T
 	}
 	return v
 }
-
-// Point is PointOf for the extensions of degree 4 and 5.
-type Point = PointOf[field.E]
-
-// EvalPoint is EvalPointOf for field.E.
-func (t *Table) EvalPoint(x *field.Ext, in *Point) []field.E {
-	return EvalPointOf(t, field.Over[field.E](x), in)
-}

@@ -1,13 +1,14 @@
 package air
 
 import (
-	"errors"
 	"fmt"
 	"math/bits"
+
+	"rpp-node/prover/field"
 )
 
-// ErrCircuit is wrapped by every error of Validate.
-var ErrCircuit = errors.New("invalid circuit")
+// maxHintDegree is the largest degree hint of a table.
+const maxHintDegree = 1 << 10
 
 func bad(format string, a ...any) error {
 	return fmt.Errorf("%w: %s", ErrCircuit, fmt.Sprintf(format, a...))
@@ -25,7 +26,7 @@ func (c *Circuit) Validate() error {
 	}
 	busWidth := map[string]int{}
 	for i := range c.Tables {
-		if err := c.Tables[i].validate(&limits, uint32(c.Field.Modulus()), busWidth); err != nil {
+		if err := c.Tables[i].validate(&limits, c.Field.Modulus(), busWidth); err != nil {
 			return fmt.Errorf("%w (table %d, %q)", err, i, c.Tables[i].Name)
 		}
 	}
@@ -41,7 +42,7 @@ func Must(c *Circuit) *Circuit {
 	return c
 }
 
-func (t *Table) validate(limits *Limits, p uint32, busWidth map[string]int) error {
+func (t *Table) validate(limits *Limits, p field.Word, busWidth map[string]int) error {
 	switch {
 	case t.Width < 1 || t.Width > limits.Width:
 		return bad("width: %d, want 1 to %d", t.Width, limits.Width)
@@ -86,13 +87,13 @@ func (t *Table) validate(limits *Limits, p uint32, busWidth map[string]int) erro
 }
 
 // validateNodes returns, for each node, whether a selector lies below it.
-func (t *Table) validateNodes(p uint32) ([]bool, error) {
+func (t *Table) validateNodes(p field.Word) ([]bool, error) {
 	selector := make([]bool, len(t.Nodes))
 	for i, n := range t.Nodes {
 		operand := func(id int32) bool { return id >= 0 && int(id) < i }
 		switch n.Op {
 		case OpConst:
-			if uint32(n.Value) >= p {
+			if field.Word(n.Value) >= p {
 				return nil, bad("nodes[%d]: constant not below the modulus", i)
 			}
 		case OpMain, OpPrep:
@@ -185,4 +186,14 @@ func (t *Table) validateLookups(limits *Limits, selector []bool, busWidth map[st
 		}
 	}
 	return nil
+}
+
+func (c *Circuit) limits() Limits {
+	if c.Packed() {
+		return PackedLimits()
+	}
+	return Limits{
+		Tables: MaxTables, Width: MaxWidth, Publics: MaxPublics, Nodes: MaxNodes, Constraints: MaxConstraints,
+		Lookups: MaxLookups, Tuples: MaxTuples, TupleWidth: MaxTupleWidth, LogHeight: MaxLogHeight, MinTupleWidth: 1,
+	}
 }
