@@ -1,78 +1,19 @@
 package challenger
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/bytehash"
-	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
-)
-
-// Kind names a challenger.
-type Kind uint8
-
-// The challengers.
-const (
-	Duplex24  Kind = iota // Poseidon2 of width 24 and rate 16
-	Keccak256             // Keccak-256 over bytes
-	Duplex16              // Poseidon2 of width 16 and rate 8
-	SHA256                // SHA-256 over bytes
-	BLAKE3                // BLAKE3 over bytes
 )
 
 // byteHashes are the hashes of the challengers over bytes.
 var byteHashes = map[Kind]bytehash.Hash{Keccak256: bytehash.Keccak256, SHA256: bytehash.SHA256, BLAKE3: bytehash.BLAKE3}
 
-// capacity is the part of a duplex challenger's state that input never overwrites.
-const capacity = 8
-
-func (k Kind) String() string {
-	switch k {
-	case Duplex24:
-		return "duplex-w24"
-	case Keccak256:
-		return "keccak-256"
-	case Duplex16:
-		return "duplex-w16"
-	case SHA256:
-		return "sha256"
-	case BLAKE3:
-		return "blake3"
-	}
-	return fmt.Sprintf("kind(%d)", uint8(k))
-}
-
-// Width is the width of a duplex challenger's permutation, and 0 for any other kind.
-func (k Kind) Width() int {
-	switch k {
-	case Duplex24:
-		return 24
-	case Duplex16:
-		return 16
-	}
-	return 0
-}
-
-// KindOf returns the challenger that usually goes with a hash suite.
-func KindOf(suite merkle.Kind) Kind {
-	switch suite {
-	case merkle.Poseidon2:
-		return Duplex24
-	case merkle.Poseidon2W16:
-		return Duplex16
-	case merkle.Keccak, merkle.KeccakBytes:
-		return Keccak256
-	case merkle.SHA256:
-		return SHA256
-	case merkle.BLAKE3:
-		return BLAKE3
-	}
-	panic("challenger: unknown suite " + suite.String())
-}
+// capacity is the part of a duplex challenger's state that input never overwrites. It has the size of a digest.
+const capacity = 32 / field.WordBytes
 
 // Config describes a challenger.
 type Config struct {
@@ -90,12 +31,9 @@ type State struct {
 	// Sponge is the state of a duplex challenger's permutation. It is empty for a state of zeros.
 	Sponge []field.Elem
 	// Input has been observed but not absorbed. Samples are taken from the end of Output. For a
-	// duplex challenger, both hold Montgomery words of four bytes each.
+	// duplex challenger, both hold elements as field.AppendWord encodes them.
 	Input, Output []byte
 }
-
-// ErrState is wrapped by the error for a State that the challenger cannot be in.
-var ErrState = errors.New("challenger: invalid start of the transcript")
 
 // Start begins a transcript for challenges in x from the given state.
 func (c Config) Start(x *field.Ext, from *State) (*Live, error) {
@@ -103,7 +41,7 @@ func (c Config) Start(x *field.Ext, from *State) (*Live, error) {
 	if err := s.start(from); err != nil {
 		return nil, err
 	}
-	return &Live{x: narrow(x), s: s, squeezes: c.SqueezeBeforeGrinding}, nil
+	return &Live{f: x.Base, degree: drawnDegree(x), s: s, squeezes: c.SqueezeBeforeGrinding}, nil
 }
 
 // State returns the state from which Config.Start continues this transcript.
@@ -156,13 +94,9 @@ func (d *duplex) start(from *State) error {
 	}
 	copy(d.sponge[:], from.Sponge)
 	d.inLen, d.outLeft = len(from.Input)/size, len(from.Output)/size
-	for i := range d.inLen {
-		d.in[i] = field.Elem(binary.LittleEndian.Uint32(from.Input[size*i:]))
-	}
-	for i := range d.outLeft {
-		d.out[i] = field.Elem(binary.LittleEndian.Uint32(from.Output[size*i:]))
-	}
-	if uint32(slices.Max(slices.Concat(d.sponge[:], d.in[:], d.out[:]))) >= d.perm.Field().Modulus() {
+	copy(field.Bytes(d.in[:]), from.Input)
+	copy(field.Bytes(d.out[:]), from.Output)
+	if !d.perm.Field().Reduced(slices.Concat(d.sponge[:], d.in[:], d.out[:])) {
 		return fmt.Errorf("%w: an element is not below the modulus", ErrState)
 	}
 	return nil

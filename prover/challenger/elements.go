@@ -2,34 +2,38 @@ package challenger
 
 import "rpp-node/prover/field"
 
-// halfDegree is the number of coefficients in half of a field.E8.
-const halfDegree = field.WideDegree / 2
-
-// narrow returns the extension whose elements Transcript.SampleExt draws. For an extension of degree 8
-// that is the extension of degree 4, so that two draws make one element.
-func narrow(x *field.Ext) *field.Ext {
-	if x.Wide() {
-		return field.ExtOf(x.Base, halfDegree)
+// drawnDegree is the number of coefficients that Transcript.SampleExt draws. An element of a Wide
+// extension takes several draws.
+func drawnDegree(x *field.Ext) int {
+	switch {
+	case !x.Wide():
+		return x.D
+	case x.D%2 == 0:
+		return x.D / 2
 	}
-	return x
+	return 1
 }
 
-// Absorb is Transcript.ObserveExt for either element type.
-func Absorb[T field.Element](t Transcript, label string, v ...T) {
+// AbsorbOver is Transcript.ObserveExt for the elements of any extension x.
+func AbsorbOver[T field.Element](x *field.Ext, t Transcript, label string, v ...T) {
 	if elements, ok := any(v).([]field.E); ok {
 		t.ObserveExt(label, elements...)
-	} else {
+		return
+	}
+	if x.D == field.Stride[T]() {
 		t.Observe(label, field.Flatten(v)...)
+		return
+	}
+	for i := range v {
+		t.Observe(label, field.Parts(&v[i])[:x.D]...)
 	}
 }
 
-// Draw is Transcript.SampleExt for either element type.
-func Draw[T field.Element](t Transcript, label string) (v T) {
-	low := t.SampleExt(label)
-	copy(field.Parts(&v), low[:])
-	if len(v) == field.WideDegree {
-		high := t.SampleExt(label)
-		copy(field.Parts(&v)[halfDegree:], high[:])
+// DrawOver is Transcript.SampleExt for the elements of any extension x.
+func DrawOver[T field.Element](x *field.Ext, t Transcript, label string) (v T) {
+	for at, n := 0, drawnDegree(x); at < x.D; at += n {
+		part := t.SampleExt(label)
+		copy(field.Parts(&v)[at:], part[:n])
 	}
 	return v
 }

@@ -1,7 +1,6 @@
 package challenger
 
 import (
-	"errors"
 	"sync/atomic"
 
 	"rpp-node/prover/field"
@@ -11,9 +10,6 @@ import (
 
 // grindChunk witnesses are tried by a worker before it asks for more.
 const grindChunk = 1 << 11
-
-// ErrUnsolvable is the value with which Grind panics if the proof of work has no solution.
-var ErrUnsolvable = errors.New("challenger: no field element solves the proof of work")
 
 // Grind implements Transcript.
 func (t *Live) Grind(label string, bits int, workers int) field.Elem {
@@ -26,7 +22,7 @@ func (t *Live) GrindOn(label string, bits int, each func(n int, body func(from, 
 	if bits == 0 {
 		return 0
 	}
-	f := t.x.Base
+	f := t.f
 	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), each)
 	if found == uint64(f.Modulus()) {
 		panic(ErrUnsolvable) // see MaxPoWBits

@@ -1,7 +1,7 @@
 package challenger
 
 import (
-	"encoding/binary"
+	"math/bits"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/bytehash"
@@ -44,12 +44,12 @@ func (s *serial) observeDigest(d *merkle.Digest) {
 	s.in = append(s.in, b[:]...)
 }
 
-func (s *serial) word() uint32 {
-	var b [4]byte
-	for i := range b {
-		b[i] = s.byte()
+// word draws as many bytes as an element has, the lowest first.
+func (s *serial) word() (w field.Word) {
+	for i := range field.WordBytes {
+		w |= field.Word(s.byte()) << (8 * i)
 	}
-	return binary.LittleEndian.Uint32(b[:])
+	return w
 }
 
 func (s *serial) byte() byte {
@@ -62,13 +62,14 @@ func (s *serial) byte() byte {
 	return s.out[s.left]
 }
 
-// sample draws 31 bits until they are below p.
+// sample draws as many bits as p has, until they are below p.
 func (s *serial) sample() field.Elem {
+	mask := field.Word(1)<<bits.Len64(uint64(s.f.Modulus())) - 1
 	for {
-		if v, ok := s.f.FromUint32(s.word() & (1<<31 - 1)); ok {
+		if v, ok := s.f.FromCanonical(s.word() & mask); ok {
 			return v
 		}
 	}
 }
 
-func (s *serial) sampleBits(n int) uint32 { return s.word() & (1<<n - 1) }
+func (s *serial) sampleBits(n int) uint32 { return uint32(s.word()) & (1<<n - 1) }

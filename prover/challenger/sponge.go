@@ -77,9 +77,7 @@ func (d *duplex) observe(v ...field.Elem) {
 }
 
 func (d *duplex) observeDigest(g *merkle.Digest) {
-	for _, w := range g {
-		d.observe(field.Elem(w))
-	}
+	d.observe(merkle.Elements([]merkle.Digest{*g})...)
 }
 
 func (d *duplex) sample() field.Elem {
@@ -91,5 +89,5 @@ func (d *duplex) sample() field.Elem {
 }
 
 func (d *duplex) sampleBits(n int) uint32 {
-	return d.perm.Field().Uint(d.sample()) & (1<<n - 1)
+	return uint32(d.perm.Field().Uint(d.sample())) & (1<<n - 1)
 }

@@ -36,14 +36,17 @@ type Transcript interface {
 
 // Live is the Transcript that proofs use.
 type Live struct {
-	x *field.Ext
-	s source
+	f      *field.Field
+	degree int // of the elements that ObserveExt and SampleExt handle
+	s      source
 	// squeezes is Config.SqueezeBeforeGrinding.
 	squeezes bool
 }
 
 // New starts a transcript for challenges in x with the suite's hash.
-func New(k merkle.Kind, x *field.Ext) *Live { return &Live{x: narrow(x), s: newSource(k, x.Base)} }
+func New(k merkle.Kind, x *field.Ext) *Live {
+	return &Live{f: x.Base, degree: drawnDegree(x), s: newSource(k, x.Base)}
+}
 
 // Observe implements Transcript.
 func (t *Live) Observe(_ string, v ...field.Elem) {
@@ -53,7 +56,7 @@ func (t *Live) Observe(_ string, v ...field.Elem) {
 // ObserveExt implements Transcript.
 func (t *Live) ObserveExt(_ string, v ...field.E) {
 	for i := range v {
-		t.s.observe(v[i][:t.x.D]...)
+		t.s.observe(v[i][:t.degree]...)
 	}
 }
 
@@ -66,7 +69,7 @@ func (t *Live) ObserveCap(_ string, cap []merkle.Digest) {
 
 // SampleExt implements Transcript.
 func (t *Live) SampleExt(string) (e field.E) {
-	for i := range t.x.D {
+	for i := range t.degree {
 		e[i] = t.s.sample()
 	}
 	return e

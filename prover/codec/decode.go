@@ -1,7 +1,6 @@
 package codec
 
 import (
-	"errors"
 	"fmt"
 
 	"rpp-node/prover/field"
@@ -11,15 +10,6 @@ import (
 const (
 	MaxProofBytes   = 4 << 20
 	MaxInteropBytes = 16 << 20
-)
-
-// The ways in which bytes can fail to be a proof.
-var (
-	ErrTruncated    = errors.New("proof: input ends early")
-	ErrTrailing     = errors.New("proof: unexpected bytes after the end")
-	ErrNonCanonical = errors.New("proof: non-canonical encoding")
-	ErrTooLarge     = errors.New("proof: too large")
-	ErrHiding       = errors.New("proof: the proof is a hiding proof, but the circuit does not hide")
 )
 
 // DecodeOf reads a proof of at most limit bytes, in the memory of the last proof that was decoded
@@ -46,7 +36,7 @@ func DecodeOf[T field.Element](c Format, m *MemoryOf[T], b []byte, limit int) (*
 
 // DecodeCap reads a commitment alone.
 func (c Format) DecodeCap(b []byte) (Cap, error) {
-	d := newDecoder(c, &Memory{}, b)
+	d := newDecoder(c, &MemoryOf[field.E]{}, b)
 	commitment := d.cap()
 	return commitment, d.end()
 }
@@ -81,19 +71,6 @@ func (d *decoder[T]) batchProof(p *ProofOf[T]) {
 	if d.V08 && d.option() {
 		p.LookupPoW = new(d.elem())
 	}
-}
-
-// DecodeFRI reads the low-degree test's part alone.
-func (c Format) DecodeFRI(b []byte, limit int) (*FRIProof, error) {
-	if len(b) > limit {
-		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrTooLarge, len(b), limit)
-	}
-	if c.Ext.Wide() {
-		return nil, field.ErrElementType
-	}
-	d := newDecoder(c, &Memory{}, b)
-	p := d.fri()
-	return &p, d.end()
 }
 
 func (d *decoder[T]) optionalExts() []T {

@@ -56,7 +56,7 @@ func roughBytes[T field.Element](c Format, p *ProofOf[T]) int {
 			words += c.Ext.D * len(values)
 		}
 	}
-	n := field.WordBytes * (words + digests*len(merkle.Digest{}))
+	n := field.WordBytes*words + 4*len(merkle.Digest{})*digests
 	return n + n/8
 }
 
@@ -105,13 +105,6 @@ func (e *encoder[T]) batch(p *ProofOf[T]) {
 			e.b = field.AppendWord(e.b, *p.LookupPoW)
 		}
 	}
-}
-
-// EncodeFRI appends the encoding of the low-degree test's part alone.
-func (c Format) EncodeFRI(b []byte, p *FRIProof) []byte {
-	e := encoder[field.E]{c, b}
-	e.fri(p)
-	return e.b
 }
 
 type encoder[T field.Element] struct {

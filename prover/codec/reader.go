@@ -1,7 +1,6 @@
 package codec
 
 import (
-	"encoding/binary"
 	"fmt"
 	"reflect"
 
@@ -150,53 +149,33 @@ func (d *decoder[T]) flat(size, memory int) int {
 	return int(n)
 }
 
-// words reads elements, or words that must be reduced as theirs are: the bulk of a proof
-// goes through here.
-func words[T field.Element, W ~uint32](d *decoder[T], dst []W) {
+// words reads elements: the bulk of a proof goes through here.
+func (d *decoder[T]) words(dst []field.Elem) {
 	if d.left() < field.WordBytes*len(dst) {
 		d.fail(ErrTruncated)
 		return
 	}
-	src := d.b[d.at:][:field.WordBytes*len(dst)]
-	d.at += len(src)
-	// The modulus is below 2^31: a word w that is not below it has its highest bit set, or
-	// else w + short has. Only a word of the first kind can carry into the one beside it.
-	short := 1<<31 - uint64(d.Ext.Base.Modulus())
-	short |= short << 32
-	const highest = 1<<63 | 1<<31
-	var above uint64
-	for ; len(dst) >= 4; dst, src = dst[4:], src[4*field.WordBytes:] {
-		to, from := (*[4]W)(dst), (*[4 * field.WordBytes]byte)(src)
-		a, b := binary.LittleEndian.Uint64(from[:]), binary.LittleEndian.Uint64(from[8:])
-		above |= a | (a + short) | b | (b + short)
-		to[0], to[1] = W(a), W(a>>32)
-		to[2], to[3] = W(b), W(b>>32)
-	}
-	for i := range dst {
-		w := binary.LittleEndian.Uint32(src[field.WordBytes*i:])
-		above |= uint64(w) | (uint64(w) + short)
-		dst[i] = W(w)
-	}
-	if above&highest != 0 {
+	d.at += copy(field.Bytes(dst), d.b[d.at:])
+	if !d.Ext.Base.Reduced(dst) {
 		d.fail(fmt.Errorf("%w: field word not below the modulus", ErrNonCanonical))
 	}
 }
 
 func (d *decoder[T]) elem() (v field.Elem) {
 	var one [1]field.Elem
-	words(d, one[:])
+	d.words(one[:])
 	return one[0]
 }
 
 func (d *decoder[T]) ext() (e T) {
-	words(d, field.Parts(&e)[:d.Ext.D])
+	d.words(field.Parts(&e)[:d.Ext.D])
 	return e
 }
 
 func (d *decoder[T]) elems() []field.Elem {
 	n := d.flat(field.WordBytes, field.WordBytes)
 	out := d.lists.elemLists.Take(n, elemPiece)
-	words(d, out)
+	d.words(out)
 	if d.err != nil {
 		return nil
 	}
@@ -208,7 +187,7 @@ func (d *decoder[T]) exts() []T {
 	n := d.flat(size, field.WordBytes*field.Stride[T]())
 	out := d.lists.extLists.Take(n, extPiece)
 	if d.Ext.D == field.Stride[T]() {
-		words(d, field.Flatten(out)) // as they lie in memory
+		d.words(field.Flatten(out)) // as they lie in memory
 	} else {
 		for i := range out {
 			out[i] = d.ext()
@@ -235,14 +214,10 @@ func (d *decoder[T]) digests() []merkle.Digest {
 	}
 	const size = 32
 	out := d.lists.digestLists.Take(d.flat(size, size), 0)
-	all := merkle.Words(out)
-	if d.Hash.Algebraic() {
-		words(d, all)
+	if all := merkle.Elements(out); d.Hash.Algebraic() {
+		d.words(all)
 	} else {
-		for i := range all { // whatever they are
-			all[i] = binary.LittleEndian.Uint32(d.b[d.at:])
-			d.at += field.WordBytes
-		}
+		d.at += copy(field.Bytes(all), d.b[d.at:]) // any bytes are a digest
 	}
 	if d.err != nil {
 		return nil

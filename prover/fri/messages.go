@@ -24,7 +24,7 @@ func (m *MessagesOf[T]) Claims(t challenger.Transcript, claimed [][][][]T) {
 	for _, commitment := range claimed {
 		for _, matrix := range commitment {
 			for _, values := range matrix {
-				challenger.Absorb(t, "opened", values...)
+				challenger.AbsorbOver(m.Ext, t, "opened", values...)
 			}
 		}
 	}
@@ -33,7 +33,7 @@ func (m *MessagesOf[T]) Claims(t challenger.Transcript, claimed [][][][]T) {
 // Alpha draws the challenge that batches the claims, and begins the low-degree test of a codeword
 // of 2^logHeight values that is folded with the given log arities.
 func (m *MessagesOf[T]) Alpha(t challenger.Transcript, arities []int, logHeight int) T {
-	alpha := challenger.Draw[T](t, "fri-alpha")
+	alpha := challenger.DrawOver[T](m.Ext, t, "fri-alpha")
 	if m.V08 {
 		foldingSeparator(m.Ext, &m.Params, arities, logHeight).Absorb(t)
 	}
@@ -42,7 +42,7 @@ func (m *MessagesOf[T]) Alpha(t challenger.Transcript, arities []int, logHeight 
 
 // FinalPoly absorbs the final polynomial. Format 0.7 then absorbs the arities.
 func (m *MessagesOf[T]) FinalPoly(t challenger.Transcript, coefficients []T, arities []int) {
-	challenger.Absorb(t, "final-poly", coefficients...)
+	challenger.AbsorbOver(m.Ext, t, "final-poly", coefficients...)
 	if m.V08 {
 		return
 	}

@@ -222,7 +222,7 @@ func (s *session[T]) replay() error {
 		if !s.t.CheckWitness("commit-pow", s.Params.CommitPoWBits, s.p.CommitPoW[i]) {
 			return fmt.Errorf("%w: round %d", ErrPoW, i)
 		}
-		s.betas = append(s.betas, challenger.Draw[T](s.t, "beta"))
+		s.betas = append(s.betas, challenger.DrawOver[T](s.Ext, s.t, "beta"))
 	}
 	messages.FinalPoly(s.t, s.p.FinalPoly, s.arities)
 	if !s.t.CheckWitness("query-pow", s.Params.QueryPoWBits, s.p.QueryPoW) {

@@ -9,7 +9,7 @@ type Tail256 struct {
 	states [25][Batch]uint64
 	// The word's place: which lane, and by how many bits it is shifted there.
 	lane, shift int
-	// full says that the word ends its block, so that the padding is another one.
+	// full says that the message ends with a block, so that the padding is another one.
 	full bool
 }
 
@@ -21,17 +21,32 @@ func (t *Tail256) Start(prefix []byte) {
 	if len(prefix)%wordBytes != 0 {
 		panic("keccak: the last word would straddle two lanes")
 	}
+	t.start(prefix, make([]byte, wordBytes))
+}
+
+// Start64 begins messages of prefix and a lane, of which the word is the lower half. The prefix is a
+// whole number of lanes.
+func (t *Tail256) Start64(prefix []byte, upper uint32) {
+	if len(prefix)%8 != 0 {
+		panic("keccak: the last 64 bits would straddle two lanes")
+	}
+	t.start(prefix, binary.LittleEndian.AppendUint64(nil, uint64(upper)<<32))
+}
+
+// start begins messages of prefix and end, which begins with a word of zero and lies in one lane.
+func (t *Tail256) start(prefix, end []byte) {
 	var a [25]uint64
 	for ; len(prefix) >= rateBytes; prefix = prefix[rateBytes:] {
 		absorb(&a, (*[rateBytes]byte)(prefix))
 	}
 	at := len(prefix)
 	t.lane, t.shift = at/8, at%8*8
-	t.full = at+wordBytes == rateBytes
+	t.full = at+len(end) == rateBytes
 	var block [rateBytes]byte
 	copy(block[:], prefix)
+	copy(block[at:], end)
 	if !t.full {
-		pad(&block, at+wordBytes)
+		pad(&block, at+len(end))
 	}
 	add(&a, &block)
 	for i, v := range a {

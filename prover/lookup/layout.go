@@ -1,7 +1,6 @@
 package lookup
 
 import (
-	"errors"
 	"fmt"
 	"math/bits"
 	"strings"
@@ -38,9 +37,6 @@ type Layout struct {
 	BusNames []string // by number; local lookups are named after their table
 	MaxWidth int      // widest tuple, at least 1
 }
-
-// ErrMultiplicity is a batch whose buses could carry p messages or more.
-var ErrMultiplicity = errors.New("lookup: the multiplicities could overflow the field")
 
 // New lays out the lookups of a validated circuit.
 func New(c *air.Circuit) *Layout {
@@ -216,10 +212,10 @@ func (l *Layout) CheckHeights(f *field.Field, logHeights []int) error {
 		for k := range l.Tables[i].Columns {
 			c := &l.Tables[i].Columns[k]
 			hi, add := bits.Mul64(c.Weight(), 1<<logHeights[i])
-			total += add
-			if hi != 0 || add >= uint64(f.Modulus()) || total >= uint64(f.Modulus()) {
+			if hi != 0 || add >= uint64(f.Modulus())-total {
 				return fmt.Errorf("%w: the limit is reached at bus %q; use shorter tables or smaller weights", ErrMultiplicity, strings.TrimPrefix(l.BusNames[c.Bus], globalPrefix))
 			}
+			total += add
 		}
 	}
 	return nil

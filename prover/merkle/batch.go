@@ -15,12 +15,12 @@ func (s *algebraic) HashRows(dst []Digest, mats ...Rows) {
 	for _, m := range mats {
 		segments = append(segments, poseidon2.Segment{Values: m.Values, Width: m.Width, Stride: m.Width})
 	}
-	s.leaf.SpongeRows(elems(dst), s.rate, segments)
+	s.leaf.SpongeRows(Elements(dst), s.rate, segments)
 }
 
 // CompressPairs implements Suite.
 func (s *algebraic) CompressPairs(dst, nodes []Digest) {
-	s.node.CompressPairs(elems(dst), elems(nodes))
+	s.node.CompressPairs(Elements(dst), Elements(nodes))
 }
 
 // HashRows implements Suite.
@@ -32,7 +32,8 @@ func (s lanes) HashRows(dst []Digest, mats ...Rows) {
 // appendSegments appends the matrices in the form that packages keccak and bytehash take.
 func appendSegments(segments []keccak.Segment, mats []Rows) []keccak.Segment {
 	for _, m := range mats {
-		segments = append(segments, keccak.Segment{Words: field.Words(m.Values), Width: m.Width, Stride: m.Width})
+		words := m.Width * field.WordBytes / 4
+		segments = append(segments, keccak.Segment{Words: field.Words(m.Values), Width: words, Stride: words})
 	}
 	return segments
 }
@@ -49,12 +50,10 @@ func (s bytewise) HashRows(dst []Digest, mats ...Rows) {
 // CompressPairs implements Suite.
 func (s bytewise) CompressPairs(dst, nodes []Digest) { s.hash.Pairs(Words(dst), Words(nodes)) }
 
-// Words lends digests as the words that they are.
-func Words(d []Digest) []uint32 {
-	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*len(Digest{}))
-}
+// digestElems is the number of elements in a digest of a Poseidon2 suite.
+const digestElems = 32 / field.WordBytes
 
-// elems lends digests as the elements that a Poseidon2 suite's are.
-func elems(d []Digest) []field.Elem {
-	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*len(Digest{}))
+// Elements lends digests as the elements that a Poseidon2 suite's are.
+func Elements(d []Digest) []field.Elem {
+	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*digestElems)
 }

@@ -1,3 +1,5 @@
+//width:any
+
 package merkle
 
 // Shape is what a verifier knows of a committed batch: for each matrix, in commitment

@@ -1,7 +1,6 @@
 package system
 
 import (
-	"errors"
 	"fmt"
 	"sync"
 
@@ -9,13 +8,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
-)
-
-// The ways in which a claim is false.
-var (
-	ErrZeta        = errors.New("system: the out-of-domain point is in a trace domain")
-	ErrConstraints = errors.New("system: constraints do not match the quotient")
-	ErrBalance     = errors.New("system: lookup terminals do not add up to zero")
 )
 
 // ClaimOf is what a proof says of its tables at ζ, and the challenges up to there. Both

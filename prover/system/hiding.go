@@ -1,24 +1,13 @@
 package system
 
 import (
-	"errors"
 	"fmt"
 
 	"rpp-node/prover/field"
 )
 
-// Hiding holds the parameters of Plonky3's hiding FRI (docs/protocol-0.8.md, "Hiding"). The zero
-// value describes a proof that does not hide.
-type Hiding struct {
-	// RandomCodewords is the number of random columns that are appended to each secret matrix.
-	RandomCodewords int
-	// Salt is the number of random elements that follow each row in the Merkle trees over the
-	// traces, and FoldSalt is the same for FRI's own trees. A tree without salts does not hide.
-	Salt, FoldSalt int
-}
-
-// The usual salts have MinSalt to MaxSalt elements, and every release supports them. A shorter salt can be
-// guessed in fewer than 2^124 attempts, so it hides less.
+// The usual salts have MinSalt to MaxSalt elements, and every release supports them. In a 31-bit field, a
+// shorter salt can be guessed in fewer than 2^124 attempts, so it hides less.
 const (
 	MinSalt = 4
 	MaxSalt = 8
@@ -29,10 +18,6 @@ const (
 	MaxRandomCodewords = 1 << 16
 	longestSalt        = 32
 )
-
-// ErrHiding is wrapped by the errors for parameters or heights with which the masks would not hide
-// the witness.
-var ErrHiding = errors.New("system: the masks would not hide the witness")
 
 // Hiding returns the parameters of hiding, which are zero if the system does not hide.
 func (s *System) Hiding() Hiding {

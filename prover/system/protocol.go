@@ -1,7 +1,6 @@
 package system
 
 import (
-	"errors"
 	"fmt"
 
 	"rpp-node/prover/air"
@@ -12,33 +11,6 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 )
-
-// Format is a release of Plonky3 whose transcript and encoding a proof has.
-type Format uint8
-
-// The formats. Release 0.9.0-rc.2 has the bytes of 0.8.
-const (
-	Format07 Format = iota
-	Format08
-)
-
-func (f Format) String() string { return fmt.Sprintf("0.%d", 7+int(f)) }
-
-// Kind is the STARK that a proof is.
-type Kind uint8
-
-// The kinds. Uni-stark is a batch of one table without lookups, with its own transcript and encoding.
-const (
-	Batch Kind = iota
-	Uni
-)
-
-func (k Kind) String() string {
-	if k == Uni {
-		return "uni-stark"
-	}
-	return "batch-stark"
-}
 
 // Protocol is what a user's configuration decides besides the field, the hash suite and the FRI
 // parameters.
@@ -71,16 +43,17 @@ func (p *Permutations) All() [5]*poseidon2.Perm {
 // PermutationWidths lists the widths that the permutations of an algebraic suite must have, in
 // the order of Permutations.All.
 func PermutationWidths(hash merkle.Kind, transcript challenger.Kind) [5]int {
-	return [...]int{hash.LeafWidth(), merkle.NodeWidth, hash.LeafWidth(), merkle.NodeWidth, transcript.Width()}
+	return [...]int{hash.LeafWidth(), hash.NodeWidth(), hash.LeafWidth(), hash.NodeWidth(), transcript.Width()}
 }
-
-// ErrProtocol is wrapped by the errors for a Protocol that is inconsistent or out of range.
-var ErrProtocol = errors.New("system: invalid protocol")
 
 // DefaultProtocol is the protocol of the built-in families, for a hash suite and FRI parameters.
 func DefaultProtocol(hash merkle.Kind, p fri.Params) Protocol {
 	return Protocol{Challenger: challenger.KindOf(hash), FoldCapHeight: p.CapHeight}
 }
+
+// permutes reports whether Poseidon2 has the given width in the fields of this package. Its state has
+// the size of two or three digests.
+func permutes(width int) bool { return width*field.WordBytes == 64 || width*field.WordBytes == 96 }
 
 func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
 	invalid := func(format string, a ...any) error {
@@ -88,8 +61,12 @@ func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
 	}
 	most, least := max(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits), min(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits)
 	switch {
-	case p.Format > Format08 || p.Kind > Uni || hash > merkle.BLAKE3 || p.Challenger > challenger.BLAKE3:
+	case p.Format > Format08 || p.Kind > Uni || hash > merkle.Poseidon2W12W8 || p.Challenger > challenger.Duplex12:
 		return invalid("the format, the kind, the hash suite or the challenger is unknown")
+	case hash.Algebraic() && !permutes(hash.LeafWidth()):
+		return invalid("the hash suite %s is not defined over %s", hash, c.Field.Name())
+	case p.Challenger.Width() > 0 && !permutes(p.Challenger.Width()):
+		return invalid("the challenger %s is not defined over %s", p.Challenger, c.Field.Name())
 	case hash.Algebraic() != (p.Challenger.Width() > 0):
 		return invalid("the hash suite %s cannot be combined with the challenger %s", hash, p.Challenger)
 	case p.Kind == Uni && (len(c.Tables) != 1 || c.HasLookups() || p.LookupPoWBits != 0):

@@ -5,38 +5,6 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// RoundKind is one of the commitments that a proof opens.
-type RoundKind int
-
-// The commitments, in the order in which they are opened. The exception is Random, the random
-// polynomials of a hiding proof, which are opened first.
-const (
-	Main RoundKind = iota
-	Quotient
-	Preprocessed
-	Permutation
-	Random
-)
-
-func (k RoundKind) String() string {
-	return [...]string{"main", "quotient", "preprocessed", "permutation", "random"}[k]
-}
-
-// Mat is one committed matrix.
-type Mat struct {
-	Table     int
-	Chunk     int // of the quotient
-	Width     int // base columns, including the random ones of a hiding proof
-	LogHeight int // of the masked trace; the committed matrix has 2^LogBlowup times as many rows
-	Next      bool
-}
-
-// Round is one commitment of a proof and its matrices, in commitment order.
-type Round struct {
-	Kind RoundKind
-	Mats []Mat
-}
-
 // Rounds lists the opened commitments of a proof over tables of the given heights.
 func (s *System) Rounds(logHeights []int) []Round {
 	var mats [Random + 1][]Mat

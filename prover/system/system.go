@@ -1,11 +1,11 @@
 package system
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
@@ -14,15 +14,6 @@ import (
 
 // SeedElements is the number of base elements observed first, if any are.
 const SeedElements = 8
-
-// The ways in which a system or an instance of it can be unsound or out of bounds.
-var (
-	ErrQuotientDegree = errors.New("system: more quotient chunks than the blow-up allows")
-	ErrSeed           = errors.New("system: seed must be empty or 8 elements")
-	ErrHeights        = errors.New("system: table heights not allowed")
-	ErrPublics        = errors.New("system: wrong number of public values")
-	ErrPreprocessed   = errors.New("system: wrong preprocessed commitment")
-)
 
 // System is one statement's fixed part.
 type System struct {
@@ -120,6 +111,10 @@ func (s *System) HasPreprocessed() bool {
 	return false
 }
 
+// MaxLogRows is the log of the most rows that an extended matrix or a quotient domain may have. They
+// must form a subgroup, and the transcript must be able to draw one of them.
+func MaxLogRows(f *field.Field) int { return min(f.TwoAdicity(), challenger.MaxBits) }
+
 // CheckHeights refuses heights that the circuit, the parameters or the field rule out,
 // before anything is hashed.
 func (s *System) CheckHeights(logHeights []int) error { return s.checkHeights(logHeights, true) }
@@ -136,7 +131,7 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 	if len(logHeights) != len(s.Circuit.Tables) {
 		return fmt.Errorf("%w: %d heights for %d tables", ErrHeights, len(logHeights), len(s.Circuit.Tables))
 	}
-	logDomain := s.Ext.Base.TwoAdicity()
+	logDomain := MaxLogRows(s.Ext.Base)
 	if s.Custom == nil {
 		logDomain = min(logDomain, fri.MaxLogHeight)
 	}

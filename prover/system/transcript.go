@@ -13,7 +13,7 @@ import (
 // observeSize absorbs an integer as an extension element, as batch-stark does.
 func (s *System) observeSize(t challenger.Transcript, label string, n int) {
 	if s.Ext.Wide() {
-		challenger.Absorb(t, label, field.E8{s.integer(n)})
+		challenger.AbsorbOver(s.Ext, t, label, field.EWide{s.integer(n)})
 	} else {
 		t.ObserveExt(label, field.E{s.integer(n)})
 	}
@@ -52,8 +52,8 @@ func (s *System) observeUni(t challenger.Transcript, main []merkle.Digest, publi
 // Lookup draws the lookup challenges. Only for circuits with lookups. In format 0.8, the proof
 // of work of Protocol.LookupPoWBits comes first.
 func (s Typed[T]) Lookup(t challenger.Transcript) *lookup.ChallengesOf[T] {
-	alpha := challenger.Draw[T](t, "lookup-alpha")
-	beta := challenger.Draw[T](t, "lookup-beta")
+	alpha := challenger.DrawOver[T](s.Ext, t, "lookup-alpha")
+	beta := challenger.DrawOver[T](s.Ext, t, "lookup-beta")
 	return lookup.NewChallengesIn(s.Layout, s.Evaluator(), alpha, beta)
 }
 
@@ -62,13 +62,13 @@ func (s Typed[T]) Permutation(t challenger.Transcript, cap []merkle.Digest, term
 	t.ObserveCap("permutation", cap)
 	for _, v := range terminals {
 		if v != nil {
-			challenger.Absorb(t, "terminal", *v)
+			challenger.AbsorbOver(s.Ext, t, "terminal", *v)
 		}
 	}
 }
 
 // Alpha draws the challenge that folds constraints.
-func (s Typed[T]) Alpha(t challenger.Transcript) T { return challenger.Draw[T](t, "alpha") }
+func (s Typed[T]) Alpha(t challenger.Transcript) T { return challenger.DrawOver[T](s.Ext, t, "alpha") }
 
 // Quotient absorbs the quotient commitment. In format 0.8, the proof of work of
 // Protocol.OODPoWBits follows.
@@ -83,7 +83,9 @@ func (s *System) Random(t challenger.Transcript, random []merkle.Digest) {
 }
 
 // OutOfDomain draws the out-of-domain point ζ.
-func (s Typed[T]) OutOfDomain(t challenger.Transcript) T { return challenger.Draw[T](t, "zeta") }
+func (s Typed[T]) OutOfDomain(t challenger.Transcript) T {
+	return challenger.DrawOver[T](s.Ext, t, "zeta")
+}
 
 // Challenges are what the transcript has given so far.
 type Challenges[T field.Element] struct {

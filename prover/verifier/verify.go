@@ -34,7 +34,7 @@ func VerifyBytes(s *system.System, st *Statement, b []byte, limit int) error {
 // the same time. The result is the same with every loop.
 func VerifyBytesOn(loop func(n int, body func(from, to int)), s *system.System, st *Statement, b []byte, limit int) error {
 	if s.Ext.Wide() {
-		return verifyBytes[field.E8](loop, s, st, b, limit)
+		return verifyBytes[field.EWide](loop, s, st, b, limit)
 	}
 	return verifyBytes[field.E](loop, s, st, b, limit)
 }
@@ -56,15 +56,6 @@ func verifyBytes[T field.Element](loop parallel.Loop, s *system.System, st *Stat
 	m.fri.Loop = nil // the pool must not keep a device alive
 	pool.Put(m)
 	return nil
-}
-
-// Verify decides whether p proves st. The proof comes from a decoder or from the prover:
-// every field element in it is reduced. An extension of degree 8 needs VerifyBytes.
-func Verify(s *system.System, st *Statement, p *codec.Proof) error {
-	if s.Ext.Wide() {
-		return field.ErrElementType
-	}
-	return reject(newVerification(s, st, p, &fri.Verifier{}).run())
 }
 
 type verification[T field.Element] struct {

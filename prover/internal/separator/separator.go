@@ -20,9 +20,12 @@ type Separator struct {
 	label     []byte
 }
 
+// trinomials are the moduli of the extensions that are not binomial, by degree.
+var trinomials = map[int]string{3: "X^3-X-1", 5: "X^5+X^2-1"}
+
 // New begins the separator of a protocol whose challenges lie in x.
 func New(name string, x *field.Ext) *Separator {
-	polynomial := "X^5+X^2-1"
+	polynomial := trinomials[x.D]
 	if w, ok := x.Binomial(); ok {
 		polynomial = fmt.Sprintf("X^%d-%d", x.D, x.Base.Uint(w))
 	}
@@ -89,14 +92,15 @@ func (s *Separator) bytes() []byte {
 	return slices.Concat(id[:], digest[:], binary.BigEndian.AppendUint32(nil, uint32(len(s.label))), s.label, []byte{0x80})
 }
 
-// Absorb has the transcript observe the separator: its length, and then its bytes in groups of three.
+// Absorb has the transcript observe the separator: its length, and then its bytes in groups
+// that are one byte shorter than an element.
 func (s *Separator) Absorb(t challenger.Transcript) {
 	encoded := s.bytes()
 	elements := []field.Elem{s.f.FromUint(uint64(len(encoded)))}
-	for group := range slices.Chunk(encoded, 3) {
-		var word [4]byte
+	for group := range slices.Chunk(encoded, field.WordBytes-1) {
+		var word [8]byte
 		copy(word[:], group)
-		elements = append(elements, s.f.FromUint(uint64(binary.LittleEndian.Uint32(word[:]))))
+		elements = append(elements, s.f.FromUint(binary.LittleEndian.Uint64(word[:])))
 	}
 	t.Observe("separator", elements...)
 }

@@ -1,0 +1,8 @@
+//width:any
+
+package lookup
+
+import "errors"
+
+// ErrMultiplicity is a batch whose buses could carry p messages or more.
+var ErrMultiplicity = errors.New("lookup: the multiplicities could overflow the field")

@@ -1,0 +1,19 @@
+//width:31
+
+package verifier
+
+import (
+	"rpp-node/prover/codec"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/system"
+)
+
+// Verify decides whether p proves st. The proof comes from a decoder or from the prover:
+// every field element in it is reduced. An extension of degree 8 needs VerifyBytes.
+func Verify(s *system.System, st *Statement, p *codec.Proof) error {
+	if s.Ext.Wide() {
+		return field.ErrElementType
+	}
+	return reject(newVerification(s, st, p, &fri.Verifier{}).run())
+}
