@@ -1,3 +1,5 @@
+//width:31
+
 package poseidon2
 
 // Round constants of BabyBear in canonical form: the output of the Grain LFSR with

@@ -8,16 +8,16 @@ import (
 	"rpp-node/prover/field"
 )
 
-// computeDigest hashes, as little-endian 32-bit words: the modulus, width, full rounds
-// on each side, partial rounds and S-box degree; then, canonical, the external
+// computeDigest hashes, as little-endian words of an element's size: the modulus, width,
+// full rounds on each side, partial rounds and S-box degree; then, canonical, the external
 // constants of the first half round by round, the internal constants, the external
 // constants of the second half, and the diagonal.
 func (p *Perm) computeDigest() [32]byte {
 	var b []byte
-	for _, v := range []uint32{
-		p.f.Modulus(), uint32(p.width), uint32(p.FullRoundsHalf()), uint32(len(p.internal)), uint32(p.f.SBoxDegree()),
+	for _, v := range []uint64{
+		uint64(p.f.Modulus()), uint64(p.width), uint64(p.FullRoundsHalf()), uint64(len(p.internal)), uint64(p.f.SBoxDegree()),
 	} {
-		b = binary.LittleEndian.AppendUint32(b, v)
+		b = binary.LittleEndian.AppendUint64(b, v)[:len(b)+field.WordBytes]
 	}
 	for _, row := range p.external[0] {
 		b = p.appendRow(b, row)

@@ -1,3 +1,5 @@
+//width:31
+
 package poseidon2
 
 // Permute works on signed 64-bit integers congruent to the Montgomery words and reduces

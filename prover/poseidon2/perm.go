@@ -1,3 +1,5 @@
+//width:31
+
 package poseidon2
 
 import (
@@ -51,6 +53,28 @@ func New(f *field.Field, width int) *Perm {
 		panic(fmt.Sprintf("poseidon2: no instance of width %d over %s; widths are 16 and 24", width, f.Name()))
 	}
 	return p
+}
+
+// FromConstants returns the permutation of width 16 or 24 that has Plonky3's matrices and
+// the given round constants, which it copies. If they are the default constants, it
+// returns the instance that New returns. All errors wrap ErrConstants.
+//
+// All kernels serve any constants with the default numbers of rounds, which are also the
+// numbers that Plonky3 chooses for 128 bits of security. Other numbers of rounds run on the
+// kernels for 32-bit words, even where the processor has IFMA. A permutation without partial
+// rounds runs on the portable code.
+func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
+	standard := lookup(f, width)
+	if standard == nil {
+		return nil, fmt.Errorf("%w: the width is %d, but it must be 16 or 24 over KoalaBear or BabyBear", ErrConstants, width)
+	}
+	if err := c.check(f, width); err != nil {
+		return nil, err
+	}
+	if c.equal(standard.constants) {
+		return standard, nil
+	}
+	return build(f, standard.arranged, standard.kernels, c.clone()), nil
 }
 
 // lookup returns the default instance of that field and width, or nil if there is none.

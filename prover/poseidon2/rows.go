@@ -1,23 +1,14 @@
+//width:31
+
 package poseidon2
 
 import (
-	"slices"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
 // DigestLen is the length of the digests of rows and pairs.
 const DigestLen = 8
-
-// Segment is a part of many rows: of row i, Values[i·Stride : i·Stride + Width].
-type Segment struct {
-	Values        []field.Elem
-	Width, Stride int
-}
-
-// row panics if the row is not within the values.
-func (s *Segment) row(i int) []field.Elem { return slices.Clip(s.Values)[i*s.Stride:][:s.Width] }
 
 // SpongeRows hashes rows as Sponge does, each the concatenation of its parts in all
 // segments: digest i, of row i, is dst[8i : 8i+8]. dst overlaps no segment.
@@ -45,29 +36,6 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 	}
 	pool.Put(spare)
 	pool.Put(s)
-}
-
-// spongeEach hashes rows from to to one by one.
-func (p *Perm) spongeEach(dst []field.Elem, rate int, segments []Segment, from, to int) {
-	var buf [MaxWidth]field.Elem
-	for i := from; i < to; i++ {
-		clear(buf[:])
-		state, at := buf[:p.width], 0
-		for k := range segments {
-			for part := segments[k].row(i); len(part) > 0; {
-				n := copy(state[at:rate], part)
-				part = part[n:]
-				if at += n; at == rate {
-					p.Permute(state)
-					at = 0
-				}
-			}
-		}
-		if at > 0 {
-			p.Permute(state)
-		}
-		copy(dst[i*DigestLen:][:DigestLen], state)
-	}
 }
 
 // spongeLanes leaves in s the states that have absorbed count rows, up to Lanes.

@@ -1,6 +1,10 @@
 package poseidon2
 
-import "rpp-node/prover/field"
+import (
+	"slices"
+
+	"rpp-node/prover/field"
+)
 
 // Sponge hashes input into dst: the state starts at zero, each block of up to rate
 // elements overwrites the state's first elements (a short last block leaves the others
@@ -17,4 +21,36 @@ func (p *Perm) Sponge(dst, input []field.Elem, rate int) {
 		p.Permute(state)
 	}
 	copy(dst, state[:len(dst)])
+}
+
+// Segment is a part of many rows: of row i, Values[i·Stride : i·Stride + Width].
+type Segment struct {
+	Values        []field.Elem
+	Width, Stride int
+}
+
+// row panics if the row is not within the values.
+func (s *Segment) row(i int) []field.Elem { return slices.Clip(s.Values)[i*s.Stride:][:s.Width] }
+
+// spongeEach hashes rows from to to one by one.
+func (p *Perm) spongeEach(dst []field.Elem, rate int, segments []Segment, from, to int) {
+	var buf [MaxWidth]field.Elem
+	for i := from; i < to; i++ {
+		clear(buf[:])
+		state, at := buf[:p.width], 0
+		for k := range segments {
+			for part := segments[k].row(i); len(part) > 0; {
+				n := copy(state[at:rate], part)
+				part = part[n:]
+				if at += n; at == rate {
+					p.Permute(state)
+					at = 0
+				}
+			}
+		}
+		if at > 0 {
+			p.Permute(state)
+		}
+		copy(dst[i*DigestLen:][:DigestLen], state)
+	}
 }
