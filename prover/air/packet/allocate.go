@@ -1,6 +1,6 @@
 package packet
 
-import "rpp-node/prover/air/packet/internal/op"
+import "rpp-node/prover/internal/op"
 
 // allocator gives the values of a schedule registers, as few as it can, and writes the
 // program. A value that only the next operation reads stays in the accumulator and needs

@@ -3,7 +3,8 @@ package packet
 import (
 	"sync"
 
-	"rpp-node/prover/air/packet/internal/op"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/op"
 	"rpp-node/prover/kernels"
 )
 
@@ -22,7 +23,7 @@ func (p *Program) Prepare() { p.encoded(kernels.Active(), lanes(kernels.Active()
 // encoded is the program for a set of kernels, made on first use.
 func (p *Program) encoded(set kernels.Set, lanes int) *encoding {
 	e := &p.encodings[set]
-	e.once.Do(func() { e.encode(p, uint32(lanes)*4) })
+	e.once.Do(func() { e.encode(p, uint32(lanes)*field.WordBytes) })
 	return e
 }
 
@@ -36,9 +37,9 @@ func (e *encoding) encode(p *Program, slot uint32) {
 			words := [4]uint32{in.code, uint32(in.dst) * slot, uint32(in.a) * slot, uint32(in.b) * slot}
 			if o == op.Load {
 				count := min(op.Group, p.widths[in.a]-int(in.b))
-				words[2], words[3] = uint32(in.a)*8|uint32(count)<<16, uint32(in.b)*4
+				words[2], words[3] = uint32(in.a)*8|uint32(count)<<16, uint32(in.b)*field.WordBytes
 			} else if _, _, scalar := o.Shape(); scalar {
-				words[3] = uint32(in.b) * 8
+				words[3] = uint32(in.b) * scalarBytes
 			}
 			e.words = append(e.words, words[:]...)
 		}

@@ -2,9 +2,9 @@ package packet
 
 import (
 	"rpp-node/prover/air"
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/flat"
+	"rpp-node/prover/internal/op"
 )
 
 // Flat is the program for this module's GPU kernels. The caller does not change it.

@@ -2,9 +2,9 @@ package packet
 
 import (
 	"rpp-node/prover/air"
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/intern"
+	"rpp-node/prover/internal/op"
 )
 
 // value is one vector of the graph: a leaf, or an operation on earlier values.

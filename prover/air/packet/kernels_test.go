@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/guard"
+	"rpp-node/prover/internal/op"
 	"rpp-node/prover/kernels"
 )
 

@@ -12,25 +12,24 @@ import (
 // that is active when it is made is the one that runs.
 type Machine struct {
 	p     *Program
-	mu    uint32 // p^-1 mod 2^32
 	set   kernels.Set
 	lanes int
 	rows  [][][]field.Elem
 	regs  []field.Elem // registers, then the folded sums
 	code  *encoding
 
-	scalars []uint32         // pairs (w, w·p^-1 mod 2^32)
+	constants
 	sources []unsafe.Pointer // the slices of each source's rows
 	acc     []field.Elem     // portable: where the last result is
 	scratch []field.Elem     // portable: for results that are not stored
 }
 
 // alignment is that of the registers, in elements: a cache line.
-const alignment = 16
+const alignment = 64 / field.WordBytes
 
 // NewMachine prepares to run p with the given public values.
 func (p *Program) NewMachine(publics []field.Elem) *Machine {
-	m := &Machine{p: p, mu: montgomery(p.f.Modulus()), set: kernels.Active()}
+	m := &Machine{p: p, constants: newConstants(p.f, p.Scalars(publics)), set: kernels.Active()}
 	m.lanes = lanes(m.set)
 	m.regs = aligned((p.registers + field.WideDegree) * m.lanes)
 	m.scratch = make([]field.Elem, m.lanes)
@@ -42,31 +41,14 @@ func (p *Program) NewMachine(publics []field.Elem) *Machine {
 			m.sources[s] = unsafe.Pointer(unsafe.SliceData(m.rows[s]))
 		}
 	}
-	m.setScalars(publics)
 	m.code = p.encoded(m.set, m.lanes)
 	return m
-}
-
-// montgomery returns p^-1 mod 2^32 by Newton's method: p is its own inverse mod 8, and each
-// step doubles the bits that are right.
-func montgomery(p uint32) uint32 {
-	mu := p
-	for range 4 {
-		mu *= 2 - p*mu
-	}
-	return mu
 }
 
 func aligned(n int) []field.Elem {
 	s := make([]field.Elem, n+alignment)
 	past := int(uintptr(unsafe.Pointer(unsafe.SliceData(s)))/unsafe.Sizeof(s[0])) % alignment
 	return s[(alignment-past)%alignment:][:n]
-}
-
-func (m *Machine) setScalars(publics []field.Elem) {
-	for _, v := range m.p.Scalars(publics) {
-		m.scalars = append(m.scalars, uint32(v), uint32(v)*m.mu)
-	}
 }
 
 // Lanes is the number of rows in a packet.

@@ -1,8 +1,8 @@
 package packet
 
 import (
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/op"
 )
 
 // portableLanes pays for the calls of the vector functions.
@@ -30,7 +30,7 @@ func (m *Machine) runPortable(s int) {
 		}
 		var s field.Elem
 		if scalar {
-			s = field.Elem(m.scalars[2*in.b])
+			s = m.scalar(in.b)
 		}
 		d := m.scratch
 		if flags&op.Store != 0 {
@@ -85,7 +85,7 @@ func (m *Machine) load(in instr) {
 // foldPortable adds one segment's outputs to the sums.
 func (m *Machine) foldPortable(d int, offsets []uint32, coefs []field.Elem) {
 	for k, at := range offsets {
-		x := m.regs[at/4:][:m.lanes]
+		x := m.regs[at/field.WordBytes:][:m.lanes]
 		for e := range d {
 			m.p.f.MulAddVec(m.folded(e), x, coefs[k*d+e], m.scratch)
 		}

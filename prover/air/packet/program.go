@@ -4,9 +4,9 @@ import (
 	"sync"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/flat"
+	"rpp-node/prover/internal/op"
 	"rpp-node/prover/kernels"
 )
 

@@ -1,6 +1,6 @@
 package packet
 
-import "rpp-node/prover/air/packet/internal/op"
+import "rpp-node/prover/internal/op"
 
 const (
 	// segmentOutputs is how many outputs wait to be folded together: enough to pay for the

@@ -3,8 +3,8 @@ package main
 import (
 	"fmt"
 
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/internal/asm"
+	"rpp-node/prover/internal/op"
 )
 
 // prefetchBytes is how far ahead of a load its rows are asked for: two groups. Further

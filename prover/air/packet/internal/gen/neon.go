@@ -3,8 +3,8 @@ package main
 import (
 	"fmt"
 
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/internal/asm"
+	"rpp-node/prover/internal/op"
 )
 
 // neon writes the kernels of arm64. Its interpreter is threaded code, like those of amd64.

@@ -3,8 +3,8 @@ package main
 import (
 	"fmt"
 
-	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/internal/asm"
+	"rpp-node/prover/internal/op"
 )
 
 // The interpreter is threaded code. While it runs,
