@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"regexp"
@@ -116,10 +117,15 @@ func TestTablesOfTheDocs(t *testing.T) {
 func codesTable() string {
 	codes := fault.Codes()
 	slices.Sort(codes)
-	var b strings.Builder
-	b.WriteString("| code | HTTP | gRPC |\n|---|---|---|\n")
+	byStatus := map[string][]string{}
 	for _, c := range codes {
-		fmt.Fprintf(&b, "| `%s` | %d | %s |\n", c, statusOf(c), wires[fault.KindOf(c)].code)
+		status := fmt.Sprintf("%d | %s", statusOf(c), wires[fault.KindOf(c)].code)
+		byStatus[status] = append(byStatus[status], fmt.Sprintf("`%s`", c))
+	}
+	var b strings.Builder
+	b.WriteString("| HTTP | gRPC | codes |\n|---|---|---|\n")
+	for _, status := range slices.Sorted(maps.Keys(byStatus)) {
+		fmt.Fprintf(&b, "| %s | %s |\n", status, strings.Join(byStatus[status], ", "))
 	}
 	return b.String()
 }

@@ -16,7 +16,7 @@ const referenceIntroduction = `# Command reference
 
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
-Each command prints its section with the flag --help.
+Each command prints its section with the flag --help. A command without a usage line needs no argument or flag.
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
 `
@@ -27,8 +27,8 @@ const sharedFlagCommands = 10
 const sharedFlagsLink = "[Shared flags](#shared-flags)"
 
 // linkedGroupFlags is how many flags a command must have in common with an earlier command to link
-// to it. Fewer flags are quicker to read in place.
-const linkedGroupFlags = 4
+// to it. A single flag is quicker to read in place.
+const linkedGroupFlags = 2
 
 // reference returns one Markdown page that describes every visible command.
 func reference(root *kong.Node) []byte {
@@ -48,7 +48,7 @@ func reference(root *kong.Node) []byte {
 		described[shared[name]] = sharedFlagsLink
 	}
 	for _, c := range commands {
-		writeCommand(&b, c, described)
+		writeCommand(&b, c, described, len(shared))
 	}
 	return b.Bytes()
 }
@@ -91,16 +91,16 @@ func writeIndex(w io.Writer, root *kong.Node) {
 			title = c.Group.Title
 			fmt.Fprintf(w, "\n**%s**\n\n", title)
 		}
-		fmt.Fprint(w, commandItem(c))
+		fmt.Fprintf(w, "- %s: %s\n", commandLink(c), markdown(c.Help))
 	}
 }
 
-// commandItem is a list item with a link to the section of a command.
-func commandItem(c *kong.Node) string {
-	return fmt.Sprintf("- [`%s`](#%s): %s\n", c.Name, pageName(c), markdown(c.Help))
+// commandLink is a link to the section of a command.
+func commandLink(c *kong.Node) string {
+	return fmt.Sprintf("[`%s`](#%s)", c.Name, pageName(c))
 }
 
-func writeCommand(w io.Writer, c *kong.Node, described map[string]string) {
+func writeCommand(w io.Writer, c *kong.Node, described map[string]string, sharedCount int) {
 	fmt.Fprintf(w, "\n%s %s\n\n%s\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c), markdown(c.Help))
 	if len(c.Aliases) > 0 {
 		fmt.Fprintf(w, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))
@@ -108,18 +108,20 @@ func writeCommand(w io.Writer, c *kong.Node, described map[string]string) {
 	if c.Parent.DefaultCmd == c {
 		fmt.Fprintf(w, "\n`%s` without a subcommand runs this command.\n", CommandLine(c.Parent))
 	}
-	if len(c.Children) == 0 {
-		usage := CommandLine(c) + " " + strings.TrimSpace(strings.TrimPrefix(c.Summary(), c.Path()))
-		fmt.Fprintf(w, "\nUsage: `%s`\n", strings.TrimSpace(usage))
-	}
-	var items []string
+	var children, items []string
 	for _, child := range visibleChildren(c) {
-		items = append(items, commandItem(child))
+		children = append(children, commandLink(child))
+	}
+	arguments := strings.TrimSpace(strings.TrimPrefix(c.Summary(), c.Path()))
+	if len(children) > 0 {
+		fmt.Fprintf(w, "\nSubcommands: %s.\n", strings.Join(children, ", "))
+	} else if arguments != "" && arguments != "[flags]" {
+		fmt.Fprintf(w, "\nUsage: `%s %s`\n", CommandLine(c), arguments)
 	}
 	for _, p := range c.Positional {
 		items = append(items, valueItem(p.Summary(), p))
 	}
-	items = append(items, flagItems(c, described)...)
+	items = append(items, flagItems(c, described, sharedCount)...)
 	if len(items) > 0 {
 		fmt.Fprintf(w, "\n%s", strings.Join(items, ""))
 	}
@@ -128,7 +130,7 @@ func writeCommand(w io.Writer, c *kong.Node, described map[string]string) {
 
 // flagItems describes the flags of a command, but links to shared flags and to groups of flags that
 // an earlier command has. described maps a flag's list item to its link, and gains the new flags.
-func flagItems(c *kong.Node, described map[string]string) (items []string) {
+func flagItems(c *kong.Node, described map[string]string, sharedCount int) (items []string) {
 	count, names := map[string]int{}, map[string][]string{}
 	for _, f := range visibleFlags(c) {
 		count[described[flagItem(f)]]++
@@ -145,7 +147,11 @@ func flagItems(c *kong.Node, described map[string]string) (items []string) {
 		items = append(items, item)
 	}
 	for _, link := range slices.Sorted(maps.Keys(names)) {
-		items = append(items, fmt.Sprintf("- %s: %s.\n", link, strings.Join(names[link], ", ")))
+		list := strings.Join(names[link], ", ")
+		if link == sharedFlagsLink && len(names[link]) == sharedCount {
+			list = "all"
+		}
+		items = append(items, fmt.Sprintf("- %s: %s.\n", link, list))
 	}
 	return items
 }

@@ -21,6 +21,13 @@ func (copyCmd) Help() string { return "It keeps the mode.\n\nExample:\n  tool co
 func TestReference(t *testing.T) {
 	type listCmd struct {
 		JSON bool `help:"Print as JSON."`
+		Long bool `help:"Print details."`
+	}
+	type statCmd struct {
+		JSON bool `help:"Print as JSON."`
+	}
+	type fileCmd struct {
+		Stat statCmd `cmd:"" help:"Describe a file."`
 	}
 	type moveCmd struct {
 		A, B, C, D bool `help:"In a group."`
@@ -33,6 +40,7 @@ func TestReference(t *testing.T) {
 		Copy   copyCmd  `cmd:"" help:"Copy a file."`
 		Move   moveCmd  `cmd:"" help:"Move a file."`
 		Rename moveCmd  `cmd:"" help:"Rename a file."`
+		File   fileCmd  `cmd:"" help:"Inspect files."`
 		Secret struct{} `cmd:"" hidden:""`
 	}{}, options...)
 	if err != nil {
@@ -48,9 +56,14 @@ func TestReference(t *testing.T) {
 		"\nIt keeps the mode.\n\nExample:\n\n```text\ntool copy a -o b\n```\n":                                           1,
 		"- `--json`: Print what was copied.\n":                                                                           1,
 		"- `--json`: Print as JSON.\n":                                                                                   1,
-		"(#shared-flags): `--json`.\n":                                                                                   sharedFlagCommands,
-		"- `--a`: In a group.\n":                                                                                         1,
-		"- As for [`tool move`](#tool-move): `--a`, `--b`, `--c`, `--d`.\n":                                              1,
+		"(#shared-flags): `--json`.\n":                                                                                   1,
+		"\nSubcommands: [`stat`](#tool-file-stat).\n":                                                                    1,
+		"Describe a file.": 1,
+		"\nUsage: `tool copy --to=FILE <from> [flags]`\n": 1,
+		"Usage:":                  1,
+		"(#shared-flags): all.\n": sharedFlagCommands,
+		"- `--a`: In a group.\n":  1,
+		"- As for [`tool move`](#tool-move): `--a`, `--b`, `--c`, `--d`.\n": 1,
 		"secret": 0,
 	} {
 		if got := strings.Count(page, text); got != want {
