@@ -1,3 +1,5 @@
+//width:both
+
 package mask
 
 import (
@@ -18,7 +20,7 @@ func first(g *Source, s Stream, n int) []field.Elem {
 }
 
 func TestAnyRangeGivesTheSameElements(t *testing.T) {
-	g := source(field.BabyBear)
+	g := source(field.Fields[len(field.Fields)-1])
 	all := first(g, Stream{}, 3*BlockElements)
 	edges := []int{0, 1, 7, BlockElements - 1, BlockElements, BlockElements + 5, 2*BlockElements + 1, 3 * BlockElements}
 	for i, from := range edges {
@@ -33,7 +35,7 @@ func TestAnyRangeGivesTheSameElements(t *testing.T) {
 
 func TestReaderGivesTheRowsOfItsStream(t *testing.T) {
 	const width, height, skipped = 5, 3000, 700
-	g := source(field.KoalaBear)
+	g := source(field.Fields[0])
 	all := matrix.Matrix{Width: width, Values: first(g, Stream{}, width*(skipped+height))}
 	r := Reader{Generator: g, Width: width, Height: height, First: skipped}
 	for _, rows := range [][2]int{{0, 1}, {1, 1024}, {1000, 1030}, {2999, 3000}, {5, 5}, {0, 3000}, {2048, 2050}} {
@@ -44,7 +46,7 @@ func TestReaderGivesTheRowsOfItsStream(t *testing.T) {
 }
 
 func TestEveryInputChangesTheMasks(t *testing.T) {
-	f, zero, trace := field.KoalaBear, &[SeedBytes]byte{}, []matrix.Matrix{matrix.New(1, 1)}
+	f, zero, trace := field.Fields[0], &[SeedBytes]byte{}, []matrix.Matrix{matrix.New(1, 1)}
 	seen := map[field.Elem]string{}
 	for name, masks := range map[string][]field.Elem{
 		"plain":      first(source(f), Stream{}, 8),
@@ -69,15 +71,16 @@ func TestEveryInputChangesTheMasks(t *testing.T) {
 }
 
 // Reducing 31 bits modulo p, instead of skipping words, would double the counts of the lowest buckets.
+// Dropping a bit of a 64-bit word would leave the upper half of the buckets empty.
 func TestElementsAreUniform(t *testing.T) {
 	const buckets, each = 256, 1024
-	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
+	for _, f := range field.Fields {
 		var high, low [buckets]float64
 		for _, v := range first(source(f), Stream{}, buckets*each) {
-			if uint32(v) >= f.Modulus() {
+			if field.Word(v) >= f.Modulus() {
 				t.Fatalf("%s: a word is not below the modulus", f.Name())
 			}
-			high[uint64(v)*buckets/uint64(f.Modulus())]++
+			high[field.Word(v)/(f.Modulus()/buckets+1)]++
 			low[v%buckets]++
 		}
 		for _, counts := range [][buckets]float64{high, low} {
@@ -93,14 +96,14 @@ func TestElementsAreUniform(t *testing.T) {
 }
 
 func TestSourceIsNotPrinted(t *testing.T) {
-	g := source(field.KoalaBear)
+	g := source(field.Fields[0])
 	if got := fmt.Sprintf("%v, %#v, %x", g, *g, g); got != "secret masks, secret masks, secret masks" {
 		t.Errorf("a source is printed as %q", got)
 	}
 }
 
 func BenchmarkFill(b *testing.B) {
-	g, dst := source(field.KoalaBear), make([]field.Elem, 16*BlockElements)
+	g, dst := source(field.Fields[0]), make([]field.Elem, 16*BlockElements)
 	b.SetBytes(int64(field.WordBytes * len(dst)))
 	for b.Loop() {
 		g.Fill(dst, Stream{}, 0)

@@ -1,3 +1,5 @@
+//width:both
+
 package merkle
 
 import (
@@ -10,15 +12,32 @@ import (
 	"rpp-node/prover/kernels"
 )
 
+// kinds lists the suites that are defined over the fields of this package.
+func kinds() []Kind {
+	all := []Kind{Keccak, KeccakBytes, SHA256, BLAKE3}
+	if field.WordBytes == 8 {
+		return append(all, Poseidon2W8, Poseidon2W12, Poseidon2W12W8)
+	}
+	return append(all, Poseidon2, Poseidon2W16)
+}
+
+func TestSuitesKnowTheirKind(t *testing.T) {
+	for _, k := range kinds() {
+		if got := NewSuite(k, field.Fields[0]).Kind(); got != k {
+			t.Errorf("the suite %s calls itself %s", k, got)
+		}
+	}
+}
+
 // TestBatch: hashing many rows or pairs at once gives the digests that one at a time
 // gives, with every kernel set, for numbers and widths on both sides of the kernels' lanes
 // and blocks, and for rows spread over several matrices.
 func TestBatch(t *testing.T) {
 	defer kernels.Use(kernels.Active())
 	rng := rand.New(rand.NewPCG(8, 1))
-	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
-		for k := range kindNames {
-			s := NewSuite(Kind(k), f)
+	for _, f := range field.Fields {
+		for _, k := range kinds() {
+			s := NewSuite(k, f)
 			for _, n := range []int{0, 1, 2, 7, 8, 9, 15, 16, 17, 33, 70} {
 				for _, widths := range [][]int{{0}, {1}, {8}, {15}, {16}, {17}, {33}, {34}, {35}, {70}, {5, 11, 1}, {16, 20}, {40, 0, 33}} {
 					var mats []Rows
@@ -26,11 +45,7 @@ func TestBatch(t *testing.T) {
 						mats = append(mats, Rows{Width: w, Values: randomElems(rng, f, n*w)})
 					}
 					nodes := make([]Digest, 2*n)
-					for i := range nodes {
-						for j, v := range randomElems(rng, f, 8) {
-							nodes[i][j] = uint32(v)
-						}
-					}
+					copy(Elements(nodes), randomElems(rng, f, 2*n*digestElems))
 					want, wantUp := make([]Digest, n), make([]Digest, n)
 					hashRows(s, want, mats)
 					compressPairs(s, wantUp, nodes)
@@ -79,16 +94,16 @@ func randomElems(rng *rand.Rand, f *field.Field, n int) []field.Elem {
 	return v
 }
 
-// eachSuiteBench runs a benchmark for every suite over both fields.
+// eachSuiteBench runs a benchmark for every suite over every field.
 func eachSuiteBench(b *testing.B, bench func(b *testing.B, s Suite, f *field.Field)) {
-	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
-		for k := range kindNames {
-			b.Run(fmt.Sprintf("%s/%s", f.Name(), Kind(k)), func(b *testing.B) { bench(b, NewSuite(Kind(k), f), f) })
+	for _, f := range field.Fields {
+		for _, k := range kinds() {
+			b.Run(fmt.Sprintf("%s/%s", f.Name(), k), func(b *testing.B) { bench(b, NewSuite(k, f), f) })
 		}
 	}
 }
 
-// BenchmarkHashRows hashes 4 MiB of narrow and of wide rows.
+// BenchmarkHashRows hashes 2^20 elements in narrow and in wide rows.
 func BenchmarkHashRows(b *testing.B) {
 	for _, width := range []int{4, 8, 20, 100, 2600} {
 		b.Run(fmt.Sprint(width), func(b *testing.B) {

@@ -133,6 +133,23 @@ func TestPairs(t *testing.T) {
 	})
 }
 
+func TestTail64(t *testing.T) {
+	testEachKernel(t, func(t *testing.T, h Hash, rng *rand.Rand) {
+		for _, n := range []int{0, 8, 12, 14, 16, 30, 32, 34, 254, 256} {
+			prefix, upper := randomWords(rng, n), rng.Uint32()
+			var ends [Batch]uint32
+			words := [Batch]uint32(randomWords(rng, Batch))
+			h.NewTail64(bytesOf(prefix), upper).Ends(&ends, &words)
+			for k, w := range words {
+				sum := h.Sum(bytesOf(append(prefix, w, upper)))
+				if want := binary.LittleEndian.Uint32(sum[28:]); ends[k] != want {
+					t.Fatalf("prefix of %d words: digest %d ends in %#x, want %#x", n, k, ends[k], want)
+				}
+			}
+		}
+	})
+}
+
 func TestTail(t *testing.T) {
 	testEachKernel(t, func(t *testing.T, h Hash, rng *rand.Rand) {
 		for _, n := range lengths() {
