@@ -1,3 +1,5 @@
+//width:both
+
 package ntt
 
 import (
@@ -15,7 +17,7 @@ func TestBlocksEqualPanels(t *testing.T) {
 		rng := rand.New(rand.NewPCG(5, 1))
 		shapes := []struct{ width, log int }{{5, 10}, {37, 10}, {16, 11}, {24, 12}, {1, 14}, {1, 15}}
 		for i := range 3 * 2 * 2 * 2 {
-			f := []*field.Field{field.KoalaBear, field.BabyBear}[rng.IntN(2)]
+			f := fields[rng.IntN(len(fields))]
 			logBlowup, in, inPlace, given := i%3, Order(i/3%2), i/6%2 == 1, i/12 == 1
 			shape := shapes[(i+i/6)%len(shapes)]
 			width, log := shape.width, shape.log

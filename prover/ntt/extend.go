@@ -1,20 +1,11 @@
+//width:31
+
 package ntt
 
 import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
 )
-
-// For calls body over disjoint ranges that cover [0, n), perhaps concurrently.
-type For = func(n int, body func(from, to int))
-
-// Extend replaces columns' values on from·H by the values of the same polynomials on
-// shift·K, |H| = 2^log, |K| = 2^(log+logBlowup). values is a matrix of |K| rows of the
-// given width; the first |H| hold the input, in the given order, and what the rest holds
-// does not matter. The output is in bit-reversed order.
-func Extend(f *field.Field, each For, values []field.Elem, width, log, logBlowup int, in Order, from, shift field.Elem) {
-	ExtendTo(f, each, values, values, width, log, logBlowup, in, from, shift)
-}
 
 // ExtendTo is Extend into the |K| rows of dst, from the |H| rows of values. Both may begin
 // at the same place.
@@ -33,15 +24,6 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 	})
 }
 
-// Cosets divides the rows of an extension into its cosets, each of 2^log rows of the given width.
-func Cosets(rows []field.Elem, width, log, logBlowup int) [][]field.Elem {
-	cosets := make([][]field.Elem, 1<<logBlowup)
-	for k := range cosets {
-		cosets[k] = rows[k*width<<log:][:width<<log]
-	}
-	return cosets
-}
-
 // extensionTrees returns the factor trees of an extension. The forward tree is larger by the blow-up,
 // so all values of from share it, and only the inverse tree depends on from. Without a blow-up, the
 // polynomial f(from·X) is transformed instead of f, so that all cosets share the inverse tree.
@@ -50,18 +32,6 @@ func extensionTrees(f *field.Field, log, logBlowup int, from, shift field.Elem) 
 		from, shift = f.One(), f.Mul(shift, f.Inv(from))
 	}
 	return treeOf(treeKey{f, log, from, true}), treeOf(treeKey{f, log + logBlowup, shift, false})
-}
-
-// givenCoset is the coset of an extension whose points are from·H, in the same order; -1 if there is none.
-func givenCoset(f *field.Field, log, logBlowup int, from, shift field.Elem) int {
-	root := f.Root(log + logBlowup)
-	for k := range 1 << logBlowup {
-		if shift == from {
-			return field.ReverseBits(k, logBlowup)
-		}
-		shift = f.Mul(shift, root)
-	}
-	return -1
 }
 
 // ExtendCosets is ExtendTo for a part of the rows: cosets[k] receives rows [k·|H|, (k+1)·|H|),
@@ -86,22 +56,6 @@ func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []fiel
 			w.evaluate(view{cosets[k], at, width}, forward, len(cosets)+k, by)
 		}
 	})
-}
-
-// missingCosets returns the cosets of an extension that must be computed, and the one that must
-// receive a copy of the values, if there is one.
-func missingCosets(f *field.Field, cosets [][]field.Elem, values []field.Elem, log int, in Order, from, shift field.Elem) (wanted []int, given []field.Elem) {
-	same := givenCoset(f, log, Log(len(cosets)), from, shift)
-	for k, rows := range cosets {
-		switch {
-		case len(rows) == 0:
-		case k != same || in != Reversed:
-			wanted = append(wanted, k)
-		case &rows[0] != &values[0]:
-			given = rows
-		}
-	}
-	return wanted, given
 }
 
 // Interpolate sets dst to the coefficients, lowest first, of the polynomials whose values
@@ -131,25 +85,5 @@ func Evaluate(f *field.Field, each For, dst, coeffs []field.Elem, width, logCoef
 		w.pack()
 		w.load(view{coeffs, at, width})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
-	})
-}
-
-// foldWords is how much fold works on at a time.
-const foldWords = 4 << 10
-
-// fold reduces polynomials modulo X^M - wrap. M rows of coefficients have n elements.
-func fold(f *field.Field, each For, dst, coeffs []field.Elem, n int, wrap field.Elem) {
-	each((n+foldWords-1)/foldWords, func(from, to int) {
-		var store [foldWords]field.Elem // dst may begin where coeffs does
-		for at := from * foldWords; at < min(to*foldWords, n); at += foldWords {
-			sum := store[:min(foldWords, n-at)]
-			top := len(coeffs) - n + at
-			copy(sum, coeffs[top:])
-			for top -= n; top >= 0; top -= n {
-				f.ScaleVec(sum, sum, wrap)
-				f.AddVec(sum, sum, coeffs[top:top+len(sum)])
-			}
-			copy(dst[at:], sum)
-		}
 	})
 }

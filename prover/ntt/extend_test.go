@@ -1,3 +1,5 @@
+//width:both
+
 package ntt
 
 import (
@@ -186,7 +188,7 @@ func TestStreams(t *testing.T) {
 	everySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 13))
 		for log := range 11 {
-			testMatrix(t, rng, fields[log%2], lane*(1+rng.IntN(5)), log, rng.IntN(3), Order(log%2), each)
+			testMatrix(t, rng, fields[log%len(fields)], lane*(1+rng.IntN(5)), log, rng.IntN(3), Order(log%2), each)
 		}
 	})
 }
@@ -218,7 +220,7 @@ func TestEveryWidth(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 11))
 		for width := 1; width <= 70; width++ {
 			for logBlowup := range 4 {
-				testMatrix(t, rng, fields[width%2], width, 1+width%6, logBlowup, Order(logBlowup%2), each)
+				testMatrix(t, rng, fields[width%len(fields)], width, 1+width%6, logBlowup, Order(logBlowup%2), each)
 			}
 		}
 	})

@@ -1,3 +1,5 @@
+//width:both
+
 package ntt
 
 import (
@@ -15,7 +17,7 @@ func TestBounds(t *testing.T) {
 	streamAll(t)
 	everySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 30))
-		f := field.KoalaBear
+		f := fields[0]
 		for _, side := range guard.Sides {
 			for _, width := range []int{1, 5, 15, 16, 17, 31, 32, 33, 63} {
 				for _, log := range []int{0, 1, 3, 4, 5, 9} {

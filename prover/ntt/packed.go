@@ -1,8 +1,9 @@
+//width:31
+
 package ntt
 
 import (
 	"math/bits"
-	"unsafe"
 
 	"rpp-node/prover/field"
 )
@@ -38,36 +39,5 @@ func (w *worker) leaves(k kernel, node, blocks, row int, src []field.Elem, dst v
 		p.src, p.dst, p.node, p.blocks = src[first*c:], w.padded, node+done, n
 		k(p)
 		copyColumns(view{dst.matrix, dst.at + first*dst.stride, dst.stride}, view{w.padded, 0, padded}, c, n<<r)
-	}
-}
-
-// copyColumns copies a few columns of some rows. It is several times faster than a call of copy for each row.
-func copyColumns(dst, src view, columns, rows int) {
-	if dst.stride == columns && src.stride == columns {
-		copy(dst.matrix[dst.at:][:rows*columns], src.matrix[src.at:])
-		return
-	}
-	for ; rows > 0; rows -= paddedRows { // so many rows stay in the cache
-		switch n := min(rows, paddedRows); {
-		case columns >= 4:
-			copyPieces[[4]field.Elem](dst, src, 4, columns, n)
-		case columns >= 2:
-			copyPieces[[2]field.Elem](dst, src, 2, columns, n)
-		default:
-			copyPieces[field.Elem](dst, src, 1, columns, n)
-		}
-		dst.at, src.at = dst.at+paddedRows*dst.stride, src.at+paddedRows*src.stride
-	}
-}
-
-// copyPieces copies rows in pieces of so many words. The last piece of a row may overlap the piece before it.
-func copyPieces[Piece any](dst, src view, words, columns, rows int) {
-	to, from := dst.matrix[dst.at:][:(rows-1)*dst.stride+columns], src.matrix[src.at:][:(rows-1)*src.stride+columns]
-	for next := 0; next < columns; next += words {
-		at := min(next, columns-words)
-		a, b := unsafe.Pointer(&to[at]), unsafe.Pointer(&from[at])
-		for r := range rows {
-			*(*Piece)(unsafe.Add(a, r*dst.stride*field.WordBytes)) = *(*Piece)(unsafe.Add(b, r*src.stride*field.WordBytes))
-		}
 	}
 }

@@ -1,8 +1,8 @@
+//width:31
+
 package ntt
 
 import (
-	"unsafe"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
@@ -83,12 +83,6 @@ type worker struct {
 	staged   bool // values has this panel's input, or is getting the next one's
 }
 
-// view is where a panel's rows lie in a matrix: from element at on, stride apart.
-type view struct {
-	matrix     []field.Elem
-	at, stride int
-}
-
 func newWorker(f *field.Field, log int, store []field.Elem, buffers int) *worker {
 	w := &worker{set: active(), log: log, root: 1}
 	n := len(store) / buffers
@@ -125,14 +119,6 @@ func (w *worker) whole() bool { return w.inside == w.columns && !w.packed() }
 
 // streams reports whether the rows of a view are to be written past the caches.
 func (v view) streams() bool { return len(v.matrix) >= streamWords && v.aligned() }
-
-// aligned reports whether all rows begin where a cache line does.
-func (v view) aligned() bool {
-	return v.stride%lane == 0 && v.address(0)%(4*lane) == 0
-}
-
-// address is where a row begins.
-func (v view) address(row int) uintptr { return uintptr(unsafe.Pointer(&v.matrix[v.at+row*v.stride])) }
 
 // store copies a panel's rows to the matrix.
 func (w *worker) store(dst view, from []field.Elem) {

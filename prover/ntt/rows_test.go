@@ -1,3 +1,5 @@
+//width:both
+
 package ntt
 
 import (
@@ -10,7 +12,7 @@ import (
 
 func TestExtendRowsEqualsTheWholeExtension(t *testing.T) {
 	everySet(t, func(t *testing.T) {
-		f, r := field.KoalaBear, rand.New(rand.NewPCG(1, 2))
+		f, r := fields[0], rand.New(rand.NewPCG(1, 2))
 		allPanels := func(n int, body func(from, to int)) { body(0, n) }
 		for log := 1; log <= 14; log++ {
 			width, logBlowup, in := 1+r.IntN(50), log%4, []Order{Natural, Reversed}[r.IntN(2)]
@@ -25,7 +27,6 @@ func TestExtendRowsEqualsTheWholeExtension(t *testing.T) {
 				rows[i] = r.IntN(1 << (log + logBlowup))
 			}
 			slices.Sort(rows)
-			ReleaseConstants()
 			got := make([]field.Elem, width*len(rows))
 			ExtendRows(f, allPanels, got, rows, values, width, log, logBlowup, in, f.One(), f.Generator())
 			for i, row := range rows {

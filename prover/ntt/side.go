@@ -1,3 +1,5 @@
+//width:31
+
 package ntt
 
 // Every row of a panel lies on a page of its own, and a pass that reads or writes the matrix would

@@ -113,3 +113,12 @@ func TestRadices(t *testing.T) {
 		}
 	}
 }
+
+func TestReleaseConstants(t *testing.T) {
+	key := treeKey{field.KoalaBear, 5, field.KoalaBear.Generator(), false}
+	before := treeOf(key)
+	ReleaseConstants()
+	if after := treeOf(key); &after[0] == &before[0] || !slices.Equal(after, before) {
+		t.Error("a released tree must be computed again, with the same nodes")
+	}
+}

@@ -13,7 +13,13 @@ type tables struct {
 	forward, inv [32][]field.Elem
 }
 
-var cache = map[*field.Field]*tables{field.KoalaBear: {}, field.BabyBear: {}}
+var cache = func() map[*field.Field]*tables {
+	byField := map[*field.Field]*tables{}
+	for _, f := range field.Fields {
+		byField[f] = new(tables)
+	}
+	return byField
+}()
 
 func twiddles(f *field.Field, k int, inverse bool) []field.Elem {
 	t := cache[f]

@@ -1,0 +1,4 @@
+package ntt
+
+// active is the kernel set that runs: there is one.
+func active() *kernelSet { return portable }
