@@ -15,7 +15,7 @@ import (
 // with the participant's processor.
 type Accelerator interface {
 	// Take begins a job. The traces stay unchanged until it is released.
-	Take(j *Job, traces []matrix.Matrix) Accelerated
+	Take(j *Job, traces []matrix.Matrix) AcceleratedOf[field.E]
 }
 
 // AcceleratedOf is a job on an Accelerator. After any error but ErrDenominator and ErrWrong it is released,
@@ -36,10 +36,6 @@ type StarterOf[T field.Element] interface {
 	// The accelerator may use the workers of host during its own calls, until it is released.
 	Start(s *StepOf[T], shards []int, host device.Device)
 }
-
-// ErrWrong says that an accelerator has given a result that the processor contradicts. Nothing that it has
-// given before can be trusted, so the proof ends.
-var ErrWrong = errors.New("the GPU computed a wrong result")
 
 // fallBack reports whether the accelerator has failed with err, and if so lets it go.
 func (p *participant[T]) fallBack(err error) bool {

@@ -1,3 +1,5 @@
+//width:31
+
 package shard
 
 import (
@@ -106,5 +108,11 @@ func (l *InProcess[T]) Run(tasks []TaskOf[T]) ([]ResultOf[T], error) {
 	return out, nil
 }
 
-// has reports whether shards open a commitment: all, but for tasks.
-func (s *SeenOf[T]) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }
+// Run does one task.
+//
+// Deprecated: use Do.
+func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
+	return p.impl.(interface {
+		Run(*TaskOf[T]) (ResultOf[T], error)
+	}).Run(t)
+}

@@ -27,8 +27,8 @@ func constraints[T field.Element](j *Job, table int, c *system.Challenges[T], te
 	return e
 }
 
-// fractions says how the lookup columns of a table that has some are evaluated. The outputs are each
-// fraction, their sum, and then norm and count of each denominator.
+// fractions says how the lookup columns of a table that has some are evaluated. lookupGraph.fractions
+// describes the outputs.
 func fractions[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
 	x := field.Over[T](j.Sys.Ext)
 	values := lookupValues(x, j.Sys.Layout, c.Lookups, x.Zero())

@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"errors"
 	"fmt"
 	"sync/atomic"
 
@@ -13,9 +12,6 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
 )
-
-// ErrDenominator is a lookup message that met the challenge: as likely as guessing it.
-var ErrDenominator = errors.New("shard: a lookup denominator is zero")
 
 func (p *participant[T]) Terminals() []*T { return p.terminals }
 
@@ -137,37 +133,18 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 // fractionRows is a multiple of every packet's size.
 const fractionRows = 1 << 8
 
-// fractionWorker fills the fraction columns of one table, and each row's sum of them in
-// column 0. It belongs to one goroutine.
-type fractionWorker[T field.Element] struct {
-	p        *participant[T]
-	table    int
-	program  *packet.Program
-	machine  *packet.Machine
-	columns  matrix.Matrix
-	periodic matrix.Matrix
-}
-
-// rows fills rows [from, to) and reports whether every denominator that counts had an
-// inverse.
-func (w *fractionWorker[T]) rows(from, to int) bool {
+// load gives the machine n rows of the table.
+func (w *fractionWorker[T]) load(from, n int) {
 	t, trace := &w.p.job.Sys.Circuit.Tables[w.table], w.p.traces[w.table]
 	prep := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
-	for ; from < to; from += w.machine.Lanes() {
-		n := min(w.machine.Lanes(), to-from)
-		for offset := range 2 {
-			fillTrace(w.machine.Rows(0, offset), trace, from+offset, n)
-			fillTrace(w.machine.Rows(2, offset), prep, from+offset, n)
-		}
-		if w.periodic.Width > 0 {
-			fillTrace(w.machine.Rows(3, 0), w.periodic, from, n)
-		}
-		w.selectRows(from, n, trace.Height())
-		if !w.packet(from, n) {
-			return false
-		}
+	for offset := range 2 {
+		fillTrace(w.machine.Rows(0, offset), trace, from+offset, n)
+		fillTrace(w.machine.Rows(2, offset), prep, from+offset, n)
 	}
-	return true
+	if w.periodic.Width > 0 {
+		fillTrace(w.machine.Rows(3, 0), w.periodic, from, n)
+	}
+	w.selectRows(from, n, trace.Height())
 }
 
 // selectRows sets the selectors that the lookups read to 0 or 1, for n rows of a trace.
@@ -194,30 +171,4 @@ func fillTrace(rows [][]field.Elem, trace matrix.Matrix, from, n int) {
 	for i := range n {
 		rows[i] = trace.Row((from + i) & (trace.Height() - 1))
 	}
-}
-
-func (w *fractionWorker[T]) packet(from, n int) bool {
-	d := w.p.job.Sys.Ext.D
-	fractions := w.columns.Width - d // outputs
-	var norm []field.Elem
-	ok := true
-	w.machine.Run(n, func(k int, values []field.Elem) {
-		switch {
-		case k < w.columns.Width:
-			at := (k + d) % w.columns.Width // the sum comes last, its column first
-			column := w.columns.Values[from*w.columns.Width+at:]
-			for i, v := range values {
-				column[i*w.columns.Width] = v
-			}
-		case (k-fractions-d)%2 == 0:
-			norm = append(norm[:0], values...)
-		default:
-			for i, count := range values {
-				if count != 0 && norm[i] == 0 {
-					ok = false
-				}
-			}
-		}
-	})
-	return ok
 }

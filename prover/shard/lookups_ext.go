@@ -22,7 +22,7 @@ type extGraph struct {
 func newExtGraph(x *field.Ext, b *air.Builder) *extGraph {
 	g := &extGraph{x: x, b: b}
 	if x.Wide() {
-		setConstants(g, field.Over[field.E8](x))
+		setConstants(g, field.Over[field.EWide](x))
 	} else {
 		setConstants(g, field.Over[field.E](x))
 	}
@@ -115,16 +115,19 @@ func (g *extGraph) frobenius(a ext, k int) ext {
 // lies in the base field: the first is the inverse of a times the second (Itoh and
 // Tsujii).
 func (g *extGraph) norm(a ext) (conjugates ext, norm air.Expr) {
-	if g.x.Wide() {
+	if g.x.D == 8 {
 		return g.towerNorm(a)
 	}
 	// a^p, a^(p + p²), and for D = 4 and 5 what is left of a^(p + … + p^(D-1)).
-	one := g.frobenius(a, 1)
-	two := g.mul(one, g.frobenius(one, 1))
-	if g.x.D == 4 {
-		conjugates = g.mul(two, g.frobenius(a, 3))
-	} else {
-		conjugates = g.mul(two, g.frobenius(two, 2))
+	conjugates = g.frobenius(a, 1)
+	if g.x.D > 2 {
+		conjugates = g.mul(conjugates, g.frobenius(conjugates, 1))
+	}
+	switch g.x.D {
+	case 4:
+		conjugates = g.mul(conjugates, g.frobenius(a, 3))
+	case 5:
+		conjugates = g.mul(conjugates, g.frobenius(conjugates, 2))
 	}
 	return conjugates, g.mul(a, conjugates)[0]
 }
@@ -143,56 +146,6 @@ func (g *extGraph) towerNorm(a ext) (conjugates ext, norm air.Expr) {
 		}
 	}
 	return g.mul(factors[0], g.mul(factors[1], factors[2])), a[0]
-}
-
-// inverse is a^(p-2): 1/a, and 0 for 0. Both fields have p - 2 = 2^31 - 2^k - 1, so that
-// the exponent is made of runs of ones.
-func (g *extGraph) inverse(a air.Expr) air.Expr {
-	e := g.x.Base.Modulus() - 2
-	// ones(n) is a^(2^n - 1).
-	ones := map[int]air.Expr{1: a}
-	var run func(n int) air.Expr
-	run = func(n int) air.Expr {
-		if v, ok := ones[n]; ok {
-			return v
-		}
-		half := n / 2
-		v := squares(run(half), half).Mul(run(half))
-		if n%2 == 1 {
-			v = squares(v, 1).Mul(a)
-		}
-		ones[n] = v
-		return v
-	}
-	var out air.Expr
-	started := false
-	for bit := 31; bit >= 0; {
-		if e>>bit&1 == 0 {
-			if started {
-				out = squares(out, 1)
-			}
-			bit--
-			continue
-		}
-		n := 0
-		for n <= bit && e>>(bit-n)&1 == 1 {
-			n++
-		}
-		if started {
-			out = squares(out, n).Mul(run(n))
-		} else {
-			out, started = run(n), true
-		}
-		bit -= n
-	}
-	return out
-}
-
-func squares(a air.Expr, n int) air.Expr {
-	for range n {
-		a = a.Square()
-	}
-	return a
 }
 
 func (g *extGraph) assertZero(a ext) {

@@ -97,37 +97,3 @@ func (g *lookupGraph) assertColumns(at int) {
 	g.assertZero(g.scale(g.sub(next, after), g.b.Transition()))
 	g.assertZero(g.scale(g.sub(g.end, after), g.b.Last()))
 }
-
-// fractions makes the outputs of the lookup columns: the D coefficients of every fraction,
-// those of their sum, then for each denominator its norm and its count. A message with
-// count 0 is left out, whatever its denominator, because the inverse of 0 comes out as 0;
-// one that counts must not have norm 0.
-func (g *lookupGraph) fractions() {
-	var total ext
-	var checks []air.Expr
-	quotient := func(count air.Expr, denominator ext) ext {
-		conjugates, norm := g.norm(denominator)
-		checks = append(checks, norm, count)
-		return g.scale(conjugates, g.inverse(norm).Mul(count))
-	}
-	total = g.lift(g.b.Const(0))
-	for k := range g.table.Columns {
-		c := &g.table.Columns[k]
-		f := g.lift(g.b.Const(0))
-		if c.Exclusive {
-			d, count := g.live(c)
-			f = quotient(count, d)
-		} else {
-			for i := range c.Tuples {
-				tp := &c.Tuples[i]
-				f = g.add(f, quotient(g.b.Node(tp.Count), g.denominator(c, tp)))
-			}
-		}
-		g.assertZero(f)
-		total = g.add(total, f)
-	}
-	g.assertZero(total)
-	for _, e := range checks {
-		g.b.AssertZero(e)
-	}
-}

@@ -1,3 +1,5 @@
+//width:both
+
 package shard
 
 import (
@@ -15,12 +17,22 @@ import (
 	"rpp-node/prover/system"
 )
 
-var extensions = []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4}
+// extensions are those whose elements are field.E.
+var extensions = func() (all []*field.Ext) {
+	for _, f := range field.Fields {
+		for d := range field.MaxDegree + 1 {
+			if x := field.ChallengeExt(f, d); x != nil {
+				all = append(all, x)
+			}
+		}
+	}
+	return all
+}()
 
 func elems(rng *rand.Rand, f *field.Field, n int) []field.Elem {
 	v := make([]field.Elem, n)
 	for i := range v {
-		v[i] = field.Elem(rng.Uint32N(f.Modulus()))
+		v[i] = f.FromUint(rng.Uint64())
 	}
 	return v
 }
@@ -75,12 +87,12 @@ func ledgerParticipant(rng *rand.Rand, x *field.Ext) *participant[field.E] {
 		x:   field.Over[field.E](x),
 		job: &Job{Sys: s, Programs: NewPrograms(s), LogHeights: []int{6}, Publics: [][]field.Elem{elems(rng, x.Base, 1)}},
 		dev: device.NewCPU(2), traces: []matrix.Matrix{trace},
-		ch: Challenges{Lookups: s.Layout.NewChallenges(x, extElem(rng, x), extElem(rng, x))},
+		ch: system.Challenges[field.E]{Lookups: lookup.NewChallengesOf(s.Layout, field.Over[field.E](x), extElem(rng, x), extElem(rng, x))},
 	}
 }
 
 // point is what the verifier's constraints see of row r of a trace with its columns.
-func point(p *participant[field.E], r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.Point, []field.E) {
+func point(p *participant[field.E], r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.PointOf[field.E], []field.E) {
 	x, t := p.job.Sys.Ext, &p.job.Sys.Circuit.Tables[0]
 	lift := func(v []field.Elem) (out []field.E) {
 		for _, e := range v {
@@ -97,12 +109,12 @@ func point(p *participant[field.E], r int, perm, next []field.Elem, terminal fie
 		return out
 	}
 	trace := p.traces[0]
-	nodes := t.EvalPoint(x, &air.Point{
+	nodes := air.EvalPointOf(t, p.x, &air.PointOf[field.E]{
 		Main: lift(trace.Row(r)), MainNext: lift(trace.Row((r + 1) % 64)),
 		Prep: lift(t.Prep[r : r+1]), PrepNext: lift(t.Prep[(r+1)%64:][:1]),
 		Publics: p.job.Publics[0], First: first, Last: last, Trans: trans,
 	})
-	return &lookup.Point{Nodes: nodes, Perm: join(perm), PermNext: join(next), Terminal: terminal, First: first, Last: last, Trans: trans}, nodes
+	return &lookup.PointOf[field.E]{Nodes: nodes, Perm: join(perm), PermNext: join(next), Terminal: terminal, First: first, Last: last, Trans: trans}, nodes
 }
 
 func forEverySet(t *testing.T, body func(t *testing.T, x *field.Ext)) {
@@ -131,7 +143,7 @@ func TestPermutation(t *testing.T) {
 				return field.E{}
 			}
 			pt, _ := point(p, r, columns.Row(r), columns.Row((r+1)%64), terminal, one(r == 0), one(r == 63), one(r < 63))
-			for k, c := range p.job.Sys.Layout.Tables[0].Eval(x, p.ch.Lookups, pt) {
+			for k, c := range lookup.EvalOf(&p.job.Sys.Layout.Tables[0], p.x, p.ch.Lookups, pt) {
 				if c != (field.E{}) {
 					t.Fatalf("row %d: lookup constraint %d is %v", r, k, c)
 				}
@@ -225,7 +237,7 @@ func TestQuotientProgram(t *testing.T) {
 			for _, id := range tab.Constraints {
 				want = append(want, nodes[id][0])
 			}
-			for _, c := range l.Eval(x, p.ch.Lookups, pt) {
+			for _, c := range lookup.EvalOf(l, p.x, p.ch.Lookups, pt) {
 				want = append(want, c[:x.D]...)
 			}
 			count := 0
@@ -242,43 +254,9 @@ func TestQuotientProgram(t *testing.T) {
 	})
 }
 
-// TestExtGraph compares products and inverses in the graph with the extension's own.
-func TestExtGraph(t *testing.T) {
-	for _, x := range extensions {
-		rng := rand.New(rand.NewPCG(1, 4))
-		b := air.NewBuilder(x.Base, "t", 1, 2*x.D)
-		g := newExtGraph(x, b)
-		u, v := g.consecutive(0, b.Public), g.consecutive(x.D, b.Public)
-		g.assertZero(g.mul(u, v))
-		for k := 1; k < x.D; k++ {
-			g.assertZero(g.frobenius(u, k))
-		}
-		conjugates, norm := g.norm(u)
-		g.assertZero(g.scale(conjugates, g.inverse(norm)))
-		tab := b.Table()
-		for range 20 {
-			a, c := extElem(rng, x), extElem(rng, x)
-			if rng.IntN(5) == 0 {
-				a = field.E{}
-			}
-			want := []field.E{x.Mul(a, c)}
-			for k := 1; k < x.D; k++ {
-				want = append(want, x.Frobenius(a, k))
-			}
-			want = append(want, x.Inv(a))
-			nodes := tab.EvalPoint(x, &air.Point{Publics: append(append([]field.Elem(nil), a[:x.D]...), c[:x.D]...)})
-			for k, id := range tab.Constraints {
-				if nodes[id][0] != want[k/x.D][k%x.D] {
-					t.Fatalf("degree %d: result %d, coefficient %d", x.D, k/x.D, k%x.D)
-				}
-			}
-		}
-	}
-}
-
 // TestCompile: a system's programs are made once.
 func TestCompile(t *testing.T) {
-	p := ledgerParticipant(rand.New(rand.NewPCG(1, 5)), field.KoalaBear4).job.Programs
+	p := ledgerParticipant(rand.New(rand.NewPCG(1, 5)), extensions[0]).job.Programs
 	p.Compile()
 	if q := p.quotient[0](); q != p.quotient[0]() || q.Outputs() == 0 || p.fractions[0]().Outputs() == 0 {
 		t.Error("a table was compiled twice, or to nothing")

@@ -1,3 +1,5 @@
+//width:31
+
 package shard
 
 import (
@@ -76,11 +78,6 @@ func (j *Job) Check(s *Step) error { return check(j, s) }
 
 // Points returns the points at which a matrix is opened.
 func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return points(j, m, zeta) }
-
-// Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.
-func (j *Job) Opens(s *Step, m *system.Mat, shard int) (from, to int) {
-	return j.opens(s.Spread, m, shard)
-}
 
 // Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
 // in the results' Values, and are empty for a table that the results lack.

@@ -30,6 +30,11 @@ func (p *participant[T]) open(s *StepOf[T], shard int) ResultOf[T] {
 	return out
 }
 
+// Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.
+func (j *Job) Opens(s *StepOf[field.E], m *system.Mat, shard int) (from, to int) {
+	return j.opens(s.Spread, m, shard)
+}
+
 // opens returns the committed rows of a matrix whose sums a shard gives in an Open step: its sample, or those that it has of
 // one coset. Matrices of one height share their weights, so they share the coset.
 func (j *Job) opens(spread bool, m *system.Mat, shard int) (from, to int) {

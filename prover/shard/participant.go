@@ -105,9 +105,6 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 
 func (p *participant[T]) Ran() map[Kind]int { return p.ran }
 
-// Work counts what is dear to make again, of the commitments that are cut.
-type Work struct{ RowsExtended, LeavesHashed int64 }
-
 func (p *participant[T]) Made() Work { return p.made }
 
 func (p *participant[T]) Holds() (shards []int) {

@@ -25,7 +25,6 @@ type participantMethods[T field.Element] interface {
 	Release()
 	Start(s *StepOf[T], shards ...int)
 	Split(results []ResultOf[T]) []matrix.Matrix
-	Run(t *TaskOf[T]) (ResultOf[T], error)
 	Terminals() []*T
 	Quotient(table, from, to int) []T
 	NewReducer(c *ClaimsOf[T]) *ReducerOf[T]
@@ -43,7 +42,7 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 //go:noinline
 func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Device, part Part) any {
 	if stride == field.WideDegree {
-		return newParticipant[field.E8](j, traces, dev, part)
+		return newParticipant[field.EWide](j, traces, dev, part)
 	}
 	return newParticipant[field.E](j, traces, dev, part)
 }
@@ -99,8 +98,3 @@ func (p *ParticipantOf[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] { return p.i
 func (p *ParticipantOf[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.impl.Whole(k, mat)
 }
-
-// Run does one task.
-//
-// Deprecated: use Do.
-func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) { return p.impl.Run(t) }

@@ -1,3 +1,5 @@
+//width:any
+
 package shard
 
 import (

@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"errors"
 	"fmt"
 
 	"rpp-node/prover/challenger"
@@ -46,9 +45,6 @@ type SeenOf[T field.Element] struct {
 type RunnerOf[T field.Element] interface {
 	RunStep(s *StepOf[T]) ([]ResultOf[T], error)
 }
-
-// ErrStep is wrapped by the error for a step that is none of its job.
-var ErrStep = errors.New("shard: invalid step")
 
 // check refuses a step that asks for what the job does not have, or lacks a decision that it
 // depends on. The lengths of the decisions themselves are their maker's to get right.
@@ -118,18 +114,24 @@ func (j *Job) logBatch(bits int) int {
 	return max(bits-1, j.Plan.LogShards)
 }
 
-// Batches is how many steps of grinding before the queries try every element of the field.
+// nonceEnd bounds the witnesses that shards try. That is every element of a 31-bit field.
+func (j *Job) nonceEnd() uint32 { return uint32(min(j.Sys.Ext.Base.Modulus(), 1<<31)) }
+
+// Batches is how many steps of grinding before the queries try every element of the field below 2^31.
 func (j *Job) Batches() int { return j.BatchesOf(0) }
 
 // BatchesOf is Batches for any Step.Bits.
-func (j *Job) BatchesOf(bits int) int { return int(j.Sys.Ext.Base.Modulus()-1)>>j.logBatch(bits) + 1 }
+func (j *Job) BatchesOf(bits int) int { return int(j.nonceEnd()-1)>>j.logBatch(bits) + 1 }
 
 // Nonces are the witnesses that a shard tries in a batch before the queries. They ascend with both.
 func (j *Job) Nonces(batch, shard int) (from, to uint32) { return j.NoncesOf(0, batch, shard) }
 
 // NoncesOf is Nonces for any Step.Bits.
 func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {
-	n, p := uint32(1)<<(j.logBatch(bits)-j.Plan.LogShards), j.Sys.Ext.Base.Modulus()
+	n, p := uint32(1)<<(j.logBatch(bits)-j.Plan.LogShards), j.nonceEnd()
 	from = uint32(batch<<j.Plan.LogShards+shard) * n
 	return min(from, p), min(from+n, p)
 }
+
+// has reports whether shards open a commitment: all, but for tasks.
+func (s *SeenOf[T]) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }

@@ -9,10 +9,6 @@ import (
 	"rpp-node/prover/system"
 )
 
-// ErrContradiction is wrapped by Prove's error for a witness that breaks the circuit.
-// air.Circuit.Check says where it does.
-var ErrContradiction = errors.New("stark: the proof contradicts the circuit")
-
 // checkClaim judges what the proof says at ζ as the verifier will, while the low-degree
 // test, with most of the work and all of the grinding, is still to come. It costs next to
 // nothing, where evaluating the constraints on every row is part of a proof's time.

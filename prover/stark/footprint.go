@@ -12,19 +12,6 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Footprint is the memory that a proof will take, in bytes, known before anything is
-// allocated: it follows from the shapes alone.
-type Footprint struct {
-	Peak   int64           // of the whole process, resident
-	Stage  Stage           // when
-	Mapped map[Stage]int64 // the most that lies outside the Go heap, by stage
-
-	// A process that keeps its memory from one proof to the next holds the maxima of all stages at once.
-	Buffers int64 // the most that prover/memory maps at once, including room that is not yet written
-	Heap    int64 // the most that the proof holds in the Go heap, without its key and the constants of transforms
-	Excess  int64 // what such a process needs beyond Peak
-}
-
 // The memory of a process beside what it proves: at first with the program, all that a node is
 // made of, and then with the part of it that a proof runs (memory.ReleaseProgram).
 const (
@@ -57,7 +44,10 @@ func (k *Key) FrugalFootprint(logHeights []int, workers int) Footprint {
 
 func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal bool) Footprint {
 	s := k.Sys
-	b, stride := s.FRI.LogBlowup, max(s.Ext.D, field.MaxDegree)
+	b, stride := s.FRI.LogBlowup, field.MaxDegree
+	if s.Ext.Wide() {
+		stride = field.WideDegree
+	}
 	elementBytes := int64(field.WordBytes * stride)
 	f := Footprint{Mapped: map[Stage]int64{}}
 	// The heap keeps the constants of transforms: inverse ones and forward ones, of each height
@@ -101,7 +91,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	}
 	size := func(mats []system.Mat, extra int) (bytes int64) {
 		for _, m := range mats {
-			bytes += memory.Size(m.Width << (m.LogHeight + extra))
+			bytes += bufferBytes(m.Width << (m.LogHeight + extra))
 		}
 		return bytes
 	}
@@ -119,7 +109,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	// unmasked is the size of matrices before they get their random rows and columns.
 	unmasked := func(mats []system.Mat) (bytes int64) {
 		for _, m := range mats {
-			bytes += memory.Size((m.Width - s.Hiding().RandomCodewords) << (m.LogHeight - s.LogMasking()))
+			bytes += bufferBytes((m.Width - s.Hiding().RandomCodewords) << (m.LogHeight - s.LogMasking()))
 		}
 		return bytes
 	}
@@ -154,9 +144,9 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 				learn(m.LogHeight-1, false, 1+m.Chunk)
 			}
 			if s.Hides() {
-				masks = max(masks, memory.Size((s.Ext.D+s.Hiding().RandomCodewords)<<m.LogHeight))
+				masks = max(masks, bufferBytes((s.Ext.D+s.Hiding().RandomCodewords)<<m.LogHeight))
 			}
-			if memory.InHeap(m.Width << (m.LogHeight + b)) {
+			if memory.InHeap(elemWords * m.Width << (m.LogHeight + b)) {
 				small += size(mats[i:i+1], b)
 			}
 			held += size(mats[i:i+1], b)
@@ -223,7 +213,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			var rows, scratch int64
 			for _, m := range slices.Concat(main, perm, rounds[system.Preprocessed]) {
 				if m.Table == i {
-					rows += memory.Size(m.Width << (h + log))
+					rows += bufferBytes(m.Width << (h + log))
 					scratch = max(scratch, scratchOf(m.Width, m.LogHeight, h+log-m.LogHeight))
 					learn(m.LogHeight, true, -1) // the first committed coset
 					learn(h+log, false, 0)
@@ -272,6 +262,12 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	f.Excess = max(0, processBytes+f.Buffers+(f.Heap+cached)*garbageNumerator/garbageDenominator-f.Peak)
 	return f
 }
+
+// elemWords is the size of an element in the 32-bit words of package memory.
+const elemWords = field.WordBytes / 4
+
+// bufferBytes is the memory of a matrix with so many elements.
+func bufferBytes(elements int) int64 { return memory.Size(elemWords * elements) }
 
 // threadBytes is what the workers hold in the Go heap, beyond the two that processBytes covers.
 func (k *Key) threadBytes(logHeights []int, workers int) int64 {

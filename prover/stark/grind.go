@@ -45,5 +45,8 @@ func (c *conductor[T]) grind(label string, bits int) (field.Elem, error) {
 			return 0, fmt.Errorf("%w: nonce %d from shard %d is not a valid proof of work", ErrResult, res.Nonce, i)
 		}
 	}
+	if j.Sys.Ext.Base.Modulus() > 1<<31 { // the shards have tried only a part of the field
+		return live.GrindOn(label, bits, c.dev.For), nil
+	}
 	return 0, fmt.Errorf("%w: no shard found a proof of work", ErrResult)
 }

@@ -1,7 +1,6 @@
 package stark
 
 import (
-	"errors"
 	"slices"
 
 	"rpp-node/prover/air"
@@ -52,6 +51,3 @@ type Witness struct {
 	// where the processor needs them. It stays the caller's, even with Options.Consume.
 	Deferred []*matrix.Deferred
 }
-
-// ErrNoMasks refuses to prove a hiding circuit without a seed for its masks.
-var ErrNoMasks = errors.New("stark: the circuit hides its witness, but there is no seed for the masks")

@@ -1,7 +1,6 @@
 package stark
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -66,10 +65,6 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 	}
 	return p, c.answer(p, f.rounds, indices)
 }
-
-// ErrResult is wrapped by Prove's error where a Runner has returned what is plainly false. Not
-// every false result is noticed: whoever does not trust the participants verifies the proof.
-var ErrResult = errors.New("stark: the result of a shard is wrong")
 
 // reduce has the shards make their codewords, and returns those that are not cut, by log height.
 func (c *conductor[T]) reduce() (map[int][]T, error) {
@@ -161,7 +156,7 @@ func (f *folding[T]) round(a int) error {
 		return err
 	}
 	f.proof.CommitPoW = append(f.proof.CommitPoW, nonce)
-	beta := challenger.Draw[T](f.t, "beta")
+	beta := challenger.DrawOver[T](x.Ext(), f.t, "beta")
 	f.cur -= a
 	input := f.words[f.cur] // after a round of the shards, one in the crown: then it was their last
 	delete(f.words, f.cur)

@@ -13,24 +13,6 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Stage names a stage of a proof, for progress and for stage tables.
-type Stage string
-
-// The stages, in order.
-const (
-	StagePrepare  Stage = "prepare"
-	StageTrace    Stage = "trace"
-	StageLookup   Stage = "lookup"
-	StageQuotient Stage = "quotient"
-	StageCommit   Stage = "quotient-commit"
-	StageOpen     Stage = "open"
-	StageReduce   Stage = "reduce"
-	StageFold     Stage = "fold"
-	StageGrind    Stage = "grind"
-	StageQuery    Stage = "query"
-	StageDone     Stage = "done"
-)
-
 // Options say how a proof is made; none changes its bytes.
 type Options struct {
 	Device       device.Device
@@ -41,10 +23,10 @@ type Options struct {
 	Accelerator shard.Accelerator
 	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
 	// it may be given shards like any other, and is left alone between steps.
-	Runner func(job *shard.Job, own *shard.Participant) shard.Runner
+	Runner func(job *shard.Job, own *shard.ParticipantOf[field.E]) shard.RunnerOf[field.E]
 	// Own, with Runner, is the conductor's participant: one of the same key, traces and plan that
 	// may have made shards already. It stays the caller's.
-	Own *shard.Participant
+	Own *shard.ParticipantOf[field.E]
 	// Frugal has a single participant hold one coset of the traces' extension at a time, and make
 	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
 	Frugal bool
@@ -64,12 +46,6 @@ type Options struct {
 	// Ran, if set, receives how many tasks of each kind ran on shards.
 	Ran func(map[shard.Kind]int)
 }
-
-// Prove makes the proof of a witness. One that breaks the circuit is an ErrContradiction,
-// before the low-degree test begins. An extension of degree 8 needs ProveOf.
-//
-//go:noinline
-func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) { return ProveOf[field.E](k, w, o) }
 
 // ProveOf is Prove for the element type of any extension. Options.Runner is possible only with field.E.
 func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T], error) {
@@ -95,7 +71,7 @@ type conductFunc[T field.Element] func(
 //go:noinline
 func conductFor(stride int) any {
 	if stride == field.WideDegree {
-		return conductFunc[field.E8](conduct[field.E8])
+		return conductFunc[field.EWide](conduct[field.EWide])
 	}
 	return conductFunc[field.E](conduct[field.E])
 }
