@@ -1,3 +1,5 @@
+//go:build !amd64
+
 package ntt
 
 // active is the kernel set that runs: there is one.

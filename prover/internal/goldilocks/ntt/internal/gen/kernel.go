@@ -1,0 +1,158 @@
+package main
+
+import "fmt"
+
+// A kernel runs one kind of pass. It has a loop over the blocks, and within it a loop over the vectors of a run.
+type kernel struct {
+	name                 string
+	layers               int
+	inverse, scale       bool
+	fromMatrix, toMatrix bool // canonical words, and not the two planes of a buffer
+	stream               bool // the output goes past the caches
+}
+
+// A side has the registers that address the input or the output.
+type side struct {
+	field              string // of the struct pass
+	low, high          string // the planes of row 0
+	gap, gap3, skipped string // skipped is a local: from the end of a run to the next block
+}
+
+// DI points to the pass, CX counts the elements of a run, and AX is free.
+var (
+	src = side{"src", "SI", "R8", "R9", "R10", "0(SP)"}
+	dst = side{"dst", "DX", "R11", "R12", "R13", "8(SP)"}
+
+	parent   = factor{"BX", 0}
+	children = [2]factor{{"R14", 0}, {"R14", factorBytes}}
+)
+
+const (
+	later      = "R15"
+	blocksLeft = "16(SP)"
+	factorStep = "24(SP)"
+	frameBytes = 32
+)
+
+func (s side) row(base string, i int) string {
+	return fmt.Sprintf("(%s)%s", base, [...]string{"", "(" + s.gap + "*1)", "(" + s.gap + "*2)", "(" + s.gap3 + "*1)"}[i])
+}
+
+// pointers are the registers that move along the rows.
+func (s side) pointers(matrix bool) []string {
+	if matrix {
+		return []string{s.low}
+	}
+	return []string{s.low, s.high}
+}
+
+func (s side) begin(w arithmetic, layers int, matrix bool) {
+	w.I("MOVQ pass_%s(DI), %s", s.field, s.low)
+	if !matrix {
+		w.I("MOVQ pass_plane(DI), AX")
+		w.I("LEAQ (%s)(AX*8), %s", s.low, s.high)
+	}
+	if layers > 0 {
+		w.I("IMUL3Q $8, pass_%sGap(DI), %s", s.field, s.gap)
+		w.I("LEAQ (%s)(%[1]s*2), %s", s.gap, s.gap3)
+	}
+	w.I("MOVQ pass_%sStep(DI), AX", s.field)
+	w.I("SUBQ pass_run(DI), AX")
+	w.I("SHLQ $3, AX")
+	w.I("MOVQ AX, %s", s.skipped)
+}
+
+// describe adds the work on one vector of each row to the flow. The norms are the matter of proveBounds.
+func (k kernel) describe(w arithmetic) {
+	get := func(i int) element {
+		if k.fromMatrix {
+			return w.fromWord(w.load("VMOVUPD", src.row(src.low, i)))
+		}
+		return element{a: w.load("VMOVUPD", src.row(src.low, i)), b: w.load("VMOVUPD", src.row(src.high, i))}
+	}
+	put := func(i int, e element) {
+		switch {
+		case k.stream:
+			w.store("VMOVNTPD", w.toWord(e), dst.row(dst.low, i))
+		case k.toMatrix:
+			w.store("VMOVUPD", w.toWord(e), dst.row(dst.low, i))
+		default:
+			w.store("VMOVUPD", e.a, dst.row(dst.low, i))
+			w.store("VMOVUPD", e.b, dst.row(dst.high, i))
+		}
+	}
+	switch {
+	case k.scale:
+		by := fixed(w.take())
+		w.I("MOVQ $1023, AX") // the exponent of 1
+		w.I("SUBQ pass_scaleLog(DI), AX")
+		w.I("SHLQ $52, AX")
+		w.I("MOVQ AX, %s", factorStep)
+		w.I("VBROADCASTSD %s, %s", factorStep, by.at)
+		put(0, w.divide(get(0), by, 0))
+	case k.layers == 0:
+		put(0, get(0))
+	case k.inverse:
+		w.inverse(k.layers, get, put)
+	default:
+		w.forward(k.layers, get, put)
+	}
+}
+
+func (k kernel) emit(w arithmetic) {
+	w.Text(k.name, frameBytes, 8)
+	w.I("MOVQ p+0(FP), DI")
+	k.describe(w)
+	src.begin(w, k.layers, k.fromMatrix)
+	dst.begin(w, k.layers, k.toMatrix)
+	if k.layers > 0 {
+		w.I("IMUL3Q $%d, pass_nodeStep(DI), AX", factorBytes)
+		w.I("MOVQ AX, %s", factorStep)
+		w.I("IMUL3Q $%d, pass_node(DI), AX", factorBytes)
+		w.I("MOVQ pass_factors(DI), %s", parent.base)
+		w.I("LEAQ (%s)(AX*2), %s", parent.base, children[0].base)
+		w.I("ADDQ AX, %s", parent.base)
+	}
+	lines := 0 // that are prefetched for each vector of a run
+	if k.layers == 2 {
+		lines = w.Bytes() / 32
+	}
+	w.I("MOVQ pass_later(DI), %s", later)
+	w.I("MOVQ pass_blocks(DI), AX")
+	w.I("MOVQ AX, %s", blocksLeft)
+	w.Loop(blocksLeft, 1, func() {
+		w.I("MOVQ pass_run(DI), CX")
+		w.Loop("CX", w.Bytes()/8, func() {
+			for i := range lines {
+				prefetch(w, i)
+			}
+			w.flush()
+			for _, register := range append(src.pointers(k.fromMatrix), dst.pointers(k.toMatrix)...) {
+				w.Advance(register, w.Bytes())
+			}
+		})
+		k.nextBlock(w)
+	})
+	w.I("MOVQ %s, pass_later(DI)", later)
+	if k.stream {
+		w.I("SFENCE")
+	}
+	w.Return()
+	for i := range lines {
+		prefetchNextRow(w, i)
+	}
+}
+
+func (k kernel) nextBlock(w arithmetic) {
+	for _, register := range src.pointers(k.fromMatrix) {
+		w.I("ADDQ %s, %s", src.skipped, register)
+	}
+	for _, register := range dst.pointers(k.toMatrix) {
+		w.I("ADDQ %s, %s", dst.skipped, register)
+	}
+	if k.layers > 0 {
+		w.I("MOVQ %s, AX", factorStep)
+		w.I("ADDQ AX, %s", parent.base)
+		w.I("LEAQ (%s)(AX*2), %[1]s", children[0].base)
+	}
+}
