@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -64,5 +66,5 @@ func fuzzDifferences[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, f
 	if among && len(at) > 0 {
 		z = x.FromBase(at[rng.IntN(len(at))])
 	}
-	checkDifferences(t, x, z, Elem(1+rng.Uint32N(x.Base.p-1)), int(log%24), at)
+	checkDifferences(t, x, z, Elem(max(1, randomWord(rng, x.Base))), int(log%24), at)
 }

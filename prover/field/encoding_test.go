@@ -8,7 +8,7 @@ import (
 )
 
 func TestEncodings(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		for _, a := range operands(f, 40) {
 			w := AppendWord([]byte{9}, a)
 			if got, ok := f.DecodeWord(w[1:]); !ok || got != a || w[0] != 9 || len(w) != 1+WordBytes {
@@ -27,7 +27,7 @@ func TestEncodings(t *testing.T) {
 
 // TestDecodersRefuse gives both decoders every kind of word that no element has.
 func TestDecodersRefuse(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		p := f.Modulus()
 		for _, v := range []uint32{p, p + 1, 2*p - 1, 2 * p, 1 << 31, math.MaxUint32} {
 			b := binary.LittleEndian.AppendUint32(nil, v)

@@ -31,3 +31,14 @@ func (x Arithmetic[T]) prepare(s *extState[T]) {
 	s.p, s.mu, s.w, s.wmu, s.m = f.p, f.mu, uint32(x.ext.w), uint32(x.ext.w)*f.mu, f.m()
 	s.one, s.half = 1, f.p/2+1
 }
+
+// setColumn sets column j of the matrix of an extension of degree d.
+func (s *extState[T]) setColumn(d, j int, column *T) {
+	matrix := Flatten(s.words[:len(*column)])
+	for i := range d {
+		matrix[i*d+j] = (*column)[i]
+	}
+}
+
+// setAddend sets the element that is added to each product.
+func (s *extState[T]) setAddend(add *T) { s.words[len(*add)] = *add }

@@ -5,14 +5,6 @@ package field
 // multiplication. All slices of a call have the lengths that the operation says, any
 // length; dst may be one of the operands.
 
-// setColumn sets column j of the matrix of an extension of degree d.
-func (s *extState[T]) setColumn(d, j int, column *T) {
-	matrix := Flatten(s.words[:len(*column)])
-	for i := range d {
-		matrix[i*d+j] = (*column)[i]
-	}
-}
-
 // factor sets the state's matrix to that of multiplication by a.
 func (x Arithmetic[T]) factor(s *extState[T], a T) {
 	for j := range x.D {
@@ -118,7 +110,7 @@ func (x Arithmetic[T]) AffineVec(dst []T, add, factor T, a []T) {
 	var s extState[T]
 	x.prepare(&s)
 	x.factor(&s, factor)
-	s.words[len(add)] = add
+	s.setAddend(&add)
 	for len(a) >= lanes {
 		n := min(len(a)&-lanes, extStretch)
 		v.affine(&dst[0][0], &a[0][0], n, &s.extConstants)

@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -121,7 +123,7 @@ func TestBatchInvVectors(t *testing.T) {
 		random := fillers(rng)["random"]
 		for _, n := range []int{treeMin - 1, treeMin, treeMin + 1, 67, 127, 129, 1000, treeMax, treeMax + 1, treeMax + 70} {
 			for _, zeros := range []int{0, 1, 3} {
-				for _, f := range allFields {
+				for _, f := range Fields {
 					a := fillElems(f, n, random)
 					for range zeros {
 						a[rng.IntN(n)] = 0
@@ -163,7 +165,7 @@ func checkBatchInv[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, ran
 func TestPowersVectors(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
 		for _, n := range []int{0, 1, 15, 16, 17, 31, 32, 33, 100} {
-			for _, f := range allFields {
+			for _, f := range Fields {
 				start, base := operands(f, 20)[18], operands(f, 20)[19]
 				want := start
 				for i, got := range f.Powers(start, base, n) {
@@ -195,9 +197,17 @@ func checkPowers[T Element](t *testing.T, x Arithmetic[T], n int) {
 }
 
 func BenchmarkExt(b *testing.B) {
-	benchmarkExt(b, Over[E](KoalaBear4))
-	benchmarkExt(b, Over[E](KoalaBear5))
-	benchmarkExt(b, Over[E8](KoalaBear8))
+	for _, x := range over(Fields[0], narrow) {
+		benchmarkExt(b, x)
+	}
+	for _, x := range over(Fields[0], wide) {
+		benchmarkExt(b, x)
+	}
+}
+
+// over selects the extensions of one field.
+func over[T Element](f *Field, all []Arithmetic[T]) []Arithmetic[T] {
+	return slices.DeleteFunc(slices.Clone(all), func(x Arithmetic[T]) bool { return x.Base != f })
 }
 
 func benchmarkExt[T Element](b *testing.B, x Arithmetic[T]) {

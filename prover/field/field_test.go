@@ -3,29 +3,16 @@ package field
 import (
 	"math"
 	"math/big"
-	"math/rand/v2"
 	"testing"
 
 	"github.com/consensys/gnark-crypto/field/babybear"
 	"github.com/consensys/gnark-crypto/field/koalabear"
 )
 
-var allFields = []*Field{KoalaBear, BabyBear}
-
-// operands are elements around the places where a reduction changes its mind, then
-// random ones.
-func operands(f *Field, count int) []Elem {
-	p := f.Modulus()
-	words := []uint32{0, 1, 2, 3, p - 1, p - 2, p / 2, p/2 + 1, 1 << 24, 1<<24 - 1, 1 << 30, uint32(f.One()), uint32(f.Half())}
-	rng := rand.New(rand.NewPCG(uint64(p), 1))
-	for len(words) < count {
-		words = append(words, rng.Uint32N(p))
-	}
-	out := make([]Elem, len(words))
-	for i, w := range words {
-		out[i] = Elem(w)
-	}
-	return out
+// extremes are elements around the places where a reduction changes its mind.
+func extremes(f *Field) []Elem {
+	p := Elem(f.Modulus())
+	return []Elem{0, 1, 2, 3, p - 1, p - 2, p / 2, p/2 + 1, 1 << 24, 1<<24 - 1, 1 << 30, f.One(), f.Half()}
 }
 
 // value is the integer that a Montgomery word stands for: word·2^-32 mod p.
@@ -37,7 +24,7 @@ func value(f *Field, a Elem) *big.Int {
 }
 
 func TestAgainstBig(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		p := big.NewInt(int64(f.Modulus()))
 		check := func(what string, got Elem, want *big.Int) {
 			t.Helper()
@@ -69,7 +56,7 @@ func TestAgainstBig(t *testing.T) {
 
 // TestReduce goes to both ends of the range that reduce allows.
 func TestReduce(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		p := uint64(f.Modulus())
 		last := 2*p<<32 - 1
 		for _, x := range []uint64{0, 1, p, 1<<32 - 1, 1 << 32, p<<32 - 1, p << 32, p<<32 + 1, 4 * (p - 1) * (p - 1), last - 1, last} {
@@ -124,7 +111,7 @@ func TestAgainstGnark(t *testing.T) {
 }
 
 func TestGroup(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		order := uint64(f.Modulus()) - 1
 		for q := range primeFactors(order) {
 			if f.Exp(f.Generator(), order/q) == f.One() {
@@ -150,22 +137,8 @@ func TestGroup(t *testing.T) {
 	}
 }
 
-func primeFactors(n uint64) map[uint64]bool {
-	out := map[uint64]bool{}
-	for q := uint64(2); q*q <= n; q++ {
-		for n%q == 0 {
-			out[q] = true
-			n /= q
-		}
-	}
-	if n > 1 {
-		out[n] = true
-	}
-	return out
-}
-
 func TestFromInt(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		p := big.NewInt(int64(f.Modulus()))
 		for _, v := range []int64{0, 1, -1, math.MaxInt64, math.MinInt64, -int64(f.Modulus()), 12345 - 1<<40} {
 			want := new(big.Int).Mod(big.NewInt(v), p)
@@ -182,7 +155,7 @@ func TestFromInt(t *testing.T) {
 }
 
 func TestBatchInv(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		all := operands(f, 40)
 		for n := range all {
 			a := append([]Elem{0}, all[:n]...)
@@ -200,7 +173,7 @@ func TestBatchInv(t *testing.T) {
 }
 
 func TestPowers(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		start, base := f.FromUint(5), f.FromUint(7)
 		for i, got := range f.Powers(start, base, 20) {
 			if want := f.Mul(start, f.Exp(base, uint64(i))); got != want {
@@ -211,7 +184,7 @@ func TestPowers(t *testing.T) {
 }
 
 func TestByName(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		if ByName(f.Name()) != f {
 			t.Errorf("ByName(%q) is not that field", f.Name())
 		}

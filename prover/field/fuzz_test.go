@@ -12,7 +12,7 @@ func FuzzField(f *testing.F) {
 	f.Add(uint32(0x7f000000), uint32(0x7f000000), uint64(math.MaxUint64))
 	f.Add(uint32(0x78000000), uint32(1), uint64(0x7f000001<<32))
 	f.Fuzz(func(t *testing.T, wa, wb uint32, x uint64) {
-		for _, f := range allFields {
+		for _, f := range Fields {
 			p := big.NewInt(int64(f.Modulus()))
 			a, b := Elem(wa%f.Modulus()), Elem(wb%f.Modulus())
 			va, vb := value(f, a), value(f, b)

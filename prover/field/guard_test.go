@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -28,7 +30,7 @@ func same[T comparable](t *testing.T, what string, got, want []T) {
 
 func TestVectorBounds(t *testing.T) {
 	eachSide(t, func(t *testing.T, side guard.Side) {
-		f := KoalaBear
+		f := Fields[0]
 		all := operands(f, 2*maxVector+1)
 		for n := 1; n <= maxVector; n++ {
 			u, v, s := all[:n], all[maxVector:][:n], all[2*maxVector]

@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -7,7 +9,7 @@ import (
 
 func TestCosetReversed(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
-		for _, f := range allFields {
+		for _, f := range Fields {
 			shift := f.Generator()
 			for _, log := range []int{0, 1, 2, 5, 9, 10, 13, 24} {
 				for _, part := range [][2]int{{0, 1}, {0, 5}, {0, 600}, {3, 40}, {500, 30}, {511, 1}, {512, 512}, {700, 1500}} {

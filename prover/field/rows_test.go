@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -29,7 +31,7 @@ func fillers(rng *rand.Rand) map[string]filler {
 		"last":   func(f *Field) Elem { return Elem(f.p - 1) },
 		"half":   func(f *Field) Elem { return Elem(f.p / 2) },
 		"above":  func(f *Field) Elem { return Elem(f.p/2 + 1) },
-		"random": func(f *Field) Elem { return Elem(rng.Uint32N(f.p)) },
+		"random": func(f *Field) Elem { return Elem(randomWord(rng, f)) },
 	}
 }
 
@@ -38,7 +40,10 @@ func fuzzFiller(rng *rand.Rand, extreme bool) filler {
 	if !extreme {
 		return fillers(rng)["random"]
 	}
-	return func(f *Field) Elem { return Elem([]uint32{0, 1, f.p / 2, f.p/2 + 1, f.p - 1}[rng.IntN(5)]) }
+	return func(f *Field) Elem {
+		all := extremes(f)
+		return all[rng.IntN(len(all))]
+	}
 }
 
 func fillElems(f *Field, n int, fill filler) []Elem {
@@ -190,11 +195,14 @@ func BenchmarkRows(b *testing.B) {
 	for _, shape := range []struct{ width, rows int }{{1312, 1 << 14}, {2633, 1 << 13}, {1312, 64}, {20, 1 << 14}} {
 		rows := make([]Elem, shape.width*shape.rows)
 		for i := range rows {
-			rows[i] = Elem(rng.Uint32N(KoalaBear.p))
+			rows[i] = Elem(randomWord(rng, Fields[0]))
 		}
-		benchmarkRows(b, Over[E](KoalaBear4), rng, rows, shape.width)
-		benchmarkRows(b, Over[E](KoalaBear5), rng, rows, shape.width)
-		benchmarkRows(b, Over[E8](KoalaBear8), rng, rows, shape.width)
+		for _, x := range over(Fields[0], narrow) {
+			benchmarkRows(b, x, rng, rows, shape.width)
+		}
+		for _, x := range over(Fields[0], wide) {
+			benchmarkRows(b, x, rng, rows, shape.width)
+		}
 	}
 }
 
@@ -208,7 +216,7 @@ func benchmarkRows[T Element](b *testing.B, x Arithmetic[T], rng *rand.Rand, row
 		report := func(b *testing.B) {
 			n := float64(len(rows)) * float64(b.N)
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/n, "ns/elem")
-			b.ReportMetric(4*n/float64(b.Elapsed().Nanoseconds()), "GB/s")
+			b.ReportMetric(WordBytes*n/float64(b.Elapsed().Nanoseconds()), "GB/s")
 		}
 		for points := 1; points <= 2; points++ {
 			b.Run(fmt.Sprintf("Sum/points=%d/%s", points, name), func(b *testing.B) {

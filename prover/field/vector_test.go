@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -17,7 +19,7 @@ const maxVector = 70
 func TestVectorOps(t *testing.T) { eachSet(t, testVectorOps) }
 
 func testVectorOps(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		all := operands(f, 2*maxVector+1)
 		scalar := all[2*maxVector]
 		for n := range maxVector + 1 {
@@ -87,7 +89,7 @@ func testVectorOps(t *testing.T) {
 func TestDotExtremes(t *testing.T) { eachSet(t, testDotExtremes) }
 
 func testDotExtremes(t *testing.T) {
-	for _, f := range allFields {
+	for _, f := range Fields {
 		for n := range 600 {
 			a := slices.Repeat([]Elem{Elem(f.Modulus() - 1)}, n)
 			want := f.Mul(f.FromUint(uint64(n)), f.Square(Elem(f.Modulus()-1)))
@@ -102,7 +104,7 @@ func testDotExtremes(t *testing.T) {
 func TestVectorStretches(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
 		const n = 1<<16 + 5
-		for _, f := range allFields {
+		for _, f := range Fields {
 			a, b := operands(f, n), operands(f, n+1)[1:]
 			product, scaled := make([]Elem, n), make([]Elem, n)
 			f.MulVec(product, a, b)
@@ -129,8 +131,8 @@ func FuzzVectors(f *testing.F) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		for _, set := range kernels.Supported() {
 			old := kernels.Use(set)
-			for _, f := range allFields {
-				n, s := int(length%1000), Elem(word%f.p)
+			for _, f := range Fields {
+				n, s := int(length%1000), Elem(Word(word)%f.p)
 				fill := fuzzFiller(rng, word%2 == 0)
 				a, b, dst := fillElems(f, n, fill), fillElems(f, n, fill), make([]Elem, n)
 				same := func(name string, one func(a, b Elem) Elem) {
@@ -169,7 +171,7 @@ func FuzzVectors(f *testing.F) {
 }
 
 func BenchmarkVector(b *testing.B) {
-	f := KoalaBear
+	f := Fields[0]
 	for _, n := range []int{13, 128, 4096, 1 << 20} {
 		x, y, z := operands(f, n), operands(f, n), make([]Elem, n)
 		for _, op := range []struct {

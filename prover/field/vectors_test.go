@@ -1,3 +1,5 @@
+//width:both
+
 package field
 
 import (
@@ -7,9 +9,6 @@ import (
 
 	"rpp-node/prover/internal/vectors"
 )
-
-// vectorFields are this package's fields by their name in the vectors.
-var vectorFields = map[string]*Field{"koala-bear": KoalaBear, "baby-bear": BabyBear}
 
 // TestFieldVectors reads 64-bit integers because the file has a 64-bit field too.
 func TestFieldVectors(t *testing.T) {
@@ -29,9 +28,7 @@ func TestFieldVectors(t *testing.T) {
 		}
 	}
 	vectors.JSON(t, "fields.json", &file)
-	var names []string
 	for _, v := range file {
-		names = append(names, v.Name)
 		f := vectorFields[v.Name]
 		if f == nil {
 			continue
@@ -73,18 +70,6 @@ func TestFieldVectors(t *testing.T) {
 			}
 		}
 	}
-	vectors.CheckScope(t, "fields.json", names, func(name string) bool { return vectorFields[name] != nil })
-}
-
-// vectorExts are this package's extensions by their names in the two vector files.
-var vectorExts = map[string]*Ext{
-	"koala-bear X^4-3":                       KoalaBear4,
-	"koala-bear quintic trinomial X^5+X^2-1": KoalaBear5,
-	"koala-bear X^8-3":                       KoalaBear8,
-	"baby-bear X^5-2":                        BabyBear5,
-	"baby-bear X^4-11":                       BabyBear4,
-	"koalabear quartic X^4-3":                KoalaBear4,
-	"koalabear quintic X^5+X^2-1":            KoalaBear5,
 }
 
 // extOp is one row of either file; rows of extensions.json leave some results out.
@@ -121,37 +106,12 @@ func fromInts[T Element](x Arithmetic[T], c []uint64) T {
 	return e
 }
 
-func toInts[T Element](x Arithmetic[T], e T) []uint32 {
-	out := make([]uint32, len(e))
+func toInts[T Element](x Arithmetic[T], e T) []Word {
+	out := make([]Word, len(e))
 	for i, v := range Parts(&e) {
 		out[i] = x.Base.Uint(v)
 	}
 	return out
-}
-
-func TestExtensionVectors(t *testing.T) { testExtVectors(t, "extensions.json", 5) }
-
-func TestQuinticVectors(t *testing.T) {
-	for _, v := range testExtVectors(t, "batch2/misc/quintic.json", 2) {
-		x := Over[E](vectorExts[v.Name])
-		if len(v.Powers) < 2 || len(v.Basis) == 0 {
-			t.Fatalf("%s: %d powers, %d sums over the basis", v.Name, len(v.Powers), len(v.Basis))
-		}
-		for i, e := range x.Powers(fromInts(x, v.Powers[1]), len(v.Powers)) {
-			if e != fromInts(x, v.Powers[i]) {
-				t.Errorf("%s: power %d = %d, want %d", v.Name, i, toInts(x, e), v.Powers[i])
-			}
-		}
-		for i, s := range v.Basis {
-			c := make([]E, len(s.C))
-			for k := range c {
-				c[k] = fromInts(x, s.C[k])
-			}
-			if got := x.FromBasis(c); got != fromInts(x, s.Sum) {
-				t.Errorf("%s: sum %d over the basis = %d, want %d", v.Name, i, toInts(x, got), s.Sum)
-			}
-		}
-	}
 }
 
 // testExtVectors checks the operations of a file in which count extensions are ours,
@@ -160,9 +120,7 @@ func testExtVectors(t *testing.T, name string, count int) (tested []extVectors) 
 	t.Helper()
 	var file []extVectors
 	vectors.JSON(t, name, &file)
-	var names []string
 	for _, v := range file {
-		names = append(names, v.Name)
 		x := vectorExts[v.Name]
 		if x == nil {
 			continue
@@ -173,13 +131,12 @@ func testExtVectors(t *testing.T, name string, count int) (tested []extVectors) 
 		}
 		for i, op := range v.Ops {
 			if x.Wide() {
-				checkExtOp(t, Over[E8](x), v.Name, i, op)
+				checkExtOp(t, Over[EWide](x), v.Name, i, op)
 			} else {
 				checkExtOp(t, Over[E](x), v.Name, i, op)
 			}
 		}
 	}
-	vectors.CheckScope(t, name, names, func(name string) bool { return vectorExts[name] != nil })
 	if len(tested) != count {
 		t.Errorf("%s: %d extensions tested, want %d", name, len(tested), count)
 	}

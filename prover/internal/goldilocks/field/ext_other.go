@@ -1,3 +1,5 @@
+//go:build !amd64
+
 package field
 
 // variant has no values: there are no kernels.

@@ -1,22 +1,36 @@
 package field
 
-// extState is what a kernel is given beside its vectors. Its layout is known to internal/gen.
-type extState[T Element] struct {
-	extConstants
-	// With n = len(T), the first n² words hold a matrix of D rows and D columns, and the next n
-	// hold an element to be added.
-	words [WideDegree + 1]T
+// extState is what a kernel is given beside its vectors.
+type extState[T Element] struct{ extConstants }
+
+// extConstants is the content of an extState, for every element type.
+type extConstants struct {
+	matrix [WideDegree * WideDegree]prepared // D columns of D rows
+	addend [vectorWords * WideDegree]Elem    // a vector that repeats one element
+	room   [roomElements * WideDegree]Elem   // for intermediate results
 }
 
-// extConstants is the beginning of an extState, through which a kernel addresses all of it.
-type extConstants struct{ half Elem }
-
 const (
-	vectorWords = 8 // elements in the largest vector
+	vectorWords  = 8  // elements in the largest vector
+	roomElements = 32 // extension elements in the room of a state
 
 	// extStretch is the number of elements that one call of a kernel works on, in less than 100 µs.
-	extStretch = 1 << 11
+	extStretch = 1 << 10
 )
 
-// prepare fills the state's constants.
-func (x Arithmetic[T]) prepare(s *extState[T]) { s.half = x.Base.half }
+// prepare has nothing to do, because the kernels contain their constants.
+func (x Arithmetic[T]) prepare(*extState[T]) {}
+
+// setColumn sets column j of the matrix of an extension of degree d.
+func (s *extState[T]) setColumn(d, j int, column *T) {
+	for i := range d {
+		s.matrix[j*d+i] = newPrepared((*column)[i])
+	}
+}
+
+// setAddend sets the element that is added to each product.
+func (s *extState[T]) setAddend(add *T) {
+	for i := range vectorWords {
+		copy(s.addend[i*len(*add):], Parts(add))
+	}
+}

@@ -48,7 +48,6 @@ func (f *Field) Sub(a, b Elem) Elem {
 	return Elem(d + modulus&-borrow)
 }
 
-
 // Mul returns a·b.
 func (f *Field) Mul(a, b Elem) Elem { return reduce(bits.Mul64(uint64(a), uint64(b))) }
 

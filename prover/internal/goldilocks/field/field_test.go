@@ -2,14 +2,24 @@ package field
 
 import (
 	"math/big"
-	"math/rand/v2"
 	"testing"
 )
 
+// narrow and wide are all the extensions, by the type of their elements.
+var (
+	narrow = []Arithmetic[E]{Over[E](Goldilocks2)}
+	wide   = []Arithmetic[EWide]{Over[EWide](Goldilocks3), Over[EWide](Goldilocks5)}
+)
+
+// moduli has the rule X^D = Σ terms[i]·X^i of each extension.
+var moduli = map[*Ext]map[int]int64{Goldilocks2: {0: 7}, Goldilocks3: {0: 1, 1: 1}, Goldilocks5: {0: 3}}
+
 // extremes are the values at which a carry, a borrow or a limb changes.
-var extremes = []Elem{
-	0, 1, 2, 1<<21 - 1, 1 << 21, 1<<22 - 1, 1 << 31, 1<<32 - 1, 1 << 32, 1<<32 + 1, 1<<44 - 1, 1 << 48, 1<<63 - 1, 1 << 63,
-	1<<63 + 1, modulus / 2, modulus/2 + 1, modulus - 1<<32 - 1, modulus - 1<<32, modulus - 3, modulus - 2, modulus - 1,
+func extremes(*Field) []Elem {
+	return []Elem{
+		0, 1, 2, 1<<22 - 1, 1 << 22, 1 << 31, 1<<32 - 1, 1 << 32, 1<<32 + 1, 1<<44 - 1, 1 << 48, 1<<63 - 1, 1 << 63,
+		1<<63 + 1, modulus / 2, modulus/2 + 1, modulus - 1<<32 - 1, modulus - 1<<32, modulus - 3, modulus - 2, modulus - 1,
+	}
 }
 
 var bigModulus = new(big.Int).SetUint64(modulus)
@@ -19,11 +29,7 @@ func toBig(a Elem) *big.Int { return new(big.Int).SetUint64(uint64(a)) }
 func fromBig(v *big.Int) Elem { return Elem(v.Mod(v, bigModulus).Uint64()) }
 
 func TestAgainstBig(t *testing.T) {
-	f, rng := Goldilocks, rand.New(rand.NewPCG(1, 1))
-	values := append([]Elem(nil), extremes...)
-	for range 100 {
-		values = append(values, Elem(rng.Uint64N(modulus)))
-	}
+	f, values := Goldilocks, operands(Goldilocks, 100)
 	for _, a := range values {
 		if got := f.Mul(a, f.Inv(a)); got != min(a, 1) {
 			t.Fatalf("%d times its inverse is %d", a, got)
@@ -40,7 +46,7 @@ func TestAgainstBig(t *testing.T) {
 }
 
 func TestSumValue(t *testing.T) {
-	words := append([]Elem{modulus, modulus + 1, 1<<64 - 1}, extremes...)
+	words := append([]Elem{modulus, modulus + 1, 1<<64 - 1}, extremes(Goldilocks)...)
 	for _, top := range []Elem{0, 1, 1<<31 - 1} {
 		for _, hi := range words {
 			for _, lo := range words {
@@ -56,7 +62,7 @@ func TestSumValue(t *testing.T) {
 
 func TestUnreducedWords(t *testing.T) {
 	f := Goldilocks
-	if !f.Reduced(extremes) {
+	if !f.Reduced(extremes(f)) {
 		t.Error("Reduced refuses elements")
 	}
 	for _, w := range []Word{modulus, modulus + 1, 1<<64 - 1} {

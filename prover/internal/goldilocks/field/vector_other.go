@@ -1,3 +1,5 @@
+//go:build !amd64
+
 package field
 
 func (f *Field) binaryKernel(binaryOp, []Elem, []Elem, []Elem) bool { return false }

@@ -1,0 +1,26 @@
+// Command gen writes the kernels of the Goldilocks field for AVX2 and AVX-512. Every kernel takes a
+// positive number of whole vectors. The declarations in the *_amd64.go files say what each computes.
+package main
+
+import (
+	"strings"
+
+	"rpp-node/prover/internal/asm"
+)
+
+// gen writes one file.
+type gen struct{ *asm.GoldilocksFile }
+
+func main() {
+	for _, isa := range []asm.ISA{asm.AVX2, asm.AVX512} {
+		g := gen{asm.NewGoldilocksFile(isa)}
+		g.vectors()
+		g.extMul()
+		g.extMulBase()
+		g.extHalves()
+		g.extLadder()
+		g.rowDots()
+		g.rowSum()
+		g.Write("kernels_" + strings.ToLower(isa.Suffix()) + "_amd64.s")
+	}
+}

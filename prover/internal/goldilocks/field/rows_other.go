@@ -1,0 +1,7 @@
+//go:build !amd64
+
+package field
+
+func (p *PowersOf[T]) dotsKernel([]T, []Elem, int, int) int { return 0 }
+
+func (s *RowSumOf[T]) sumKernel([]Elem, int, int) int { return 0 }
