@@ -32,3 +32,6 @@ func montgomery(p uint32) uint32 {
 	}
 	return mu
 }
+
+// kernelCode is the code that the kernels run. They keep the accumulator in vector registers.
+func (p *Program) kernelCode() []instr { return p.code }

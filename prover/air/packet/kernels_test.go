@@ -1,3 +1,5 @@
+//width:both
+
 package packet
 
 import (
@@ -17,8 +19,8 @@ func TestEveryInstruction(t *testing.T) {
 	seen := map[uint32]bool{}
 	rng := rand.New(rand.NewPCG(4, 2))
 	for range 400 {
-		in := randomInstance(rng, field.KoalaBear4, 5+rng.IntN(200), rng.IntN(80), 1)
-		for _, c := range Compile(field.KoalaBear, &in.table, in.widths...).code {
+		in := randomInstance(rng, extensions[0], 5+rng.IntN(200), rng.IntN(80), 1)
+		for _, c := range Compile(in.x.Base, &in.table, in.widths...).code {
 			seen[c.code] = true
 		}
 	}
@@ -44,7 +46,7 @@ func TestEveryInstruction(t *testing.T) {
 // overflow. Memory ends after the coefficients.
 func TestFoldBounds(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
-		for _, x := range append(extensions, field.KoalaBear8, field.BabyBear8) {
+		for _, x := range append(extensions, wideExtensions...) {
 			f := x.Base
 			for count := 1; count <= 2*segmentOutputs; count++ {
 				tab := air.Table{Width: 1, MaxDegree: air.NoDegreeHint, Nodes: []air.Node{{Op: air.OpMain}}}
@@ -68,18 +70,18 @@ func TestFoldBounds(t *testing.T) {
 	})
 }
 
-// TestFoldWide compares the sums of degree 8 with sums of the outputs of Run, one row at a time.
+// TestFoldWide compares the sums of the wide extensions with sums of the outputs of Run, one row at a time.
 func TestFoldWide(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(4, 8))
-		for _, x := range []*field.Ext{field.KoalaBear8, field.BabyBear8} {
+		for _, x := range wideExtensions {
 			f, n := x.Base, lanes(kernels.Active())
 			for _, constraints := range []int{0, 1, 2, 7, segmentOutputs, 3*segmentOutputs + 1} {
 				in := randomInstance(rng, x, 100, constraints, n)
 				m := Compile(f, &in.table, in.widths...).NewMachine(in.publics)
 				for _, rows := range []int{n, 3} {
 					in.fill(m, 0, rows)
-					want := make([]field.E8, rows)
+					want := make([]field.EWide, rows)
 					m.Run(rows, func(k int, values []field.Elem) {
 						for r, v := range values {
 							for e := range x.D {
@@ -87,7 +89,8 @@ func TestFoldWide(t *testing.T) {
 							}
 						}
 					})
-					for e, got := range m.FoldWide(rows, x.D, in.coefs) {
+					folded := m.FoldWide(rows, x.D, in.coefs)
+					for e, got := range folded[:x.D] {
 						for r := range want {
 							if got[r] != want[r][e] {
 								t.Fatalf("%d outputs, row %d: coefficient %d is %d, want %d", constraints, r, e, got[r], want[r][e])
@@ -114,7 +117,7 @@ func TestRowsEnd(t *testing.T) {
 				tab.Nodes = append(tab.Nodes, air.Node{Op: air.OpMain, B: int32(c)})
 				tab.Constraints = append(tab.Constraints, air.NodeID(c))
 			}
-			m := Compile(field.BabyBear, &tab, width).NewMachine(nil)
+			m := Compile(field.Fields[0], &tab, width).NewMachine(nil)
 			m.Rows(0, 0)[0] = row
 			m.Run(1, func(k int, values []field.Elem) {
 				if values[0] != row[k] {
@@ -130,8 +133,8 @@ func TestRegistersOnly(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(4, 5))
 		for range 50 {
-			in := randomInstance(rng, field.KoalaBear8, 100, 40, 3)
-			m := Compile(field.KoalaBear, &in.table, in.widths...).NewMachine(in.publics)
+			in := randomInstance(rng, wideExtensions[0], 100, 40, 3)
+			m := Compile(in.x.Base, &in.table, in.widths...).NewMachine(in.publics)
 			n := len(m.regs)
 			guarded := aligned(n + 2*alignment)
 			for i := range guarded {
@@ -140,7 +143,7 @@ func TestRegistersOnly(t *testing.T) {
 			clear(guarded[alignment:][:n])
 			m.regs = guarded[alignment:][:n:n]
 			in.fill(m, 0, 3)
-			m.FoldWide(3, 8, in.coefs)
+			m.FoldWide(3, field.WideDegree, in.coefs)
 			for i, v := range guarded {
 				if (i < alignment || i >= alignment+n) && v != 0xabcdef {
 					t.Fatalf("%s: word %d outside of %d was written", kernels.Active(), i-alignment, n)

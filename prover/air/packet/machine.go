@@ -15,7 +15,7 @@ type Machine struct {
 	set   kernels.Set
 	lanes int
 	rows  [][][]field.Elem
-	regs  []field.Elem // registers, then the folded sums
+	regs  []field.Elem // registers, then the folded sums, then the spare register
 	code  *encoding
 
 	constants
@@ -31,8 +31,8 @@ const alignment = 64 / field.WordBytes
 func (p *Program) NewMachine(publics []field.Elem) *Machine {
 	m := &Machine{p: p, constants: newConstants(p.f, p.Scalars(publics)), set: kernels.Active()}
 	m.lanes = lanes(m.set)
-	m.regs = aligned((p.registers + field.WideDegree) * m.lanes)
-	m.scratch = make([]field.Elem, m.lanes)
+	m.regs = aligned(int(p.spare()+1) * m.lanes)
+	m.scratch = m.register(p.spare())
 	m.rows = make([][][]field.Elem, len(p.widths))
 	m.sources = make([]unsafe.Pointer, len(p.widths))
 	for s, read := range p.reads {

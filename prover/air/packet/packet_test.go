@@ -1,3 +1,5 @@
+//width:both
+
 package packet
 
 import (
@@ -8,8 +10,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/kernels"
 )
-
-var extensions = []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4, field.BabyBear5}
 
 // forEverySet runs body with every set of kernels that this processor has.
 func forEverySet(t *testing.T, body func(t *testing.T)) {
@@ -45,8 +45,10 @@ func elem(rng *rand.Rand, f *field.Field) field.Elem {
 		return field.Elem(f.Modulus() - 1) // the largest word
 	case 3:
 		return f.FromInt(-1)
+	case 4: // the halves of a 64-bit word carry and borrow at these values
+		return f.FromUint(1<<(16*rng.UintN(4)) - rng.Uint64N(2))
 	}
-	return field.Elem(rng.Uint32N(f.Modulus()))
+	return field.Elem(rng.Uint64N(uint64(f.Modulus())))
 }
 
 func elems(rng *rand.Rand, f *field.Field, n int) []field.Elem {
@@ -149,7 +151,7 @@ func randomInstance(rng *rand.Rand, x *field.Ext, nodes, constraints, n int) *in
 }
 
 // point is row r as the reference takes it.
-func (in *instance) point(r int) *air.Point {
+func (in *instance) point(r int) *air.PointOf[field.E] {
 	x := in.x
 	lift := func(sources ...int) (out []field.E) {
 		for _, s := range sources {
@@ -159,7 +161,7 @@ func (in *instance) point(r int) *air.Point {
 		}
 		return out
 	}
-	p := &air.Point{
+	p := &air.PointOf[field.E]{
 		Publics: in.publics,
 		First:   x.FromBase(in.sel[0][r]), Last: x.FromBase(in.sel[1][r]), Trans: x.FromBase(in.sel[2][r]),
 	}
@@ -194,7 +196,7 @@ func (in *instance) check(t *testing.T, size int) {
 	want := make([][]field.E, in.n)
 	sums := make([]field.E, in.n)
 	for r := range want {
-		nodes := in.table.EvalPoint(x, in.point(r))
+		nodes := air.EvalPointOf(&in.table, field.Over[field.E](x), in.point(r))
 		for k, id := range in.table.Constraints {
 			want[r] = append(want[r], nodes[id])
 			var c field.E
@@ -233,7 +235,7 @@ func (in *instance) check(t *testing.T, size int) {
 	}
 }
 
-// TestMachine compares random programs with EvalPoint, for every set of kernels, extension
+// TestMachine compares random programs with EvalPointOf, for every set of kernels, extension
 // and size of a packet.
 func TestMachine(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
@@ -255,7 +257,7 @@ func TestMachine(t *testing.T) {
 func TestSegments(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(4, 3))
-		x := field.KoalaBear5
+		x := extensions[len(extensions)-1]
 		for _, c := range []struct{ nodes, constraints int }{{100, 5 * segmentOutputs}, {5 * segmentWeight, 1}, {3 * segmentWeight, segmentOutputs + 1}} {
 			in := randomInstance(rng, x, c.nodes, c.constraints, 3)
 			if c.constraints == 1 {

@@ -67,6 +67,9 @@ func (p *Program) ReadsNext(matrix int) bool { return p.reads[source(matrix, 1)]
 // ReadsSelector reports whether any expression reads First, Last or Transition.
 func (p *Program) ReadsSelector(o air.Op) bool { return p.selectors[o-air.OpFirst] }
 
+// spare is the register after the folded sums, for results that the program does not store.
+func (p *Program) spare() int32 { return int32(p.registers + field.WideDegree) }
+
 // load makes the instruction that loads a group of columns.
 func (p *Program) load(g group, dst int32) instr {
 	p.reads[g.source] = true

@@ -31,10 +31,10 @@ func (p *Program) encoded(set kernels.Set, lanes int) *encoding {
 
 func (e *encoding) encode(p *Program, slot uint32) {
 	e.words = make([]uint32, 0, 4*(len(p.code)+len(p.segments)))
-	from := 0
+	code, from := p.kernelCode(), 0
 	for _, s := range p.segments {
 		e.starts = append(e.starts, len(e.words))
-		for _, in := range p.code[from:s.to] {
+		for _, in := range code[from:s.to] {
 			o, _ := op.Of(in.code)
 			words := [4]uint32{in.code, uint32(in.dst) * slot, uint32(in.a) * slot, uint32(in.b) * slot}
 			if o == op.Load {
