@@ -186,15 +186,18 @@ func (d *decoder[T]) exts() []T {
 	size := field.WordBytes * d.Ext.D
 	n := d.flat(size, field.WordBytes*field.Stride[T]())
 	out := d.lists.extLists.Take(n, extPiece)
-	if d.Ext.D == field.Stride[T]() {
-		d.words(field.Flatten(out)) // as they lie in memory
-	} else {
-		for i := range out {
-			out[i] = d.ext()
-		}
-	}
-	if d.err != nil {
+	degree, packed := d.Ext.D, field.Flatten(out)
+	if d.words(packed[:n*degree]); d.err != nil {
 		return nil
+	}
+	if degree < field.Stride[T]() { // the elements move to their places, the last first
+		for i := n - 1; i >= 0; i-- {
+			var v T
+			for k, c := range packed[i*degree:][:degree] {
+				v[k] = c
+			}
+			out[i] = v
+		}
 	}
 	return out
 }
