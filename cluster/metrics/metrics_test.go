@@ -350,7 +350,7 @@ const preface = "# Metrics\n" +
 	"\n" +
 	"This page lists the Prometheus metrics that a node serves at `/metrics`. A test in `cluster/metrics` generates it from a live scrape.\n" +
 	"\n" +
-	"Each label has a fixed set of values, and any other value is counted as `other`. Tenants, jobs and nodes are never labels.\n" +
+	"Each label has a fixed set of values, and any other value is counted as `other`. Jobs and nodes are never labels, and tenants only in `rpp_tenant_*`.\n" +
 	"\n" +
 	"- `proof` is a circuit family. All registered circuits share the value `registered`, and all nodes of aggregations share `aggregate`.\n" +
 	"- `backend` is always `plonky3`.\n" +

@@ -63,7 +63,7 @@ type questionFlags struct {
 	Load       string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
 	For        time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
 	Rates      string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
-	WorkerLink linkSpeed     `help:"Speed at which a worker sends to other workers during a split, such as 10Gbit/s. Default: the recorded limits.split_mbit, or else 1Gbit/s." placeholder:"SPEED"`
+	WorkerLink linkSpeed     `help:"Speed at which a worker sends to other workers during a split, such as 10Gbit/s. Default: the recorded limits.split_network_mbit, or else 1Gbit/s." placeholder:"SPEED"`
 	circuitFlags
 	answerFlags
 }
