@@ -92,11 +92,14 @@ func (x Arithmetic[T]) polyVec(dst []T, coeffs []T, at, y []Elem) {
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i, point := range at {
-			var sum T
-			for j := x.D - 1; j >= 0; j-- {
-				sum = x.Add(x.MulBase(sum, point), coeffs[j])
+			clear(Parts(&dst[i])[x.D:])
+			for e := range x.D {
+				sum := coeffs[x.D-1][e]
+				for j := x.D - 2; j >= 0; j-- {
+					sum = x.Base.Add(x.Base.Mul(sum, point), coeffs[j][e])
+				}
+				dst[i][e] = x.Base.Mul(sum, y[i])
 			}
-			dst[i] = x.MulBase(sum, y[i])
 		}
 		return
 	}

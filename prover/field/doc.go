@@ -15,9 +15,11 @@
 // internal/gen generates the assembly, and the portable code next to each call computes the same
 // results. The files are:
 //
+//   - field.go and scalar.go: the base fields and their single elements.
 //   - vector.go: vectors over the base field.
-//   - ext.go, arithmetic.go and extmul.go: the extension fields and their single elements.
-//   - extvec.go: vectors over an extension field.
+//   - ext.go, arithmetic.go, coefficients.go and extmul.go: the extension fields and their single elements.
+//   - extvec.go and extstate.go: vectors over an extension field.
+//   - narrow.go: the forms of the generic code for elements of type E.
 //   - inverse.go: batch inversion.
 //   - points.go and barycentric.go: the points of domains, and values that depend on them.
 //   - rowsum.go and rowdots.go: sums over the rows of a matrix.

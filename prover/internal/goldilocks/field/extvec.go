@@ -15,6 +15,14 @@ func (x Arithmetic[T]) factor(s *extState[T], a T) {
 	}
 }
 
+// mulAddTo sets r = add + a·b. It takes pointers, because copying an element just after its coefficients
+// were written costs more than the arithmetic.
+func (x Arithmetic[T]) mulAddTo(r, add, a, b *T) {
+	var product T
+	x.MulTo(&product, a, b)
+	x.AddTo(r, add, &product)
+}
+
 // MulVec sets dst[i] = a[i]·b[i].
 func (x Arithmetic[T]) MulVec(dst, a, b []T) {
 	dst, b = dst[:len(a)], b[:len(a)]
@@ -51,7 +59,7 @@ func (x Arithmetic[T]) MulAddVec(dst, a, b []T) {
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i := range a {
-			dst[i] = x.Add(dst[i], x.Mul(a[i], b[i]))
+			x.mulAddTo(&dst[i], &dst[i], &a[i], &b[i])
 		}
 		return
 	}
@@ -75,7 +83,9 @@ func (x Arithmetic[T]) MulBaseVec(dst, a []T, b []Elem) {
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i := range a {
-			dst[i] = x.MulBase(a[i], b[i])
+			for e := range len(a[i]) {
+				dst[i][e] = x.Base.Mul(a[i][e], b[i])
+			}
 		}
 		return
 	}
@@ -105,7 +115,7 @@ func (x Arithmetic[T]) AffineVec(dst []T, add, factor T, a []T) {
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i := range a {
-			dst[i] = x.Add(add, x.Mul(factor, a[i]))
+			x.mulAddTo(&dst[i], &add, &factor, &a[i])
 		}
 		return
 	}
@@ -131,7 +141,7 @@ func (x Arithmetic[T]) ScaleAddVec(dst []T, factor T, a []T) {
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i := range a {
-			dst[i] = x.Add(dst[i], x.Mul(factor, a[i]))
+			x.mulAddTo(&dst[i], &dst[i], &factor, &a[i])
 		}
 		return
 	}
@@ -156,11 +166,14 @@ func (x Arithmetic[T]) FoldVec(dst, word []T, factor T, inv []Elem) {
 	dst, word = dst[:len(inv)], word[:2*len(inv)]
 	v, lanes := x.ext.variant()
 	if lanes == 0 {
-		half := x.Base.half
+		f := x.Base
+		var mean, slope T
 		for i := range dst {
-			lo, hi := word[2*i], word[2*i+1]
-			mean := x.MulBase(x.Add(lo, hi), half)
-			dst[i] = x.Add(mean, x.Mul(factor, x.MulBase(x.Sub(lo, hi), inv[i])))
+			for e := range x.D {
+				lo, hi := word[2*i][e], word[2*i+1][e]
+				mean[e], slope[e] = f.Mul(f.Add(lo, hi), f.half), f.Mul(f.Sub(lo, hi), inv[i])
+			}
+			x.mulAddTo(&dst[i], &mean, &factor, &slope)
 		}
 		return
 	}
