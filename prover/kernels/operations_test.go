@@ -44,6 +44,7 @@ func operations(t *testing.T) []operation {
 		extensionOperations[field.E](field.BabyBear5, "5", "Binomial5"),
 		extensionOperations[field.E8](field.KoalaBear8, "8", "8"),
 		constraintOperations(), traceOperations(),
+		goldilocksFieldOperations(), goldilocksConstraintOperations(), goldilocksNTTOperations(), goldilocksPoseidon2Operations(),
 	)
 }
 
