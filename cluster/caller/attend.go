@@ -109,5 +109,5 @@ func (j *CircuitJob) send(ctx context.Context, lease *rppv1.Feed, progress func(
 	}
 	c := j.caller
 	to := feed.Target{Job: j.ID(), Fence: fenceOf(lease), Worker: identity.NodeID(lease.Node), Address: lease.Address}
-	return feed.Send(ctx, c.dialer, *c.addresses.Load(), to, feed.Blob{Pieces: j.pieces, Compress: !j.request.Circuit.system.Hides(), Progress: progress})
+	return feed.Send(ctx, c.dialer, *c.addresses.Load(), to, feed.Blob{Pieces: j.pieces, Compress: !j.request.Circuit.decoded.Scheme().Hides(), Progress: progress})
 }

@@ -9,23 +9,21 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/device"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/system"
 )
 
 // Circuit is a user's own circuit in the form in which a cluster registers it. It is safe for concurrent use.
 type Circuit struct {
-	system       *system.System // decoded from body, exactly as a voter decodes it
+	decoded      custom.Circuit // decoded from body, exactly as a voter decodes it
 	body, values []byte
 	fingerprint  [32]byte
 }
 
 // NewCircuit reads a definition file. It refuses a circuit that no cluster accepts.
 func NewCircuit(definitionFile []byte) (*Circuit, error) {
-	s, err := definition.Decode(definitionFile)
+	s, err := decode.File(definitionFile)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
@@ -33,34 +31,32 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 }
 
 // CheckCircuit refuses a circuit that no cluster accepts, as far as that is known without its preprocessed values.
-func CheckCircuit(s *system.System) error {
-	if size := definition.ValuesBytes(s); size > api.CircuitBytesMax {
+func CheckCircuit(s custom.Circuit) error {
+	if size := s.ValuesBytes(); size > api.CircuitBytesMax {
 		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.CircuitBytesMax)
 	}
 	return nil
 }
 
-// CircuitOf is NewCircuit for a definition that has been decoded. If the system lacks the commitment to its
-// preprocessed values, CircuitOf computes the commitment and stores it in the system.
-func CircuitOf(s *system.System) (*Circuit, error) {
+// CircuitOf is NewCircuit for a definition that has been decoded. If the definition lacks the commitment to its
+// preprocessed values, CircuitOf computes the commitment and stores it in s.
+func CircuitOf(s custom.Circuit) (*Circuit, error) {
 	if err := CheckCircuit(s); err != nil {
 		return nil, err
 	}
 	switch {
-	case s.HasPreprocessed() && !definition.HasValues(s):
+	case s.LacksValues():
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
-	case s.HasPreprocessed() && len(s.PrepCap) == 0:
-		custom, err := proving.NewCustom(s, device.NewCPU(runtime.GOMAXPROCS(0)))
-		if err != nil {
+	case s.LacksCommitment():
+		if err := s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0); err != nil {
 			return nil, jobspec.CircuitError(err)
 		}
-		custom.Release()
 	}
-	c, err := openCircuit(definition.EncodeBody(s))
+	c, err := openCircuit(s.Body())
 	if err != nil {
 		return nil, err
 	}
-	c.values = definition.EncodeValues(s)
+	c.values = s.Values()
 	if n := len(c.body) + len(c.values); n > api.CircuitBytesMax {
 		return nil, fault.New(fault.CodeTooBig, "the definition has %d bytes, but the limit is %d", n, api.CircuitBytesMax)
 	}
@@ -69,11 +65,11 @@ func CircuitOf(s *system.System) (*Circuit, error) {
 
 // openCircuit returns a circuit without its preprocessed values, which is enough to verify proofs.
 func openCircuit(body []byte) (*Circuit, error) {
-	s, err := registered.Open(body)
+	s, err := decode.Registered(body)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
-	return &Circuit{system: s, body: body, fingerprint: blake3.Sum256(body)}, nil
+	return &Circuit{decoded: s, body: body, fingerprint: blake3.Sum256(body)}, nil
 }
 
 // checkValues compares the preprocessed values with their commitment. The fingerprint covers only the commitment, so
@@ -82,23 +78,18 @@ func (c *Circuit) checkValues() error {
 	if len(c.values) == 0 {
 		return nil
 	}
-	s, err := registered.Open(c.body) // c.system is shared, and must not change
+	s, err := decode.Registered(c.body) // c.decoded is shared, and must not change
 	if err != nil {
 		return err
 	}
-	if err := definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s); err != nil {
+	if err := s.ReadValues(bytes.NewReader(c.values), int64(len(c.values))); err != nil {
 		return err
 	}
-	custom, err := proving.NewCustom(s, device.NewCPU(runtime.GOMAXPROCS(0)))
-	if err != nil {
-		return err
-	}
-	custom.Release()
-	return nil
+	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0)
 }
 
-// System returns the circuit without its preprocessed values. It must not be changed.
-func (c *Circuit) System() *system.System { return c.system }
+// Circuit returns the definition without its preprocessed values. It must not be changed.
+func (c *Circuit) Circuit() custom.Circuit { return c.decoded }
 
 // Fingerprint returns the digest that identifies the circuit.
 func (c *Circuit) Fingerprint() [32]byte { return c.fingerprint }

@@ -70,17 +70,17 @@ func (c *Caller) NewCircuitJob(r CircuitRequest) (j *CircuitJob, err error) {
 }
 
 func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
-	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.system
+	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.decoded
 	if tenant == "" {
 		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")
 	}
-	if s.Hides() && r.Seed == nil {
+	if s.Scheme().Hides() && r.Seed == nil {
 		r.Seed = new([mask.SeedBytes]byte)
 		if _, err := io.ReadFull(c.rand, r.Seed[:]); err != nil {
 			return nil, fmt.Errorf("drawing the seed of the masks: %w", err)
 		}
 	}
-	pieces, err := registered.WitnessPieces(s, r.Statement, r.Traces, r.Seed)
+	pieces, err := s.WitnessPieces(r.Statement, r.Traces, r.Seed)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
@@ -91,16 +91,16 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
 	j := &CircuitJob{caller: c, request: r, submission: req, pieces: pieces, size: size}
 	switch large := size > registered.MaxWitnessBytes; {
-	case r.Delivery == Attached || r.Delivery == Automatic && (large || s.Hides()):
+	case r.Delivery == Attached || r.Delivery == Automatic && (large || s.Scheme().Hides()):
 		digest := registered.Digest(pieces)
 		req.Statement, req.WitnessDigest = r.Statement, digest[:]
-		j.spec, _, err = registered.PrepareAttached(s, tenant, r.Statement, digest)
+		j.spec, _, err = s.PrepareAttached(tenant, r.Statement, digest)
 	case large:
 		err := fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster stores at most %d", size, registered.MaxWitnessBytes)
 		err.Remedy = "attach the traces instead of storing them"
 		return nil, err
 	default:
-		j.spec, _, err = registered.PrepareStored(s, tenant, r.Statement, registered.Digest(pieces))
+		j.spec, _, err = s.PrepareStored(tenant, r.Statement, registered.Digest(pieces))
 	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)

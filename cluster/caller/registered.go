@@ -8,7 +8,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/registered"
 )
 
 const (
@@ -109,7 +108,7 @@ func (c *Caller) FetchCircuitProof(ctx context.Context, circuit *Circuit, id []b
 	if err != nil {
 		return nil, err
 	}
-	if err := registered.Verify(circuit.system, asked, file); err != nil {
+	if err := circuit.decoded.Verify(asked, file); err != nil {
 		return nil, fault.New(fault.CodeProofRejected, "job %x was released with a file that is not a valid proof of the job: %w", id, err)
 	}
 	return file, nil

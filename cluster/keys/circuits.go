@@ -8,43 +8,42 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/capability"
-	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/system"
 	"rpp-node/store/keycache/lru"
 )
 
 // OpenCircuit checks a tenant's circuit against the cluster's limits, and returns what its registration
 // records. It checks only the size of the values. Comparing them with their commitment is expensive, so
 // it is left to the device that proves a job.
-func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) {
+func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, custom.Circuit, error) {
 	s, err := openBody(body)
 	if err != nil {
 		return fsm.CircuitBlobs{}, nil, err
 	}
-	if want := definition.ValuesBytes(s); int64(len(values)) != want {
+	if want := s.ValuesBytes(); int64(len(values)) != want {
 		return fsm.CircuitBlobs{}, nil, fault.New(fault.CodeCircuit, "there are %d bytes of preprocessed values, but the circuit needs %d", len(values), want)
 	}
 	blobs := fsm.CircuitBlobs{Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(len(values)), Shards: 1}
-	blobs.Needs = uint64(capability.Needs(s))
+	blobs.Needs = uint64(s.Needs())
 	if len(values) != 0 {
 		blobs.ValuesDigest = fsm.DigestOf(values)
 	}
 	if splitsWithoutShape(s) {
-		blobs.Shards = 1 << s.FRI.LogBlowup
+		blobs.Shards = 1 << s.Scheme().FRI.LogBlowup
 	}
 	return blobs, s, nil
 }
 
 // splitsWithoutShape reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
 // that were accepted without a shape, and a leader of that release may still read them.
-func splitsWithoutShape(s *system.System) bool {
-	return !s.Hides() && capability.Needs(s)&(capability.Degree8|capability.WideQuotient) == 0
+func splitsWithoutShape(s custom.Circuit) bool {
+	return s.Needs()&(capability.Hiding|capability.Degree8|capability.WideQuotient) == 0
 }
 
-func openBody(body []byte) (*system.System, error) {
-	s, err := registered.Open(body)
+func openBody(body []byte) (custom.Circuit, error) {
+	s, err := decode.Registered(body)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
@@ -64,7 +63,7 @@ type CircuitSource interface {
 // replicated state that the tenant has registered the circuit. It is safe for concurrent use.
 type Circuits struct {
 	source  CircuitSource
-	systems *lru.Cache[fsm.Digest, *system.System]
+	systems *lru.Cache[fsm.Digest, custom.Circuit]
 	leased  *lru.Cache[fsm.Digest, []byte]
 }
 
@@ -72,7 +71,7 @@ type Circuits struct {
 func NewCircuits(source CircuitSource) *Circuits {
 	return &Circuits{
 		source:  source,
-		systems: lru.New(lru.Options[fsm.Digest, *system.System]{CapacityBytes: systemsBytes}),
+		systems: lru.New(lru.Options[fsm.Digest, custom.Circuit]{CapacityBytes: systemsBytes}),
 		leased:  lru.New(lru.Options[fsm.Digest, []byte]{CapacityBytes: leasedBytes}),
 	}
 }
@@ -84,8 +83,8 @@ func (c *Circuits) Body(ctx context.Context, fingerprint fsm.Digest) ([]byte, er
 
 // System returns a registered circuit, without its preprocessed values. Only voters may call it. The
 // voter decodes and checks the body itself, so a leader cannot make it verify under another circuit.
-func (c *Circuits) System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error) {
-	s, release, err := c.systems.Acquire(ctx, fingerprint, func(ctx context.Context) (*system.System, int64, error) {
+func (c *Circuits) System(ctx context.Context, fingerprint fsm.Digest) (custom.Circuit, error) {
+	s, release, err := c.systems.Acquire(ctx, fingerprint, func(ctx context.Context) (custom.Circuit, int64, error) {
 		body, err := c.Body(ctx, fingerprint)
 		if err != nil {
 			return nil, 0, err

@@ -67,7 +67,7 @@ func TestOpenCircuit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if blobs.Fingerprint != definition.Fingerprint(s) || blobs.ValuesDigest != fsm.DigestOf(values) || blobs.Bytes() != uint64(len(body)+len(values)) || blobs.Shards == 0 || blobs.Needs == 0 {
+	if blobs.Fingerprint != s.Fingerprint() || blobs.ValuesDigest != fsm.DigestOf(values) || blobs.Bytes() != uint64(len(body)+len(values)) || blobs.Shards == 0 || blobs.Needs == 0 {
 		t.Errorf("blobs %+v", blobs)
 	}
 	for name, c := range map[string][2][]byte{

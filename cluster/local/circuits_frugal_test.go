@@ -27,7 +27,7 @@ func (d smallDevice) Info() worker.Info {
 func TestJobThatFitsOnlyInFrugalMode(t *testing.T) {
 	t.Parallel()
 	g := squaresWith(t, 10, 768, fri.Params{LogBlowup: 5, MaxLogArity: 2, NumQueries: 4}) // frugal mode saves most at a large blow-up
-	_, job, err := registered.Prepare(g.Circuit.System(), "acme", registered.EncodeWitness(g.Statement, g.Traces))
+	_, job, err := g.Circuit.Circuit().Prepare("acme", registered.EncodeWitness(g.Statement, g.Traces))
 	if err != nil || job.FrugalBytes >= job.Cost.PeakBytes {
 		t.Fatalf("frugal mode saves nothing: %d of %d bytes (%v)", job.FrugalBytes, job.Cost.PeakBytes, err)
 	}

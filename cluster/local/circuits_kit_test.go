@@ -23,6 +23,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -215,7 +216,7 @@ func (z zeros) request(t *testing.T) caller.CircuitRequest {
 	if err := definition.WriteTraces(&traces, []matrix.Matrix{{Width: width, Values: make([]field.Elem, width<<max(z.logRows, 2))}}); err != nil {
 		t.Fatal(err)
 	}
-	return caller.CircuitRequest{Circuit: must(caller.CircuitOf(z.system(t)))(t), Statement: z.statement(0), Traces: traces.Bytes()}
+	return caller.CircuitRequest{Circuit: must(caller.CircuitOf(custom.Of(z.system(t))))(t), Statement: z.statement(0), Traces: traces.Bytes()}
 }
 
 // startOf returns a transcript that starts with a number.

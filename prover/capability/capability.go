@@ -1,13 +1,12 @@
+//width:any
+
 package capability
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/bits"
-
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/merkle"
-	"rpp-node/prover/system"
 )
 
 // Set is a set of features of users' circuits. The built-in families need none of them.
@@ -30,13 +29,14 @@ const (
 	Hiding07   // hiding in format 0.7
 	SHA256     // in the Merkle trees or in the transcript
 	BLAKE3     // likewise
+	Goldilocks // with any of its Poseidon2 suites
 	end
 )
 
 // What the devices of this release run.
 const (
 	CPU = end - 1
-	GPU = CPU &^ (Degree8 | WideQuotient | Oversize | SHA256 | BLAKE3)
+	GPU = CPU &^ (Degree8 | WideQuotient | Oversize | SHA256 | BLAKE3 | Goldilocks)
 )
 
 // Original has the features that release 0.3.0 knows, which is the first release with users' circuits.
@@ -60,65 +60,22 @@ var names = [...]string{
 	"its own Poseidon2 constants", "periodic columns", "hiding", "an extension of degree 8",
 	"a quotient with more chunks than the blow-up", "a size or a FRI parameter that is outside the limits of the GPU kernels",
 	"salts of fewer than 4 or more than 8 elements", "hiding in format 0.7",
-	"the hash SHA-256", "the hash BLAKE3",
+	"the hash SHA-256", "the hash BLAKE3", "the field Goldilocks",
 }
 
-// First describes the first feature of a set, which must not be empty.
-func (have Set) First() string { return names[bits.TrailingZeros64(uint64(have))] }
+// First describes the first feature of a set, which must not be empty. The field comes before all other features.
+func (have Set) First() string {
+	return names[bits.TrailingZeros64(uint64(cmp.Or(have&Goldilocks, have)))]
+}
 
 // ErrUnsupported is wrapped by the error of Check.
 var ErrUnsupported = errors.New("the device does not support the circuit")
 
-// Check returns nil if a device with these features can run the system. Otherwise, the error names
+// Check returns nil if a device with these features can run a circuit that has these needs. Otherwise, the error names
 // the first feature that the device lacks.
-func (have Set) Check(s *system.System) error {
-	if lacks := Needs(s) &^ have; lacks != 0 {
+func (have Set) Check(needs Set) error {
+	if lacks := needs &^ have; lacks != 0 {
 		return fmt.Errorf("%w, which has %s", ErrUnsupported, lacks.First())
 	}
 	return nil
-}
-
-// Needs returns the features of a system.
-func Needs(s *system.System) Set {
-	if s.Custom == nil {
-		return 0
-	}
-	needs := [...]Set{
-		merkle.Poseidon2: Poseidon2, merkle.Keccak: Keccak, merkle.Poseidon2W16: Poseidon2W16, merkle.KeccakBytes: KeccakBytes,
-		merkle.SHA256: SHA256, merkle.BLAKE3: BLAKE3,
-	}[s.Hash]
-	add := func(feature Set, has bool) {
-		if has {
-			needs |= feature
-		}
-	}
-	add(SHA256, s.Custom.Challenger == challenger.SHA256)
-	add(BLAKE3, s.Custom.Challenger == challenger.BLAKE3)
-	add(OwnConstants, s.Custom.Permutations != nil)
-	add(Hiding, s.Hides())
-	add(Hiding07, s.Hides() && s.Custom.Format == system.Format07)
-	for _, salt := range []int{s.Hiding().Salt, s.Hiding().FoldSalt} {
-		add(OtherSalts, salt != 0 && (salt < system.MinSalt || salt > system.MaxSalt))
-	}
-	add(Degree8, s.Ext.Wide())
-	add(Oversize, s.FRI.LogBlowup == 0 || s.FRI.NumQueries > MaxQueries || s.FRI.MaxLogArity > MaxLogArity || mostColumns(s) > MaxColumns)
-	for i := range s.Circuit.Tables {
-		periodic := s.Circuit.Tables[i].Periodic
-		add(Periodic, periodic > 0)
-		add(WideQuotient, s.LogExtension(i) > s.LogCosets())
-		add(Oversize, periodic > MaxColumns || Operations(s, i) > MaxOperations)
-	}
-	return needs
-}
-
-// mostColumns counts the columns of the widest commitment.
-func mostColumns(s *system.System) (most int) {
-	for _, r := range s.Rounds(make([]int, len(s.Circuit.Tables))) { // the heights do not change the widths
-		columns := 0
-		for _, m := range r.Mats {
-			columns += m.Width + s.Hiding().Salt
-		}
-		most = max(most, columns)
-	}
-	return most
 }

@@ -71,13 +71,13 @@ func TestNeeds(t *testing.T) {
 		if c.change(s); Needs(s) != c.needs {
 			t.Errorf("%s: needs %#x, want %#x", name, Needs(s), c.needs)
 		}
-		if err := GPU.Check(s); errors.Is(err, ErrUnsupported) != (c.lacks != "") || err != nil && !strings.Contains(err.Error(), c.lacks) {
+		if err := GPU.Check(Needs(s)); errors.Is(err, ErrUnsupported) != (c.lacks != "") || err != nil && !strings.Contains(err.Error(), c.lacks) {
 			t.Errorf("%s on a GPU: %v", name, err)
 		}
-		if err := CPU.Check(s); err != nil {
+		if err := CPU.Check(Needs(s)); err != nil {
 			t.Errorf("%s on a CPU: %v", name, err)
 		}
-		if err := Set(0).Check(s); (err == nil) != (s.Custom == nil) {
+		if err := Set(0).Check(Needs(s)); (err == nil) != (s.Custom == nil) {
 			t.Errorf("%s on a device that announces nothing: %v", name, err)
 		}
 	}

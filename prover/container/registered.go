@@ -42,7 +42,7 @@ func decodeRegistered(b []byte) (*File, error) {
 	r := wire.NewReader(b[HeaderBytes:], ErrContainer)
 	c := &File{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered}
 	c.Hash = readName(r)
-	if c.Field = readName(r); field.ByName(c.Field) == nil {
+	if c.Field = readName(r); field.ByName(c.Field) == nil && c.Field != wire.Goldilocks {
 		r.Fail("field", fmt.Sprintf("unknown %q", c.Field))
 	}
 	copy(c.Fingerprint[:], r.Take(32, "fingerprint"))

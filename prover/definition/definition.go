@@ -8,7 +8,6 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/field"
 	"rpp-node/prover/system"
 )
 
@@ -30,7 +29,7 @@ func Fingerprint(s *system.System) [32]byte { return blake3.Sum256(EncodeBody(s)
 
 // EncodeBody returns the body of a definition, which lacks the preprocessed values.
 func EncodeBody(s *system.System) []byte {
-	w := newWriter(definitionMagic, version)
+	w := newWriter(definitionMagic, plainVersion)
 	if s.Hides() {
 		w = newWriter(definitionMagic, hidingVersion)
 	}
@@ -59,7 +58,7 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 	if size > MaxBytes {
 		return nil, fmt.Errorf("%w: the definition has %d bytes, but the limit is %d", ErrTooLarge, size, int64(MaxBytes))
 	}
-	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+field.WordBytes)
+	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+numberBytes)
 	if err != nil {
 		return nil, err
 	}

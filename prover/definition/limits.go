@@ -1,9 +1,9 @@
+//width:any
+
 package definition
 
 import (
 	"errors"
-
-	"rpp-node/prover/field"
 )
 
 // The limits of the files. Those of a circuit's parts are air.PackedLimits.
@@ -18,10 +18,7 @@ const (
 	MaxChunks = 1 << 16
 
 	// MaxBytes bounds a whole definition file.
-	MaxBytes = MaxBodyBytes + field.WordBytes + MaxValuesBytes
-
-	// maxConstants bounds one list of round constants.
-	maxConstants = 1 << 12
+	MaxBytes = MaxBodyBytes + numberBytes + MaxValuesBytes
 )
 
 var (

@@ -1,6 +1,7 @@
 package definition
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 
@@ -12,8 +13,12 @@ import (
 	"rpp-node/prover/system"
 )
 
-// firstFormat is the number by which a file names system.Format07.
-const firstFormat = 7
+const (
+	// firstFormat is the number by which a file names system.Format07.
+	firstFormat = 7
+	// maxConstants bounds one list of round constants.
+	maxConstants = 1 << 12
+)
 
 // scheme is the part of a definition that comes from the user's configuration.
 type scheme struct {
@@ -35,7 +40,9 @@ func (s *scheme) parameters() []*int {
 func (w *writer) scheme(sys *system.System) {
 	s := scheme{sys.Ext, sys.Hash, sys.FRI, sys.Protocol()}
 	p := &s.protocol
-	w.words(firstFormat+int(p.Format), int(p.Kind), int(s.ext.Base.Modulus()), s.ext.D, int(s.hash), int(p.Challenger))
+	w.words(firstFormat+int(p.Format), int(p.Kind))
+	w.b = field.AppendWord(w.b, field.Elem(s.ext.Base.Modulus()))
+	w.words(s.ext.D, int(s.hash), int(p.Challenger))
 	for _, n := range s.parameters() {
 		w.words(*n)
 	}
@@ -63,8 +70,8 @@ func (r *reader) scheme() (s scheme) {
 	}
 	p.Kind = system.Kind(r.choice("the kind", int(system.Uni)))
 	ext := r.extension()
-	s.hash = merkle.Kind(r.choice("the hash suite", int(merkle.BLAKE3)))
-	p.Challenger = challenger.Kind(r.choice("the challenger", int(challenger.BLAKE3)))
+	s.hash = merkle.Kind(r.choice("the hash suite", int(lastSuite)))
+	p.Challenger = challenger.Kind(r.choice("the challenger", int(lastChallenger)))
 	for _, n := range s.parameters() {
 		*n = r.number("the parameters", math.MaxInt32)
 	}
@@ -78,9 +85,11 @@ func (r *reader) scheme() (s scheme) {
 }
 
 func (r *reader) extension() *field.Ext {
-	modulus, degree := r.word("the modulus"), r.word("the degree")
-	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
-		if f.Modulus() == modulus && degree <= field.WideDegree {
+	var word [8]byte
+	copy(word[:], r.take("the modulus", field.WordBytes))
+	modulus, degree := binary.LittleEndian.Uint64(word[:]), r.word("the degree")
+	for _, f := range field.Fields {
+		if uint64(f.Modulus()) == modulus && degree <= field.WideDegree {
 			if x := field.ChallengeExt(f, int(degree)); x != nil {
 				return x
 			}
@@ -115,9 +124,9 @@ func (r *reader) permutations(f *field.Field, widths [5]int) *system.Permutation
 	return &system.Permutations{Leaf: perms[0], Node: perms[1], FoldLeaf: perms[2], FoldNode: perms[3], Challenger: perms[4]}
 }
 
-// hiding writes the parameters of hiding, which only version 2 has.
+// hiding writes the parameters of hiding, which version 1 lacks.
 func (w *writer) hiding(h system.Hiding) {
-	if h != (system.Hiding{}) {
+	if h != (system.Hiding{}) || plainVersion == hidingVersion {
 		w.words(h.RandomCodewords, h.Salt, h.FoldSalt)
 	}
 }
@@ -130,7 +139,7 @@ func (r *reader) hiding() (h system.Hiding) {
 	for _, n := range []*int{&h.RandomCodewords, &h.Salt, &h.FoldSalt} {
 		*n = r.number("the parameters of hiding", math.MaxInt32)
 	}
-	if h == (system.Hiding{}) { // such a system would prove without masks
+	if h == (system.Hiding{}) && plainVersion != hidingVersion { // such a system would prove without masks
 		r.fail(system.ErrHiding, "the circuit hides, but it has no random codewords")
 	}
 	return h

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/field"
 	"rpp-node/prover/system"
 )
 
@@ -18,14 +17,14 @@ func BodySize(file io.ReaderAt) (int64, error) {
 // the beginning of the file, so a caller can use it to bound a stream.
 func Size(file io.ReaderAt) (int64, error) {
 	var hasValues bool
-	head, err := readFields(file, "the body of the definition", MaxBodyBytes+field.WordBytes, func(r *reader) {
+	head, err := readFields(file, "the body of the definition", MaxBodyBytes+numberBytes, func(r *reader) {
 		r.bodyFields()
 		hasValues = r.hasValues()
 	})
 	if err != nil || !hasValues {
 		return int64(len(head)), err
 	}
-	s, err := DecodeBody(head[:len(head)-field.WordBytes])
+	s, err := DecodeBody(head[:len(head)-numberBytes])
 	if err != nil {
 		return 0, err
 	}

@@ -101,7 +101,7 @@ func (r *reader) tableCount(file string, s *system.System) {
 
 func (r *reader) periodic(c *air.Circuit, i int, limits *air.Limits) (columns [][]field.Elem) {
 	f, t := c.Field, &c.Tables[i]
-	n := r.count("the periodic columns", limits.Width, field.WordBytes)
+	n := r.count("the periodic columns", limits.Width, numberBytes)
 	if r.err == nil && n != t.Periodic {
 		r.fail(ErrMismatch, "%s has %d periodic columns in the statement, but %d in the definition", c.TableLabel(i), n, t.Periodic)
 	}

@@ -17,10 +17,10 @@ const (
 
 // The fewest bytes that the items of a table's lists take.
 const (
-	tableBytes   = 11 * field.WordBytes
-	nodeBytes    = 3 * field.WordBytes
-	lookupBytes  = 4 * field.WordBytes
-	messageBytes = 3 * field.WordBytes
+	tableBytes   = 11 * numberBytes
+	nodeBytes    = 3 * numberBytes
+	lookupBytes  = 4 * numberBytes
+	messageBytes = 3 * numberBytes
 )
 
 // operands is how many of a node's two numbers an operation uses.
@@ -44,10 +44,9 @@ func (w *writer) table(t *air.Table) {
 	w.words(t.Width, t.Publics, t.Periodic, t.PrepWidth, prepLogHeight, flags, t.LogChunks, len(t.Nodes))
 	for _, n := range t.Nodes {
 		numbers := [2]int{int(n.A), int(n.B)}
-		if n.Op == air.OpConst {
-			numbers[0] = int(n.Value)
+		if clear(numbers[operands[n.Op]:]); n.Op == air.OpConst {
+			numbers = [2]int{int(uint32(n.Value)), int(uint64(n.Value) >> 32)}
 		}
-		clear(numbers[operands[n.Op]:])
 		w.words(int(n.Op), numbers[0], numbers[1])
 	}
 	w.nodeIDs(t.Constraints)
@@ -105,6 +104,11 @@ func (r *reader) table(index int, limits *air.Limits) air.Table {
 
 func (r *reader) node() air.Node {
 	n := air.Node{Op: air.Op(r.choice("the operation of a node", len(operands)-1))}
+	if n.Op == air.OpConst && field.WordBytes > numberBytes { // air.Circuit.Validate compares it with the modulus
+		low := uint64(r.word("a constant"))
+		n.Value = field.Elem(low | uint64(r.word("a constant"))<<32)
+		return n
+	}
 	var numbers [2]int
 	for i := range numbers {
 		last := 0
@@ -124,7 +128,7 @@ func (r *reader) node() air.Node {
 func (r *reader) nodeID(what string) air.NodeID { return air.NodeID(r.choice(what, math.MaxInt32)) }
 
 func (r *reader) nodeIDs(what string, most int) []air.NodeID {
-	ids := make([]air.NodeID, r.count(what, most, field.WordBytes))
+	ids := make([]air.NodeID, r.count(what, most, numberBytes))
 	for i := range ids {
 		ids[i] = r.nodeID(what)
 	}

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 )
@@ -20,7 +19,7 @@ const (
 	// padded to the next, can be mapped into memory by itself.
 	Alignment = 1 << 16
 	// placeBytes is the size of a table's entry in the header.
-	placeBytes = 2*field.WordBytes + 8
+	placeBytes = 2*numberBytes + 8
 	// pieceWords words are read and checked at a time, while they are in the cache.
 	pieceWords = 1 << 16
 )
@@ -38,21 +37,26 @@ func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
 func tracesHeader(tables int, shape func(table int) (logHeight, width int)) []byte {
 	w := newWriter(tracesMagic, version)
 	w.words(tables)
-	offset := tracesHeaderBytes(tables)
+	offset := firstOffset(tables)
 	for i := range tables {
 		logHeight, width := shape(i)
 		w.words(logHeight, width)
 		w.b = binary.LittleEndian.AppendUint64(w.b, uint64(offset))
 		offset += field.WordBytes * width << logHeight
 	}
-	return w.b
+	return append(w.b, make([]byte, firstOffset(tables)-len(w.b))...)
 }
 
-func tracesHeaderBytes(tables int) int { return magicBytes + field.WordBytes + placeBytes*tables }
+func tracesHeaderBytes(tables int) int { return magicBytes + numberBytes + placeBytes*tables }
+
+// firstOffset is where the first table begins in a file without padding. It aligns the elements.
+func firstOffset(tables int) int {
+	return (tracesHeaderBytes(tables) + field.WordBytes - 1) &^ (field.WordBytes - 1)
+}
 
 // TracesBytes is the size of a traces file without padding. The heights have been checked.
 func TracesBytes(s *system.System, logHeights []int) int64 {
-	n := int64(tracesHeaderBytes(len(logHeights)))
+	n := int64(firstOffset(len(logHeights)))
 	for i, h := range logHeights {
 		n += field.WordBytes * int64(s.Circuit.Tables[i].Width) << h
 	}
@@ -158,7 +162,7 @@ func (r *reader) places(s *system.System, logHeights []int) (offsets []int64, en
 		case logHeight != uint32(h) || width != uint32(t.Width):
 			r.fail(ErrMismatch, "%s has 2^%d rows of %d columns in the traces, but 2^%d of %d in the statement and the definition", s.Circuit.TableLabel(i), logHeight, width, h, t.Width)
 		case offset%field.WordBytes != 0 || offset < end || offset-end >= Alignment:
-			r.fail(ErrFile, "%s has offset %d, want a multiple of 4 from %d to %d", s.Circuit.TableLabel(i), offset, end, end+Alignment-1)
+			r.fail(ErrFile, "%s has offset %d, want a multiple of %d from %d to %d", s.Circuit.TableLabel(i), offset, field.WordBytes, end, end+Alignment-1)
 		}
 		offsets, end = append(offsets, int64(offset)), offset+uint64(field.WordBytes*t.Width)<<h
 	}
@@ -170,7 +174,8 @@ func (r *reader) places(s *system.System, logHeights []int) (offsets []int64, en
 func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m matrix.Matrix, mapped bool) {
 	padded := (int64(field.WordBytes*height*width) + Alignment - 1) &^ (Alignment - 1)
 	if f.Map != nil && offset%Alignment == 0 && offset+padded <= next {
-		if words := f.Map(offset, height*width, capacity*width); words != nil {
+		const wordsPerElement = field.WordBytes / 4
+		if words := f.Map(offset, wordsPerElement*height*width, wordsPerElement*capacity*width); words != nil {
 			return matrix.Over(words, width), true
 		}
 	}
@@ -188,8 +193,8 @@ func (f TraceFile) fill(base *field.Field, trace matrix.Matrix, offset int64, ea
 				first.Do(func() { err = failure })
 				return
 			}
-			if !wire.Reduced(base, piece) {
-				row := (at + slices.IndexFunc(piece, func(w field.Elem) bool { return uint32(w) >= base.Modulus() })) / trace.Width
+			if !base.Reduced(piece) {
+				row := (at + slices.IndexFunc(piece, func(w field.Elem) bool { return field.Word(w) >= base.Modulus() })) / trace.Width
 				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus, in row %d", ErrFile, row) })
 				return
 			}

@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/system"
 )
 
@@ -73,7 +72,7 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 	} else if err != nil {
 		return nil, err
 	}
-	if !wire.Reduced(s.Ext.Base, values) {
+	if !s.Ext.Base.Reduced(values) {
 		return nil, fmt.Errorf("%w: %s: a preprocessed word is not below the modulus", ErrFile, s.Circuit.TableLabel(table))
 	}
 	return values, nil

@@ -7,19 +7,20 @@ import (
 	"unicode/utf8"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/wire"
 )
 
 const (
-	// version is that of all three formats, except for the definition of a hiding circuit.
-	version       = 1
-	hidingVersion = 2
+	// numberBytes is the size of every number that is not an element of the field.
+	numberBytes = 4
 	// A file begins with one of these names and the version.
 	definitionMagic = "RPPCIRC"
 	statementMagic  = "RPPSTMT"
 	tracesMagic     = "RPPTRCS"
 	magicBytes      = len(definitionMagic) + 1
 )
+
+// The newest versions of the definition and of the other two files, for any field.
+const newestDefinitionVersion, newestVersion = 3, 2
 
 // kindOfFile names the file that begins with a magic string, for the user who has mixed them up.
 var kindOfFile = map[string]string{definitionMagic: "a circuit definition", statementMagic: "a statement", tracesMagic: "a traces file"}
@@ -53,14 +54,9 @@ func (r *reader) magic(want string) {
 	case len(r.rest) == 0:
 		r.fail(ErrFile, "the file is empty, but should be %s", kindOfFile[want])
 	case found == want:
-		newest := byte(version)
-		if want == definitionMagic {
-			newest = hidingVersion
-		}
 		if b := r.take("version", magicBytes); b != nil {
-			if r.version = b[len(want)]; r.version < version || r.version > newest {
-				r.fail(ErrFile, "the file has format version %d, but this software version reads up to version %d; use a newer rpp-node", r.version, newest)
-			}
+			r.version = b[len(want)]
+			r.checkVersion(want == definitionMagic)
 		}
 	case kindOfFile[found] != "":
 		r.fail(ErrFile, "the file is %s, but should be %s", kindOfFile[found], kindOfFile[want])
@@ -68,6 +64,23 @@ func (r *reader) magic(want string) {
 		r.fail(ErrFile, "the file looks like JSON, but should be %s in the binary format; 'rpp-node interop' reads JSON circuits", kindOfFile[want])
 	default:
 		r.fail(ErrFile, "the file is not %s: it does not begin with %s", kindOfFile[want], want)
+	}
+}
+
+// checkVersion refuses a version that is unknown, or that belongs to a field of the other width.
+func (r *reader) checkVersion(isDefinition bool) {
+	oldest, own, newest := byte(version), byte(version), byte(newestVersion)
+	if isDefinition {
+		oldest, own, newest = plainVersion, hidingVersion, newestDefinitionVersion
+	}
+	switch {
+	case oldest <= r.version && r.version <= own:
+	case r.version == 0 || r.version > newest:
+		r.fail(ErrFile, "the file has format version %d, but this software version reads up to version %d; use a newer rpp-node", r.version, newest)
+	case isDefinition:
+		r.fail(ErrFile, "the circuit is over %s, but this function reads circuits over %s", otherFields, ownFields)
+	default:
+		r.fail(ErrMismatch, "the file is for a circuit over %s, but the definition is over %s", otherFields, ownFields)
 	}
 }
 
@@ -82,7 +95,7 @@ func (r *reader) take(what string, n int) []byte {
 }
 
 func (r *reader) word(what string) uint32 {
-	if b := r.take(what, field.WordBytes); b != nil {
+	if b := r.take(what, numberBytes); b != nil {
 		return binary.LittleEndian.Uint32(b)
 	}
 	return 0
@@ -136,7 +149,7 @@ func (r *reader) elems(f *field.Field, what string, most int) []field.Elem {
 	}
 	out := make([]field.Elem, n)
 	copy(field.Bytes(out), r.take(what, n*field.WordBytes))
-	if !wire.Reduced(f, out) {
+	if !f.Reduced(out) {
 		r.fail(ErrFile, "%s: a word is not below the modulus %d", what, f.Modulus())
 	}
 	return out

@@ -6,7 +6,6 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 )
@@ -24,7 +23,7 @@ func Borrow(file []byte, s *system.System, logHeights []int, each func(n int, bo
 	for i, table := range tables {
 		words := unsafe.Slice((*field.Elem)(unsafe.Pointer(&table[0])), len(table)/field.WordBytes)
 		each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
-			if !wire.Reduced(s.Ext.Base, words[from*pieceWords:min(to*pieceWords, len(words))]) {
+			if !s.Ext.Base.Reduced(words[from*pieceWords : min(to*pieceWords, len(words))]) {
 				unreduced.Store(true)
 			}
 		})

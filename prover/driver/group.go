@@ -12,9 +12,6 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// ErrKey says that a key differs from the key that a spec or a coordinator names.
-var ErrKey = errors.New("proving: the key does not match the spec")
-
 // Group is one participant's view of a split proof.
 type Group struct {
 	Seat    *Seat        // empty or of this very proof; it stays the caller's
@@ -145,7 +142,7 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	}
 	mode := j.choose(j.seated(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
 	mode = j.seated(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
-	_, tidy, err := j.load(mode, mode.apply(o))
+	_, tidy, err := j.load(mode, inMode(mode, o))
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ type outcome struct {
 
 // attempt proves once, and verifies the proof if verify is set.
 func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
-	if o = m.apply(o); !m.Split {
+	if o = inMode(m, o); !m.Split {
 		proof, st, err := j.proveAlone(m, o)
 		return j.check(proof, st, err, o, verify)
 	}
@@ -174,7 +174,7 @@ func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, o stark.Options)
 // ProveUnchecked calls the prove function for the key's extension field, and encodes the proof.
 func ProveUnchecked(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if k.Sys.Ext.Wide() {
-		return proveEncoded[field.E8](k, w, o)
+		return proveEncoded[field.EWide](k, w, o)
 	}
 	return proveEncoded[field.E](k, w, o)
 }
@@ -185,4 +185,12 @@ func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Optio
 		return nil, err
 	}
 	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
+}
+
+// inMode returns the options for an attempt in a mode.
+func inMode(m Mode, o stark.Options) stark.Options {
+	if o.Frugal = m.Frugal; !m.GPU {
+		o.Accelerator = nil
+	}
+	return o
 }

@@ -74,16 +74,6 @@ func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
 }
 
-// KeyMemory is the predicted memory of a key's preprocessed columns, in bytes.
-type KeyMemory struct {
-	Heap, Tree int64 // what the key holds in the Go heap, and outside it
-	Building   int64 // further memory while the key is built
-	Querying   int64 // further memory in each proof
-	Dropped    int64 // the values that CompactKey.WithValues restores
-	// InFootprint is the part of Shape.Footprint that stands for the key. Parallel proofs need it only once.
-	InFootprint int64
-}
-
 // Memory predicts the memory of the key, for a device with so many workers.
 func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	s, b := p.Sys, p.Sys.FRI.LogBlowup

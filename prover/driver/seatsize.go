@@ -1,56 +1,12 @@
 package driver
 
 import (
-	"cmp"
-
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/crew"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
-
-// MaxLogShards bounds the shards of a split proof. With more, its steps would not fit a journal.
-const MaxLogShards = 5
-
-// SeatSize is the memory of one participant of a split proof, in bytes. The participant holds its committed
-// rows in blocks (see shard.Part.Blocks).
-type SeatSize struct {
-	Blocks int   // of the whole proof
-	Traces int64 // while they exist beside the first block
-	Mapped int64 // what else lies outside the Go heap for any number of blocks, mostly scratch memory
-	Other  int64 // the process, the key, the crown and the quotient's values
-	Rows   int64 // of one block
-	Trees  int64 // the Merkle trees and the FRI codewords of one block
-}
-
-// Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
-func (z SeatSize) Bytes(blocks int) int64 {
-	return z.Traces + z.Mapped + z.Other + int64(blocks)*z.Rows + int64(min(crew.Overload*blocks, z.Blocks))*z.Trees
-}
-
-// Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
-func (z SeatSize) Room(limit int64) int {
-	blocks := z.Blocks
-	for blocks > 1 && !Fits(z.Bytes(blocks), limit) {
-		blocks--
-	}
-	return blocks
-}
-
-// Footprint is Bytes for an admission. With 0 blocks, it has room for all.
-func (z SeatSize) Footprint(blocks int) stark.Footprint {
-	blocks = cmp.Or(blocks, z.Blocks)
-	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
-	f := stark.Footprint{Peak: z.Bytes(blocks), Stage: stark.StageFold, Mapped: map[stark.Stage]int64{}, Buffers: mapped}
-	for _, stage := range []stark.Stage{stark.StagePrepare, stark.StageFold} {
-		f.Mapped[stage] = mapped
-	}
-	f.Heap = f.Peak - mapped
-	return f
-}
 
 // SeatSizeOf predicts the memory of a participant with so many workers, if the proof has 2^logShards shards.
 func SeatSizeOf(s *system.System, logHeights []int, workers, logShards int) SeatSize {
@@ -63,7 +19,7 @@ func SeatSizeOf(s *system.System, logHeights []int, workers, logShards int) Seat
 	)
 	logBlocks, b := min(logShards, s.FRI.LogBlowup), s.FRI.LogBlowup
 	logCrown := shard.Plan{LogShards: logShards, LogCrown: shard.DefaultPlan().LogCrown}.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
-	z, elementBytes := SeatSize{Blocks: 1 << logBlocks}, int64(field.WordBytes*max(s.Ext.D, field.MaxDegree))
+	z, elementBytes := SeatSize{Blocks: 1 << logBlocks}, extensionBytes(s)
 	var heap, scratch, constants int64
 	widest, top, heights := 0, 0, map[int]bool{}
 	wider := make([]int64, len(logHeights)) // by table, one block of a quotient domain that exceeds the committed domain
@@ -132,6 +88,14 @@ func sourceBytes(s *system.System, k system.RoundKind, m *system.Mat, tallBlocks
 		other += unmasked
 	}
 	return trace, other
+}
+
+// extensionBytes is the memory of one element of a system's extension.
+func extensionBytes(s *system.System) int64 {
+	if s.Ext.Wide() {
+		return field.WordBytes * field.WideDegree
+	}
+	return field.WordBytes * field.MaxDegree
 }
 
 // subtreesBytes is what all shards keep of a tree. Small subtrees lie in the Go heap.

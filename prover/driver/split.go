@@ -9,32 +9,13 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Split is what a planner must know about a proof to share it among devices. It is zero if the proof is not to be split.
-type Split struct {
-	// Blocks is the number of independent parts of the extension. A participant extends each block of which it has a shard.
-	Blocks int
-	// A participant with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
-	SeatBytes, BlockBytes, ThreadBytes int64
-	// These are fractions of the time of the whole proof. Every participant does the repeated work, or waits while the
-	// coordinator does. The extension is divided by blocks, and all other work by shards.
-	Repeated, Extension float64
-	// WireBytes is the size of the quotient. The coordinator collects it, and the participants then pass it on to each other.
-	WireBytes int64
-}
-
 // The costs, like those of Cells, that differ between a participant and a whole proof.
 const (
 	// blockCellCost is the part of extendCost that a participant pays for a whole block, even if it has only some of the shards.
-	blockCellCost = 4.5
+	blockCellCost = 4.5 * cellFactor
 	// wireByteCost is for encoding, hashing and copying a byte of the quotient, at both ends.
 	wireByteCost = 4
 )
-
-// MaxWireBytes bounds the quotient of a proof that a cluster splits. Each worker buffers all of it.
-const MaxWireBytes = 1 << 30
-
-// ErrTooFew ends a split whose remaining participants lack the memory for the shards of the lost helpers.
-var ErrTooFew = crew.ErrTooFew
 
 // SplitOf models the split of a proof. size predicts all memory of a participant.
 func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) SeatSize) Split {

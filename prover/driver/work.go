@@ -24,22 +24,22 @@ const (
 	leastCost = CellCost << 16
 
 	// The costs of cells include the page faults of their buffers.
-	traceCellCost  = 11  // reading, checking and interpolating a cell of a trace
-	maskedCellCost = 17  // drawing the mask for a cell of a hiding proof, and copying the cell
-	extendCost     = 7.3 // extending and opening one committed cell
-	widenCost      = 8.5 // extending one cell again, for a quotient with more chunks than the blow-up
-	matrixRowCost  = 56  // one committed row of a matrix, however narrow the matrix is
-	proofByteCost  = 86  // opening, encoding and verifying one byte of the proof
+	traceCellCost  = 11 * cellFactor          // reading, checking and interpolating a cell of a trace
+	maskedCellCost = 17 * cellFactor          // drawing the mask for a cell of a hiding proof, and copying the cell
+	extendCost     = 7.3 * cellFactor         // extending and opening one committed cell
+	widenCost      = 8.5 * cellFactor         // extending one cell again, for a quotient with more chunks than the blow-up
+	matrixRowCost  = 56                       // one committed row of a matrix, however narrow the matrix is
+	proofByteCost  = 86 * 4 / field.WordBytes // opening, encoding and verifying one byte of the proof
 
 	// fractionCost is for each message in each row of a trace, times the square of the extension's degree.
-	fractionCost = 5.4
+	fractionCost = 5.4 * productFactor
 
 	// For each row of the quotient:
-	quotientRowCost = 36   // times the degree of the extension
-	nodeCost        = 0.44 // for each node
-	constraintCost  = 0.19 // for each constraint, times the degree of the extension
-	messageCost     = 0.4  // for each message of a lookup, times the square of the extension's degree
-	fieldCost       = 0.25 // for each field of a message, times the degree of the extension
+	quotientRowCost = 36 * cellFactor      // times the degree of the extension
+	nodeCost        = 0.44 * productFactor // for each node
+	constraintCost  = 0.19 * productFactor // for each constraint, times the degree of the extension
+	messageCost     = 0.4 * productFactor  // for each message of a lookup, times the square of the extension's degree
+	fieldCost       = 0.25 * productFactor // for each field of a message, times the degree of the extension
 
 	// missCost is added for each node of a table that keeps uncachedValues values of a row live. These exceed the
 	// processor's caches, so a node waits for its operand. A table with fewer live values pays its share.
@@ -55,10 +55,6 @@ const (
 	sha256Cost, blake3Cost = 22, 17
 	// blockTryCost is for one witness with either of these hashes.
 	blockTryCost = 34
-	// poseidon2Cost is for each element of the state of a permutation over KoalaBear with the default rounds.
-	poseidon2Cost = 7.1
-	// babyBearFactor accounts for the higher degree of BabyBear's S-box.
-	babyBearFactor = 1.4
 )
 
 // Cells counts the work of a proof. It also accepts the system of a built-in family, so that the time of a family's proof
@@ -157,14 +153,10 @@ type hashCosts struct {
 }
 
 func hashCostsOf(s *system.System) hashCosts {
-	const poseidon2Capacity = 8
 	if !s.Hash.Algebraic() {
 		return byteHashCostsOf(s)
 	}
-	p, element := s.Protocol(), poseidon2Cost
-	if s.Ext.Base == field.BabyBear {
-		element *= babyBearFactor
-	}
+	p, element := s.Protocol(), poseidon2Cost(s.Ext.Base)
 	if p.Permutations != nil {
 		var slowest float64
 		for _, own := range p.Permutations.All() {
@@ -173,12 +165,12 @@ func hashCostsOf(s *system.System) hashCosts {
 		element *= slowest
 	}
 	leaf := s.Hash.LeafWidth()
-	return hashCosts{element * float64(leaf), element * merkle.NodeWidth, element * float64(p.Challenger.Width()), leaf - poseidon2Capacity, 0}
+	return hashCosts{element * float64(leaf), element * float64(s.Hash.NodeWidth()), element * float64(p.Challenger.Width()), leaf - poseidon2.DigestLen, 0}
 }
 
 // byteHashCostsOf is hashCostsOf without Poseidon2. The trees and the transcript may have different hashes.
 func byteHashCostsOf(s *system.System) hashCosts {
-	const keccakRate, blockRate, sha256Padding = 34, 16, 3
+	const keccakRate, blockRate, sha256Padding = 136 / field.WordBytes, 64 / field.WordBytes, 1 + 8/field.WordBytes
 	try := float64(blockTryCost)
 	if s.Protocol().Challenger == challenger.Keccak256 {
 		try = keccakTryCost

@@ -27,7 +27,7 @@ func (d *Device) declines(j *shard.Job) error {
 	if j.Sys.Custom == nil {
 		return nil
 	}
-	if err := capability.GPU.Check(j.Sys); err != nil {
+	if err := capability.GPU.Check(capability.Needs(j.Sys)); err != nil {
 		return err
 	}
 	if need, limit := Footprint(j), d.userLimit(j); need > limit {

@@ -120,7 +120,7 @@ func goldenCircuits(t *testing.T, d *Device, leftOut func(*field.Field) bool) (s
 		must(t, err)
 		st, err := definition.DecodeStatement(read(".statement"), s)
 		must(t, err)
-		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(s) != nil || len(j.CutHeights()) == 0 || leftOut(s.Ext.Base) {
+		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(capability.Needs(s)) != nil || len(j.CutHeights()) == 0 || leftOut(s.Ext.Base) {
 			continue // the GPU has no part in it
 		}
 		if !bytes.Equal(newOrder(t, s, st, read(".traces")).same(t, d), read(".proof")) {

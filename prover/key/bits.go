@@ -1,6 +1,7 @@
 package key
 
 import (
+	"math"
 	"slices"
 
 	"rpp-node/prover/soundness"
@@ -20,7 +21,7 @@ const usualLogArity = 8
 
 func bounds(s *system.System, logHeights []int) (soundness.Report, error) {
 	p := soundness.Params{
-		ExtensionBits: soundness.ExtensionBits(s.Ext.Base.Modulus(), s.Ext.D, soundness.Exact),
+		ExtensionBits: float64(s.Ext.D) * math.Log2(float64(s.Ext.Base.Modulus())),
 		LogBlowup:     s.FRI.LogBlowup, NumQueries: s.FRI.NumQueries, QueryPoWBits: s.FRI.QueryPoWBits,
 		CommitPoWBits: s.FRI.CommitPoWBits, MaxLogArity: s.FRI.MaxLogArity, LogFinalPolyLen: s.FRI.LogFinalPolyLen,
 		DigestBits: soundness.ClaimCap,
@@ -72,20 +73,4 @@ func shape(s *system.System, logHeights []int) soundness.Shape {
 		}
 	}
 	return sh
-}
-
-// Analyse gives the bits of the weakest proofs that the key allows (not always the tallest:
-// the query term of a low table is the worse); the caller has made the system from the key.
-func (k *Verifying) Analyse(s *system.System) (soundness.Report, error) {
-	var worst soundness.Report
-	for i, h := range k.Heights {
-		r, err := Analyse(s, h)
-		if err != nil {
-			return r, err
-		}
-		if i == 0 || r.Proven().Bits() < worst.Proven().Bits() {
-			worst = r
-		}
-	}
-	return worst, nil
 }

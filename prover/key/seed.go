@@ -1,3 +1,5 @@
+//width:31
+
 package key
 
 import (

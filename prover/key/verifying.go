@@ -1,3 +1,5 @@
+//width:31
+
 package key
 
 import (
@@ -154,4 +156,20 @@ func (k *Verifying) CheckHeights(logHeights []int) error {
 		}
 	}
 	return fmt.Errorf("%w: the heights are %v, but the key allows %v", ErrHeights, logHeights, k.Heights)
+}
+
+// Analyse gives the bits of the weakest proofs that the key allows (not always the tallest:
+// the query term of a low table is the worse); the caller has made the system from the key.
+func (k *Verifying) Analyse(s *system.System) (soundness.Report, error) {
+	var worst soundness.Report
+	for i, h := range k.Heights {
+		r, err := Analyse(s, h)
+		if err != nil {
+			return r, err
+		}
+		if i == 0 || r.Proven().Bits() < worst.Proven().Bits() {
+			worst = r
+		}
+	}
+	return worst, nil
 }

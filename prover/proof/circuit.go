@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"runtime"
 
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/device"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
@@ -51,24 +51,24 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (*C
 		ProofName: "the file", DefinitionName: "the definition", StatementName: "the given statement",
 		Device: device.NewCPU(runtime.GOMAXPROCS(0)), MemoryLimit: cmp.Or(v.MemoryLimit, defaultMemoryLimit),
 	}
-	s, err := definition.Decode(definitionFile)
+	s, err := decode.File(definitionFile)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.DefinitionName, err)
 	}
-	st, err := definition.DecodeStatement(statementFile, s)
+	st, err := decode.Statement(statementFile, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.StatementName, err)
 	}
-	claim, err := registered.NewClaim(s, st, max(cmp.Or(v.Floor, soundness.DefaultFloor), 0))
+	claim, err := st.Claim(max(cmp.Or(v.Floor, soundness.DefaultFloor), 0))
 	if err != nil {
 		return nil, err
 	}
 	if _, err := claim.Verify(file, o); err != nil {
 		return nil, err
 	}
-	r := &claim.Soundness
+	r := claim.Soundness()
 	return &CircuitProof{
-		Fingerprint: definition.Fingerprint(s), CircuitStatement: DescribeStatement(s, st),
+		Fingerprint: s.Fingerprint(), CircuitStatement: describe(s, st),
 		Bits: r.Proven().Bits(), ConjecturedBits: r.Conjectured.Bits(), Warning: r.Warning,
 	}, nil
 }

@@ -1,14 +1,7 @@
 package proof
 
 import (
-	"encoding/hex"
-	"fmt"
-	"slices"
-
-	"github.com/zeebo/blake3"
-
-	"rpp-node/prover/definition"
-	"rpp-node/prover/field"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -26,6 +19,9 @@ type CircuitStatement struct {
 	// empty if the part is nil.
 	PeriodicDigest string `json:"periodic_digest,omitempty"`
 	StartDigest    string `json:"transcript_start_digest,omitempty"`
+	// For Goldilocks, these fields take the place of Publics and Periodic, which are nil.
+	Publics64  [][]uint64   `json:"public_values_64,omitempty"`
+	Periodic64 [][][]uint64 `json:"periodic_columns_64,omitempty"`
 }
 
 // TranscriptStart is the state of the challenger when the proof begins. Input and Output are the
@@ -34,36 +30,47 @@ type TranscriptStart struct {
 	Sponge []uint32 `json:"sponge"`
 	Input  string   `json:"input"`
 	Output string   `json:"output"`
+	// Sponge64 takes the place of Sponge for Goldilocks.
+	Sponge64 []uint64 `json:"sponge_64,omitempty"`
 }
 
 // DescribeStatement returns the values and the digests that 'rpp-node verify --circuit' prints for a
 // statement. It verifies nothing.
 func DescribeStatement(s *system.System, st *verifier.Statement) CircuitStatement {
-	digest := func(part *verifier.Statement) string {
-		return fmt.Sprintf("%x", blake3.Sum256(definition.EncodeStatement(part)))
+	return narrow(custom.ValuesOf(s, st))
+}
+
+// describe puts the values of a statement into the fields for their width.
+func describe(c custom.Circuit, st custom.Statement) CircuitStatement {
+	v := st.Values()
+	if c.Scheme().ElementBits <= 32 {
+		return narrow(v)
 	}
-	base := s.Ext.Base
-	d := CircuitStatement{LogHeights: slices.Clone(st.LogHeights), Publics: canonical(base, st.Publics...)}
-	if slices.ContainsFunc(st.Periodic, func(columns [][]field.Elem) bool { return len(columns) > 0 }) {
-		for _, columns := range st.Periodic {
-			d.Periodic = append(d.Periodic, canonical(base, columns...))
-		}
-		tables := len(st.Periodic)
-		d.PeriodicDigest = digest(&verifier.Statement{LogHeights: make([]int, tables), Publics: make([][]field.Elem, tables), Periodic: st.Periodic})
-	}
-	if start := st.Start; len(start.Sponge)+len(start.Input)+len(start.Output) > 0 {
-		d.Start = &TranscriptStart{canonical(base, start.Sponge)[0], hex.EncodeToString(start.Input), hex.EncodeToString(start.Output)}
-		d.StartDigest = digest(&verifier.Statement{Start: start})
+	d := CircuitStatement{LogHeights: v.LogHeights, Publics64: v.Publics, Periodic64: v.Periodic, PeriodicDigest: v.PeriodicDigest, StartDigest: v.StartDigest}
+	if v.Start != nil {
+		d.Start = &TranscriptStart{Sponge64: v.Start.Sponge, Input: v.Start.Input, Output: v.Start.Output}
 	}
 	return d
 }
 
-func canonical(base *field.Field, lists ...[]field.Elem) [][]uint32 {
+// narrow converts the values of a statement over a 31-bit field.
+func narrow(v custom.StatementValues) CircuitStatement {
+	d := CircuitStatement{LogHeights: v.LogHeights, Publics: words(v.Publics...), PeriodicDigest: v.PeriodicDigest, StartDigest: v.StartDigest}
+	for _, columns := range v.Periodic {
+		d.Periodic = append(d.Periodic, words(columns...))
+	}
+	if v.Start != nil {
+		d.Start = &TranscriptStart{Sponge: words(v.Start.Sponge)[0], Input: v.Start.Input, Output: v.Start.Output}
+	}
+	return d
+}
+
+func words(lists ...[]uint64) [][]uint32 {
 	out := make([][]uint32, len(lists))
 	for i, list := range lists {
 		out[i] = make([]uint32, len(list))
 		for k, x := range list {
-			out[i][k] = base.Uint(x)
+			out[i][k] = uint32(x)
 		}
 	}
 	return out

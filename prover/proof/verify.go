@@ -117,6 +117,13 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if p.Statement, err = variant.Values(f.Publics); err != nil {
 		return nil, err
 	}
-	p.Publics = canonical(field.ByName(f.Field), f.Publics...)
+	base := field.ByName(f.Field)
+	p.Publics = make([][]uint32, len(f.Publics))
+	for i, values := range f.Publics {
+		p.Publics[i] = make([]uint32, len(values))
+		for k, x := range values {
+			p.Publics[i][k] = base.Uint(x)
+		}
+	}
 	return p, nil
 }

@@ -1,11 +1,11 @@
+//width:31
+
 package proving
 
 import (
 	"errors"
 
 	"rpp-node/prover/driver"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -34,15 +34,7 @@ func AcceleratedFootprint(s *system.System, st *verifier.Statement, workers int)
 	return driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{GPU: true})
 }
 
-// ProveChecked is ProveWithSeed for options that may have an accelerator, which must support the circuit
-// (package capability). It verifies a proof to which the accelerator has contributed. If there is no valid
-// proof, the CPU proves again: the error wraps shard.ErrWrong only if the CPU's outcome is different.
-func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	w := driver.NewWitness(c.Sys, st, traces, seed)
-	job := driver.Job{Key: c.Key, Policy: driver.Local, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
-	if o.Accelerator != nil { // a second attempt needs the same traces
-		job.Borrowed = true
-		defer driver.PutTraces(traces)
-	}
-	return job.Prove(o)
-}
+// Splittable reports whether helpers can share the proofs of a user's circuit.
+//
+// Deprecated: they can share the proofs of every circuit.
+func Splittable(*system.System) bool { return true }

@@ -20,13 +20,6 @@ import (
 // Custom proves statements about a user's own circuit. It is safe for concurrent use.
 type Custom struct{ *stark.Key }
 
-var (
-	// ErrNoValues refuses to prove with a definition that lacks its preprocessed values.
-	ErrNoValues = errors.New("the definition lacks the values of its preprocessed columns, so it can only be used for verifying")
-	// ErrCommitment refuses a definition whose preprocessed values contradict its commitment.
-	ErrCommitment = errors.New("the preprocessed values do not match the preprocessed commitment")
-)
-
 // NewCustom prepares to prove with a system that package definition has read. It commits to the
 // preprocessed values. A system without a commitment receives the result, and one with another
 // commitment is refused. The caller calls Release after the last proof.
@@ -124,26 +117,15 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 	return nil
 }
 
-// ErrTooFewChunks is wrapped by Diagnose's error for valid traces whose quotient does not fit.
-var ErrTooFewChunks = errors.New("the constraints have a higher degree than the circuit declares")
-
-// BusError is an unbalanced bus. Unlike air.BalanceError it omits the message, whose fields are
-// cells of the witness.
-type BusError struct {
-	Bus        string // or the table's name for a local lookup
-	Table      string // where the unbalanced message first occurs
-	TableIndex int
-	Row        int
-	SharedName bool // another table has the same name, so the text includes TableIndex
-}
-
-func (e *BusError) Error() string {
-	text := fmt.Sprintf("bus %q is not balanced: the message of table %q, row %d, is not received as often as it is sent", e.Bus, e.Table, e.Row)
-	if e.SharedName {
-		text = fmt.Sprintf("table %d of the batch: %s", e.TableIndex, text)
+// ProveChecked is ProveWithSeed for options that may have an accelerator, which must support the circuit
+// (package capability). It verifies a proof to which the accelerator has contributed. If there is no valid
+// proof, the CPU proves again: the error wraps shard.ErrWrong only if the CPU's outcome is different.
+func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
+	w := driver.NewWitness(c.Sys, st, traces, seed)
+	job := driver.Job{Key: c.Key, Policy: driver.Local, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
+	if o.Accelerator != nil { // a second attempt needs the same traces
+		job.Borrowed = true
+		defer driver.PutTraces(traces)
 	}
-	return fmt.Sprintf("%v: %s", air.ErrWitness, text)
+	return job.Prove(o)
 }
-
-// Unwrap makes errors.Is(err, air.ErrWitness) hold.
-func (e *BusError) Unwrap() error { return air.ErrWitness }

@@ -1,14 +1,12 @@
+//width:any
+
 package proving
 
 import (
 	"errors"
 	"fmt"
 
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/driver"
-	"rpp-node/prover/key"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/verifier"
 )
 
 // The ways in which a request can be wrong, besides its witness.
@@ -69,18 +67,6 @@ const (
 // Judge or Begin requires; see CheckMinVersion.
 const CodeMinVersion Code = "J013-min-version"
 
-// CheckMinVersion returns a *Rejection if the key's circuit is superseded and below the minimum.
-func CheckMinVersion(vk *key.Verifying, minimum uint32) error {
-	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
-	if err != nil {
-		return err
-	}
-	if err := v.CheckMinVersion(minimum); err != nil {
-		return &Rejection{CodeMinVersion, err}
-	}
-	return nil
-}
-
 // Codes lists the codes of this package, in order: tests hit each.
 func Codes() []Code {
 	return []Code{
@@ -99,20 +85,3 @@ func (e *Rejection) Error() string { return fmt.Sprintf("proof rejected (%s): %v
 
 // Unwrap gives the cause.
 func (e *Rejection) Unwrap() error { return e.Err }
-
-func reject(code Code, format string, args ...any) error {
-	return &Rejection{code, fmt.Errorf(format, args...)}
-}
-
-// rejected gives the verifier's errors, and the floor's, their place among rejections.
-func rejected(err error) error {
-	var v *verifier.Error
-	var below *soundness.BelowFloorError
-	switch {
-	case errors.As(err, &v):
-		return &Rejection{Code(v.Code), v.Err}
-	case errors.As(err, &below):
-		return &Rejection{CodeFloor, err}
-	}
-	return err
-}

@@ -3,11 +3,8 @@ package proving
 import (
 	"io"
 
-	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/internal/crew"
-	"rpp-node/prover/stark"
 )
 
 // Helper is another participant of this process's proofs, of one at a time. It learns the witness.
@@ -38,34 +35,4 @@ func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, 
 		g.Helpers = append(g.Helpers, &h.link)
 	}
 	return g, release
-}
-
-// Help takes part in the proofs under these keys that the other end of a stream conducts, until it
-// has gone, and closes the stream.
-func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) error {
-	defer stream.Close()
-	link, g := &crew.Link{Stream: stream}, new(Seat).group(k.VK.Fingerprint(), chainID, &Options{})
-	for {
-		in, err := g.Accept(link, circuit.MaxWitnessBytes, nil)
-		if err == io.EOF {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		p, err := PrepareOn(dev, k.VK.Family, in.Witness)
-		if err == nil {
-			p, err = p.For(k.VK)
-		}
-		if err == nil {
-			_, err = p.job(k, g, &Options{Device: dev}).TakeSeat(stark.Options{Device: dev, Plan: in.Plan})
-		}
-		if err == nil {
-			err = g.Seat.Serve(link, nil, nil)
-		} else if crew.Decline(link) == nil {
-			err = nil // the conductor says what is wrong
-		}
-		if g.Seat.Release(); err != nil {
-			return err
-		}
-	}
 }

@@ -1,6 +1,10 @@
+//width:31
+
 package proving
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -11,6 +15,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // MaxSystems bounds the systems that a Verifier keeps, least recently used first to go:
@@ -141,4 +146,33 @@ func (v *Verifier) known(fp key.Digest, chainID uint64) *knownSystem {
 		}
 	}
 	return nil
+}
+
+// CheckMinVersion returns a *Rejection if the key's circuit is superseded and below the minimum.
+func CheckMinVersion(vk *key.Verifying, minimum uint32) error {
+	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return err
+	}
+	if err := v.CheckMinVersion(minimum); err != nil {
+		return &Rejection{CodeMinVersion, err}
+	}
+	return nil
+}
+
+func reject(code Code, format string, args ...any) error {
+	return &Rejection{code, fmt.Errorf(format, args...)}
+}
+
+// rejected gives the verifier's errors, and the floor's, their place among rejections.
+func rejected(err error) error {
+	var v *verifier.Error
+	var below *soundness.BelowFloorError
+	switch {
+	case errors.As(err, &v):
+		return &Rejection{Code(v.Code), v.Err}
+	case errors.As(err, &below):
+		return &Rejection{CodeFloor, err}
+	}
+	return err
 }

@@ -1,9 +1,10 @@
+//width:31
+
 package proving
 
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/zeebo/blake3"
@@ -14,7 +15,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 )
@@ -27,58 +27,6 @@ type Keys struct {
 
 // Release gives back what the keys hold outside the Go heap.
 func (k *Keys) Release() { k.PK.Release() }
-
-// Options say how a proof is made; none changes it.
-type Options struct {
-	Device *device.CPU
-	Plan   shard.Plan
-	// Accelerator, if set, does this process's steps, and the proof is verified. An error that wraps
-	// shard.ErrWrong says that it is not to be trusted. Not with Frugal.
-	Accelerator shard.Accelerator
-	// Floor is the fewest proven bits that are acceptable.
-	Floor float64
-	// MemoryLimit refuses a proof that would take more bytes than this, and has the
-	// collector keep the process below it. 0 for none.
-	MemoryLimit int64
-	// KeepMemory says that the process will go on making proofs: it keeps, within
-	// MemoryLimit, what the next one can use.
-	KeepMemory bool
-	// Frugal takes less memory and more time: see stark.Options.
-	Frugal bool
-	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
-	// helper's false result that spoils it is an ErrFault. Not with Frugal.
-	Helpers []*Helper
-	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
-	// the numbers are equal.
-	Shares []int
-	// Relay, if set, carries the quotient from the coordinator to all helpers. The coordinator writes it there once and closes
-	// the stream, and each helper reads a copy from its own Relay. Without it, each helper's stream carries the quotient.
-	Relay io.ReadWriteCloser
-	// HelpersHaveWitness says that they run Seat.Help, not Help.
-	HelpersHaveWitness bool
-	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
-	// proof ends is dropped.
-	Clock *Clock
-	// Seat, if set, has the proof cut even without Helpers, and keeps its journal. It is empty or of
-	// this very proof, and stays the caller's.
-	Seat *Seat
-	// Checked, if set, is told the bits that the proof will have, before it is made.
-	Checked func(soundness.Report)
-	// Begin, if set, is told when a stage begins.
-	Begin func(stark.Stage)
-}
-
-// prover returns the options of the prove function.
-func (o *Options) prover() stark.Options {
-	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: o.Begin}
-}
-
-// Made is a proof just made.
-type Made struct {
-	File   *container.File
-	Report soundness.Report
-	Cells  uint64 // of the traces
-}
 
 // Make proves what a spec asks for, from the witness that it names.
 func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {

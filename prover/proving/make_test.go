@@ -152,7 +152,7 @@ func TestKeepMemory(t *testing.T) {
 	for _, c := range []struct {
 		limit int64
 		pace  int
-	}{{0, roomyPercent}, {cost.PeakBytes + 1<<20, tight}, {2 * cost.PeakBytes, roomyPercent}} {
+	}{{0, 100}, {cost.PeakBytes + 1<<20, tight}, {2 * cost.PeakBytes, 100}} {
 		o.MemoryLimit = c.limit
 		made, err := Make(&f.keys, f.spec, f.witness, o)
 		if err != nil {

@@ -7,11 +7,11 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/internal/admission"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
@@ -29,11 +29,6 @@ type Order struct {
 	// OtherBytes is the memory that the process needs for the job beside CustomFootprint.
 	OtherBytes int64
 }
-
-// Splittable reports whether helpers can share the proofs of a user's circuit.
-//
-// Deprecated: they can share the proofs of every circuit.
-func Splittable(*system.System) bool { return true }
 
 // Make returns the proof, which it has verified as a voter will. It uses the accelerator of the options
 // if a GPU supports the circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only
@@ -104,7 +99,7 @@ func (r *Order) admit(m driver.Mode, f stark.Footprint, o *Options) (driver.Tidy
 		file = r.Traces.Size
 	}
 	if o.KeepMemory && !m.Frugal && !m.Split && KeptPeak(f) <= o.MemoryLimit {
-		return admitPredicted(f, file, o.MemoryLimit), nil
+		return admission.Predicted(f, file, o.MemoryLimit), nil
 	}
 	for stage := range f.Mapped {
 		f.Mapped[stage] += file

@@ -1,3 +1,5 @@
+//width:31
+
 package proving
 
 import (
@@ -13,14 +15,6 @@ import (
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 )
-
-// Cost is what a proof will take, for admission and placing.
-type Cost struct {
-	Cells     uint64 // of the traces
-	PeakBytes int64  // of the process that makes it
-	// Bits are the fewest proven bits that its proofs may have.
-	Bits float64
-}
 
 // Predictor says what specs cost, without keys. It keeps a small system for each variant,
 // profile and hash that it was asked about, which are few: names that this release does

@@ -1,13 +1,10 @@
 package proving
 
 import (
-	"io"
-
 	"rpp-node/prover/driver"
 	"rpp-node/prover/internal/crew"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
 )
 
 // Entry is a line of a journal: a result of a step, by digests. Clock lets a conductor see who is late.
@@ -42,20 +39,6 @@ func (s *Seat) Made() shard.Work {
 
 // Release gives the buffers back, and leaves an empty seat.
 func (s *Seat) Release() { s.seat.Release() }
-
-// Help takes part in the proof of a spec, which the other end of a stream conducts with
-// Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
-// relay, clock and memory.
-func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
-	p, err := prepareFor(k, sp, witness, o.Device)
-	if err != nil {
-		return err
-	}
-	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Split: true}); err != nil {
-		return err
-	}
-	return p.job(k, s.group(sp.Fingerprint, sp.ChainID, &o), &o).Help(stream, o.prover())
-}
 
 // group returns a group without helpers, in which this process has the seat.
 func (s *Seat) group(fingerprint [32]byte, chainID uint64, o *Options) *driver.Group {

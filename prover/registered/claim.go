@@ -50,14 +50,6 @@ type ClaimOptions struct {
 	Begin func()
 }
 
-// MismatchError is the error for a cluster's proof file that names another circuit or statement.
-type MismatchError struct {
-	BuiltIn bool // the file is a proof of a built-in family
-	message string
-}
-
-func (e *MismatchError) Error() string { return e.message }
-
 // Verify verifies a bare Plonky3 proof or a cluster's proof file, and returns the size of the bare
 // proof. After a success, the claim's system has its preprocessed commitment.
 func (c *Claim) Verify(proof []byte, o ClaimOptions) (size int, err error) {
@@ -87,7 +79,7 @@ func (c *Claim) Verify(proof []byte, o ClaimOptions) (size int, err error) {
 
 func (c *Claim) checkLabels(f *container.File, o *ClaimOptions) error {
 	mismatch := func(format string, args ...any) error {
-		return &MismatchError{!f.IsRegistered(), o.ProofName + " is a proof of " + fmt.Sprintf(format, args...)}
+		return &MismatchError{BuiltIn: !f.IsRegistered(), Message: o.ProofName + " is a proof of " + fmt.Sprintf(format, args...)}
 	}
 	if !f.IsRegistered() {
 		return mismatch("the built-in family %s", plaintext.Quote(f.Family))
@@ -124,9 +116,9 @@ func firstDifference(a, b *verifier.Statement) string {
 func decodes(format codec.Format, proof []byte) bool {
 	var err error
 	if format.Ext.Wide() {
-		_, err = codec.DecodeOf(format, new(codec.MemoryOf[field.E8]), proof, definition.MaxProofBytes)
+		_, err = codec.DecodeOf(format, new(codec.MemoryOf[field.EWide]), proof, definition.MaxProofBytes)
 	} else {
-		_, err = format.Decode(proof, definition.MaxProofBytes)
+		_, err = codec.DecodeOf(format, new(codec.MemoryOf[field.E]), proof, definition.MaxProofBytes)
 	}
 	return err == nil
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -15,32 +14,10 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
-
-// Job is what is known about a proof before it is made.
-type Job struct {
-	Statement *verifier.Statement
-	// Cost counts all the work in Cells, scaled so that a cell takes about as long as a trace cell
-	// of a built-in family. Its Bits are the proven ones. They are 0 if Poseidon2 is weakened, because
-	// a cluster records the figure without the definition, and compares it with the operator's floor.
-	Cost            proving.Cost
-	ConjecturedBits float64
-	// Soundness has the terms of the bounds, which assume a secure hash.
-	Soundness soundness.Report
-	// FrugalBytes is the least memory in which a device makes the proof, which takes longer then. It
-	// does not exceed Cost.PeakBytes.
-	FrugalBytes int64
-	// Split says how the work and the memory divide among devices.
-	Split driver.Split
-	// WitnessBytes is the exact size of the witness.
-	WitnessBytes int64
-	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.
-	ProofBytesMax int64
-}
 
 // Prepare returns the spec of a tenant's stored job, and what the job will cost. It checks the limits
 // and the shapes, but reads no cell of the traces. A witness that is malformed, or does not fit the
@@ -99,24 +76,10 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	}
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
-		Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
+		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
 		Split:         splitOf(s, in, sp.Attached),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
-}
-
-// SecurityWarning returns the warning for the bits that a cluster has recorded for a job, or an empty
-// string. It needs no definition: only a weakened Poseidon2, or tables of at most two rows, leave a
-// job with conjectured bits but without proven bits.
-func SecurityWarning(proven, conjectured float64, logHeights []int) string {
-	if proven > 0 || conjectured == 0 {
-		return ""
-	}
-	cause := "The circuit's Poseidon2 is weakened by fewer rounds or degenerate constants"
-	if !slices.ContainsFunc(logHeights, func(h int) bool { return h > 1 }) {
-		cause = "The tables are too short, or the circuit's Poseidon2 is weakened"
-	}
-	return cause + ", so no bits are proven, and the conjectured bits may not hold. 'rpp-node circuits inspect' shows the details."
 }
 
 // outline is what the cost of a job depends on.

@@ -3,10 +3,7 @@ package registered
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
-
-	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
@@ -21,9 +18,6 @@ const (
 	// witnessHeaderBytes holds the magic string, the version and the length of the statement.
 	witnessHeaderBytes = len(witnessMagic) + 4 + 4
 )
-
-// ErrWitness is wrapped by the errors for a witness blob that is malformed.
-var ErrWitness = errors.New("invalid witness of a registered circuit")
 
 // EncodeWitness returns the witness of a job: one blob with a statement file and a traces file. The
 // witness of a hiding circuit also needs a seed, which WitnessPieces adds.
@@ -72,15 +66,6 @@ func WitnessPieces(s *system.System, statementFile, tracesFile []byte, seed *[ma
 		return nil, blame(fmt.Errorf("%w: a hiding circuit needs a seed", ErrWitness))
 	}
 	return append(pieces, seed[:]), nil
-}
-
-// Digest returns the digest of a witness that is given as pieces.
-func Digest(pieces [][]byte) [32]byte {
-	h := blake3.New()
-	for _, piece := range pieces {
-		_, _ = h.Write(piece) // a hash never fails
-	}
-	return [32]byte(h.Sum(nil))
 }
 
 // decodeWitness returns the statement file of a witness and all that follows it: the traces file, and

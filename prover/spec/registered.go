@@ -13,7 +13,7 @@ const Registered = "registered"
 
 const (
 	registeredVersion = 2
-	// maxLogHeight is the largest two-adicity of a supported field.
+	// maxLogHeight is the limit of air.PackedLimits.
 	maxLogHeight = 27
 )
 

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/wire"
 )
 
 const (
@@ -65,7 +66,7 @@ func (s *Spec) Check() error {
 			return fmt.Errorf("%w: %s: %d bytes, want 1 to %d", ErrSpec, n.what, len(*n.text), MaxNameBytes)
 		}
 	}
-	if field.ByName(s.Field) == nil {
+	if field.ByName(s.Field) == nil && !(s.IsRegistered() && s.Field == wire.Goldilocks) {
 		return fmt.Errorf("%w: field: unknown %q", ErrSpec, s.Field)
 	}
 	if !s.IsAggregate() && (len(s.Record) > 0 || len(s.Children) > 0 || s.Loose) {

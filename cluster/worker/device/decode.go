@@ -13,9 +13,9 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// decode reads a payload. It accepts exactly what encode writes. Large parts of the
+// decodeMessage reads a payload. It accepts exactly what encode writes. Large parts of the
 // message alias b.
-func decode(k Kind, b []byte) (Message, error) {
+func decodeMessage(k Kind, b []byte) (Message, error) {
 	r := reader{wire.NewReader(b)}
 	var m Message
 	switch k {

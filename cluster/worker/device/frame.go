@@ -46,7 +46,7 @@ func Read(r io.Reader) (Message, error) {
 	if _, err := io.ReadFull(r, b); err != nil {
 		return nil, fmt.Errorf("%w: kind %d: %w", ErrFrame, k, err)
 	}
-	return decode(k, b)
+	return decodeMessage(k, b)
 }
 
 // WriteMagic and ReadMagic open a stream.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -52,11 +52,11 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)))
 	}
-	k, err := registered.Load(l.Body, l.Values, s.circuitCPU(), s.admitKey)
+	k, err := decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey)
 	if err != nil {
 		return s.write(failure(0, Usage{}, err))
 	}
-	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: circuitKey{k}}, false)
+	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: circuitKey{JobKey: k}}, false)
 }
 
 // admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.

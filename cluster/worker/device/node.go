@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -69,19 +70,19 @@ type programKey struct{ *aggregate.Key }
 
 var errNodeSplit = fmt.Errorf("%w: a node of an aggregate cannot be split", proving.ErrSpec)
 
-func (k programKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
-	if o.Seat != nil {
+func (k programKey) Make(sp *spec.Spec, witness []byte, o custom.Options) (proof, error) {
+	if o.Group != nil {
 		return proof{}, errNodeSplit
 	}
 	children, err := childrenIn(witness, len(sp.Children))
 	if err != nil {
 		return proof{}, err
 	}
-	file, err := k.Key.Make(sp, children, o)
+	file, err := k.Key.Make(sp, children, custom.ProvingOptions(o))
 	return proof{file, k.Cells()}, err
 }
 
-func (programKey) Help(*proving.Seat, io.ReadWriteCloser, *spec.Spec, []byte, proving.Options) error {
+func (programKey) Help(io.ReadWriteCloser, *spec.Spec, []byte, custom.Options) error {
 	return errNodeSplit
 }
 

@@ -3,15 +3,15 @@ package device
 import (
 	"io"
 
+	"rpp-node/prover/custom"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
 // prover is a loaded key, of a built-in family, of a registered circuit or of a program of aggregates.
 type prover interface {
-	Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error)
-	Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error
+	Make(sp *spec.Spec, witness []byte, o custom.Options) (proof, error)
+	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o custom.Options) error
 	// PeakBytes is the memory for which other keys must make room before a witness is proved.
 	PeakBytes(witness []byte, workers int) int64
 	Release()
@@ -31,32 +31,30 @@ func encoded(made *proving.Made, err error) (proof, error) {
 }
 
 // circuitKey is the prover of a registered circuit.
-type circuitKey struct{ *registered.Key }
-
-func (k circuitKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
-	return encoded(k.Key.Make(sp, witness, o))
+type circuitKey struct {
+	custom.JobKey
+	// attached says that the worker has checked the digest of the witness, and has sealed its file.
+	attached bool
 }
 
-// attachedKey is circuitKey for a witness whose digest the worker has checked, and whose file it has sealed.
-type attachedKey struct{ circuitKey }
-
-func (k attachedKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
-	return encoded(k.MakeChecked(sp, witness, o))
+func (k circuitKey) Make(sp *spec.Spec, witness []byte, o custom.Options) (proof, error) {
+	return encoded(k.JobKey.Make(sp, witness, k.attached, o))
 }
 
-func (k attachedKey) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
-	return k.HelpChecked(seat, stream, sp, witness, o)
+func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o custom.Options) error {
+	return k.JobKey.Help(stream, sp, witness, k.attached, o)
 }
 
 // familyKeys is the prover of a built-in family's variant.
 type familyKeys struct{ *proving.Keys }
 
-func (k familyKeys) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
-	return encoded(proving.Make(k.Keys, sp, witness, o))
+func (k familyKeys) Make(sp *spec.Spec, witness []byte, o custom.Options) (proof, error) {
+	return encoded(proving.Make(k.Keys, sp, witness, custom.ProvingOptions(o)))
 }
 
-func (k familyKeys) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
-	return seat.Help(stream, k.Keys, sp, witness, o)
+func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o custom.Options) error {
+	own := custom.ProvingOptions(o)
+	return own.Seat.Help(stream, k.Keys, sp, witness, own)
 }
 
 // PeakBytes is 0, because room for the variant's largest proof is made whenever a key is loaded.

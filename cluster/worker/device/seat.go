@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -58,27 +59,28 @@ func (l *stream) Close() error {
 }
 
 // share takes a seat in a proof. A helper makes nothing.
-func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.Options) (made proof, err error) {
+func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o custom.Options) (made proof, err error) {
 	s.seatOf = sp.ID()
-	o.Seat, o.Clock, o.HelpersHaveWitness = &s.seat, &proving.Clock{Now: s.o.Now, After: time.After}, true
+	g := &custom.Group{Seat: &s.seat, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
+	o.Group = g
 	if o.Plan.LogShards = int(t.Cut.LogShards); t.Cut.LogShards > 0 {
 		o.Plan.Even = !t.Cut.Accelerated
 	}
 	for _, shards := range t.Cut.Shares {
-		o.Shares = append(o.Shares, int(shards))
+		g.Shares = append(g.Shares, int(shards))
 	}
 	if last := len(in) - 1; t.Cut.Relayed {
-		o.Relay, in = &stream{s: s, id: t.ID, link: uint8(last), in: in[last]}, in[:last]
+		g.Relay, in = &stream{s: s, id: t.ID, link: uint8(last), in: in[last]}, in[:last]
 	}
-	kept := s.seat.Made()
+	_, kept := s.seat.Progress()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}
-		if err = k.Help(&s.seat, l, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
+		if err = k.Help(l, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
 			err = errOrphaned
 		}
 	} else {
 		for i, q := range in {
-			o.Helpers = append(o.Helpers, proving.NewHelper(&stream{s: s, id: t.ID, link: uint8(i), in: q}))
+			g.Helpers = append(g.Helpers, &stream{s: s, id: t.ID, link: uint8(i), in: q})
 		}
 		made, err = k.Make(sp, t.Witness, o)
 	}
@@ -101,12 +103,13 @@ func (s *server) leave() {
 }
 
 func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {
-	made, now := s.seat.Made(), s.o.Now()
+	entries, made := s.seat.Progress()
+	now := s.o.Now()
 	j := &internalv1.Journal{
 		Spoiled: spoiled, RowsKept: uint64(kept.RowsExtended), LeavesKept: uint64(kept.LeavesHashed),
 		RowsExtended: uint64(made.RowsExtended - kept.RowsExtended), LeavesHashed: uint64(made.LeavesHashed - kept.LeavesHashed),
 	}
-	for _, e := range s.seat.Journal() {
+	for _, e := range entries {
 		m := &internalv1.JournalEntry{Name: e.Name, Shard: uint32(e.Shard), Step: e.Step[:], Result: e.Result[:], Conducted: e.Conducted}
 		if e.Conducted {
 			m.Seat, m.Moved, m.SentBytes, m.ReceivedBytes = uint32(e.By), string(e.Moved), uint64(e.Sent), uint64(e.Received)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
@@ -115,7 +116,7 @@ type server struct {
 	// fastest is the time of the fastest sample, and its work as driver.Cells counts it.
 	fastest Usage
 
-	seat   proving.Seat
+	seat   custom.Seat
 	seatOf spec.ID // zero while it is empty
 	// seatWitnesses release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
 	seatWitnesses []func()
@@ -205,7 +206,7 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 		s.o.Started(t.Witness)
 	}
 	if circuit, ok := k.(circuitKey); ok && t.Attached {
-		k = attachedKey{circuit}
+		k = circuitKey{circuit.JobKey, true}
 	}
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, o)
@@ -221,8 +222,8 @@ func (s *server) circuitCPU() *device.CPU {
 	return device.NewCPU(min(s.cpu.Workers(), circuitThreads))
 }
 
-func (s *server) options(begin func(stark.Stage)) proving.Options {
-	o := proving.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin}
+func (s *server) options(begin func(stark.Stage)) custom.Options {
+	o := custom.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin}
 	if s.gpu != nil {
 		o.Accelerator = s.gpu
 	}

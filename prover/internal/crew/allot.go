@@ -2,12 +2,8 @@ package crew
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 )
-
-// ErrTooFew ends a proof whose remaining participants lack the memory for the shards of a lost helper.
-var ErrTooFew = errors.New("proving group: too many helpers are lost, and the others lack the memory for their shards")
 
 // Overload is how many times its room a participant may own. It computes the rows of the excess again in every
 // step, but it keeps their Merkle trees and codewords.

@@ -20,13 +20,13 @@ type answer[T field.Element] struct {
 }
 
 func (m answer[T]) visit(c *coder) {
-	x, most := m.job.Sys.Ext, uint32(math.MaxUint32)
-	if m.job.Sys.Hash.Algebraic() {
-		most = x.Base.Modulus() - 1
-	}
-	r := m.result
+	x, r := m.job.Sys.Ext, m.result
 	for k := range r.Digests {
-		c.words(r.Digests[k][:], most)
+		if c.words(r.Digests[k][:], math.MaxUint32); c.mode == reading && m.job.Sys.Hash.Algebraic() {
+			var elements [digestBytes / field.WordBytes]field.Elem
+			copy(field.Words(elements[:]), r.Digests[k][:])
+			c.want(x.Base.Reduced(elements[:]), "a word is out of range")
+		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(r.Values)) {
 		exts(c, x, r.Values[k])
@@ -39,7 +39,7 @@ func (m answer[T]) visit(c *coder) {
 	for _, row := range slices.Concat(r.Opened...) {
 		c.elems(x, row)
 	}
-	number(c, &r.Nonce, x.Base.Modulus())
+	number(c, &r.Nonce, uint32(min(x.Base.Modulus(), math.MaxUint32)))
 }
 
 // blank returns a result of the shape that a step has for a shard.
@@ -82,7 +82,7 @@ func blank[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard.Resul
 func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.OpenSumOf[T]) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
-			if from, to := j.Opens(&shard.Step{Spread: spread}, &m, i); from < to {
+			if from, to := j.Opens(&shard.StepOf[field.E]{Spread: spread}, &m, i); from < to {
 				sum := shard.OpenSumOf[T]{Round: round.Kind, Mat: k}
 				for range points(&m) {
 					sum.Points = append(sum.Points, make([]T, m.Width))

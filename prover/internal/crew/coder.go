@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/wire"
 )
 
 type mode int
@@ -91,7 +90,7 @@ func (c *coder) words(v []uint32, most uint32) {
 
 // elems visits elements, whose bytes in memory are their encoding.
 func (c *coder) elems(x *field.Ext, v []field.Elem) {
-	if c.bytes(field.Bytes(v)); c.mode == reading && !c.want(wire.Reduced(x.Base, v), "a word is out of range") {
+	if c.bytes(field.Bytes(v)); c.mode == reading && !c.want(x.Base.Reduced(v), "a word is out of range") {
 		clear(v)
 	}
 }

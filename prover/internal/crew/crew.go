@@ -16,7 +16,7 @@ const (
 
 // Crew is the participants of one proof, as its conductor sees them.
 type Crew struct {
-	clock   *Clock
+	clock   *timer
 	began   time.Time
 	seat    *Seat
 	members []*member // the conductor, then the helpers that are left
@@ -66,7 +66,7 @@ type reply struct {
 // Invite asks helpers into a proof; they expand its witness while the conductor does. Dismiss
 // must follow. What is written to the relay, which may be nil, reaches every helper.
 func Invite(helpers []*Link, relay *Link, in *Invitation, clock *Clock) *Crew {
-	c := &Crew{clock: clock, relay: relay, began: clock.now(), invited: 1 + len(helpers), members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
+	c := &Crew{clock: (*timer)(clock), relay: relay, began: (*timer)(clock).now(), invited: 1 + len(helpers), members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
 	invitation := frameOf(in.visit)
 	var written []<-chan struct{}
 	for i, l := range helpers {

@@ -24,9 +24,11 @@ func (s *Seat) Accept(l *Link, maxWitnessBytes int, room func(shard.Plan) int) (
 }
 
 // Serve answers the conductor until it ends the job. relay is nil if the group has none.
-func (s *Seat) Serve(l, relay *Link, clock *Clock) error { return s.Part.serve(s, l, relay, clock) }
+func (s *Seat) Serve(l, relay *Link, clock *Clock) error {
+	return s.Part.serve(s, l, relay, (*timer)(clock))
+}
 
-func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *Clock) error {
+func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 	var (
 		chunks []matrix.Matrix
 		digest Digest        // of the chunks

@@ -2,15 +2,11 @@ package crew
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 
 	"github.com/zeebo/blake3"
 )
-
-// ErrFrame is wrapped by the error for bytes that are not of the format.
-var ErrFrame = errors.New("proving group: malformed frame")
 
 const headerBytes, digestBytes = 8, 32
 

@@ -29,14 +29,14 @@ type Participant interface {
 	Made() shard.Work
 	Release()
 
-	serve(s *Seat, l, relay *Link, clock *Clock) error
+	serve(s *Seat, l, relay *Link, clock *timer) error
 	conduct(c *Crew, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 
 // Take gives an empty seat its job.
 func (s *Seat) Take(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	if s.Job, s.room = j, part.Blocks; j.Sys.Ext.Wide() {
-		s.Part = &participant[field.E8]{ParticipantOf: shard.NewParticipantOf[field.E8](j, traces, dev, part)}
+		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part)}
 	} else {
 		s.Part = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part)}
 	}

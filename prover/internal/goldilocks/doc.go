@@ -13,7 +13,7 @@
 //   - "//width:both" says that a test file is copied too.
 //
 // Assembly, files for one architecture and doc.go are never copied. Code outside prover reaches both
-// instances through package engine.
+// instances through package custom.
 package goldilocks
 
 //go:generate go run ./internal/gen

@@ -7,6 +7,9 @@ import (
 	"rpp-node/prover/field"
 )
 
+// Goldilocks is the name of the field that only registered circuits may have.
+const Goldilocks = "goldilocks"
+
 // maxFixedBytes is the size of the largest field that a decoder may index after an error.
 const maxFixedBytes = 256
 

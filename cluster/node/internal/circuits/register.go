@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/custom/decode"
 )
 
 // Register checks a definition, stores it on a quorum of voters, and then commits the registration. It stores the
@@ -93,7 +93,7 @@ func (svc *Service) check(ctx context.Context, req *rppv1.RegisterCircuitRequest
 	}
 	defer done()
 	if len(req.Values) == 0 {
-		if req.Body, req.Values, err = registered.Split(req.Body); err != nil {
+		if req.Body, req.Values, err = decode.Split(req.Body); err != nil {
 			return fsm.CircuitBlobs{}, jobspec.CircuitError(err)
 		}
 	}

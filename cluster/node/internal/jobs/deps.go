@@ -5,12 +5,12 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/system"
+	"rpp-node/prover/custom"
 )
 
 // Circuits is the part of keys.Circuits that this package uses.
 type Circuits interface {
-	System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error)
+	System(ctx context.Context, fingerprint fsm.Digest) (custom.Circuit, error)
 }
 
 // Fetches is the part of circuits.Fetches that this package uses.

@@ -11,11 +11,11 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/system"
 )
 
 // resolveRegistered is resolve for a job of a registered circuit.
@@ -58,7 +58,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 }
 
 // witnessOf returns the witness of a request. It joins the files in the same way as a client does, so both get the same job.
-func witnessOf(sys *system.System, req *rppv1.SubmitRequest) ([]byte, error) {
+func witnessOf(sys custom.Circuit, req *rppv1.SubmitRequest) ([]byte, error) {
 	if len(req.Traces) == 0 {
 		return req.Witness, nil
 	}
@@ -66,15 +66,15 @@ func witnessOf(sys *system.System, req *rppv1.SubmitRequest) ([]byte, error) {
 	if len(req.Seed) > 0 {
 		seed = (*[mask.SeedBytes]byte)(req.Seed)
 	}
-	pieces, err := registered.WitnessPieces(sys, req.Statement, req.Traces, seed)
+	pieces, err := sys.WitnessPieces(req.Statement, req.Traces, seed)
 	return slices.Concat(pieces...), err
 }
 
-func prepareRegistered(sys *system.System, req *rppv1.SubmitRequest, witness []byte) (*spec.Spec, registered.Job, error) {
+func prepareRegistered(sys custom.Circuit, req *rppv1.SubmitRequest, witness []byte) (*spec.Spec, registered.Job, error) {
 	if len(req.WitnessDigest) > 0 {
-		return registered.PrepareAttached(sys, req.Tenant, req.Statement, [32]byte(req.WitnessDigest))
+		return sys.PrepareAttached(req.Tenant, req.Statement, [32]byte(req.WitnessDigest))
 	}
-	return registered.Prepare(sys, req.Tenant, witness)
+	return sys.Prepare(req.Tenant, witness)
 }
 
 // mayUse returns the settings, and an error unless the tenant may submit jobs for the circuit.

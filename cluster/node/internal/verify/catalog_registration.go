@@ -5,7 +5,6 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -35,7 +34,7 @@ func (r registration) Verifier(ctx context.Context, s *spec.Spec) (_ func([]byte
 		return nil, nil, err
 	}
 	sys, err := r.catalog.Systems.System(ctx, r.job.Fingerprint)
-	return func(file []byte) error { return registered.Verify(sys, s, file) }, done, err
+	return func(file []byte) error { return sys.Verify(s, file) }, done, err
 }
 
 func (r registration) Load(ctx context.Context, t *worker.Task) error {

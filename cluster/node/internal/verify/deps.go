@@ -5,7 +5,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/system"
+	"rpp-node/prover/custom"
 )
 
 // Peers is the part of peers.Pool that this package uses.
@@ -15,7 +15,7 @@ type Peers interface {
 
 // Systems is the part of keys.Circuits that this package uses.
 type Systems interface {
-	System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error)
+	System(ctx context.Context, fingerprint fsm.Digest) (custom.Circuit, error)
 }
 
 // Replica is the part of replica.Replica that this package uses.

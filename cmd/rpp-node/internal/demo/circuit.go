@@ -16,14 +16,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/container"
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/matrix"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/verifier"
 )
 
 // The user's circuit of the demo.
@@ -83,26 +79,30 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 	if err != nil {
 		return err
 	}
+	claim, err := st.Claim(0)
+	if err != nil {
+		return err
+	}
 	began := time.Now()
-	if err := verifier.VerifyBytes(s, st, file.Proof, definition.MaxProofBytes); err != nil {
+	if _, err := claim.Verify(file.Proof, custom.ClaimOptions{Device: dev}); err != nil {
 		o.Rejection = err.Error()
 	}
 	o.VerifyMS = output.MillisSince(began)
 
 	began = time.Now()
-	key, err := proving.NewCustom(s, dev)
+	key, err := s.NewKey(custom.NeverCompact, dev)
 	if err != nil {
 		return err
 	}
 	defer key.Release()
-	traces, err := fileio.ReadSized(j.Traces, offline.TracesFormat(s, st), func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
-		return definition.TraceFile{Data: f, Size: size}.Read(s, st.LogHeights, dev.For)
+	traces, err := fileio.ReadSized(j.Traces, offline.TracesFormat(st), func(f io.ReaderAt, size int64) (custom.Traces, error) {
+		return st.ReadTraces(custom.TraceFile{Data: f, Size: size}, dev)
 	})
 	if err != nil {
 		return err
 	}
-	o.Variant, o.LogRows, o.Cells = circuitName, circuitLogRows, uint64(len(traces[0].Values))
-	made, err := key.Prove(st, traces, stark.Options{Device: dev, Plan: shard.DefaultPlan()})
+	o.Variant, o.LogRows, o.Cells = circuitName, circuitLogRows, uint64(s.Tables()[0].Width)<<circuitLogRows
+	made, err := key.Prove(traces, nil, custom.Options{Device: dev, Plan: shard.DefaultPlan()})
 	o.ProveMS, o.Equal = output.MillisSince(began), bytes.Equal(made, file.Proof)
 	return err
 }

@@ -2,11 +2,13 @@ package demo
 
 import (
 	"bytes"
+	"os"
 	"path/filepath"
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 )
 
@@ -41,7 +43,11 @@ func TestCircuitIsLargeEnoughToBeSplit(t *testing.T) {
 	if err := files.WriteSample(1, 1); err != nil {
 		t.Fatal(err)
 	}
-	s, _, err := offline.ReadCircuit(files.Circuit)
+	file, err := os.ReadFile(files.Circuit)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := definition.Decode(file)
 	if err != nil {
 		t.Fatal(err)
 	}

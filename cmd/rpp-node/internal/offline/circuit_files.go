@@ -8,10 +8,11 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // fitsMachine refuses work that needs more memory than the machine or its container has.
@@ -28,13 +29,13 @@ func explainMachineMemory(err error) error {
 }
 
 // describeProtocol names the kind of proof that a user's circuit has.
-func describeProtocol(s *system.System) string {
-	p := s.Protocol()
+func describeProtocol(s custom.Circuit) string {
+	p := s.Scheme()
 	kind := p.Kind.String()
-	if s.Hides() {
+	if p.Hides() {
 		kind = "hiding " + kind
 	}
-	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
+	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", kind, p.Format, p.Field, p.Degree, p.Hash)
 }
 
 // CircuitFiles names the three files of one proof.
@@ -46,23 +47,23 @@ func CircuitFilesAt(stem string) CircuitFiles {
 }
 
 // readDefinition reads a definition file.
-func readDefinition(name string) (*system.System, error) {
-	s, err := fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: definition.Size}, definition.Read)
+func readDefinition(name string) (custom.Circuit, error) {
+	s, err := fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: decode.Size}, decode.Read)
 	return s, explainHiding(err)
 }
 
 // ReadStatement reads a statement file, and checks that it fits the circuit.
-func ReadStatement(name string, s *system.System) (*verifier.Statement, error) {
-	format := fileio.Format{Limit: definition.MaxStatementBytes, Announced: func(f io.ReaderAt) (int64, error) { return definition.StatementSize(f, s) }}
-	return fileio.ReadSized(name, format, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
-		st, err := definition.ReadStatement(f, size, s)
+func ReadStatement(name string, s custom.Circuit) (custom.Statement, error) {
+	format := fileio.Format{Limit: definition.MaxStatementBytes, Announced: s.StatementSize}
+	return fileio.ReadSized(name, format, func(f io.ReaderAt, size int64) (custom.Statement, error) {
+		st, err := s.ReadStatement(f, size)
 		return st, explainHiding(err)
 	})
 }
 
 // TracesFormat describes the traces file of a statement.
-func TracesFormat(s *system.System, st *verifier.Statement) fileio.Format {
-	return fileio.Format{Limit: definition.MaxTracesBytes, Announced: func(f io.ReaderAt) (int64, error) { return definition.TracesSize(f, s, st.LogHeights) }}
+func TracesFormat(st custom.Statement) fileio.Format {
+	return fileio.Format{Limit: definition.MaxTracesBytes, Announced: st.TracesSize}
 }
 
 // explainHiding adds the remedy to an error that wraps system.ErrHiding.
@@ -77,7 +78,7 @@ func explainHiding(err error) error {
 }
 
 // ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts.
-func ReadCircuit(name string) (*system.System, *caller.Circuit, error) {
+func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {
 	s, err := readDefinition(name)
 	if err != nil {
 		return nil, nil, err
@@ -100,13 +101,13 @@ func (f CircuitFiles) Request() (r caller.CircuitRequest, free func(), err error
 	if err != nil {
 		return r, nil, err
 	}
-	file, err := fileio.OpenSized(f.Traces, TracesFormat(s, st))
+	file, err := fileio.OpenSized(f.Traces, TracesFormat(st))
 	if err != nil {
 		return r, nil, err
 	}
 	defer file.Close()
-	r = caller.CircuitRequest{Circuit: circuit, Statement: definition.EncodeStatement(st)}
-	if err = (definition.TraceFile{Data: file, Size: file.Size}).CheckHeader(s, st.LogHeights); err == nil {
+	r = caller.CircuitRequest{Circuit: circuit, Statement: st.Encode()}
+	if err = st.CheckTraces(definition.TraceFile{Data: file, Size: file.Size}); err == nil {
 		r.Traces, free, err = file.Map()
 	}
 	if err != nil {

@@ -1,25 +1,17 @@
 package offline
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/estimate"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/air"
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/key"
-	"rpp-node/prover/proof"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // circuitsInspectCmd describes a user's own circuit.
@@ -59,7 +51,7 @@ type Outline struct {
 // inspection is what the command prints.
 type inspection struct {
 	Outline
-	*proof.CircuitStatement // absent without --statement
+	*custom.StatementValues // absent without --statement
 
 	Fingerprint   string           `json:"fingerprint,omitempty"` // absent if it cannot be computed
 	Soundness     soundness.Report `json:"soundness"`
@@ -108,17 +100,16 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	heights := st.LogHeights
-	r := inspect(s, heights)
-	if r.Soundness, err = key.Analyse(s, heights); err != nil {
+	r := inspect(s, st)
+	if r.Soundness, err = st.Soundness(); err != nil {
 		return err
 	}
 	r.Device, r.Threads = dev.Name(), dev.Workers()
-	r.ExpectedBytes = proving.CustomFootprint(s, st, dev.Workers(), false).Peak
-	r.FrugalBytes = proving.CustomFootprint(s, st, dev.Workers(), true).Peak
+	r.ExpectedBytes = st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak
+	r.FrugalBytes = st.Choose(dev.Workers(), driver.Mode{Frugal: true}).Footprint.Peak
 	r.Split = inspectSplit(s, st, dev.Workers())
-	r.ProofBytes = estimate.ProofBytes(s, heights)
-	if took, err := estimate.ProofTime(s, heights, dev, time.Now); err != nil {
+	r.ProofBytes = st.ProofBytes()
+	if took, err := st.ProofTime(dev, time.Now); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))
 	} else {
 		r.ExpectedMS = float64(took.Microseconds()) / 1000
@@ -127,7 +118,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The fingerprint cannot be computed: %v.", err))
 	}
 	if c.Statement != "" {
-		r.CircuitStatement = new(proof.DescribeStatement(s, st))
+		r.StatementValues = new(st.Values())
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, r)
@@ -137,52 +128,54 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 
 // fingerprintOf computes the preprocessed commitment if the definition lacks it, because the
 // fingerprint covers that commitment.
-func fingerprintOf(s *system.System, dev device.Device) (string, error) {
-	if s.HasPreprocessed() && s.PrepCap == nil {
-		if err := registered.CommitValues(s, dev, host.AvailableMemory()); err != nil {
+func fingerprintOf(s custom.Circuit, dev *device.CPU) (string, error) {
+	if s.LacksCommitment() {
+		if err := s.CommitValues(dev, host.AvailableMemory()); err != nil {
 			return "", err
 		}
 	}
-	return fmt.Sprintf("%x", definition.Fingerprint(s)), nil
+	return fmt.Sprintf("%x", s.Fingerprint()), nil
 }
 
-// statement reads the statement, or makes one with only the heights that --log-rows and the
+// statement reads the statement, or makes a statement of zeros with the heights that --log-rows and the
 // preprocessed columns give.
-func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, error) {
+func (c *circuitsInspectCmd) statement(s custom.Circuit) (custom.Statement, error) {
 	if c.Statement != "" {
 		return ReadStatement(c.Statement, s)
 	}
 	var heights []int
-	for i := range s.Circuit.Tables {
-		switch t := &s.Circuit.Tables[i]; {
+	for _, t := range s.Tables() {
+		switch {
 		case t.PrepWidth > 0:
 			heights = append(heights, t.PrepLogHeight)
 		case c.LogRows != nil:
 			heights = append(heights, *c.LogRows)
 		default:
-			heights = append(heights, max(0, min(defaultLogRows, s.Ext.Base.TwoAdicity()-s.LogExtension(i))))
+			heights = append(heights, max(0, min(defaultLogRows, t.MaxLogHeight)))
 		}
 	}
-	if err := definition.CheckHeights(s, heights); err != nil {
+	st, err := s.ZeroStatement(heights)
+	if err != nil {
 		return nil, fmt.Errorf("%w; pass --statement, or another --log-rows", err)
 	}
-	return &verifier.Statement{LogHeights: heights}, nil
+	return st, nil
 }
 
-func inspect(s *system.System, heights []int) *inspection {
-	r := &inspection{Outline: *OutlineOf(s), Warnings: inspectionWarnings(s, heights)}
-	for i := range heights {
-		r.Tables[i].LogHeight = &heights[i]
+func inspect(s custom.Circuit, st custom.Statement) *inspection {
+	r := &inspection{Outline: *OutlineOf(s), Warnings: inspectionWarnings(s, st)}
+	for i, height := range st.LogHeights() {
+		r.Tables[i].LogHeight = &height
 	}
 	return r
 }
 
 // OutlineOf describes a user's own circuit.
-func OutlineOf(s *system.System) *Outline {
-	p, f := s.Custom, s.FRI
+func OutlineOf(s custom.Circuit) *Outline {
+	p := s.Scheme()
+	f := p.FRI
 	r := &Outline{
-		Format: p.Format.String(), Kind: p.Kind.String(), Field: s.Ext.Base.Name(), Degree: s.Ext.D,
-		Hash: s.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.Permutations != nil, HashWarning: key.HashWarning(s),
+		Format: p.Format.String(), Kind: p.Kind.String(), Field: p.Field, Degree: p.Degree,
+		Hash: p.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.OwnConstants, HashWarning: s.HashWarning(),
 		FRI: map[string]int{
 			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
@@ -190,45 +183,44 @@ func OutlineOf(s *system.System) *Outline {
 		PoWBits: map[string]int{"lookup": p.LookupPoWBits, "ood": p.OODPoWBits, "batch": p.BatchPoWBits, "commit": f.CommitPoWBits, "query": f.QueryPoWBits},
 		Hiding:  describeHiding(s),
 	}
-	for i := range s.Circuit.Tables {
-		r.Tables = append(r.Tables, inspectTable(s, i))
+	for i, t := range s.Tables() {
+		degree, lookups := s.Degrees(i)
+		r.Tables = append(r.Tables, inspectTable(t, degree, lookups))
 	}
 	return r
 }
 
-func inspectTable(s *system.System, table int) inspectedTable {
-	t, layout := &s.Circuit.Tables[table], &s.Layout.Tables[table]
+func inspectTable(t custom.Table, degree int, lookups []custom.Lookup) inspectedTable {
 	out := inspectedTable{
 		Name: t.Name, Columns: t.Width, Preprocessed: t.PrepWidth, Periodic: t.Periodic, Publics: t.Publics,
-		Constraints: len(t.Constraints), Degree: t.BaseDegree(t.Degrees(s.Circuit.Field)), Chunks: 1 << layout.LogChunks, Lookups: []inspectedLookup{},
+		Constraints: t.Constraints, Degree: degree, Chunks: t.Chunks, Lookups: []inspectedLookup{},
 	}
 	if t.PrepWidth > 0 {
 		out.LogHeight = &t.PrepLogHeight
 	}
 	places := map[[2]string]int{}
-	for k, l := range t.Lookups {
-		kind := map[air.LookupKind]string{air.Local: "local", air.Global: "global", air.Exclusive: "exclusive"}[l.Kind]
-		at, ok := places[[2]string{kind, l.Bus}]
+	for _, l := range lookups {
+		at, ok := places[[2]string{l.Kind, l.Bus}]
 		if !ok {
-			at, out.Lookups = len(out.Lookups), append(out.Lookups, inspectedLookup{Kind: kind, Bus: l.Bus})
-			places[[2]string{kind, l.Bus}] = at
+			at, out.Lookups = len(out.Lookups), append(out.Lookups, inspectedLookup{Kind: l.Kind, Bus: l.Bus})
+			places[[2]string{l.Kind, l.Bus}] = at
 		}
 		sum := &out.Lookups[at]
-		sum.Columns, sum.Messages, sum.Degree = sum.Columns+1, sum.Messages+len(l.Tuples), max(sum.Degree, layout.Columns[k].Degree)
+		sum.Columns, sum.Messages, sum.Degree = sum.Columns+1, sum.Messages+l.Messages, max(sum.Degree, l.Degree)
 	}
 	return out
 }
 
 // inspectionWarnings lists what the security bits do not show.
-func inspectionWarnings(s *system.System, heights []int) []string {
+func inspectionWarnings(s custom.Circuit, st custom.Statement) []string {
 	warnings := securityWarnings(s)
-	if slices.ContainsFunc(s.Circuit.Tables, func(t air.Table) bool { return t.Periodic > 0 }) {
+	if slices.ContainsFunc(s.Tables(), func(t custom.Table) bool { return t.Periodic > 0 }) {
 		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
 	}
-	if errors.Is(s.CheckHeights(heights), system.ErrHeights) {
+	if st.BelowCap() {
 		warnings = append(warnings, "A table has fewer committed rows than the Merkle cap has digests, so nothing binds its rows. 'rpp-node verify' refuses such proofs. Lower the cap height.")
 	}
-	if s.HasPreprocessed() && !definition.HasValues(s) {
+	if s.LacksValues() {
 		warnings = append(warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")
 	}
 	return warnings

@@ -8,17 +8,18 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/system"
 )
 
 // Print shows the outline of s to a person.
-func (r *Outline) Print(w io.Writer, s *system.System) error {
+func (r *Outline) Print(w io.Writer, s custom.Circuit) error {
 	constants := ""
 	if r.OwnConstants {
 		constants = ", custom round constants"
 	}
-	f, p := s.FRI, s.Custom
+	p := s.Scheme()
+	f := p.FRI
 	fmt.Fprintf(w, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)
 	fmt.Fprintf(w, "FRI: blow-up %d, %d queries, arity up to 2^%d, final polynomial of %d coefficients, cap heights %d and %d\n",
 		1<<f.LogBlowup, f.NumQueries, f.MaxLogArity, 1<<f.LogFinalPolyLen, f.CapHeight, p.FoldCapHeight)
@@ -27,6 +28,7 @@ func (r *Outline) Print(w io.Writer, s *system.System) error {
 	fmt.Fprintf(w, "%s\n\n", r.Hiding)
 	tables := output.NewTable(w, "TABLE", "NAME", "ROWS", "COLUMNS", "PREPROCESSED", "PERIODIC", "PUBLIC", "CONSTRAINTS", "DEGREE", "CHUNKS")
 	lookups := output.NewTable(w, "TABLE", "LOOKUP", "BUS", "COLUMNS", "MESSAGES", "DEGREE")
+	hasLookups := false
 	for i, t := range r.Tables {
 		rows := "any"
 		if t.LogHeight != nil {
@@ -34,10 +36,11 @@ func (r *Outline) Print(w io.Writer, s *system.System) error {
 		}
 		tables.Row(i, t.Name, rows, t.Columns, t.Preprocessed, t.Periodic, t.Publics, t.Constraints, t.Degree, t.Chunks)
 		for _, l := range t.Lookups {
+			hasLookups = true
 			lookups.Row(i, l.Kind, l.Bus, l.Columns, l.Messages, l.Degree)
 		}
 	}
-	if err := tables.Flush(); err != nil || !s.Circuit.HasLookups() {
+	if err := tables.Flush(); err != nil || !hasLookups {
 		return err
 	}
 	fmt.Fprintln(w)
@@ -45,13 +48,13 @@ func (r *Outline) Print(w io.Writer, s *system.System) error {
 }
 
 // print shows an inspection to a person.
-func (r *inspection) print(e *cli.Env, s *system.System) error {
+func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 	if err := r.Outline.Print(e.Out, s); err != nil {
 		return err
 	}
 	fmt.Fprintf(e.Out, "\nFingerprint: %s\n", cmp.Or(r.Fingerprint, "unknown"))
-	if r.CircuitStatement != nil {
-		printCircuitStatement(e.Out, s, r.CircuitStatement)
+	if r.StatementValues != nil {
+		printCircuitStatement(e.Out, s, r.StatementValues)
 	}
 	fmt.Fprintf(e.Out, "\nSecurity: %s\n", r.Soundness.Lines()[0])
 	if r.ExpectedMS > 0 {

@@ -6,12 +6,12 @@ import (
 	"math/bits"
 	"slices"
 
-	"rpp-node/prover/key"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/system"
 )
 
-// saltElementBits is about the entropy of one element of either field.
-const saltElementBits = 31
+// leastSaltBits is the entropy below which a salt hides weakly.
+const leastSaltBits = 31 * system.MinSalt
 
 // hidingResult is how a circuit hides its witness. The results of prove, verify and inspect omit
 // it for a circuit that does not hide.
@@ -24,14 +24,14 @@ type hidingResult struct {
 }
 
 // describeHiding returns nil for a circuit that does not hide.
-func describeHiding(s *system.System) *hidingResult {
-	if !s.Hides() {
+func describeHiding(s custom.Circuit) *hidingResult {
+	if !s.Scheme().Hides() {
 		return nil
 	}
-	h := s.Hiding()
+	h := s.Scheme().Hiding
 	r := &hidingResult{RandomCodewords: h.RandomCodewords, Salt: h.Salt, FRISalt: h.FoldSalt, Warnings: hidingWarnings(s)}
-	for i := range s.Circuit.Tables {
-		r.LeastLogHeights = append(r.LeastLogHeights, bits.Len(uint(s.LeastHidingRows(i)-1)))
+	for _, t := range s.Tables() {
+		r.LeastLogHeights = append(r.LeastLogHeights, bits.Len(uint(t.LeastHidingRows-1)))
 	}
 	return r
 }
@@ -51,14 +51,16 @@ func (r *hidingResult) String() string {
 }
 
 // hidingWarnings reports Merkle trees with no salts or short salts in a circuit that is meant to hide.
-func hidingWarnings(s *system.System) []string {
-	const advice = "so the proof may reveal information about the witness. Use salts of at least 4 elements."
+func hidingWarnings(s custom.Circuit) []string {
+	p := s.Scheme()
+	least := (leastSaltBits + p.ElementBits - 1) / p.ElementBits
+	advice := fmt.Sprintf("so the proof may reveal information about the witness. Use salts of at least %d elements.", least)
 	var trees string
-	switch h, shortest := s.Hiding(), min(s.Hiding().Salt, s.Hiding().FoldSalt); {
-	case !s.Hides() || shortest >= system.MinSalt:
+	switch h, shortest := p.Hiding, min(p.Hiding.Salt, p.Hiding.FoldSalt); {
+	case !p.Hides() || shortest >= least:
 		return []string{}
 	case shortest > 0:
-		return []string{fmt.Sprintf("The Merkle trees hide weakly, because a salt has only about %d bits, %s", saltElementBits*shortest, advice)}
+		return []string{fmt.Sprintf("The Merkle trees hide weakly, because a salt has only about %d bits, %s", p.ElementBits*shortest, advice)}
 	case h.Salt > 0:
 		trees = "FRI's Merkle trees"
 	case h.FoldSalt > 0:
@@ -70,16 +72,16 @@ func hidingWarnings(s *system.System) []string {
 }
 
 // securityWarnings reports a weakened Poseidon2, and the missing or short salts of a hiding circuit.
-func securityWarnings(s *system.System) []string {
+func securityWarnings(s custom.Circuit) []string {
 	warnings := hidingWarnings(s)
-	if warning := key.HashWarning(s); warning != "" {
+	if warning := s.HashWarning(); warning != "" {
 		warnings = append(warnings, warning)
 	}
 	return warnings
 }
 
 // WarnInsecure prints a warning if a circuit's Poseidon2 is weakened, or if a hiding circuit has no salts or short salts.
-func WarnInsecure(w io.Writer, s *system.System) {
+func WarnInsecure(w io.Writer, s custom.Circuit) {
 	for _, warning := range securityWarnings(s) {
 		fmt.Fprintf(w, "warning: %s\n", warning)
 	}

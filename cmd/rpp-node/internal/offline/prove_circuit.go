@@ -14,18 +14,15 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
-	"rpp-node/prover/capability"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/key"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // circuitProveResult is what 'prove --circuit' prints.
@@ -75,7 +72,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	WarnInsecure(e.Err, s)
-	report, err := key.Analyse(s, st.LogHeights)
+	report, err := st.Soundness()
 	if err == nil && c.Floor != nil {
 		err = soundness.CheckFloor(report, *c.Floor)
 	}
@@ -92,12 +89,13 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		}
 		defer e.GPU.Close()
 	}
-	mode, err := c.chooseMode(e, s, st, dev.Workers())
+	mode, err := c.chooseMode(e, st, dev.Workers())
 	if err != nil {
 		return err
 	}
-	if mode.GPU && capability.GPU.Check(s) == nil { // before the stopwatch starts
-		if err := gpus.CheckEarly(e.GPU, s.Ext.Base); err != nil {
+	p := s.Scheme()
+	if mode.GPU { // before the stopwatch starts
+		if err := gpus.CheckEarly(e.GPU, field.ByName(p.Field)); err != nil {
 			return err
 		}
 	}
@@ -105,7 +103,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if watch.log = e.Log; c.JSON {
 		watch.Out = nil
 	}
-	o, on := stark.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal}, dev.Name()
+	o, on := custom.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal}, dev.Name()
 	if o.Plan.LogShards = c.Shards; mode.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
@@ -117,7 +115,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	r := circuitProveResult{
-		Verdict: "proved", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(), Device: on,
+		Verdict: "proved", Format: p.Format.String(), Kind: p.Kind.String(), Hash: p.Hash.String(), Device: on,
 		ProofBytes: len(proof), ProveMS: watch.total(), Stages: watch.Took, PeakBytes: host.PeakMemory(), Soundness: report,
 		Frugal: mode.Frugal, Hiding: describeHiding(s), GPU: e.GPUUsage(),
 	}
@@ -134,7 +132,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 }
 
 // seed returns the seed of the masks. The prover ignores it for a circuit that does not hide.
-func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
+func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 	if c.SeedFile == "" {
 		return secrecy.NewSeed(), nil
 	}
@@ -142,7 +140,7 @@ func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--seed-file: %w", err)
 	}
-	if !s.Hides() {
+	if !s.Scheme().Hides() {
 		fmt.Fprintln(e.Err, "warning: --seed-file has no effect, because the circuit does not hide. The proof may reveal information about the witness.")
 	}
 	return seed, nil
@@ -150,9 +148,9 @@ func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
 
 // chooseMode decides whether the proof is made in frugal mode, or on the GPU. The prediction needs only the
 // shapes, so a proof that is too large is refused before any work.
-func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Statement, workers int) (mode driver.Choice, err error) {
+func (c *ProveCmd) chooseMode(e *cli.Env, st custom.Statement, workers int) (mode driver.Choice, err error) {
 	want := driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}
-	mode = driver.Shape{Sys: s, Statement: st, Workers: workers}.Choose(want, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
+	mode = st.Choose(workers, want, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
 	err = cmp.Or(fitsMachine(mode.Footprint.Peak), ExplainMemoryLimit(proving.CheckMemory(mode.Footprint.Peak, int64(c.Memory))))
 	if err == nil && mode.Notice != "" {
 		fmt.Fprintf(e.Err, "note: %s\n", mode.Notice)
@@ -160,7 +158,7 @@ func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Stateme
 	return mode, err
 }
 
-func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, f stark.Footprint, o stark.Options, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, f stark.Footprint, o custom.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		// The prover panics if the system refuses it memory.
@@ -172,13 +170,13 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	file, err := fileio.OpenSized(c.Traces, TracesFormat(s, st))
+	file, err := fileio.OpenSized(c.Traces, TracesFormat(st))
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	read := func() ([]matrix.Matrix, error) {
-		traces, err := definition.TraceFile{Data: file, Size: file.Size}.Read(s, st.LogHeights, o.Device.For)
+	read := func() (custom.Traces, error) {
+		traces, err := st.ReadTraces(definition.TraceFile{Data: file, Size: file.Size}, o.Device)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c.Traces, err)
 		}
@@ -189,13 +187,13 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	custom, err := proving.NewCustom(s, o.Device)
+	key, err := s.NewKey(custom.NeverCompact, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
-	defer custom.Release()
+	defer key.Release()
 	o.Begin = NotifyAll(tidy, watch.Begin)
-	proof, contradiction := custom.ProveChecked(st, traces, seed, o)
+	proof, contradiction := key.Prove(traces, seed, o)
 	if !errors.Is(contradiction, stark.ErrContradiction) {
 		return proof, contradiction
 	}
@@ -203,5 +201,5 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if traces, err = read(); err != nil {
 		return nil, err
 	}
-	return nil, cmp.Or(custom.Diagnose(st, traces, nil), contradiction)
+	return nil, cmp.Or(key.Diagnose(traces, o.Device, nil), contradiction)
 }

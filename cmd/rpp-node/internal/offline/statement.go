@@ -8,9 +8,8 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/proof"
-	"rpp-node/prover/system"
 )
 
 // PrintStatement prints public values by name, one on each line.
@@ -53,9 +52,10 @@ func ChildName(i int) string { return fmt.Sprintf("child %d", i+1) }
 const shownValues, shownDigits = 1024, 8192
 
 // printCircuitStatement shows every part of a statement about a user's own circuit.
-func printCircuitStatement(w io.Writer, s *system.System, st *proof.CircuitStatement) {
+func printCircuitStatement(w io.Writer, s custom.Circuit, st *custom.StatementValues) {
+	tables := s.Tables()
 	for i, height := range st.LogHeights {
-		fmt.Fprintf(w, "Table %d %s: 2^%d rows, public values %v\n", i, plaintext.Quote(s.Circuit.Tables[i].Name), height, st.Publics[i])
+		fmt.Fprintf(w, "Table %d %s: 2^%d rows, public values %v\n", i, plaintext.Quote(tables[i].Name), height, st.Publics[i])
 	}
 	if st.Periodic != nil {
 		fmt.Fprintf(w, "The statement supplies periodic columns, which are a part of the constraints. Check that they are yours: digest %s\n", st.PeriodicDigest)

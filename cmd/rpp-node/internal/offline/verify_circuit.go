@@ -13,8 +13,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/proof"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -27,7 +27,7 @@ type circuitVerifyResult struct {
 	Kind        string `json:"kind"`
 	Hash        string `json:"hash"`
 	Fingerprint string `json:"fingerprint"`
-	proof.CircuitStatement
+	custom.StatementValues
 	ProofBytes int              `json:"proof_bytes"`
 	VerifyMS   float64          `json:"verify_ms"`
 	Soundness  soundness.Report `json:"soundness"`
@@ -47,7 +47,7 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	claim, err := registered.NewClaim(s, st, SecurityFloor(c.Floor, ""))
+	claim, err := st.Claim(SecurityFloor(c.Floor, ""))
 	if _, below := errors.AsType[*soundness.BelowFloorError](err); below {
 		WarnInsecure(e.Err, s)
 		return fmt.Errorf("%w: %w", exit.ErrRejected, lowerFloor(err))
@@ -55,14 +55,15 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	p := s.Scheme()
 	r := circuitVerifyResult{
-		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
-		Soundness: claim.Soundness, Hiding: describeHiding(s),
+		Verdict: "verified", Format: p.Format.String(), Kind: p.Kind.String(), Hash: p.Hash.String(),
+		Soundness: claim.Soundness(), Hiding: describeHiding(s),
 	}
 	if r.ProofBytes, r.VerifyMS, err = c.verifyClaim(claim); err != nil {
 		return err
 	}
-	r.Fingerprint, r.CircuitStatement = fmt.Sprintf("%x", definition.Fingerprint(s)), proof.DescribeStatement(s, st)
+	r.Fingerprint, r.StatementValues = fmt.Sprintf("%x", s.Fingerprint()), st.Values()
 	e.Log.Info("verified", "circuit", c.Circuit, "ms", r.VerifyMS, "bytes", r.ProofBytes)
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
@@ -75,13 +76,13 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 		}
 	}
 	fmt.Fprintf(e.Out, "Fingerprint: %s\n", r.Fingerprint)
-	printCircuitStatement(e.Out, s, &r.CircuitStatement)
+	printCircuitStatement(e.Out, s, &r.StatementValues)
 	fmt.Fprint(e.Out, r.Soundness)
 	return nil
 }
 
 // verifyClaim reads and verifies the proof. The time excludes the preprocessed commitment.
-func (c *VerifyCmd) verifyClaim(claim *registered.Claim) (size int, ms float64, err error) {
+func (c *VerifyCmd) verifyClaim(claim custom.Claim) (size int, ms float64, err error) {
 	file, err := fileio.ReadSized(c.Proof, fileio.Format{Limit: definition.MaxProofBytes}, readBareProof)
 	if err != nil {
 		return 0, 0, err

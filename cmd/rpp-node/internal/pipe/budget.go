@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/prover/custom"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
 )
@@ -106,8 +107,8 @@ func (b *budget) update(event func()) {
 	event()
 	d := b.ledger.decide(b.read())
 	for _, key := range d.evicted {
-		if key, ok := key.(*provingKey); ok {
-			key.release()
+		if key, ok := key.(custom.Key); ok {
+			key.Release()
 		}
 	}
 	clear(d.evicted) // so that the collector can free the keys

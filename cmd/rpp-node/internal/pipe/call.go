@@ -13,14 +13,12 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/crash"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // call is one request. It belongs to one goroutine.
@@ -93,7 +91,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	key, st, mode := r.key, r.statement, r.Choice
-	if key.Sys.Hides() {
+	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}
 	tidy, err := c.admit(r)
@@ -105,17 +103,17 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 			return nil, err
 		}
 	}
-	traces, err := c.readTraces(key.Sys, st)
+	traces, err := c.readTraces(st)
 	if err != nil {
 		return nil, err
 	}
 	if q.action == actionCheck {
-		return nil, key.checker(c.dev).Diagnose(st, traces, c.watchClient().Err)
+		return nil, key.Diagnose(traces, c.dev, c.watchClient().Err)
 	}
 	c.notify(mode.Notice)
 	client := c.watchClient()
 	prove := func(card shard.Accelerator, beforeStep func() error) ([]byte, error) {
-		return key.ProveChecked(st, traces, q.seed, stark.Options{
+		return key.Prove(traces, q.seed, custom.Options{
 			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: beforeStep,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
@@ -156,7 +154,7 @@ func (c *call) askForTraces() error {
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.
-func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Matrix, error) {
+func (c *call) readTraces(st custom.Statement) (custom.Traces, error) {
 	whole, unmap, err := c.mapTraces()
 	if err != nil {
 		return nil, err
@@ -165,7 +163,7 @@ func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Ma
 	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
 		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
 	}}
-	return file.Read(s, st.LogHeights, c.dev.For)
+	return st.ReadTraces(file, c.dev)
 }
 
 // mapTraces maps the shared memory, because some systems cannot read it. The mapping can outlive the call.

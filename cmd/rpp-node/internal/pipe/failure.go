@@ -6,10 +6,10 @@ import (
 	"math"
 	"slices"
 
-	"rpp-node/cmd/rpp-node/internal/format06"
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/format06"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/plaintext"

@@ -15,10 +15,9 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/container"
-	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/system"
 )
 
 // The stages of a cluster's job, besides its states.
@@ -46,7 +45,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := definition.DecodeStatement(q.statement, circuit.System())
+	st, err := decode.Statement(q.statement, circuit.Circuit())
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +67,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces, Urgency: q.urgency}
+	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.Circuit()), Statement: st.Encode(), Traces: traces, Urgency: q.urgency}
 	if most := c.Cluster.MaxWorkers; most != 0 {
 		r.Urgency.MaxWorkers = min(cmp.Or(r.Urgency.MaxWorkers, most), most)
 	}
@@ -86,11 +85,11 @@ func (c *call) submit(q *request) ([]byte, error) {
 // The circuit keeps these values, because the cluster may drop its registration.
 func (c *call) circuit(q *request) (*caller.Circuit, error) {
 	defer c.giveBack() // a call must not delay other calls while it waits for the cluster
-	plan := func(s *system.System) (demand, error) {
-		size := decodedBytes(q.body) + int64(len(q.body)) + definition.ValuesBytes(s)
+	plan := func(s custom.Circuit) (demand, error) {
+		size := decodedBytes(q.body) + int64(len(q.body)) + s.ValuesBytes()
 		return demand{key: size, building: size, modes: []int64{0}}, caller.CheckCircuit(s)
 	}
-	g, err := c.acquire(q, plan, func(s *system.System) (cachedKey, error) { return caller.CircuitOf(s) })
+	g, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) { return caller.CircuitOf(s) })
 	if err != nil {
 		return nil, err
 	}
@@ -146,8 +145,8 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 var plainName = regexp.MustCompile(`^\w{1,64}$`)
 
 // label names a circuit after its first table, if that name is short and plain.
-func label(s *system.System) string {
-	if name := s.Circuit.Tables[0].Name; plainName.MatchString(name) {
+func label(s custom.Circuit) string {
+	if name := s.Tables()[0].Name; plainName.MatchString(name) {
 		return name
 	}
 	return ""
@@ -261,9 +260,9 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 	var tables []string // without them, the error names no table's position
 	resp, failed := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: job.GetSpec().GetKeyFingerprint(), WithBody: true}))
 	if failed == nil {
-		if s, failed := registered.Open(resp.Msg.Body); failed == nil {
-			for i := range s.Circuit.Tables {
-				tables = append(tables, s.Circuit.Tables[i].Name)
+		if s, failed := decode.Registered(resp.Msg.Body); failed == nil {
+			for _, t := range s.Tables() {
+				tables = append(tables, t.Name)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/system"
 )
 
@@ -94,7 +95,7 @@ func TestNestedCallsDoNotDeadlock(t *testing.T) {
 func TestCompactKey(t *testing.T) {
 	j := newJobWithKey(15, 2, 70, 0, 2, system.Hiding{})
 	roomy, tight := start(t), startWith(t, 100*mib, 0)
-	if roomy.server.planKey(j.sys).Compact != nil || tight.server.planKey(j.sys).Compact == nil {
+	if driver.PlanKey(j.sys, roomy.server.compactFrom()).Compact != nil || driver.PlanKey(j.sys, tight.server.compactFrom()).Compact == nil {
 		t.Fatal("only the key under the tight limit should be compact")
 	}
 	wrong := *j

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/system"
+	"rpp-node/prover/custom"
 )
 
 const mib = 1 << 20
@@ -14,7 +14,7 @@ const mib = 1 << 20
 // countedKey counts its evictions.
 type countedKey int
 
-func (*countedKey) System() *system.System { return nil }
+func (*countedKey) Circuit() custom.Circuit { return nil }
 
 // ledgerRig drives a ledger in virtual time.
 type ledgerRig struct {

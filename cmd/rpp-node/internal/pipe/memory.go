@@ -5,14 +5,13 @@ import (
 	"fmt"
 	"runtime/debug"
 
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // The engine runs beside its caller, so it holds on to little memory. A proof that maps more than
@@ -49,70 +48,73 @@ func (s *Server) fits(need int64) error {
 	return nil
 }
 
-// planKey chooses between an ordinary and a compact key.
-func (s *Server) planKey(sys *system.System) driver.KeyPlan {
+// compactFrom is the least saving for which the engine makes a compact key.
+func (s *Server) compactFrom() int64 {
 	if s.GPU != nil { // a GPU reads the whole LDE
-		return driver.KeyPlan{Sys: sys}
+		return custom.NeverCompact
 	}
-	return driver.PlanKey(sys, min(compactBytes, cmp.Or(s.limit()/4, compactBytes)))
+	return min(compactBytes, cmp.Or(s.limit()/4, compactBytes))
 }
 
 // reservation is what a call needs for a proof or a check on this machine.
 type reservation struct {
 	driver.Choice
-	key       *provingKey
+	key       custom.Key
 	keyMemory driver.KeyMemory
-	statement *verifier.Statement
+	statement custom.Statement
 }
 
 // reserve waits for the key and the memory of a proof or a check.
 func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
 	var modes []driver.Choice
-	plan := func(s *system.System) (d demand, err error) {
-		m := c.planKey(s).Memory(c.dev.Workers())
+	plan := func(s custom.Circuit) (d demand, err error) {
+		m := s.KeyMemory(c.compactFrom(), c.dev.Workers())
 		// The collector needs some room above the live heap.
 		d = demand{key: decodedBytes(q.body) + m.Heap + m.Heap/16 + m.Tree, keyMapped: m.Tree, building: m.Building}
-		if err := c.fits(min(m.Heap, proving.KeyBytes(s))); err != nil {
+		if err := c.fits(min(m.Heap, s.KeyBytes())); err != nil {
 			return d, err
 		}
-		if r.statement, err = definition.DecodeStatement(q.statement, s); err != nil {
+		st, err := decode.Statement(q.statement, s)
+		if err != nil {
 			return d, err
 		}
 		further := m.Querying
 		if q.action == actionCheck {
 			further = m.Dropped
 		}
-		mapped, copied := traceBytes(s, r.statement)
+		mapped, copied := traceBytes(s, st)
 		if r.keyMemory = m; !q.deferred {
 			d.traces = mapped + copied
 		}
-		shape := driver.Shape{Sys: s, Statement: r.statement, Workers: c.dev.Workers()}
-		modes = possibleModes(shape, preferGPU)
+		modes = possibleModes(st, c.dev.Workers(), preferGPU)
 		for _, mode := range modes {
-			d.modes = append(d.modes, workingBytes(shape, mode, m)+copied+further)
+			d.modes = append(d.modes, workingBytes(st, mode, m)+copied+further)
 		}
 		// The reservation has margins, and is larger for a check. Neither is a reason to refuse a call whose
 		// footprint fits: that call runs alone. A compact key can make a proof fit although its footprint does not.
 		peak := modes[len(modes)-1].Footprint.Peak
 		return d, c.fits(min(peak, d.key+max(baseBytes+d.building, peak-m.InFootprint+m.Querying)))
 	}
-	g, err := c.acquire(q, plan, func(s *system.System) (cachedKey, error) { return newProvingKey(c.planKey(s), c.dev) })
-	if err == nil {
-		r.key, r.Choice = g.key.(*provingKey), modes[g.mode]
+	g, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) { return s.NewKey(c.compactFrom(), c.dev) })
+	if err != nil {
+		return r, err
 	}
+	// The plan's statement is not kept, because its circuit may have been evicted while the call waited.
+	r.key, r.Choice = g.key.(custom.Key), modes[g.mode]
+	r.statement, err = decode.Statement(q.statement, r.key.Circuit())
 	return r, err
 }
 
 // possibleModes lists the modes of a proof. Each mode is slower than the previous mode, and needs less memory.
-func possibleModes(shape driver.Shape, preferGPU bool) []driver.Choice {
-	normal := shape.Choose(driver.Mode{GPU: preferGPU})
+func possibleModes(st custom.Statement, workers int, preferGPU bool) []driver.Choice {
+	normal := st.Choose(workers, driver.Mode{GPU: preferGPU})
 	modes := []driver.Choice{normal}
 	if normal.GPU {
-		normal = shape.Choose(driver.Mode{})
+		normal = st.Choose(workers, driver.Mode{})
 		normal.Notice = driver.OnCPU(noRoomForGPU)
 		modes = append(modes, normal)
 	}
-	if frugal := shape.Choose(driver.Mode{Frugal: true}); frugal.Footprint.Peak < normal.Footprint.Peak {
+	if frugal := st.Choose(workers, driver.Mode{Frugal: true}); frugal.Footprint.Peak < normal.Footprint.Peak {
 		if frugal.Notice = frugalNotice; normal.Notice != "" {
 			frugal.Notice = normal.Notice + "; " + frugalNotice
 		}
@@ -122,7 +124,7 @@ func possibleModes(shape driver.Shape, preferGPU bool) []driver.Choice {
 }
 
 // workingBytes is the memory of a proof, without the process and the key.
-func workingBytes(shape driver.Shape, mode driver.Choice, key driver.KeyMemory) int64 {
+func workingBytes(st custom.Statement, mode driver.Choice, key driver.KeyMemory) int64 {
 	f := mode.Footprint
 	working := f.Peak - baseBytes - key.InFootprint
 	if f.Stage != stark.StagePrepare || mode.GPU {
@@ -131,20 +133,16 @@ func workingBytes(shape driver.Shape, mode driver.Choice, key driver.KeyMemory) 
 	// The peak of a small proof is the loading of the program, which the engine has already done.
 	// The sum of the proof's parts is then a closer bound.
 	const callBytes = 2 << 20
-	heap := f.Heap
-	for _, round := range shape.Sys.Rounds(shape.Statement.LogHeights) {
-		for _, m := range round.Mats {
-			heap += ntt.ConstantBytes(m.LogHeight) + ntt.ConstantBytes(m.LogHeight+shape.Sys.FRI.LogBlowup)
-		}
-	}
+	heap := f.Heap + st.ConstantBytes()
 	return min(working, callBytes+f.Buffers+heap+heap/5)
 }
 
 // traceBytes returns the sizes of the tables that readTraces maps, and of the tables that it copies.
 // A footprint counts each table once, but a copied table also stays in the shared memory.
-func traceBytes(s *system.System, st *verifier.Statement) (mapped, copied int64) {
-	for i, log := range st.LogHeights {
-		if words := s.Circuit.Tables[i].Width << log; buffersAreMapped && !memory.InHeap(words) {
+func traceBytes(s custom.Circuit, st custom.Statement) (mapped, copied int64) {
+	tables, elementWords := s.Tables(), s.Scheme().ElementBytes/4
+	for i, log := range st.LogHeights() {
+		if words := elementWords * tables[i].Width << log; buffersAreMapped && !memory.InHeap(words) {
 			mapped += memory.Size(words)
 		} else {
 			copied += memory.Size(words)

@@ -304,7 +304,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version6 + 1}))
+	must(c.control.Write([]byte{version7 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}

@@ -18,7 +18,8 @@ import (
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
 // the jobs of a cluster, version 4 adds heartbeats and deferred traces, version 5 adds the
-// deadline, the priority and the limit on workers of a job, and version 6 converts proofs for Plonky3 0.6.
+// deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
+// and version 7 announces Goldilocks.
 const (
 	version1 = 1
 	version2 = 2
@@ -26,6 +27,7 @@ const (
 	version4 = 4
 	version5 = 5
 	version6 = 6
+	version7 = 7
 )
 
 const ballastBytes = 48 << 20
@@ -72,7 +74,7 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version6)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version7)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()

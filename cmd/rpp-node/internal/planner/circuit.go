@@ -13,11 +13,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
-	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // circuitFlags describe the jobs of a user's own circuit.
@@ -45,11 +43,11 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 	}
 	// The cost depends neither on the tenant nor on the contents of the traces.
 	const tenant = "planner"
-	file := definition.EncodeStatement(st)
-	sp, job, err := registered.PrepareAttached(s, tenant, file, [32]byte{})
-	attached := f.Attach || s.Hides() || job.WitnessBytes > registered.MaxWitnessBytes
+	file := st.Encode()
+	sp, job, err := s.PrepareAttached(tenant, file, [32]byte{})
+	attached := f.Attach || s.Scheme().Hides() || job.WitnessBytes > registered.MaxWitnessBytes
 	if err == nil && !attached { // a participant needs more memory for a stored witness
-		sp, job, err = registered.PrepareStored(s, tenant, file, [32]byte{})
+		sp, job, err = s.PrepareStored(tenant, file, [32]byte{})
 	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
@@ -63,8 +61,8 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 }
 
 // statement reads the statement file, or makes a statement with the given heights whose values are all zero.
-func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) {
-	tables := s.Circuit.Tables
+func (f *circuitFlags) statement(s custom.Circuit) (custom.Statement, error) {
+	tables := s.Tables()
 	switch n := len(f.LogRows); {
 	case f.Statement != "":
 		return offline.ReadStatement(f.Statement, s)
@@ -81,10 +79,11 @@ func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) 
 		}
 		heights = append(heights, height)
 	}
-	if err := definition.CheckHeights(s, heights); err != nil {
+	st, err := s.ZeroStatement(heights)
+	if err != nil {
 		return nil, fmt.Errorf("--log-rows: %w", err)
 	}
-	return offline.ZeroStatement(s, heights), nil
+	return st, nil
 }
 
 // linkSpeed needs its unit, so that bits are not taken for bytes.

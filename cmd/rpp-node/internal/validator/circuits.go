@@ -17,7 +17,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/definition"
+	"rpp-node/prover/custom/decode"
 	"rpp-node/prover/plaintext"
 )
 
@@ -151,7 +151,7 @@ func (c *circuitsShowCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		s, err := definition.DecodeBody(resp.Msg.Body)
+		s, err := decode.Body(resp.Msg.Body)
 		if err != nil {
 			return fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 		}

@@ -43,7 +43,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	defer free()
-	offline.WarnInsecure(e.Err, r.Circuit.System())
+	offline.WarnInsecure(e.Err, r.Circuit.Circuit())
 	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery, r.Urgency = c.Name, c.Tenant, c.Key, c.delivery(), c.urgency()
 	c.circuit = r.Circuit
 	notes := terminal.NewNotes(e.Err)

@@ -10,8 +10,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/system"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/custom/decode"
 )
 
 // outline downloads the definition of a registered circuit, and describes it.
@@ -21,15 +21,16 @@ func (v *viewer) outline(ctx context.Context, req *rppv1.GetCircuitRequest) (*co
 	if err != nil {
 		return nil, err
 	}
-	s, err := registered.Open(resp.Msg.Body)
+	s, err := decode.Registered(resp.Msg.Body)
 	if err != nil {
 		return nil, fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 	}
 	return formatOutline(s), nil
 }
 
-func formatOutline(s *system.System) *consolev1.Outline {
-	o, f, p := offline.OutlineOf(s), s.FRI, s.Protocol()
+func formatOutline(s custom.Circuit) *consolev1.Outline {
+	o, p := offline.OutlineOf(s), s.Scheme()
+	f := p.FRI
 	hash, hiding := o.Hash, "no, a proof may reveal information about its witness"
 	if o.OwnConstants {
 		hash += " with custom round constants"

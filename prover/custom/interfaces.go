@@ -1,0 +1,155 @@
+//width:any
+
+package custom
+
+import (
+	"io"
+	"math"
+	"time"
+
+	"rpp-node/prover/capability"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/spec"
+)
+
+// Reader reads the definitions of one instance.
+type Reader interface {
+	// Size, Read and DecodeBody are the functions of package definition.
+	Size(file io.ReaderAt) (int64, error)
+	Read(file io.ReaderAt, size int64) (Circuit, error)
+	DecodeBody(body []byte) (Circuit, error)
+	// Open, Split and Load are the functions of package registered.
+	Open(body []byte) (Circuit, error)
+	Split(file []byte) (body, values []byte, err error)
+	Load(body, values []byte, cpu *CPU, room func(bytes int64) error) (JobKey, error)
+}
+
+// Circuit is a decoded definition. Only ReadValues, CommitValues and the building of a key change it.
+type Circuit interface {
+	Description
+	Contents
+	Jobs
+
+	// StatementSize and ReadStatement are the functions of package definition.
+	StatementSize(file io.ReaderAt) (int64, error)
+	ReadStatement(file io.ReaderAt, size int64) (Statement, error)
+	// ZeroStatement returns a statement whose values are all zero, unless the heights allow no proof.
+	ZeroStatement(logHeights []int) (Statement, error)
+
+	// KeyBytes is proving.KeyBytes.
+	KeyBytes() int64
+	// KeyMemory predicts the memory of the key that NewKey makes.
+	KeyMemory(leastOmittedBytes int64, workers int) driver.KeyMemory
+	// NewKey commits to the preprocessed values, as proving.NewCustom does. The key is compact if that
+	// omits at least so many bytes (see driver.PlanKey), which needs a definition that has its commitment.
+	NewKey(leastOmittedBytes int64, cpu *CPU) (Key, error)
+}
+
+// NeverCompact asks Circuit.NewKey for an ordinary key.
+const NeverCompact = math.MaxInt64
+
+// Description is what a definition says about a circuit.
+type Description interface {
+	Scheme() Scheme
+	Tables() []Table
+	// Degrees returns the degree of a table's own constraints, and describes its lookup columns.
+	Degrees(table int) (int, []Lookup)
+	Needs() capability.Set
+	// HashWarning is key.HashWarning.
+	HashWarning() string
+}
+
+// Contents are the parts of a definition file.
+type Contents interface {
+	Body() []byte
+	Fingerprint() [32]byte
+	// ValuesBytes is the size of the preprocessed values, and 0 if there are no preprocessed columns.
+	ValuesBytes() int64
+	// LacksValues and LacksCommitment are false if there are no preprocessed columns.
+	LacksValues() bool
+	LacksCommitment() bool
+	Values() []byte
+	ReadValues(src io.Reader, size int64) error
+	// CommitValues is registered.CommitValues.
+	CommitValues(cpu *CPU, memoryLimit int64) error
+}
+
+// Jobs has the functions of package registered for one circuit.
+type Jobs interface {
+	WitnessPieces(statementFile, tracesFile []byte, seed *Seed) ([][]byte, error)
+	Prepare(tenant string, witness []byte) (*spec.Spec, registered.Job, error)
+	PrepareAttached(tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, registered.Job, error)
+	PrepareStored(tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, registered.Job, error)
+	Verify(sp *spec.Spec, file []byte) error
+}
+
+// Statement is a statement that fits its circuit. It keeps that circuit in memory.
+type Statement interface {
+	LogHeights() []int
+	Encode() []byte
+	Values() StatementValues
+
+	// Soundness is key.Analyse.
+	Soundness() (soundness.Report, error)
+	// BelowCap reports whether a table is shorter than the Merkle cap, so that the verifier refuses every proof.
+	BelowCap() bool
+	// Claim is registered.NewClaim.
+	Claim(floor float64) (Claim, error)
+	// Convert06 returns a proof in the encoding of Plonky3 0.6.
+	Convert06(proof []byte) ([]byte, error)
+
+	// Choose is driver.Shape.Choose for a proof by so many threads.
+	Choose(workers int, want driver.Mode, limits ...int64) driver.Choice
+	// ConstantBytes bounds the memory of the twiddle factors of a proof.
+	ConstantBytes() int64
+	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.
+	ProofBytes() int64
+	ProofTime(cpu *CPU, now func() time.Time) (time.Duration, error)
+
+	// TracesSize is definition.TracesSize. CheckTraces and ReadTraces are TraceFile.CheckHeader and TraceFile.Read.
+	TracesSize(file io.ReaderAt) (int64, error)
+	CheckTraces(file TraceFile) error
+	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
+}
+
+// Traces are the tables of one statement. One call of Key.Prove or Key.Diagnose uses them up.
+type Traces any
+
+// Claim is a registered.Claim.
+type Claim interface {
+	Soundness() soundness.Report
+	Verify(proof []byte, o ClaimOptions) (size int, err error)
+}
+
+// Key proves statements on this machine. It is safe for concurrent use.
+type Key interface {
+	Circuit() Circuit
+	// Prove is proving.Custom.ProveChecked. It ignores the options for memory and for a group.
+	Prove(t Traces, seed *Seed, o Options) ([]byte, error)
+	// Diagnose is proving.Custom.Diagnose.
+	Diagnose(t Traces, cpu *CPU, stop func() error) error
+	Release()
+}
+
+// JobKey is a registered.Key. If checked is set, the witness is known to have the digest in the spec.
+type JobKey interface {
+	Make(sp *spec.Spec, witness []byte, checked bool, o Options) (*proving.Made, error)
+	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, checked bool, o Options) error
+	PeakBytes(witness []byte, workers int) int64
+	Bytes() int64
+	Release()
+}
+
+// Both instances take these types of the 31-bit instance.
+type (
+	CPU          = device.CPU
+	ClaimOptions = registered.ClaimOptions
+	TraceFile    = definition.TraceFile
+	Seed         = [mask.SeedBytes]byte
+)

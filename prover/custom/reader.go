@@ -1,0 +1,37 @@
+package custom
+
+import (
+	"io"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/system"
+)
+
+// Definitions reads the definitions of this instance. Package decode reads those of both.
+var Definitions Reader = reader{}
+
+type reader struct{}
+
+func (reader) Size(file io.ReaderAt) (int64, error) { return definition.Size(file) }
+func (reader) Read(file io.ReaderAt, size int64) (Circuit, error) {
+	return wrap(definition.Read(file, size))
+}
+func (reader) DecodeBody(body []byte) (Circuit, error)            { return wrap(definition.DecodeBody(body)) }
+func (reader) Open(body []byte) (Circuit, error)                  { return wrap(registered.Open(body)) }
+func (reader) Split(file []byte) (body, values []byte, err error) { return registered.Split(file) }
+
+func (reader) Load(body, values []byte, cpu *CPU, room func(bytes int64) error) (JobKey, error) {
+	k, err := registered.Load(body, values, ownCPU(cpu), room)
+	if err != nil {
+		return nil, err
+	}
+	return jobKey{k}, nil
+}
+
+func wrap(s *system.System, err error) (Circuit, error) {
+	if err != nil {
+		return nil, err
+	}
+	return circuit{s}, nil
+}

@@ -1,0 +1,16 @@
+//width:31
+
+package definition
+
+import (
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/merkle"
+)
+
+const (
+	// version is that of statements and traces. A definition has hidingVersion if it hides, and otherwise plainVersion.
+	version, plainVersion, hidingVersion = 1, 1, 2
+
+	ownFields, otherFields    = "a 31-bit field", "Goldilocks"
+	lastSuite, lastChallenger = merkle.BLAKE3, challenger.BLAKE3
+)

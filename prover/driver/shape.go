@@ -1,0 +1,152 @@
+package driver
+
+import (
+	"fmt"
+	"strings"
+
+	"rpp-node/prover/capability"
+	"rpp-node/prover/field"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// Shape is all that the memory of a proof of a user's circuit depends on.
+type Shape struct {
+	Sys        *system.System
+	Statement  *verifier.Statement
+	Workers    int
+	OtherBytes int64 // the memory that the process needs beside the proof
+	// BorrowsTraces says that a participant of a split reads the traces from memory that OtherBytes includes.
+	BorrowsTraces bool
+}
+
+// Choose returns the wanted mode, without a GPU or a split that the circuit or one of the limits rules out.
+// A proof on one CPU becomes frugal if it exceeds a limit and frugal mode needs less memory. The limits are
+// in bytes, and 0 is no limit. Choose refuses nothing: the caller compares the footprint with its hard limits.
+func (s Shape) Choose(want Mode, limits ...int64) Choice {
+	var room int64
+	for _, limit := range limits {
+		if limit > 0 && (room == 0 || limit < room) {
+			room = limit
+		}
+	}
+	var notices []string
+	if want.GPU {
+		if err := s.checkGPU(want, room); err != nil {
+			want.GPU, notices = false, append(notices, OnCPU(err.Error()))
+		}
+	}
+	if want.Split && !Fits(s.Footprint(want).Peak, room) {
+		return s.Choose(Mode{GPU: want.GPU}, room)
+	}
+	f := s.Footprint(want)
+	if want == (Mode{}) && !Fits(f.Peak, room) {
+		if less := s.Footprint(Mode{Frugal: true}); less.Peak < f.Peak {
+			notices = append(notices, fmt.Sprintf(
+				"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
+				Mebibytes(f.Peak), room>>20, Mebibytes(less.Peak)))
+			want.Frugal, f = true, less
+		}
+	}
+	return Choice{want, f, strings.Join(notices, "; ")}
+}
+
+// checkGPU returns the reason why the proof cannot use a GPU, or nil.
+func (s Shape) checkGPU(m Mode, room int64) error {
+	if err := capability.GPU.Check(capability.Needs(s.Sys)); err != nil {
+		return err
+	}
+	if need := s.Footprint(Mode{GPU: true}).Peak; !m.Split && !Fits(need, room) {
+		return fmt.Errorf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available", Mebibytes(need), room>>20)
+	}
+	return nil
+}
+
+// Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
+// can have long periodic columns, and can itself be large.
+func (s Shape) Footprint(m Mode) stark.Footprint {
+	heights := s.Statement.LogHeights
+	if m.Split {
+		return s.SeatSize(m.LogShards).Footprint(m.Blocks)
+	}
+	f := BaseFootprint(&stark.Key{Sys: s.Sys}, heights, s.Workers, m)
+	extended, heap := s.extraBytes(false)
+	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
+	if m.GPU {
+		values := s.takeoverBytes()
+		f.Peak += values
+		for stage := range f.Mapped {
+			f.Mapped[stage] += values
+		}
+	}
+	return f
+}
+
+// SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
+func (s Shape) SeatSize(logShards int) SeatSize {
+	z := SeatSizeOf(s.Sys, s.Statement.LogHeights, s.Workers, logShards)
+	extended, heap := s.extraBytes(true)
+	if z.Other += extended + heap + s.OtherBytes; s.BorrowsTraces {
+		z.Traces = 0
+	}
+	return z
+}
+
+// extraBytes is the memory of the periodic columns and of the proof itself, outside the Go heap and inside it.
+func (s Shape) extraBytes(split bool) (extended, heap int64) {
+	var periods int64
+	for i, columns := range s.Statement.Periodic {
+		longest := 0
+		for _, column := range columns {
+			longest = max(longest, len(column))
+		}
+		period := int64(field.WordBytes * len(columns) * longest)
+		periods, extended = max(periods, period), max(extended, period<<s.Sys.Layout.Tables[i].LogChunks)
+		if split { // the shards evaluate constraints on every coset
+			extended = max(extended, period<<s.Sys.LogCosets())
+		}
+	}
+	// The proof exists as values and as bytes, and the bytes are copied as they grow.
+	const proofCopies = 4
+	return extended, periods + proofCopies*s.Sys.LeastProofBytes(s.Statement.LogHeights)
+}
+
+// takeoverBytes is the size of the values from which the commitments are extended. The CPU keeps these
+// values if it has to finish the proof of a GPU.
+func (s Shape) takeoverBytes() (n int64) {
+	for _, r := range s.Sys.Rounds(s.Statement.LogHeights) {
+		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by BaseFootprint
+			continue
+		}
+		for _, m := range r.Mats {
+			n += field.WordBytes * int64(m.Width) << m.LogHeight
+		}
+	}
+	if s.Sys.Hides() { // the values before masking, which have half as many rows
+		n += n / 2
+	}
+	return n
+}
+
+// BaseFootprint predicts the memory that the proof of any circuit takes, if its traces lie outside the Go heap.
+func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Footprint {
+	if m.Split {
+		return SeatSizeOf(k.Sys, logHeights, workers, m.LogShards).Footprint(m.Blocks)
+	}
+	f := k.Footprint(logHeights, workers, true, true)
+	if m.Frugal {
+		f = k.FrugalFootprint(logHeights, workers)
+	}
+	if m.GPU { // this CPU may have to take over
+		var cells int64
+		for i, h := range logHeights {
+			cells += int64(k.Sys.Circuit.Tables[i].Width) << h
+		}
+		f.Peak = SeatBytes(f.Peak, uint64(cells))
+		for stage := range f.Mapped {
+			f.Mapped[stage] += 6 * cells // traces, lookup columns and the quotient's chunks
+		}
+	}
+	return f
+}

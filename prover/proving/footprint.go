@@ -1,0 +1,81 @@
+//width:31
+
+package proving
+
+import (
+	"slices"
+
+	"rpp-node/prover/driver"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// witnessBytes is what a witness takes, as it came and as it was read, with what its traces
+// are made from.
+const witnessBytes = 22 << 20
+
+// footprint predicts the memory of a family's proof: its traces lie outside the Go heap.
+func footprint(pk *stark.Key, heights []int, workers int, m driver.Mode) stark.Footprint {
+	f := driver.BaseFootprint(pk, heights, workers, m)
+	f.Peak += witnessBytes
+	return f
+}
+
+// SeatBytes bounds the memory of a participant that holds all shards of a proof that takes so much alone.
+// With Options.MemoryLimit, a participant can do with less.
+func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone, cells) }
+
+// seatSize predicts the memory of a participant in any proof of a variant with these possible heights.
+func seatSize(s *system.System, heights [][]int, workers, logShards int) driver.SeatSize {
+	z := driver.SeatSizeOf(s, tallest(heights), workers, logShards)
+	z.Other += witnessBytes
+	return z
+}
+
+// tallest returns each table's greatest log height among those that a variant may have.
+func tallest(heights [][]int) []int {
+	most := slices.Clone(heights[0])
+	for _, h := range heights[1:] {
+		for i := range most {
+			most[i] = max(most[i], h[i])
+		}
+	}
+	return most
+}
+
+// PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
+// Go heap as those of the families do.
+func PeakBytes(s *system.System, heights []int, workers int) int64 {
+	return footprint(&stark.Key{Sys: s}, heights, workers, driver.Mode{}).Peak
+}
+
+// AdmitTraces makes room for such a proof and for otherBytes beside it, and returns the options with
+// which to call stark.Prove. If the proof does not fit the memory limit, the error is a *MemoryError.
+func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (stark.Options, error) {
+	f := footprint(pk, heights, o.Device.Workers(), driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
+	f.Peak += otherBytes
+	tidy, err := o.admit(f)
+	how := o.prover()
+	how.Begin = func(s stark.Stage) {
+		if tidy(s); o.Begin != nil {
+			o.Begin(s)
+		}
+	}
+	return how, err
+}
+
+// fitsAny refuses, before a witness is expanded, what would not fit the limit at any of
+// the heights that its variant may have.
+func (o *Options) fitsAny(pk *stark.Key, heights [][]int, m driver.Mode) error {
+	if o.MemoryLimit == 0 {
+		return nil
+	}
+	var err error
+	m.LogShards, m.Blocks = min(pk.Sys.FRI.LogBlowup, driver.MaxLogShards), 1 // the least that a split needs
+	for _, h := range heights {
+		if err = CheckMemory(footprint(pk, h, o.Device.Workers(), m).Peak, o.MemoryLimit); err == nil {
+			return nil
+		}
+	}
+	return err
+}

@@ -1,0 +1,58 @@
+//width:31
+
+package proving
+
+import (
+	"io"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/internal/crew"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+)
+
+// Help takes part in the proof of a spec, which the other end of a stream conducts with
+// Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
+// relay, clock and memory.
+func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
+	p, err := prepareFor(k, sp, witness, o.Device)
+	if err != nil {
+		return err
+	}
+	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Split: true}); err != nil {
+		return err
+	}
+	return p.job(k, s.group(sp.Fingerprint, sp.ChainID, &o), &o).Help(stream, o.prover())
+}
+
+// Help takes part in the proofs under these keys that the other end of a stream conducts, until it
+// has gone, and closes the stream.
+func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) error {
+	defer stream.Close()
+	link, g := &crew.Link{Stream: stream}, new(Seat).group(k.VK.Fingerprint(), chainID, &Options{})
+	for {
+		in, err := g.Accept(link, circuit.MaxWitnessBytes, nil)
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		p, err := PrepareOn(dev, k.VK.Family, in.Witness)
+		if err == nil {
+			p, err = p.For(k.VK)
+		}
+		if err == nil {
+			_, err = p.job(k, g, &Options{Device: dev}).TakeSeat(stark.Options{Device: dev, Plan: in.Plan})
+		}
+		if err == nil {
+			err = g.Seat.Serve(link, nil, nil)
+		} else if crew.Decline(link) == nil {
+			err = nil // the conductor says what is wrong
+		}
+		if g.Seat.Release(); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package proving
+
+import (
+	"io"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/internal/admission"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+)
+
+// Options say how a proof is made; none changes it.
+type Options struct {
+	Device *device.CPU
+	Plan   shard.Plan
+	// Accelerator, if set, does this process's steps, and the proof is verified. An error that wraps
+	// shard.ErrWrong says that it is not to be trusted. Not with Frugal.
+	Accelerator shard.Accelerator
+	// Floor is the fewest proven bits that are acceptable.
+	Floor float64
+	// MemoryLimit refuses a proof that would take more bytes than this, and has the
+	// collector keep the process below it. 0 for none.
+	MemoryLimit int64
+	// KeepMemory says that the process will go on making proofs: it keeps, within
+	// MemoryLimit, what the next one can use.
+	KeepMemory bool
+	// Frugal takes less memory and more time: see stark.Options.
+	Frugal bool
+	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
+	// helper's false result that spoils it is an ErrFault. Not with Frugal.
+	Helpers []*Helper
+	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
+	// the numbers are equal.
+	Shares []int
+	// Relay, if set, carries the quotient from the coordinator to all helpers. The coordinator writes it there once and closes
+	// the stream, and each helper reads a copy from its own Relay. Without it, each helper's stream carries the quotient.
+	Relay io.ReadWriteCloser
+	// HelpersHaveWitness says that they run Seat.Help, not Help.
+	HelpersHaveWitness bool
+	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
+	// proof ends is dropped.
+	Clock *Clock
+	// Seat, if set, has the proof cut even without Helpers, and keeps its journal. It is empty or of
+	// this very proof, and stays the caller's.
+	Seat *Seat
+	// Checked, if set, is told the bits that the proof will have, before it is made.
+	Checked func(soundness.Report)
+	// Begin, if set, is told when a stage begins.
+	Begin func(stark.Stage)
+}
+
+// prover returns the options of the prove function.
+func (o *Options) prover() stark.Options {
+	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: o.Begin}
+}
+
+func (o *Options) admit(f stark.Footprint) (begin func(stark.Stage), err error) {
+	if o.KeepMemory && driver.Fits(f.Peak, o.MemoryLimit) {
+		return admission.Roomy(f, o.MemoryLimit), nil
+	}
+	return Admit(f, o.MemoryLimit)
+}
