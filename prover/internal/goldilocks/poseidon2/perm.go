@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/internal/goldilocks/field"
+	"rpp-node/prover/internal/goldilocks/poseidon2/internal/plan"
 )
 
 // MaxWidth is the largest width of a permutation, for state buffers on the stack.
@@ -23,12 +24,6 @@ const (
 	partialRounds  = 22
 )
 
-// eighths holds the diagonals of the internal matrices, times 8.
-var eighths = map[int][]int64{
-	8:  {-16, 8, 16, 4, 24, -4, -24, -32},
-	12: {-16, 8, 16, 4, 24, 32, -4, -24, -32, 2, -2, 1},
-}
-
 // Perm is one instance of the permutation. It is immutable and safe to share.
 type Perm struct {
 	f         *field.Field
@@ -38,6 +33,7 @@ type Perm struct {
 	internal  []field.Elem
 	diagonal  []field.Elem // The internal matrix is all ones, plus this diagonal.
 	digest    [32]byte
+	steps     []step // of the vector kernels
 }
 
 // defaults builds each default instance when it is first used.
@@ -76,9 +72,10 @@ func build(width int, c Constants) *Perm {
 	p.external[0] = slices.Collect(slices.Chunk(c.Initial, width))
 	p.external[1] = slices.Collect(slices.Chunk(c.Terminal, width))
 	const eighth = modulus - modulus>>3
-	for _, n := range eighths[width] {
-		p.diagonal = append(p.diagonal, p.f.Mul(signed(n), eighth))
+	for _, d := range plan.Diagonals[width] {
+		p.diagonal = append(p.diagonal, p.f.Mul(signed(int64(8*d)), eighth))
 	}
+	p.steps = p.planSteps()
 	p.digest = p.computeDigest()
 	return p
 }

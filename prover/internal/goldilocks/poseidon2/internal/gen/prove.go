@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+
+	"rpp-node/prover/internal/goldilocks/poseidon2/internal/plan"
+	"rpp-node/prover/poseidon2"
+)
+
+// atRest limits the limbs before and after a permutation. Loaded elements are within it. A carry
+// brings it to 2^31 + 2^15 as an integer, so that a + b·φ lies between -p and p, as the store kernel requires.
+var atRest = limit{0x1p14, unit}
+
+// memory holds the limits of the limbs of a batch.
+type memory [2*plan.MaxWidth + 2]limit
+
+// prove panics unless all instructions are exact, for all states, all round constants and all numbers
+// of rounds that FromConstants accepts.
+func prove(width int, steps func(width, full, partial int) []plan.Step) {
+	kernels := kernelsOf(width)
+	for partial := range poseidon2.MaxPartialRounds + 1 {
+		for full := 1; full <= poseidon2.MaxFullRounds/2; full++ {
+			var m memory
+			for limb := range 2 * width {
+				m[limb] = atRest
+			}
+			for _, s := range steps(width, full, partial) {
+				for _, p := range kernels[s.Kernel] {
+					m.run(p, s.Row)
+				}
+			}
+			for _, l := range m[:2*width] {
+				if l.bound > atRest.bound || l.grain < atRest.grain {
+					panic(fmt.Sprintf("a permutation ends with a multiple of %x up to %x", l.grain, l.bound))
+				}
+			}
+		}
+	}
+}
+
+// run follows the limits through a pass.
+func (m *memory) run(p *pass, first int) {
+	cell := func(at place) *limit {
+		if at.base == constant {
+			return &limit{1, unit}
+		}
+		if at.base == scratch {
+			return &m[2*plan.MaxWidth+at.limb]
+		}
+		return &m[2*first+at.limb]
+	}
+	for _, v := range p.values {
+		switch v.op {
+		case opLiteral, opBroadcast:
+		case opLoad, opOperand:
+			v.limit = *cell(v.at)
+		case opStore:
+			*cell(v.at) = v.in[0].limit
+		default:
+			v.limit = v.derive()
+		}
+	}
+}
