@@ -3,6 +3,7 @@ package main
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // An exception lets one package import what a rule forbids it.
@@ -10,7 +11,9 @@ type exception struct {
 	Dir, Import, Reason string
 }
 
+// excepted also applies the exceptions of a package to its generated copy.
 func excepted(list []exception, dir, importPath string) bool {
+	dir = strings.Replace(dir, "prover/internal/goldilocks/", "prover/", 1)
 	return slices.ContainsFunc(list, func(e exception) bool {
 		return e.Dir == dir && e.Import == importPath
 	})
@@ -109,6 +112,7 @@ var purityExceptions = []exception{
 	{"prover/gpu/internal/cuda/internal/gen", "os", "writes PTX at generation time"},
 	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
 	{"cmd/rpp-node/internal/capacity", "math/rand/v2", "draws from the seed that it is handed"},
+	{"prover/internal/gen", "os", "copies packages at generation time"},
 	{"prover/internal/asm", "os", "writes assembly at generation time; only generators import it"},
 	{"prover/internal/intern", "hash/maphash", "keys a hash table against crafted circuits, as a Go map does; no result depends on the key"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
@@ -128,6 +132,8 @@ var purityExceptions = []exception{
 // function is handed the time.
 var timeImporters = []exception{
 	{"prover/gpu/internal/feed", "time", "simulates with durations that a test has measured; testOnly keeps it out of the product"},
+	{"prover/custom", "time", "passes the caller's clock to package estimate"},
+	{"prover/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
 	{"prover/internal/crew", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},

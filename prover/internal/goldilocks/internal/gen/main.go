@@ -6,9 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"go/format"
-	"log"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -23,23 +21,28 @@ const (
 )
 
 func main() {
-	log.SetFlags(0)
-	module, err := exec.Command("go", "env", "GOMOD").Output()
-	if err != nil {
-		log.Fatal(err)
-	}
-	prover, names := filepath.Join(filepath.Dir(string(bytes.TrimSpace(module))), "prover"), os.Args[1:]
+	prover, names := proverDirectory(), os.Args[1:]
 	if len(names) == 0 {
 		names = packages
 	}
 	for _, name := range names {
 		if !slices.Contains(packages, name) {
-			log.Fatalf("%s is not listed in packages.go", name)
+			panic(name + " is not listed in packages.go")
 		}
 		if err := copyPackage(name, filepath.Join(prover, name), filepath.Join(prover, "internal", "goldilocks", name)); err != nil {
-			log.Fatalf("%s: %v", name, err)
+			panic(err)
 		}
 	}
+}
+
+// proverDirectory finds prover from any directory of the repository.
+func proverDirectory() string {
+	for root := "."; len(root) < 64; root = filepath.Join(root, "..") {
+		if _, err := os.Stat(filepath.Join(root, "prover", "internal", "goldilocks")); err == nil {
+			return filepath.Join(root, "prover")
+		}
+	}
+	panic("run this command inside the repository")
 }
 
 func copyPackage(name, from, to string) error {
