@@ -1,0 +1,89 @@
+package format06
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// The conformance program of the Rust crate compares converted proofs with those of Plonky3 0.6.
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func TestOnlyValidProofsOfFormat07AreConverted(t *testing.T) {
+	converted := 0
+	for _, path := range must(filepath.Glob("../definition/testdata/*.circuit")) {
+		read := func(extension string) []byte {
+			return must(os.ReadFile(strings.TrimSuffix(path, ".circuit") + extension))
+		}
+		s := must(definition.Decode(read(".circuit")))
+		must(proving.NewCustom(s, device.NewCPU(1))).Release() // which commits to the preprocessed columns
+		st, proof := must(definition.DecodeStatement(read(".statement"), s)), read(".proof")
+		got, err := Convert(s, st, proof)
+		if s.Custom.Format != system.Format07 {
+			if !errors.Is(err, system.ErrProtocol) {
+				t.Errorf("%s: %v", path, err)
+			}
+			continue
+		}
+		if converted++; err != nil || len(got) <= len(proof) {
+			t.Errorf("%s: %d bytes from %d: %v", path, len(got), len(proof), err)
+		}
+		damaged := bytes.Clone(proof)
+		damaged[len(damaged)/2] ^= 1
+		if _, err := Convert(s, st, damaged); err == nil {
+			t.Errorf("%s: a damaged proof was converted", path)
+		}
+		st.LogHeights[0]++
+		if _, err := Convert(s, st, proof); !errors.Is(err, ErrUnsupported) && !errors.As(err, new(*verifier.Error)) {
+			t.Errorf("%s with another height: %v", path, err)
+		}
+	}
+	if converted == 0 {
+		t.Error("no golden proof has format 0.7")
+	}
+}
+
+// The tree has four leaves, and the rows of a second matrix join the level of two nodes.
+func TestPathSkipsRowsThatJoin(t *testing.T) {
+	known := nodes{}
+	suite := recorder{merkle.NewSuite(merkle.Keccak, field.KoalaBear), known}
+	up := func(pairs ...merkle.Digest) []merkle.Digest {
+		parents := make([]merkle.Digest, len(pairs)/2)
+		suite.CompressPairs(parents, pairs)
+		return parents
+	}
+	leaves := []merkle.Digest{{1}, {2}, {3}, {4}}
+	bare := up(leaves...)
+	middle := up(bare[0], merkle.Digest{5}, bare[1], merkle.Digest{6})
+	const query, logMax = 5, 3 // which is leaf 2
+	for _, c := range []struct {
+		cap  codec.Cap
+		want []merkle.Digest
+	}{
+		{up(middle...), []merkle.Digest{leaves[3], middle[0]}},
+		{middle, leaves[3:]},
+	} {
+		if got := known.path(tree{c.cap, []int{2, 1}}, query, logMax); !slices.Equal(got, c.want) {
+			t.Errorf("with a cap of %d digests: %v, want %v", len(c.cap), got, c.want)
+		}
+	}
+}
