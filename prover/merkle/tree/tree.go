@@ -5,6 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
@@ -85,8 +86,8 @@ func BuildSalted(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.M
 const (
 	// narrow levels cost less than waking a second core.
 	narrow = 64
-	// batch nodes fill the lanes of the widest kernels.
-	batch = 16
+	// batch nodes fill the lanes of the widest kernels: 16 nodes in a 31-bit field, and 64 in Goldilocks.
+	batch = field.WordBytes * field.WordBytes
 	// fusedLevels without rows are made by one loop. A task then has enough work to be worth handing out.
 	fusedLevels = 4
 )
@@ -118,7 +119,7 @@ func (t *Tree) grow(loop For, k int) (made int) {
 	for made < fusedLevels && made+1 < len(layers) && !t.hasRows(width>>made) {
 		made++
 	}
-	const first = batch << (fusedLevels - 1) // nodes of the first level in a task
+	first := min(width, batch<<(fusedLevels-1)) // nodes of the first level in a task
 	loop(width/first, func(from, to int) {
 		for task := from; task < to; task++ {
 			for i := range made {

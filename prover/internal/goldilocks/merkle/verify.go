@@ -82,7 +82,7 @@ func sized[T any](s []T, n int) []T { return slices.Grow(s[:0], n)[:n] }
 
 // hashBlock rows are brought together and hashed at a time: several times as fast as one
 // by one, and in the first levels of cache.
-const hashBlock = 32
+const hashBlock = 8 * field.WordBytes
 
 // hashRows sets dst[i] to the digest of the rows of height 2^log that the queries through
 // node i open, after checking that they all open the same.
