@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/internal/goldilocks/codec"
 	"rpp-node/prover/internal/goldilocks/device"
 	"rpp-node/prover/internal/goldilocks/field"
+	"rpp-node/prover/internal/goldilocks/format06"
 	"rpp-node/prover/internal/goldilocks/lookup"
 	"rpp-node/prover/internal/goldilocks/merkle"
 	"rpp-node/prover/internal/goldilocks/shard"
@@ -74,19 +75,32 @@ func TestEveryPlanGivesTheSameValidProof(t *testing.T) {
 	}
 }
 
-// With many columns, the reduced openings are extended from one coset. The matrices are also large enough to be mapped.
-func TestWideTables(t *testing.T) {
+// The matrices are large enough to be mapped, and have so many columns that the reduced openings are extended from one coset.
+func TestFootprint(t *testing.T) {
 	for _, degree := range degrees {
 		s := small(degree, merkle.Keccak)
-		s.logRows, s.width = 11, 67
-		in := s.instance(t)
-		before, _ := memory.Mapped()
-		if err := in.verify(must(in.prove(whole()))); err != nil {
+		s.logRows, s.width = 13, 67
+		in, o := s.instance(t), whole()
+		mapped := func() int64 {
+			memory.Trim()
+			now, _ := memory.Mapped()
+			return now
+		}
+		before, got := mapped(), int64(0)
+		o.Begin = func(stage stark.Stage) {
+			if stage == stark.StageOpen {
+				got = mapped() - before
+			}
+		}
+		if err := in.verify(must(in.prove(o))); err != nil {
 			t.Errorf("degree %d: %v", degree, err)
 		}
-		memory.Trim()
-		if after, _ := memory.Mapped(); after > before {
-			t.Errorf("degree %d: %d bytes were not given back", degree, after-before)
+		// The prediction also counts the small buffers, which lie in the heap.
+		if want := in.key.Footprint(in.statement.LogHeights, 1, false, false).Mapped[stark.StageOpen]; got > want || got < want*3/4 {
+			t.Errorf("degree %d: %d bytes are mapped, but %d were predicted", degree, got, want)
+		}
+		if left := mapped() - before; left != 0 {
+			t.Errorf("degree %d: %d bytes were not given back", degree, left)
 		}
 	}
 }
@@ -170,6 +184,25 @@ func TestUnreducedElementsAreRefused(t *testing.T) {
 	for _, changed := range [][]byte{nonce, digest} {
 		if err := in.verify(changed); !errors.Is(err, codec.ErrNonCanonical) {
 			t.Errorf("%v, want ErrNonCanonical", err)
+		}
+	}
+}
+
+// The conformance program of the Rust crate compares whole converted proofs with those of Plonky3 0.6.
+func TestFormat06WritesElementsAsVarints(t *testing.T) {
+	for _, degree := range degrees {
+		in := variant(degree, merkle.Poseidon2W12, 2).instance(t)
+		proof := must(in.prove(whole()))
+		want := proof[:1:1] // the length of the main commitment
+		for element := range slices.Chunk(proof[1:][:32*int(proof[0])], field.WordBytes) {
+			want = binary.AppendUvarint(want, binary.LittleEndian.Uint64(element))
+		}
+		if got, err := format06.Convert(in.key.Sys, in.statement, proof); err != nil || !bytes.HasPrefix(got, want) {
+			t.Errorf("degree %d: the converted proof begins with other bytes: %v", degree, err)
+		}
+		proof[len(proof)/2] ^= 1
+		if _, err := format06.Convert(in.key.Sys, in.statement, proof); err == nil {
+			t.Errorf("degree %d: a damaged proof was converted", degree)
 		}
 	}
 }

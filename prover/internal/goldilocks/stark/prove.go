@@ -49,7 +49,8 @@ type Options struct {
 	Ran func(map[shard.Kind]int)
 }
 
-// ProveOf is Prove for the element type of any extension. Options.Runner is possible only with field.E.
+// ProveOf makes the proof of a witness, for the element type of any extension. A witness that breaks the circuit
+// is an ErrContradiction, before the low-degree test begins. Options.Runner is possible only with field.E.
 func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T], error) {
 	runner, _ := any(o.Runner).(func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T])
 	own, _ := any(o.Own).(*shard.ParticipantOf[T])

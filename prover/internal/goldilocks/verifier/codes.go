@@ -72,7 +72,7 @@ func reject(err error) error {
 	}
 	for _, c := range codes {
 		if errors.Is(err, c.err) {
-			return &Error{c.code, err}
+			return &Error{Code: c.code, Err: err}
 		}
 	}
 	return err
