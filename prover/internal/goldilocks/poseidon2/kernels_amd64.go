@@ -17,6 +17,18 @@ var kernelSets = map[kernels.Set]map[int]*kernelSet{
 	},
 }
 
+// permuteLazily is permutePortable on the fastest code. All vector sets have BMI2, which the scalar kernels need.
+func (p *Perm) permuteLazily(state []field.Elem) {
+	switch {
+	case kernels.Active() == kernels.Portable:
+		p.permutePortable(state)
+	case p.width == 8:
+		permuteOne8AVX2(&state[0], &p.flat[0], &p.diagonal[0], p.FullRoundsHalf(), p.PartialRounds())
+	default:
+		permuteOne12AVX2(&state[0], &p.flat[0], &p.diagonal[0], p.FullRoundsHalf(), p.PartialRounds())
+	}
+}
+
 //go:noescape
 func loadAVX2(row *plan.Row, column *field.Elem, stride, size int)
 
@@ -70,3 +82,9 @@ func external12AVX512(row, scratch *plan.Row, c *limbs, size int)
 
 //go:noescape
 func internal12AVX512(row, scratch *plan.Row, c *limbs, size int)
+
+//go:noescape
+func permuteOne8AVX2(state, constants, diagonal *field.Elem, full, partial int)
+
+//go:noescape
+func permuteOne12AVX2(state, constants, diagonal *field.Elem, full, partial int)

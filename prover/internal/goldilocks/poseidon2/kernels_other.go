@@ -2,6 +2,11 @@
 
 package poseidon2
 
-import "rpp-node/prover/kernels"
+import (
+	"rpp-node/prover/internal/goldilocks/field"
+	"rpp-node/prover/kernels"
+)
 
 var kernelSets map[kernels.Set]map[int]*kernelSet
+
+func (p *Perm) permuteLazily(state []field.Elem) { p.permutePortable(state) }

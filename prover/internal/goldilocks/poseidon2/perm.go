@@ -31,6 +31,7 @@ type Perm struct {
 	constants Constants
 	external  [2][][]field.Elem // the full rounds of constants, one slice for each
 	internal  []field.Elem
+	flat      []field.Elem // all constants, in the order of the rounds
 	diagonal  []field.Elem // The internal matrix is all ones, plus this diagonal.
 	digest    [32]byte
 	steps     []step // of the vector kernels
@@ -71,6 +72,7 @@ func build(width int, c Constants) *Perm {
 	p := &Perm{f: field.Goldilocks, width: width, constants: c, internal: c.Internal}
 	p.external[0] = slices.Collect(slices.Chunk(c.Initial, width))
 	p.external[1] = slices.Collect(slices.Chunk(c.Terminal, width))
+	p.flat = slices.Concat(c.Initial, c.Internal, c.Terminal)
 	const eighth = modulus - modulus>>3
 	for _, d := range plan.Diagonals[width] {
 		p.diagonal = append(p.diagonal, p.f.Mul(signed(int64(8*d)), eighth))

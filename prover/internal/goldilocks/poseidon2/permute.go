@@ -16,13 +16,23 @@ func (p *Perm) Permute(state []field.Elem) {
 	if len(state) != p.width {
 		panic("poseidon2: the state's length is not the permutation's width")
 	}
-	p.permutePortable(state)
+	p.permuteLazily(state)
+	canonicalize(state)
+}
+
+func canonicalize(state []field.Elem) {
+	for i, x := range state {
+		if x >= modulus {
+			state[i] = x - modulus
+		}
+	}
 }
 
 // PermuteOne is Permute.
 func (p *Perm) PermuteOne(state []field.Elem) { p.Permute(state) }
 
-// permutePortable is the reference implementation. Between rounds, an element is any 64-bit word.
+// permutePortable is the reference implementation. It leaves any 64-bit words that are congruent to
+// the result.
 func (p *Perm) permutePortable(state []field.Elem) {
 	externalLinear(state)
 	fullRounds(state, p.external[0])
@@ -41,11 +51,6 @@ func (p *Perm) permutePortable(state []field.Elem) {
 		}
 	}
 	fullRounds(state, p.external[1])
-	for i, x := range state {
-		if x >= modulus {
-			state[i] = x - modulus
-		}
-	}
 }
 
 func fullRounds(state []field.Elem, rounds [][]field.Elem) {

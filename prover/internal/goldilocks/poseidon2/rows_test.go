@@ -40,6 +40,7 @@ func portableSponge(p *Perm, input []field.Elem, rate int) []field.Elem {
 	for block := range slices.Chunk(input, rate) {
 		copy(state, block)
 		p.permutePortable(state)
+		canonicalize(state)
 	}
 	return state[:DigestLen]
 }
@@ -99,5 +100,18 @@ func TestCompressPairs(t *testing.T) {
 				}
 			}
 		}
+	})
+}
+
+func TestShortSegmentsPanic(t *testing.T) {
+	everySet(t, func(t *testing.T, _ *rand.Rand) {
+		defer func() {
+			if recover() == nil {
+				t.Error("a segment that lacks its last element was hashed")
+			}
+		}()
+		const rows, columns = 64, 5
+		values := make([]field.Elem, rows*columns)
+		New(field.Goldilocks, 8).SpongeRows(make([]field.Elem, rows*DigestLen), 4, []Segment{{values[:len(values)-1], columns, columns}})
 	})
 }

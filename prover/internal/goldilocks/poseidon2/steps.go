@@ -1,10 +1,6 @@
 package poseidon2
 
-import (
-	"slices"
-
-	"rpp-node/prover/internal/goldilocks/poseidon2/internal/plan"
-)
+import "rpp-node/prover/internal/goldilocks/poseidon2/internal/plan"
 
 // limbs is an element as the vector kernels hold it.
 type limbs [2]float64
@@ -18,7 +14,7 @@ type step struct {
 
 // planSteps returns the steps with which the vector kernels compute the permutation.
 func (p *Perm) planSteps() []step {
-	constants := slices.Concat(p.constants.Initial, p.constants.Internal, p.constants.Terminal)
+	constants := p.flat
 	planned := plan.Steps(p.width, p.FullRoundsHalf(), p.PartialRounds())
 	steps := make([]step, len(planned))
 	for i, s := range planned {

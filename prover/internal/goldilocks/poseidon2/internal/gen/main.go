@@ -29,6 +29,11 @@ func main() {
 				f.kernel(fmt.Sprint(names[k], width), kernelsOf(width)[k])
 			}
 		}
+		if isa == asm.AVX2 {
+			for _, width := range widths {
+				f.permuteOne(width)
+			}
+		}
 		f.Words64("literals", f.literals...)
 		f.Write("kernels_" + strings.ToLower(isa.Suffix()) + "_amd64.s")
 	}

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/poseidon2"
 )
 
-// atRest limits the limbs before and after a permutation. Loaded elements are within it. A carry
+// atRest limits the limbs before a permutation and after each full round. Loaded elements are within it. A carry
 // brings it to 2^31 + 2^15 as an integer, so that a + b·φ lies between -p and p, as the store kernel requires.
 var atRest = limit{0x1p14, unit}
 
@@ -19,22 +19,31 @@ type memory [2*plan.MaxWidth + 2]limit
 func prove(width int, steps func(width, full, partial int) []plan.Step) {
 	kernels := kernelsOf(width)
 	for partial := range poseidon2.MaxPartialRounds + 1 {
-		for full := 1; full <= poseidon2.MaxFullRounds/2; full++ {
+		// After every full round, the limits are raised to atRest. So a third round would repeat the second.
+		for full := 1; full <= 2; full++ {
 			var m memory
 			for limb := range 2 * width {
 				m[limb] = atRest
 			}
-			for _, s := range steps(width, full, partial) {
+			for i, s := range steps(width, full, partial) {
 				for _, p := range kernels[s.Kernel] {
 					m.run(p, s.Row)
 				}
-			}
-			for _, l := range m[:2*width] {
-				if l.bound > atRest.bound || l.grain < atRest.grain {
-					panic(fmt.Sprintf("a permutation ends with a multiple of %x up to %x", l.grain, l.bound))
+				if s.Kernel == plan.External && i > 0 {
+					m.rest(width)
 				}
 			}
 		}
+	}
+}
+
+// rest raises the limits of the state to atRest.
+func (m *memory) rest(width int) {
+	for limb, l := range m[:2*width] {
+		if l.bound > atRest.bound || l.grain < atRest.grain {
+			panic(fmt.Sprintf("a full round ends with a multiple of %x up to %x", l.grain, l.bound))
+		}
+		m[limb] = atRest
 	}
 }
 
