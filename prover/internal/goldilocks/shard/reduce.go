@@ -74,7 +74,8 @@ func (p *participant[T]) reducer(seen *SeenOf[T], h, shard int) *ReducerOf[T] {
 
 // extendedFrom is how many columns for each worker make it cheaper to extend a codeword than to
 // reduce more rows: the extension is one panel, and so the work of one, unless it is made in blocks.
-const extendedFrom = 48
+// It is 48 in a 31-bit field, and 12 in Goldilocks, where reducing a column costs more.
+const extendedFrom = 48 * 16 / (field.WordBytes * field.WordBytes)
 
 // ExtendsCodeword reports whether the reduced openings of traces of one log height are extended from
 // one coset, which takes a transform's buffers.
