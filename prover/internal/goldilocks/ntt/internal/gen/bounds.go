@@ -12,22 +12,24 @@ func proveBounds(layers int) {
 	w := newArithmetic(asm.NewFile(asm.AVX2), new(pool))
 	limb := fixed("")
 	// through returns the norm after so many layers, whichever passes they are divided into.
-	through := func(butterfly func(int, func(int) element, func(int, element)), start uint64, count int) uint64 {
+	through := func(b butterfly, start uint64, count int) uint64 {
 		norms := make([]uint64, count+1)
 		norms[0] = start
 		for done := 1; done <= count; done++ {
 			for r := 1; r <= min(done, 2); r++ {
-				butterfly(r, func(int) element { return element{limb, limb, norms[done-r]} },
-					func(_ int, e element) { norms[done] = max(norms[done], e.norm) })
+				b.whole(w, r, rows{
+					get: func(int) element { return element{limb, limb, norms[done-r]} },
+					put: func(_ int, e element) { norms[done] = max(norms[done], e.norm) },
+				})
 			}
 		}
 		return norms[count]
 	}
 	word := w.fromWord(limb).norm
 	for count := range layers + 1 {
-		joined := element{limb, limb, through(w.inverse, word, count)}
+		joined := element{limb, limb, through(inverse, word, count)}
 		w.toWord(joined)
 		coefficient := max(word, w.divide(joined, limb, count).norm)
-		w.toWord(element{limb, limb, through(w.forward, coefficient, count)})
+		w.toWord(element{limb, limb, through(forward, coefficient, count)})
 	}
 }

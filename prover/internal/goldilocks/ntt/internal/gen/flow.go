@@ -74,6 +74,31 @@ func (w *flow) write(x *value, emit func()) {
 	v.isStore, v.after, w.lastStore = true, w.lastStore, v
 }
 
+// receive is the value that an earlier flow has left in a register.
+func (w *flow) receive(register string) *value {
+	w.free = slices.DeleteFunc(w.free, func(r string) bool { return r == register })
+	return &value{at: register, placed: true}
+}
+
+// send ends a flow, and leaves two values in the given registers.
+func (w *flow) send(registers [2]string, x [2]*value) {
+	v := w.step(0, func(*value) {
+		move := func(from, to string) {
+			if from != to {
+				w.I("VMOVUPD %s, %s", from, to)
+			}
+		}
+		second := x[1].at
+		if second == registers[0] {
+			second = w.free[slices.IndexFunc(w.free, func(r string) bool { return r != registers[0] && r != x[0].at })]
+			move(x[1].at, second)
+		}
+		move(x[0].at, registers[0])
+		move(second, registers[1])
+	}, x[:]...)
+	v.isStore, v.after = true, w.lastStore
+}
+
 func (w *flow) add(x, y *value) *value { return w.op(fpLatency, "VADDPD", y, x) }
 func (w *flow) sub(x, y *value) *value { return w.op(fpLatency, "VSUBPD", y, x) }
 

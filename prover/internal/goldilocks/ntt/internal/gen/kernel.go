@@ -1,6 +1,10 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+
+	"rpp-node/prover/internal/asm"
+)
 
 // A kernel runs one kind of pass. It has a loop over the blocks, and within it a loop over the vectors of a run.
 type kernel struct {
@@ -34,8 +38,8 @@ const (
 	frameBytes = 32
 )
 
-func (s side) row(base string, i int) string {
-	return fmt.Sprintf("(%s)%s", base, [...]string{"", "(" + s.gap + "*1)", "(" + s.gap + "*2)", "(" + s.gap3 + "*1)"}[i])
+func (s side) row(base string, i, offset int) string {
+	return fmt.Sprintf("%d(%s)%s", offset, base, [...]string{"", "(" + s.gap + "*1)", "(" + s.gap + "*2)", "(" + s.gap3 + "*1)"}[i])
 }
 
 // pointers are the registers that move along the rows.
@@ -62,25 +66,39 @@ func (s side) begin(w arithmetic, layers int, matrix bool) {
 	w.I("MOVQ AX, %s", s.skipped)
 }
 
-// describe adds the work on one vector of each row to the flow. The norms are the matter of proveBounds.
-func (k kernel) describe(w arithmetic) {
+// rows addresses one vector of each row, so many bytes after the pointers. The norms are the matter of proveBounds.
+func (k kernel) rows(w arithmetic, offset int) rows {
 	get := func(i int) element {
+		low := w.load("VMOVUPD", src.row(src.low, i, offset))
 		if k.fromMatrix {
-			return w.fromWord(w.load("VMOVUPD", src.row(src.low, i)))
+			return w.fromWord(low)
 		}
-		return element{a: w.load("VMOVUPD", src.row(src.low, i)), b: w.load("VMOVUPD", src.row(src.high, i))}
+		return element{a: low, b: w.load("VMOVUPD", src.row(src.high, i, offset))}
 	}
 	put := func(i int, e element) {
-		switch {
+		switch low := dst.row(dst.low, i, offset); {
 		case k.stream:
-			w.store("VMOVNTPD", w.toWord(e), dst.row(dst.low, i))
+			w.store("VMOVNTPD", w.toWord(e), low)
 		case k.toMatrix:
-			w.store("VMOVUPD", w.toWord(e), dst.row(dst.low, i))
+			w.store("VMOVUPD", w.toWord(e), low)
 		default:
-			w.store("VMOVUPD", e.a, dst.row(dst.low, i))
-			w.store("VMOVUPD", e.b, dst.row(dst.high, i))
+			w.store("VMOVUPD", e.a, low)
+			w.store("VMOVUPD", e.b, dst.row(dst.high, i, offset))
 		}
 	}
+	return rows{get, put}
+}
+
+func (k kernel) butterfly() butterfly {
+	if k.inverse {
+		return inverse
+	}
+	return forward
+}
+
+// describe adds the work on one vector of each row to the flow.
+func (k kernel) describe(w arithmetic) {
+	r := k.rows(w, 0)
 	switch {
 	case k.scale:
 		by := fixed(w.take())
@@ -89,13 +107,11 @@ func (k kernel) describe(w arithmetic) {
 		w.I("SHLQ $52, AX")
 		w.I("MOVQ AX, %s", factorStep)
 		w.I("VBROADCASTSD %s, %s", factorStep, by.at)
-		put(0, w.divide(get(0), by, 0))
+		r.put(0, w.divide(r.get(0), by, 0))
 	case k.layers == 0:
-		put(0, get(0))
-	case k.inverse:
-		w.inverse(k.layers, get, put)
+		r.put(0, r.get(0))
 	default:
-		w.forward(k.layers, get, put)
+		k.butterfly().whole(w, k.layers, r)
 	}
 }
 
@@ -113,24 +129,18 @@ func (k kernel) emit(w arithmetic) {
 		w.I("LEAQ (%s)(AX*2), %s", parent.base, children[0].base)
 		w.I("ADDQ AX, %s", parent.base)
 	}
-	lines := 0 // that are prefetched for each vector of a run
-	if k.layers == 2 {
-		lines = w.Bytes() / 32
-	}
 	w.I("MOVQ pass_later(DI), %s", later)
 	w.I("MOVQ pass_blocks(DI), AX")
 	w.I("MOVQ AX, %s", blocksLeft)
+	var ahead prefetches
 	w.Loop(blocksLeft, 1, func() {
 		w.I("MOVQ pass_run(DI), CX")
-		w.Loop("CX", w.Bytes()/8, func() {
-			for i := range lines {
-				prefetch(w, i)
-			}
-			w.flush()
-			for _, register := range append(src.pointers(k.fromMatrix), dst.pointers(k.toMatrix)...) {
-				w.Advance(register, w.Bytes())
-			}
-		})
+		if k.layers == 2 && w.ISA == asm.AVX2 {
+			w.steps, w.lastStore = nil, nil // The description has only loaded the constants.
+			k.pipelinedRun(w, &ahead)
+		} else {
+			w.Loop("CX", w.Bytes()/8, func() { k.vector(w, &ahead) })
+		}
 		k.nextBlock(w)
 	})
 	w.I("MOVQ %s, pass_later(DI)", later)
@@ -138,9 +148,45 @@ func (k kernel) emit(w arithmetic) {
 		w.I("SFENCE")
 	}
 	w.Return()
-	for i := range lines {
-		prefetchNextRow(w, i)
+	ahead.finish(w)
+}
+
+// vector emits the flow and moves on to the next vector. A pass of two layers prefetches half as many elements as it has.
+func (k kernel) vector(w arithmetic, ahead *prefetches) {
+	for range k.layers / 2 * w.Bytes() / 32 {
+		ahead.line(w)
 	}
+	w.flush()
+	for _, register := range append(src.pointers(k.fromMatrix), dst.pointers(k.toMatrix)...) {
+		w.Advance(register, w.Bytes())
+	}
+}
+
+// pipelinedRun emits the first head, a loop over each tail with the next head, and the last tail. With AVX-512, the
+// arithmetic units are the limit without this.
+func (k kernel) pipelinedRun(w arithmetic, ahead *prefetches) {
+	b, this, next, lanes := k.butterfly(), k.rows(w, 0), k.rows(w, w.Bytes()), w.Bytes()/8
+	places := [2]string{w.V(0), w.V(1)}
+	receive := func() element { return element{a: w.receive(places[0]), b: w.receive(places[1])} }
+	send := func(e element) { w.send(places, [2]*value{e.a, e.b}) }
+
+	send(b.head(w, this, nothing))
+	w.flush()
+	w.I("SUBQ $%d, CX", lanes)
+	w.I("JEQ %s", w.L("tail"))
+	w.Loop("CX", lanes, func() {
+		carried := receive()
+		if k.inverse {
+			carried = b.head(w, next, func() { b.tail(w, this, carried, nothing) })
+		} else {
+			b.tail(w, this, carried, func() { carried = b.head(w, next, nothing) })
+		}
+		send(carried)
+		k.vector(w, ahead)
+	})
+	w.Label("tail")
+	b.tail(w, this, receive(), nothing)
+	k.vector(w, ahead)
 }
 
 func (k kernel) nextBlock(w arithmetic) {

@@ -2,13 +2,25 @@ package main
 
 import "fmt"
 
-// prefetch emits prefetch number i of a loop, which asks for the next line of the rows that the pass names.
-func prefetch(w arithmetic, i int) {
+// prefetches counts the places of a kernel that prefetch.
+type prefetches int
+
+// line asks for the next line of the rows that the pass names.
+func (n *prefetches) line(w arithmetic) {
+	i := int(*n)
+	*n++
 	w.I("PREFETCHT1 (%s)", later)
 	w.I("ADDQ pass_laterStep(DI), %s", later)
 	w.I("CMPQ %s, pass_laterEnd(DI)", later)
 	w.I("JCC %s", w.L(fmt.Sprint("nextRow", i)))
 	w.Label(fmt.Sprint("prefetched", i))
+}
+
+// finish follows the kernel's return.
+func (n *prefetches) finish(w arithmetic) {
+	for i := range int(*n) {
+		prefetchNextRow(w, i)
+	}
 }
 
 // prefetchNextRow emits the code outside the loop that moves on to the next row. After the last row, the prefetches
