@@ -10,7 +10,7 @@ import (
 )
 
 // MaxWidth is the largest width of a permutation, for state buffers on the stack.
-const MaxWidth = 12
+const MaxWidth = plan.MaxWidth
 
 // DigestLen is the length of the digests of rows and pairs.
 const DigestLen = 4

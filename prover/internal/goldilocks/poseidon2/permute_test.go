@@ -2,6 +2,7 @@ package poseidon2
 
 import (
 	"errors"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -87,7 +88,19 @@ func TestNumbersOfRounds(t *testing.T) {
 	})
 }
 
+// needExactFMA skips a test on an emulator whose fused multiply-add loses a result of one unit in the
+// 64th bit, as that of Bochs 2.7 does. Random elements do not give such results, but structured ones do.
+func needExactFMA(t *testing.T) {
+	if math.FMA(fmaProbe[0], fmaProbe[1], fmaProbe[2]) != 0x1p-64 {
+		t.Skip("the processor's fused multiply-add is not exact")
+	}
+}
+
+// fmaProbe is a variable, so that the compiler leaves the operation to the processor.
+var fmaProbe = [...]float64{0x1.7fffffffp0, 0x1.fffffffcp-2, -0x1.7ffffffcp-1}
+
 func TestExtremeStatesAndConstants(t *testing.T) {
+	needExactFMA(t)
 	everySet(t, func(t *testing.T, rng *rand.Rand) {
 		f := field.Goldilocks
 		for _, width := range widths {
@@ -105,6 +118,7 @@ func TestExtremeStatesAndConstants(t *testing.T) {
 // Products of powers of two have low words of zero, so their reductions need corrections that random
 // elements need once in 2^32 times. The order of 2 is 192.
 func TestPowersOfTwo(t *testing.T) {
+	needExactFMA(t)
 	everySet(t, func(t *testing.T, _ *rand.Rand) {
 		f, power := field.Goldilocks, field.Elem(1)
 		for range 192 {
