@@ -1,8 +1,8 @@
 // Package poseidon2 is prover/poseidon2 for Goldilocks. It implements Plonky3's Poseidon2Goldilocks of
 // widths 8 and 12, with the default round constants or with any others.
 //
-// SpongeRows, CompressPairs and Search permute up to 64 states at a time with the vector kernels from
-// internal/gen. They are fastest for multiples of 64. Permute takes one state, as do those functions for
+// SpongeRows, CompressPairs and Search permute up to 128 states at a time with the vector kernels from
+// internal/gen. They are fastest for multiples of 128. Permute takes one state, as do those functions for
 // their last few states and on processors without kernels.
 //
 // # Design of the vector kernels

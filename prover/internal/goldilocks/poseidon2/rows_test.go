@@ -73,13 +73,13 @@ func TestSpongeRows(t *testing.T) {
 			for columns := range 3*rate + 2 {
 				checkRows(t, rng, p, rate, 17, columns)
 			}
-			for _, n := range []int{0, 1, 15, 16, 31, 32, 48, 63, 64, 65, 80, 147} {
+			for _, n := range []int{0, 1, 7, 8, 15, 16, 20, 63, 127, 128, 129, 132, 275} {
 				checkRows(t, rng, p, rate, n, rate+1)
 			}
 			for rate := 1; rate <= width; rate++ {
 				checkRows(t, rng, p, rate, 16, rng.IntN(6), 0, 1, rng.IntN(12))
 			}
-			checkRows(t, rng, p, rate, 81, 3, rate, 2)
+			checkRows(t, rng, p, rate, 141, 3, rate, 2)
 			checkRows(t, rng, p, rate, 16)
 		}
 	})

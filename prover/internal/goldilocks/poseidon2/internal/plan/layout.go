@@ -8,7 +8,7 @@ package plan
 
 const (
 	// Lanes is the largest number of states in a batch.
-	Lanes = 64
+	Lanes = 128
 	// Granule is the number of states that a kernel may take at a time. It divides Lanes.
 	Granule = 16
 	// MaxWidth is the number of rows of a batch.
