@@ -57,9 +57,10 @@ func (t *transform) interpolation(middle, values []field.Elem, in Order, from fi
 
 // interpolateBlocks runs the inverse layers within each block, without their scale.
 func (t *transform) interpolateBlocks(dst, values []field.Elem, in Order, from field.Elem) {
-	if in == Natural && &dst[0] == &values[0] { // The input of a block would lie in all the other blocks.
-		t.reverse(dst)
-		in = Reversed
+	// In natural order, the rows of a block lie in all the other blocks, and narrow rows share their cache lines.
+	if in == Natural && (&dst[0] == &values[0] || t.width <= lane) {
+		t.reverse(dst, values)
+		values, in = dst, Reversed
 	}
 	input := func(block, at int) view {
 		if in == Natural {
@@ -71,20 +72,6 @@ func (t *transform) interpolateBlocks(dst, values []field.Elem, in Order, from f
 	t.tiles(t.log-t.top, 1, 1<<t.top, t.width, input, func(w *worker, block, at int) {
 		w.useTree(subcoset(t.f, shift, root, t.top, block), true)
 		w.interpolate(input(block, at), in, t.panel(dst, block, at))
-	})
-}
-
-// reverse puts the rows of a matrix in bit-reversed order.
-func (t *transform) reverse(rows []field.Elem) {
-	t.each(1<<t.top, func(from, to int) {
-		for r := from << (t.log - t.top); r < to<<(t.log-t.top); r++ {
-			if other := field.ReverseBits(r, t.log); r < other {
-				a, b := rows[r*t.width:][:t.width], rows[other*t.width:][:t.width]
-				for i := range a {
-					a[i], b[i] = b[i], a[i]
-				}
-			}
-		}
 	})
 }
 
@@ -105,11 +92,10 @@ func (t *transform) evaluate(out []coset, src source) {
 
 // evaluateStrips runs the forward layers between the blocks of each coset.
 func (t *transform) evaluateStrips(out []coset, src source) {
-	large := len(out)*t.width<<t.log >= streamWords
 	t.strips(src, func(w *worker, at int) {
 		for _, c := range out {
 			w.useTree(t.f.Exp2(c.shift, t.log-t.top), false)
-			w.evaluate(view{}, t.strip(c.rows, at), large)
+			w.evaluate(view{}, t.strip(c.rows, at))
 		}
 	})
 }
@@ -126,7 +112,7 @@ func (t *transform) evaluateBlocks(count int, pick func(i int) (c coset, block i
 	t.tiles(t.log-t.top, 1, count, t.width, rows, func(w *worker, i, at int) {
 		c, block := pick(i)
 		w.useTree(subcoset(t.f, c.shift, t.f.Root(t.log), t.top, block), false)
-		w.evaluate(rows(i, at), rows(i, at), false)
+		w.evaluate(rows(i, at), rows(i, at))
 	})
 }
 

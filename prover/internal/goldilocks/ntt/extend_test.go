@@ -175,24 +175,6 @@ func testMatrix(t *testing.T, rng *rand.Rand, f *field.Field, width, log, logBlo
 	}
 }
 
-// streamAll has every matrix written past the caches where its rows allow it.
-func streamAll(t *testing.T) {
-	old := streamWords
-	streamWords = 0
-	t.Cleanup(func() { streamWords = old })
-}
-
-// TestStreams is TestMatrices where rows are whole cache lines.
-func TestStreams(t *testing.T) {
-	streamAll(t)
-	everySet(t, func(t *testing.T) {
-		rng := rand.New(rand.NewPCG(7, 13))
-		for log := range 11 {
-			testMatrix(t, rng, fields[log%len(fields)], lane*(1+rng.IntN(5)), log, rng.IntN(3), Order(log%2), each)
-		}
-	})
-}
-
 // TestMatrices compares the transforms of matrices with those of columns.
 func TestMatrices(t *testing.T) {
 	everySet(t, func(t *testing.T) {

@@ -12,14 +12,13 @@ import (
 )
 
 // TestBounds: transforms of matrices that begin, or end, where memory does touch nothing
-// outside of them. Rows of whole cache lines are also written past the caches.
+// outside of them.
 func TestBounds(t *testing.T) {
-	streamAll(t)
 	everySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 30))
 		f := fields[0]
 		for _, side := range guard.Sides {
-			for _, width := range []int{1, 5, 15, 16, 17, 31, 32, 33, 63} {
+			for _, width := range []int{1, 2, 5, 15, 16, 17, 31, 32, 33, 63} {
 				for _, log := range []int{0, 1, 3, 4, 5, 9} {
 					n, shift := width<<log, f.Generator()
 					values := random(rng, f, n)

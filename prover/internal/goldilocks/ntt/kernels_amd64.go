@@ -29,7 +29,7 @@ func forwardFirstAVX2(p *pass)
 func forwardLastAVX2(p *pass)
 
 //go:noescape
-func forwardStreamAVX2(p *pass)
+func forwardPairsAVX2(p *pass)
 
 //go:noescape
 func inverse2AVX2(p *pass)
@@ -39,6 +39,9 @@ func inverse4AVX2(p *pass)
 
 //go:noescape
 func inverseFirstAVX2(p *pass)
+
+//go:noescape
+func inversePairsAVX2(p *pass)
 
 //go:noescape
 func inverseLastAVX2(p *pass)
@@ -65,9 +68,6 @@ func forwardFirstAVX512(p *pass)
 func forwardLastAVX512(p *pass)
 
 //go:noescape
-func forwardStreamAVX512(p *pass)
-
-//go:noescape
 func inverse2AVX512(p *pass)
 
 //go:noescape
@@ -80,33 +80,33 @@ func inverseFirstAVX512(p *pass)
 func inverseLastAVX512(p *pass)
 
 var avx2 = &kernelSet{lanes: 4, expand: expandAVX2, kernels: [kinds]func(*pass){
-	load:          loadAVX2,
-	store:         storeAVX2,
-	scale:         scaleAVX2,
-	forward2:      forward2AVX2,
-	forward4:      forward4AVX2,
-	forwardFirst:  forwardFirstAVX2,
-	forwardLast:   forwardLastAVX2,
-	forwardStream: forwardStreamAVX2,
-	inverse2:      inverse2AVX2,
-	inverse4:      inverse4AVX2,
-	inverseFirst:  inverseFirstAVX2,
-	inverseLast:   inverseLastAVX2,
+	load:         loadAVX2,
+	store:        storeAVX2,
+	scale:        scaleAVX2,
+	forward2:     forward2AVX2,
+	forward4:     forward4AVX2,
+	forwardFirst: forwardFirstAVX2,
+	forwardLast:  forwardLastAVX2,
+	forwardPairs: forwardPairsAVX2,
+	inverse2:     inverse2AVX2,
+	inverse4:     inverse4AVX2,
+	inverseFirst: inverseFirstAVX2,
+	inversePairs: inversePairsAVX2,
+	inverseLast:  inverseLastAVX2,
 }}
 
 var avx512 = &kernelSet{lanes: 8, expand: expandAVX2, narrow: avx2, kernels: [kinds]func(*pass){
-	load:          loadAVX512,
-	store:         storeAVX512,
-	scale:         scaleAVX512,
-	forward2:      forward2AVX512,
-	forward4:      forward4AVX512,
-	forwardFirst:  forwardFirstAVX512,
-	forwardLast:   forwardLastAVX512,
-	forwardStream: forwardStreamAVX512,
-	inverse2:      inverse2AVX512,
-	inverse4:      inverse4AVX512,
-	inverseFirst:  inverseFirstAVX512,
-	inverseLast:   inverseLastAVX512,
+	load:         loadAVX512,
+	store:        storeAVX512,
+	scale:        scaleAVX512,
+	forward2:     forward2AVX512,
+	forward4:     forward4AVX512,
+	forwardFirst: forwardFirstAVX512,
+	forwardLast:  forwardLastAVX512,
+	inverse2:     inverse2AVX512,
+	inverse4:     inverse4AVX512,
+	inverseFirst: inverseFirstAVX512,
+	inverseLast:  inverseLastAVX512,
 }}
 
 // active is the kernel set that runs.

@@ -43,22 +43,23 @@ func (p *pass) prefetch(v view, columns, rows int) {
 type kind int
 
 const (
-	load          kind = iota // no layers, from a matrix to a buffer
-	store                     // no layers, from a buffer to a matrix
-	scale                     // no layers; divides by 2^scaleLog
-	forward2                  // x and y become x + w·y and x - w·y
-	forward4                  // two such layers
-	forwardFirst              // forward4 from a matrix
-	forwardLast               // forward4 to a matrix
-	forwardStream             // forwardLast past the caches, to whole cache lines
-	inverse2                  // x and y become x + y and w·(x - y)
-	inverse4                  // two such layers
-	inverseFirst              // inverse4 from a matrix
-	inverseLast               // inverse4 to a matrix
+	load         kind = iota // no layers, from a matrix to a buffer
+	store                    // no layers, from a buffer to a matrix
+	scale                    // no layers; divides by 2^scaleLog
+	forward2                 // x and y become x + w·y and x - w·y
+	forward4                 // two such layers
+	forwardFirst             // forward4 from a matrix
+	forwardLast              // forward4 to a matrix
+	forwardPairs             // forwardLast for contiguous rows of two columns, with two blocks in a vector
+	inverse2                 // x and y become x + y and w·(x - y)
+	inverse4                 // two such layers
+	inverseFirst             // inverse4 from a matrix
+	inversePairs             // inverseFirst, as forwardPairs
+	inverseLast              // inverse4 to a matrix
 	kinds
 )
 
-// A kernelSet has a kernel for each kind of pass.
+// A kernelSet has a kernel for each kind of pass. Only a set of four lanes has those for pairs.
 type kernelSet struct {
 	lanes   int
 	kernels [kinds]func(*pass)

@@ -5,7 +5,7 @@ import "rpp-node/prover/internal/goldilocks/field"
 // portable runs the passes in Go. Its buffers hold canonical elements, as a matrix does.
 var portable = &kernelSet{lanes: 1, kernels: [kinds]func(*pass){
 	load: forwardPass, store: forwardPass, scale: scalePass,
-	forward2: forwardPass, forward4: forwardPass, forwardFirst: forwardPass, forwardLast: forwardPass, forwardStream: forwardPass,
+	forward2: forwardPass, forward4: forwardPass, forwardFirst: forwardPass, forwardLast: forwardPass,
 	inverse2: inversePass, inverse4: inversePass, inverseFirst: inversePass, inverseLast: inversePass,
 }}
 

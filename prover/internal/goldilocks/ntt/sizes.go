@@ -11,15 +11,12 @@ const (
 	// A matrix of up to 2^maxWholeLog rows is not divided into blocks.
 	maxWholeLog = 10
 	// A block has 2^logBlockRows rows, unless that gives fewer than 2^minVectorLog or more than 2^maxTopLog blocks.
-	logBlockRows, maxTopLog = 8, 8
+	logBlockRows, maxTopLog = 10, 8
 	// maxLayers is the log of the most rows of a tile. The generator proves the bounds of the limbs for so many layers.
 	maxLayers = 16
 	// minVectorLog is the log of the fewest rows for the vector kernels, whose first and last pass have two layers each.
 	minVectorLog = 4
 )
-
-// streamWords is the size from which a matrix is written past the caches, which it would only empty. Tests change it.
-var streamWords = 2 << 20
 
 // topLog is the log of the number of blocks of a matrix with 2^log rows. Very tall matrices have more than
 // 2^maxTopLog blocks, so that the tiles of their blocks stay small.

@@ -11,6 +11,7 @@ const maxLayers = 16
 func proveBounds(layers int) {
 	w := newArithmetic(asm.NewFile(asm.AVX2), new(pool))
 	limb := fixed("")
+	twiddle := func(int) *value { return limb }
 	// through returns the norm after so many layers, whichever passes they are divided into.
 	through := func(b butterfly, start uint64, count int) uint64 {
 		norms := make([]uint64, count+1)
@@ -18,8 +19,9 @@ func proveBounds(layers int) {
 		for done := 1; done <= count; done++ {
 			for r := 1; r <= min(done, 2); r++ {
 				b.whole(w, r, rows{
-					get: func(int) element { return element{limb, limb, norms[done-r]} },
-					put: func(_ int, e element) { norms[done] = max(norms[done], e.norm) },
+					get:    func(int) element { return element{limb, limb, norms[done-r]} },
+					put:    func(_ int, e element) { norms[done] = max(norms[done], e.norm) },
+					parent: twiddle, children: [2]factor{twiddle, twiddle},
 				})
 			}
 		}

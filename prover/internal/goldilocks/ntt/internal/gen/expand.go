@@ -7,18 +7,17 @@ const factorBytes = 24
 func emitExpand(w arithmetic) {
 	w.Text("expand", 0, 8)
 	c, d, sum := w.toFactor(w.load("VMOVDQU", "(SI)"))
-	half := func(v *value) string { return "X" + v.at[1:] }
 	for i, name := range []string{"VUNPCKLPD", "VUNPCKHPD"} {
 		pair := w.integer(name, d, c)
 		w.write(pair, func() {
-			w.I("VMOVUPD %s, %d(DX)", half(pair), i*factorBytes)
+			w.I("VMOVUPD %s, %d(DX)", lowHalf(pair), i*factorBytes)
 			w.I("VEXTRACTF128 $1, %s, %d(DX)", pair.at, (i+2)*factorBytes)
 		})
 	}
 	for i, v := range []*value{sum, w.integer("VPERMPD $0xee,", sum)} {
 		w.write(v, func() {
 			for j, name := range []string{"VMOVLPD", "VMOVHPD"} {
-				w.I("%s %s, %d(DX)", name, half(v), (2*i+j)*factorBytes+16)
+				w.I("%s %s, %d(DX)", name, lowHalf(v), (2*i+j)*factorBytes+16)
 			}
 		})
 	}

@@ -12,7 +12,7 @@ type kernel struct {
 	layers               int
 	inverse, scale       bool
 	fromMatrix, toMatrix bool // canonical words, and not the two planes of a buffer
-	stream               bool // the output goes past the caches
+	pairs                bool // see pairs.go
 }
 
 // A side has the registers that address the input or the output.
@@ -26,12 +26,11 @@ type side struct {
 var (
 	src = side{"src", "SI", "R8", "R9", "R10", "0(SP)"}
 	dst = side{"dst", "DX", "R11", "R12", "R13", "8(SP)"}
-
-	parent   = factor{"BX", 0}
-	children = [2]factor{{"R14", 0}, {"R14", factorBytes}}
 )
 
 const (
+	parent     = "BX" // the twiddle factor of the block
+	children   = "R14"
 	later      = "R15"
 	blocksLeft = "16(SP)"
 	factorStep = "24(SP)"
@@ -66,28 +65,39 @@ func (s side) begin(w arithmetic, layers int, matrix bool) {
 	w.I("MOVQ AX, %s", s.skipped)
 }
 
-// rows addresses one vector of each row, so many bytes after the pointers. The norms are the matter of proveBounds.
-func (k kernel) rows(w arithmetic, offset int) rows {
-	get := func(i int) element {
-		low := w.load("VMOVUPD", src.row(src.low, i, offset))
-		if k.fromMatrix {
-			return w.fromWord(low)
-		}
-		return element{a: low, b: w.load("VMOVUPD", src.row(src.high, i, offset))}
+// rows addresses one vector of each row, so many vectors after the pointers. The norms are the matter of proveBounds.
+func (k kernel) rows(w arithmetic, vector int) rows {
+	load := func(base string, i int) *value { return w.load("VMOVUPD", src.row(base, i, vector*w.Bytes())) }
+	store := func(base string, i int, x *value) { w.store("VMOVUPD", x, dst.row(base, i, vector*w.Bytes())) }
+	broadcast := func(base string, offset int) *value { return w.load("VBROADCASTSD", address(base, offset)) }
+	if k.pairs {
+		p := pairs{w, vector}
+		load, store, broadcast = p.load, p.store, p.broadcast
 	}
-	put := func(i int, e element) {
-		switch low := dst.row(dst.low, i, offset); {
-		case k.stream:
-			w.store("VMOVNTPD", w.toWord(e), low)
-		case k.toMatrix:
-			w.store("VMOVUPD", w.toWord(e), low)
-		default:
-			w.store("VMOVUPD", e.a, low)
-			w.store("VMOVUPD", e.b, dst.row(dst.high, i, offset))
-		}
+	factorAt := func(base string, offset int) factor {
+		return func(part int) *value { return broadcast(base, offset+8*part) }
 	}
-	return rows{get, put}
+	return rows{
+		get: func(i int) element {
+			if k.fromMatrix {
+				return w.fromWord(load(src.low, i))
+			}
+			return element{a: load(src.low, i), b: load(src.high, i)}
+		},
+		put: func(i int, e element) {
+			if k.toMatrix {
+				store(dst.low, i, w.toWord(e))
+				return
+			}
+			store(dst.low, i, e.a)
+			store(dst.high, i, e.b)
+		},
+		parent:   factorAt(parent, 0),
+		children: [2]factor{factorAt(children, 0), factorAt(children, factorBytes)},
+	}
 }
+
+func address(base string, offset int) string { return fmt.Sprintf("%d(%s)", offset, base) }
 
 func (k kernel) butterfly() butterfly {
 	if k.inverse {
@@ -125,9 +135,9 @@ func (k kernel) emit(w arithmetic) {
 		w.I("IMUL3Q $%d, pass_nodeStep(DI), AX", factorBytes)
 		w.I("MOVQ AX, %s", factorStep)
 		w.I("IMUL3Q $%d, pass_node(DI), AX", factorBytes)
-		w.I("MOVQ pass_factors(DI), %s", parent.base)
-		w.I("LEAQ (%s)(AX*2), %s", parent.base, children[0].base)
-		w.I("ADDQ AX, %s", parent.base)
+		w.I("MOVQ pass_factors(DI), %s", parent)
+		w.I("LEAQ (%s)(AX*2), %s", parent, children)
+		w.I("ADDQ AX, %s", parent)
 	}
 	w.I("MOVQ pass_later(DI), %s", later)
 	w.I("MOVQ pass_blocks(DI), AX")
@@ -144,9 +154,6 @@ func (k kernel) emit(w arithmetic) {
 		k.nextBlock(w)
 	})
 	w.I("MOVQ %s, pass_later(DI)", later)
-	if k.stream {
-		w.I("SFENCE")
-	}
 	w.Return()
 	ahead.finish(w)
 }
@@ -157,15 +164,21 @@ func (k kernel) vector(w arithmetic, ahead *prefetches) {
 		ahead.line(w)
 	}
 	w.flush()
+	step := w.Bytes()
+	if k.pairs {
+		step = 2 * leafBytes
+		w.Advance(parent, 2*factorBytes)
+		w.Advance(children, 4*factorBytes)
+	}
 	for _, register := range append(src.pointers(k.fromMatrix), dst.pointers(k.toMatrix)...) {
-		w.Advance(register, w.Bytes())
+		w.Advance(register, step)
 	}
 }
 
 // pipelinedRun emits the first head, a loop over each tail with the next head, and the last tail. With AVX-512, the
 // arithmetic units are the limit without this.
 func (k kernel) pipelinedRun(w arithmetic, ahead *prefetches) {
-	b, this, next, lanes := k.butterfly(), k.rows(w, 0), k.rows(w, w.Bytes()), w.Bytes()/8
+	b, this, next, lanes := k.butterfly(), k.rows(w, 0), k.rows(w, 1), w.Bytes()/8
 	places := [2]string{w.V(0), w.V(1)}
 	receive := func() element { return element{a: w.receive(places[0]), b: w.receive(places[1])} }
 	send := func(e element) { w.send(places, [2]*value{e.a, e.b}) }
@@ -198,7 +211,7 @@ func (k kernel) nextBlock(w arithmetic) {
 	}
 	if k.layers > 0 {
 		w.I("MOVQ %s, AX", factorStep)
-		w.I("ADDQ AX, %s", parent.base)
-		w.I("LEAQ (%s)(AX*2), %[1]s", children[0].base)
+		w.I("ADDQ AX, %s", parent)
+		w.I("LEAQ (%s)(AX*2), %[1]s", children)
 	}
 }

@@ -14,15 +14,13 @@ type element struct {
 	norm uint64 // an upper bound
 }
 
-// A factor is the address of a twiddle factor c + d·φ, which is stored as c, d and c + d. Both |c| and |d| are
-// at most factorLimb.
-type factor struct {
-	base   string
-	offset int
-}
+// A factor loads part 0, 1 or 2 of a twiddle factor c + d·φ, which are c, d and c + d. Both |c| and |d| are at most
+// factorLimb.
+type factor func(part int) *value
 
 const (
 	phi        = 1 << 32
+	prime      = phi*phi - phi + 1
 	factorLimb = phi/2 + 1
 
 	// A sum with toInteger lies in [2^52, 2^53), where doubles are 1 apart, if the other term is below 2^51.
@@ -78,7 +76,7 @@ func (w arithmetic) sumAndDifference(x, y element) (sum, difference element) {
 // product splits the product of a limb and part i of a factor exactly into high + low. The first is a multiple
 // of φ, and |low| ≤ φ/2.
 func (w arithmetic) product(x *value, f factor, i int) (high, low *value) {
-	part, round := w.load("VBROADCASTSD", fmt.Sprintf("%d(%s)", f.offset+8*i, f.base)), w.pinned(toMultiple)
+	part, round := f(i), w.pinned(toMultiple)
 	high = w.sub(w.fuse("VFMADD", x, part, round), round)
 	return high, w.fuse("VFMSUB", x, part, high)
 }
@@ -132,19 +130,16 @@ func (w arithmetic) fromWord(x *value) element {
 
 // toWord returns the canonical word of an element.
 //
-// First a multiple of p makes both limbs positive, and they become the mantissas of doubles from 2^52 on. With the
-// halves of b = b₁·φ + b₀, the element is u + t for u = b₀·φ < p and t = a + b₁·(φ - 1) < 2^53. The sum
+// A bias of about 2^51 makes each limb the mantissa of a double from 2^52 on. Read as integers, these doubles are
+// the limbs A and B of the element plus φ - 1, because the biases cancel the exponents modulo p. With the halves of
+// B = B₁·φ + B₀, the element is u + t for u = B₀·φ and t = A + B₁·(φ - 1) - (φ - 1), which are both below p. The sum
 // s = u + t + (φ - 1) overflows exactly if u + t ≥ p, and is then the result. Otherwise s - (φ - 1) is.
 func (w arithmetic) toWord(x element) *value {
-	const j = 1 << 19
-	const biasA, biasB = j + j*phi, j*(phi-1) - j // j·p, with j·φ moved from the high limb to the low one
-	need("a limb", x.norm, min(biasB, 1<<52-biasA))
-	const exponent = 0x433 << 52 // the bits of 2^52, which a and b have in addition
-	const surplus = exponent + exponent - exponent>>32
-	a, b := w.add(x.a, w.float(1<<52+biasA)), w.add(x.b, w.float(1<<52+biasB))
-	a = w.integer("VPADDQ", w.word(1<<64-surplus+phi-1), a)
-	a = w.integer("VPSUBQ", w.integer("VPSRLQ $32,", b), a)
-	a = w.integer("VPADDQ", w.bitwise("VPAND", w.word(1<<64-phi), b), a)
+	const middle = 0x433<<52 + 1<<51 // the bits of 2^52 + 2^51
+	const rest = prime - (middle+middle*phi-(phi-1))%prime
+	need("a limb", x.norm, 1<<51-phi)
+	a, b := w.add(x.a, w.float(toInteger+rest%phi)), w.add(x.b, w.float(toInteger+rest>>32))
+	a = w.integer("VPADDQ", w.integer("VPMULUDQ", w.word(phi-1), w.integer("VPSRLQ $32,", b)), a)
 	u := w.integer("VPSLLQ $32,", b)
 	s := w.integer("VPADDQ", u, a)
 	if less := w.word(phi - 1); w.ISA == asm.AVX512 {
@@ -156,8 +151,8 @@ func (w arithmetic) toWord(x element) *value {
 			w.I("VPSUBQ %s, %s, K1, %[2]s", less.at, v.at)
 		}, u, s)
 	}
-	// As t is small, s has overflowed if u has the top bit and s does not.
-	return w.integer("VBLENDVPD", w.bitwise("VPANDN", u, s), s, w.integer("VPSUBQ", w.word(phi-1), s))
+	// The two exponents set the top bit of t. So s has not overflowed if it has the top bit and u does not.
+	return w.integer("VBLENDVPD", w.bitwise("VPANDN", s, u), w.integer("VPSUBQ", w.word(phi-1), s), s)
 }
 
 // toFactor returns the three parts of a twiddle factor. It carries from a to b, and then from b with φ² = φ - 1.

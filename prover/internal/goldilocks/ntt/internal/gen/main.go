@@ -16,10 +16,11 @@ var kernels = []kernel{
 	{name: "forward4", layers: 2},
 	{name: "forwardFirst", layers: 2, fromMatrix: true},
 	{name: "forwardLast", layers: 2, toMatrix: true},
-	{name: "forwardStream", layers: 2, toMatrix: true, stream: true},
+	{name: "forwardPairs", layers: 2, toMatrix: true, pairs: true},
 	{name: "inverse2", layers: 1, inverse: true},
 	{name: "inverse4", layers: 2, inverse: true},
 	{name: "inverseFirst", layers: 2, inverse: true, fromMatrix: true},
+	{name: "inversePairs", layers: 2, inverse: true, fromMatrix: true, pairs: true},
 	{name: "inverseLast", layers: 2, inverse: true, toMatrix: true},
 }
 
@@ -29,7 +30,9 @@ func main() {
 		f, constants := asm.NewFile(isa), new(pool)
 		f.I(`#include "go_asm.h"`)
 		for _, k := range kernels {
-			k.emit(newArithmetic(f, constants))
+			if !k.pairs || isa == asm.AVX2 {
+				k.emit(newArithmetic(f, constants))
+			}
 		}
 		if isa == asm.AVX2 {
 			emitExpand(newArithmetic(f, constants))
@@ -42,5 +45,5 @@ func main() {
 // newArithmetic starts the flow of a kernel.
 func newArithmetic(f *asm.File, constants *pool) arithmetic {
 	constants.held = map[uint64]*value{}
-	return arithmetic{&flow{File: f, free: f.Vs(0, f.Registers())}, constants}
+	return arithmetic{flow: &flow{File: f, free: f.Vs(0, f.Registers())}, constants: constants}
 }
