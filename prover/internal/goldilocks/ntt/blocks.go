@@ -58,7 +58,7 @@ func (t *transform) interpolation(middle, values []field.Elem, in Order, from fi
 // interpolateBlocks runs the inverse layers within each block, without their scale.
 func (t *transform) interpolateBlocks(dst, values []field.Elem, in Order, from field.Elem) {
 	// In natural order, the rows of a block lie in all the other blocks, and narrow rows share their cache lines.
-	if in == Natural && (&dst[0] == &values[0] || t.width <= lane) {
+	if in == Natural && (&dst[0] == &values[0] || t.width < lane) {
 		t.reverse(dst, values)
 		values, in = dst, Reversed
 	}

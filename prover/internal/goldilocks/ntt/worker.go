@@ -37,6 +37,12 @@ func workerElems(log, buffers int) int {
 
 func getWorker(f *field.Field, log, buffers int) *worker {
 	w := workers.Get().(*worker)
+	w.prepare(f, log, buffers)
+	return w
+}
+
+// prepare divides the worker's memory, after making it larger if necessary. The buffers begin on a cache line.
+func (w *worker) prepare(f *field.Field, log, buffers int) {
 	if n := workerElems(log, buffers); len(w.memory) < n {
 		w.memory = make([]field.Elem, n)
 	}
@@ -52,7 +58,6 @@ func getWorker(f *field.Field, log, buffers int) *worker {
 	}
 	w.p = pass{plane: plane, nodes: take(1 << log), factors: take(factorElems << log)}
 	w.p.prefetch(view{w.coeffs, 0, 0}, 0, 0)
-	return w
 }
 
 // put makes the worker idle. It must not keep a matrix alive.
