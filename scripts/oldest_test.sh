@@ -26,7 +26,7 @@ cd "$work"
 perl -pi -e 's/^(p3-.* version = ")/$1=/; s/^members = .*//' Cargo.toml
 versions=$(cargo metadata --all-features --format-version 1 | jq -r '.packages[] | select(.name == "p3-uni-stark") | .version')
 echo "oldest_test: Plonky3 ${versions//$'\n'/, }"
-cargo test --all-features --test local -- proofs:: | tee output
+cargo test --all-features --test local -- proofs:: goldilocks:: | tee output
 for module in v06 v07 v08 v09; do
   grep -q "^test $module::proofs::.* ok$" output || fail "no proof of $module was compared."
 done

@@ -93,13 +93,15 @@ pub(crate) fn preprocessed_values(
     call: &dyn Call,
     outline: &Outline<'_>,
 ) -> Result<Vec<Vec<u32>>, Error> {
-    let shapes = outline.shapes.iter().enumerate();
+    let parameters = &outline.parameters;
+    let (words, shapes) = (parameters.prime.words(), outline.shapes.iter().enumerate());
     let shapes = shapes.filter(|(_, shape)| shape.preprocessed_width > 0);
     let mut values = shapes
         .clone()
         .map(|(table, shape)| match call.preprocessed(table)? {
             Some((width, rows))
-                if width == shape.preprocessed_width && rows.len() == width << shape.log_height =>
+                if width == shape.preprocessed_width
+                    && rows.len() == (words * width) << shape.log_height =>
             {
                 Ok(rows)
             }
@@ -110,14 +112,13 @@ pub(crate) fn preprocessed_values(
         })
         .collect::<Result<Vec<_>, _>>()?;
 
-    let parameters = &outline.parameters;
     if parameters.salt() > 0 {
         // Upstream panics unless the parameters are those of the prover's data.
         call.reading().require(Accuracy::Exact);
         let salts = guarded(|| call.preprocessed_salts()).unwrap_or(Ok(Vec::new()))?;
         let expected = shapes.map(|(_, shape)| {
             let log_rows = parameters.log_blowup.saturating_add(shape.log_height + 1);
-            (parameters.salt() as usize).checked_shl(log_rows)
+            (words * parameters.salt() as usize).checked_shl(log_rows)
         });
         if !salts.iter().map(|salts| Some(salts.len())).eq(expected) {
             return Err(Error::invalid(

@@ -12,7 +12,7 @@ use crate::Error;
 
 /// The numbers of the wanted fields, in the order of the text.
 #[derive(Default, PartialEq)]
-pub(crate) struct Fields(Vec<(&'static str, Vec<u32>)>);
+pub(crate) struct Fields(Vec<(&'static str, Vec<u64>)>);
 
 impl Fields {
     /// Collects the numbers that stand between the name of a wanted field and the next name.
@@ -39,7 +39,7 @@ impl Fields {
     }
 
     /// Returns the numbers of a field that must occur `N` times.
-    pub(crate) fn lists<const N: usize>(&self, name: &str) -> Result<[&[u32]; N], Error> {
+    pub(crate) fn lists<const N: usize>(&self, name: &str) -> Result<[&[u64]; N], Error> {
         let found = self.0.iter().filter(|(field, _)| *field == name);
         let lists: Vec<_> = found.map(|(_, numbers)| numbers.as_slice()).collect();
         lists.try_into().map_err(|_| unreadable(name))
@@ -51,7 +51,8 @@ impl Fields {
         if lists.iter().any(|list| list.len() != 1) {
             return Err(unreadable(name));
         }
-        Ok(lists.map(|list| list[0]))
+        // A number that saturates exceeds every limit of the engine.
+        Ok(lists.map(|list| list[0].try_into().unwrap_or(u32::MAX)))
     }
 
     /// Returns the value of a numeric field that must occur once.
@@ -73,7 +74,7 @@ struct Reader<'a> {
     /// The name or number that is being read. It can arrive in several pieces.
     word: Vec<u8>,
     keeping: bool,
-    kept: Vec<(&'static str, Vec<u32>)>,
+    kept: Vec<(&'static str, Vec<u64>)>,
 }
 
 impl Reader<'_> {
@@ -86,11 +87,10 @@ impl Reader<'_> {
             && self.word.iter().all(u8::is_ascii_digit)
             && let Some((_, numbers)) = self.kept.last_mut()
         {
-            // A number that saturates exceeds every limit of the engine.
-            numbers.push(self.word.iter().fold(0u32, |number, digit| {
+            numbers.push(self.word.iter().fold(0u64, |number, digit| {
                 number
                     .saturating_mul(10)
-                    .saturating_add(u32::from(digit - b'0'))
+                    .saturating_add(u64::from(digit - b'0'))
             }));
         }
         self.word.clear();

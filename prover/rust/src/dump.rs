@@ -51,7 +51,7 @@ impl Dump {
         let outline = call.outline()?;
         let encoded = export(call, &outline)?;
         let values = preprocessed_values(call, &outline)?;
-        let traces = Traces::new(&outline.shapes);
+        let traces = Traces::new(outline.parameters.prime, &outline.shapes);
 
         let words: usize = values.iter().map(Vec::len).sum();
         let definition_len = encoded.body.len() + size_of::<u32>() * (1 + words);
@@ -72,7 +72,7 @@ impl Dump {
         file.set_len(traces.len() as u64)?;
         for (offset, bytes) in traces.pieces(0..traces.len()) {
             file.seek(SeekFrom::Start(offset as u64))?;
-            file.write_all(bytes)?;
+            file.write_all(&bytes)?;
         }
         Ok(dump)
     }

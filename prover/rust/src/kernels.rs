@@ -4,6 +4,7 @@
 //! code and AVX2 were fitted to the speed program. Those of AVX-512 follow from benchmarks of single
 //! kernels, and those of arm64 from counts of instructions.
 
+use crate::format::prime::Prime;
 use crate::format::scheme::{Challenger, Suite};
 use crate::settings;
 
@@ -70,6 +71,9 @@ impl Set {
 pub(crate) enum Hash {
     Poseidon2W16,
     Poseidon2W24,
+    /// Poseidon2 over Goldilocks.
+    Poseidon2W8,
+    Poseidon2W12,
     Keccak,
     Sha256,
     Blake3,
@@ -81,6 +85,9 @@ impl Hash {
         match suite {
             Suite::Poseidon2 => (Self::Poseidon2W24, Self::Poseidon2W16),
             Suite::Poseidon2Width16 => (Self::Poseidon2W16, Self::Poseidon2W16),
+            Suite::Poseidon2Width8 => (Self::Poseidon2W8, Self::Poseidon2W8),
+            Suite::Poseidon2Width12 => (Self::Poseidon2W12, Self::Poseidon2W12),
+            Suite::Poseidon2Width12And8 => (Self::Poseidon2W12, Self::Poseidon2W8),
             Suite::Keccak | Suite::KeccakBytes => (Self::Keccak, Self::Keccak),
             Suite::Sha256 => (Self::Sha256, Self::Sha256),
             Suite::Blake3 => (Self::Blake3, Self::Blake3),
@@ -91,6 +98,8 @@ impl Hash {
         match challenger {
             Challenger::Duplex16 => Self::Poseidon2W16,
             Challenger::Duplex24 => Self::Poseidon2W24,
+            Challenger::Duplex8 => Self::Poseidon2W8,
+            Challenger::Duplex12 => Self::Poseidon2W12,
             Challenger::Keccak => Self::Keccak,
             Challenger::Sha256 => Self::Sha256,
             Challenger::Blake3 => Self::Blake3,
@@ -98,12 +107,13 @@ impl Hash {
     }
 
     /// Returns the number of cells that one call absorbs.
-    pub(crate) fn rate(self) -> f64 {
-        match self {
-            Self::Poseidon2W16 => 8.0,
+    pub(crate) fn rate(self, prime: Prime) -> f64 {
+        let words = match self {
+            Self::Poseidon2W16 | Self::Poseidon2W8 => 8.0,
             Self::Keccak => 34.0,
-            Self::Poseidon2W24 | Self::Sha256 | Self::Blake3 => 16.0,
-        }
+            Self::Poseidon2W24 | Self::Poseidon2W12 | Self::Sha256 | Self::Blake3 => 16.0,
+        };
+        words / prime.words() as f64
     }
 
     /// Returns the cost of a call that is not part of a vector, as in the verifier.
@@ -111,6 +121,8 @@ impl Hash {
         match self {
             Self::Poseidon2W16 => 700.0,
             Self::Poseidon2W24 => 1000.0,
+            Self::Poseidon2W8 => 700.0,
+            Self::Poseidon2W12 => 1000.0,
             Self::Keccak => 450.0,
             Self::Sha256 | Self::Blake3 => 100.0,
         }
@@ -121,6 +133,8 @@ impl Hash {
         let costs = match self {
             Self::Poseidon2W16 => [1050.0, 130.0, 80.0, 80.0, 260.0, 260.0],
             Self::Poseidon2W24 => [1550.0, 195.0, 120.0, 120.0, 390.0, 390.0],
+            Self::Poseidon2W8 => [800.0, 480.0, 300.0, 300.0, 450.0, 450.0],
+            Self::Poseidon2W12 => [1150.0, 700.0, 440.0, 440.0, 650.0, 650.0],
             Self::Keccak => [285.0, 135.0, 60.0, 60.0, 300.0, 160.0],
             Self::Sha256 => [60.0; 6],
             Self::Blake3 => [30.0, 30.0, 20.0, 20.0, 100.0, 100.0],
@@ -128,11 +142,13 @@ impl Hash {
         costs[set as usize]
     }
 
-    /// Returns the engine's cost of a call in a tree. It has no NEON kernels for SHA-256 and BLAKE3.
+    /// Returns the engine's cost of a call in a tree. It has no NEON kernels for Goldilocks, SHA-256 and BLAKE3.
     pub(crate) fn engine(self, set: Set) -> f64 {
         let costs = match self {
             Self::Poseidon2W16 => [1000.0, 118.0, 78.0, 65.0, 240.0, 240.0],
             Self::Poseidon2W24 => [1500.0, 175.0, 117.0, 95.0, 360.0, 360.0],
+            Self::Poseidon2W8 => [1000.0, 270.0, 175.0, 175.0, 1000.0, 1000.0],
+            Self::Poseidon2W12 => [1450.0, 390.0, 250.0, 250.0, 1450.0, 1450.0],
             Self::Keccak => [500.0, 118.0, 40.0, 40.0, 290.0, 130.0],
             Self::Sha256 => [150.0, 55.0, 55.0, 55.0, 150.0, 150.0],
             Self::Blake3 => [250.0, 25.0, 25.0, 25.0, 250.0, 250.0],
@@ -141,7 +157,7 @@ impl Hash {
     }
 }
 
-/// The cost of the work other than hashing, relative to upstream with AVX2.
+/// The cost of the work other than hashing, relative to upstream with AVX2 and a 31-bit field.
 pub(crate) struct Arithmetic {
     /// The NTTs, constraints, lookups and openings.
     pub cells: f64,
@@ -150,22 +166,28 @@ pub(crate) struct Arithmetic {
 }
 
 impl Arithmetic {
-    pub(crate) fn upstream(set: Set) -> Self {
-        let (cells, rows) = match set {
-            Set::Scalar => (3.2, 1.3),
-            Set::Avx2 => (1.0, 1.0),
-            Set::Avx512 | Set::Avx512Ifma => (0.65, 0.9),
-            Set::Neon | Set::NeonSha3 => (1.8, 1.1),
+    pub(crate) fn upstream(set: Set, prime: Prime) -> Self {
+        let (cells, rows) = match (prime, set) {
+            (Prime::Goldilocks, Set::Scalar) => (4.0, 1.0),
+            (Prime::Goldilocks, Set::Avx2 | Set::Neon | Set::NeonSha3) => (3.0, 0.9),
+            (Prime::Goldilocks, Set::Avx512 | Set::Avx512Ifma) => (2.0, 0.8),
+            (_, Set::Scalar) => (3.2, 1.3),
+            (_, Set::Avx2) => (1.0, 1.0),
+            (_, Set::Avx512 | Set::Avx512Ifma) => (0.65, 0.9),
+            (_, Set::Neon | Set::NeonSha3) => (1.8, 1.1),
         };
         Self { cells, rows }
     }
 
-    pub(crate) fn engine(set: Set) -> Self {
-        let (cells, rows) = match set {
-            Set::Scalar => (3.5, 2.5),
-            Set::Avx2 => (0.48, 0.4),
-            Set::Avx512 | Set::Avx512Ifma => (0.33, 0.3),
-            Set::Neon | Set::NeonSha3 => (1.55, 0.95),
+    pub(crate) fn engine(set: Set, prime: Prime) -> Self {
+        let (cells, rows) = match (prime, set) {
+            (Prime::Goldilocks, Set::Scalar | Set::Neon | Set::NeonSha3) => (4.5, 1.5),
+            (Prime::Goldilocks, Set::Avx2) => (1.7, 0.5),
+            (Prime::Goldilocks, Set::Avx512 | Set::Avx512Ifma) => (1.15, 0.4),
+            (_, Set::Scalar) => (3.5, 2.5),
+            (_, Set::Avx2) => (0.48, 0.4),
+            (_, Set::Avx512 | Set::Avx512Ifma) => (0.33, 0.3),
+            (_, Set::Neon | Set::NeonSha3) => (1.55, 0.95),
         };
         Self { cells, rows }
     }

@@ -7,6 +7,7 @@
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use crate::format::definition::Outline;
+use crate::format::prime::Prime;
 use crate::format::scheme::{Parameters, Suite};
 use crate::kernels::{Arithmetic, Hash, Set};
 use crate::settings;
@@ -141,11 +142,16 @@ impl Work {
     }
 
     /// Returns the time of one thread without grinding.
-    fn time(&self, suite: Suite, arithmetic: &Arithmetic, hash: impl Fn(Hash) -> f64) -> f64 {
-        let (leaves, nodes) = Hash::of_tree(suite);
+    fn time(
+        &self,
+        parameters: &Parameters,
+        arithmetic: &Arithmetic,
+        hash: impl Fn(Hash) -> f64,
+    ) -> f64 {
+        let (leaves, nodes) = Hash::of_tree(parameters.suite);
         self.cell_arithmetic * arithmetic.cells
             + self.row_arithmetic * arithmetic.rows
-            + self.hashed_cells / leaves.rate() * hash(leaves)
+            + self.hashed_cells / leaves.rate(parameters.prime) * hash(leaves)
             + self.node_hashes * hash(nodes)
     }
 }
@@ -162,34 +168,41 @@ pub(crate) struct Estimate {
 impl Estimate {
     pub(crate) fn new(outline: &Outline<'_>, build: &Build) -> Self {
         let (parameters, work) = (&outline.parameters, Work::of(outline));
-        let (suite, transcript) = (parameters.suite, Hash::of_transcript(parameters.challenger));
+        let (prime, transcript) = (parameters.prime, Hash::of_transcript(parameters.challenger));
         let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
         let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
 
         let hash = |hash| build.upstream_hash(parameters, hash);
-        let upstream = work.time(suite, &Arithmetic::upstream(build.upstream), hash)
-            + work.attempts * transcript.upstream(build.upstream);
+        let upstream = work.time(
+            parameters,
+            &Arithmetic::upstream(build.upstream, prime),
+            hash,
+        ) + work.attempts * transcript.upstream(build.upstream);
         let large = upstream > LARGE_WORK;
         let upstream = upstream * rust / threads(build.upstream_threads);
 
         let hash = |hash: Hash| hash.engine(build.engine);
-        let engine = work.time(suite, &Arithmetic::engine(build.engine), hash)
+        let engine = work.time(parameters, &Arithmetic::engine(build.engine, prime), hash)
             + work.attempts * GRINDING_HASHES * hash(transcript);
-        let (leaves, nodes) = Hash::of_tree(suite);
-        let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate())
+        let (leaves, nodes) = Hash::of_tree(parameters.suite);
+        let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate(prime))
             + work.levels * VERIFY_HASHES * nodes.single();
         let checks = EXPORT_COLUMN * work.columns + f64::from(parameters.queries) * query;
         let requests = if build.converts { 2.0 } else { 1.0 };
         let ours = requests * (ROUND_TRIP + checks * rust) + engine / threads(build.engine_threads);
 
+        // Upstream has assembly for Goldilocks on arm64, and the engine has only portable code.
+        let competes =
+            prime != Prime::Goldilocks || !matches!(build.cpu, Set::Neon | Set::NeonSha3);
         let saving = if large && build.configured {
             f64::INFINITY
-        } else if upstream > LEAST_WORK {
+        } else if competes && upstream > LEAST_WORK {
             MARGIN * upstream - ours
         } else {
             0.0
         };
-        let commitment = work.preprocessed_cells * (EXTENDED_CELL + hash(leaves) / leaves.rate());
+        let commitment =
+            work.preprocessed_cells * (EXTENDED_CELL + hash(leaves) / leaves.rate(prime));
         let start = START + COMPILE_COLUMN * work.columns + commitment;
         // The conversions saturate, so a negative saving becomes 0.
         Self {
@@ -228,7 +241,7 @@ mod tests {
     use super::Set::{Avx2, Avx512, Avx512Ifma, Neon, NeonSha3, Scalar};
     use super::*;
     use crate::format::definition::Shape;
-    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind, Prime};
+    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind};
 
     fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
         Parameters {
@@ -271,7 +284,7 @@ mod tests {
             preprocessed_width: 0,
             messages: 0,
             rows: &[],
-            public_values: &[],
+            public_values: Vec::new(),
         }];
         Estimate::new(&Outline { parameters, shapes }, build)
     }
@@ -327,6 +340,26 @@ mod tests {
             ..build(Scalar, Scalar)
         };
         assert!(first_height(&parallel, Suite::Keccak).is_some());
+    }
+
+    #[test]
+    fn goldilocks_goes_to_the_engine_except_on_arm64() {
+        for suite in [Suite::Poseidon2Width8, Suite::Keccak] {
+            let stays = |upstream, engine, engine_threads| {
+                let build = Build {
+                    engine_threads,
+                    ..build(upstream, engine)
+                };
+                let parameters = Parameters {
+                    prime: Prime::Goldilocks,
+                    ..parameters(suite, 3)
+                };
+                estimate(&build, parameters, 16, 64).prefers_upstream(Some(0))
+            };
+            assert!(!stays(Avx2, Avx2, 1) && !stays(Avx512, Avx512, 1));
+            assert!(stays(Scalar, Scalar, 1));
+            assert!(stays(Neon, Neon, 8) && stays(NeonSha3, NeonSha3, 8));
+        }
     }
 
     #[test]

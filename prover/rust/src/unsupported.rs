@@ -66,6 +66,10 @@ fn check_pcs(name: &str, is_06: bool, reads_twins: bool) -> Check {
         "FRI's trees are not an ExtensionMmcs over the type of the traces' trees",
     )?;
     require(
+        reads_twins || !(is_goldilocks(trees) && trees.contains("Poseidon2")),
+        "Poseidon2 over Goldilocks is not supported in a build that reorders struct fields",
+    )?;
+    require(
         reads_twins || upstream(dft).0 != "Radix2Bowers",
         "the DFT Radix2Bowers is not supported in a build that reorders struct fields",
     )
@@ -150,26 +154,46 @@ fn check_hash(role: &str, name: &str) -> Check {
         }
         ("PaddingFreeSponge", &[perm, width, rate, digest]) => {
             check_sponge(role, perm, width, rate)?;
-            require(
-                digest == "8",
-                format!("Poseidon2 digests of {digest} elements are not supported (only 8)"),
-            )
+            check_digest(perm, digest)
         }
-        ("TruncatedPermutation", &[perm, _, _, width]) => {
-            check_permutation(role, perm, width, &["16"])
+        ("TruncatedPermutation", &[perm, _, digest, width]) => {
+            let widths: &[_] = if is_goldilocks(perm) {
+                &["8", "12"]
+            } else {
+                &["16"]
+            };
+            check_permutation(role, perm, width, widths)?;
+            check_digest(perm, digest)
         }
         _ => Err(part(role, name)),
     }
 }
 
 fn check_sponge(role: &str, perm: &str, width: &str, rate: &str) -> Check {
-    check_permutation(role, perm, width, &["16", "24"])?;
-    check_rate(role, rate, if width == "16" { "8" } else { "16" })
+    let (widths, rates) = if is_goldilocks(perm) {
+        (["8", "12"], ["4", "8"])
+    } else {
+        (["16", "24"], ["8", "16"])
+    };
+    check_permutation(role, perm, width, &widths)?;
+    check_rate(role, rate, rates[usize::from(width == widths[1])])
+}
+
+fn check_digest(perm: &str, digest: &str) -> Check {
+    let only = if is_goldilocks(perm) { "4" } else { "8" };
+    require(
+        digest == only,
+        format!("Poseidon2 digests of {digest} elements are not supported (only {only})"),
+    )
+}
+
+fn is_goldilocks(name: &str) -> bool {
+    name.contains("p3_goldilocks::")
 }
 
 fn check_permutation(role: &str, name: &str, width: &str, widths: &[&str]) -> Check {
     require(
-        upstream(name).0 == "Poseidon2",
+        matches!(upstream(name).0, "Poseidon2" | "Poseidon2GoldilocksFused"),
         part(&format!("{role}'s permutation"), name),
     )?;
     let only = widths.join(" and ");
@@ -192,7 +216,9 @@ fn check_challenger(name: &str) -> Check {
         ("DuplexChallenger", &[_, perm, width, rate]) => {
             check_sponge("challenger", perm, width, rate)
         }
-        ("SerializingChallenger32", &[_, inner]) => check_challenger(inner),
+        ("SerializingChallenger32" | "SerializingChallenger64", &[_, inner]) => {
+            check_challenger(inner)
+        }
         ("HashChallenger", &[_, hash, _]) => require(
             BYTE_HASHES.contains(&upstream(hash).0),
             part("challenger's hash", hash),
@@ -272,6 +298,20 @@ mod tests {
                 "p3_symmetric::SerializingHasher<p3_blake3::Blake3>"
             ),
             Ok(())
+        );
+    }
+
+    #[test]
+    fn goldilocks_has_its_own_widths() {
+        use p3_goldilocks_08::Poseidon2Goldilocks as Perm;
+        assert_reason::<Plain<Trees<Sponge<Perm<16>, 16, 8, 4>>>>(
+            "Poseidon2 of width 16 is not supported in the leaf hash (only 8 and 12)",
+        );
+        assert_reason::<Plain<Trees<Sponge<Perm<12>, 12, 6, 6>>>>(
+            "a rate of 6 is not supported in the leaf hash (only 8 at this width)",
+        );
+        assert_reason::<Plain<Trees<Sponge<Perm<12>, 12, 8, 6>>>>(
+            "Poseidon2 digests of 6 elements are not supported (only 4)",
         );
     }
 

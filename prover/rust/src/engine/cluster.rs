@@ -9,6 +9,7 @@ use super::{fresh_seed, running};
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
+use crate::format::prime::Prime;
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
 use crate::pending::JobId;
@@ -93,7 +94,7 @@ pub(crate) fn convert(
 }
 
 fn ask_without_traces(identity: Option<&Path>, request: &Request<'_>) -> Result<Vec<u8>, Error> {
-    let traces = Traces::new(&[]);
+    let traces = Traces::new(Prime::KoalaBear, &[]);
     let memory = Transfer::new(&traces, 1)?.copy()?;
     ask(identity, request, memory, &|| Ok(Vec::new()))
 }
@@ -109,9 +110,9 @@ fn ask_about(
 ) -> Result<(Vec<u8>, Encoded), Error> {
     let engine = running(identity, deadline)?;
     exchange::check_conversion(&engine, call.converts())?;
-    exchange::check_hashes(&engine, &outline.parameters)?;
+    exchange::check_scheme(&engine, &outline.parameters)?;
     drop(engine);
-    let traces = Traces::new(&outline.shapes);
+    let traces = Traces::new(outline.parameters.prime, &outline.shapes);
     let (memory, encoded) =
         Transfer::new(&traces, threads)?.copy_during(|| export(call, outline))?;
     let hiding = outline.parameters.hiding;

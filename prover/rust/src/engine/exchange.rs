@@ -7,6 +7,7 @@ use super::connection::Connection;
 use super::process::Engine;
 use super::transfer::{Memory, Transfer};
 use crate::format::definition::Encoded;
+use crate::format::prime::Prime;
 use crate::format::scheme::{Challenger, Parameters, Suite};
 use crate::format::{Put, as_bytes};
 use crate::limits::Deadline;
@@ -36,6 +37,9 @@ const CONVERSION_VERSION: u8 = 6;
 /// From this version of the protocol on, the engine has SHA-256 and BLAKE3.
 const BYTE_HASHES_VERSION: u8 = 6;
 
+/// From this version of the protocol on, the engine has Goldilocks.
+const GOLDILOCKS_VERSION: u8 = 7;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -61,8 +65,13 @@ pub(super) struct Request<'a> {
     pub deadline: &'a Deadline,
 }
 
-/// Refuses SHA-256 and BLAKE3 by name. An older engine would only report an unknown number.
-pub(super) fn check_hashes(engine: &Engine, parameters: &Parameters) -> Result<(), Error> {
+/// Refuses a field or a hash by name. An older engine would only report an unknown number.
+pub(super) fn check_scheme(engine: &Engine, parameters: &Parameters) -> Result<(), Error> {
+    if parameters.prime == Prime::Goldilocks && engine.version() < GOLDILOCKS_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for the field Goldilocks, which needs version 7 of the protocol",
+        ));
+    }
     let needed = matches!(parameters.suite, Suite::Sha256 | Suite::Blake3)
         || matches!(
             parameters.challenger,

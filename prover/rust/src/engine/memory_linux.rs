@@ -53,7 +53,7 @@ impl SharedMemory {
         }
         traces
             .pieces(rest)
-            .try_for_each(|(offset, bytes)| self.file.write_all_at(bytes, offset as u64))
+            .try_for_each(|(offset, bytes)| self.file.write_all_at(&bytes, offset as u64))
     }
 
     fn fill_huge_pages(&self, range: Range<usize>, traces: &Traces<'_>) -> io::Result<()> {

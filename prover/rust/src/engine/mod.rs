@@ -77,9 +77,9 @@ pub(crate) fn prove(
     let check_engine = || {
         first.wait_for_start(deadline)?;
         exchange::check_conversion(&first, call.converts())?;
-        exchange::check_hashes(&first, &outline.parameters)
+        exchange::check_scheme(&first, &outline.parameters)
     };
-    let traces = Traces::new(&outline.shapes);
+    let traces = Traces::new(outline.parameters.prime, &outline.shapes);
     // A new engine starts during the export and the copy, unless its version decides about the copy.
     if first.version() > 0 || in_flight.must_reserve(&traces) {
         check_engine()?;

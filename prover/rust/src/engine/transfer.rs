@@ -122,28 +122,40 @@ mod tests {
 
     use super::*;
     use crate::format::definition::Shape;
+    use crate::format::prime::Prime;
 
     #[test]
-    fn every_byte_arrives() {
-        let words: Vec<u32> = (0..3_000_001).collect();
-        let shapes = [5, words.len(), 70_000, 900_000].map(|width| Shape {
-            log_height: 0,
-            width,
-            preprocessed_width: 0,
-            messages: 0,
-            rows: &words[..width],
-            public_values: &[],
-        });
-        let traces = Traces::new(&shapes);
-        let mut expected = vec![0; traces.len()];
-        for (offset, bytes) in traces.pieces(0..traces.len()) {
-            expected[offset..][..bytes.len()].copy_from_slice(bytes);
+    fn every_byte_arrives_and_every_cell_is_reduced() {
+        let mut words: Vec<u32> = (0..3_000_002).collect();
+        let mut reduced = words.clone();
+        for low in [2, 69_998, 1 << 20, 3_000_000] {
+            (words[low + 1], reduced[low + 1]) = (u32::MAX, 0);
+            reduced[low] -= 1;
         }
-        for threads in [1, 3] {
-            let memory = Transfer::new(&traces, threads).unwrap().copy().unwrap();
-            let mut copied = Vec::new();
-            File::from(memory).read_to_end(&mut copied).unwrap();
-            assert!(copied == expected);
+        let traces = |prime, words| {
+            let words: &[u32] = words;
+            let shapes = [6, words.len(), 70_000, 900_000].map(|width| Shape {
+                log_height: 0,
+                width,
+                preprocessed_width: 0,
+                messages: 0,
+                rows: &words[..width],
+                public_values: Vec::new(),
+            });
+            Traces::new(prime, &shapes)
+        };
+        for (prime, held) in [(Prime::BabyBear, &reduced), (Prime::Goldilocks, &words)] {
+            let (traces, reduced) = (traces(prime, held), traces(prime, &reduced));
+            let mut expected = vec![0; traces.len()];
+            for (offset, bytes) in reduced.pieces(0..traces.len()) {
+                expected[offset..][..bytes.len()].copy_from_slice(&bytes);
+            }
+            for threads in [1, 3] {
+                let memory = Transfer::new(&traces, threads).unwrap().copy().unwrap();
+                let mut copied = Vec::new();
+                File::from(memory).read_to_end(&mut copied).unwrap();
+                assert!(copied == expected);
+            }
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Put;
 use super::graph::{Node, NodeId};
+use super::prime::Prime;
 use super::scheme::{Hashing, Parameters, put_scheme};
 
 /// The dimensions and the trace of a table, which are known without evaluating its AIR.
@@ -11,8 +12,9 @@ pub(crate) struct Shape<'a> {
     pub preprocessed_width: usize,
     /// The number of lookup messages in each row.
     pub messages: usize,
+    /// The words of the caller's own trace, whose cells may exceed the modulus.
     pub rows: &'a [u32],
-    pub public_values: &'a [u32],
+    pub public_values: Vec<u32>,
 }
 
 /// What is known of a call without evaluating an AIR.
@@ -71,34 +73,40 @@ pub(crate) struct Encoded {
 pub(crate) fn encode(outline: &Outline<'_>, circuit: &Circuit, tables: &[Table]) -> Encoded {
     let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
 
+    let prime = outline.parameters.prime;
+    let (body_version, statement_version) = match (prime, outline.parameters.hiding) {
+        (Prime::Goldilocks, _) => (3, 2),
+        (_, Some(_)) => (2, 1),
+        (_, None) => (1, 1),
+    };
+
     let mut body = b"RPPCIRC".to_vec();
-    body.push(if outline.parameters.hiding.is_some() {
-        2
-    } else {
-        1
-    });
+    body.push(body_version);
     put_scheme(&mut body, &outline.parameters, &circuit.hashing);
-    body.list(&tables, |out, (shape, table)| put_table(out, shape, table));
+    body.list(&tables, |out, (shape, table)| {
+        put_table(out, prime, shape, table)
+    });
     body.bytes(&circuit.commitment);
 
-    let mut statement = b"RPPSTMT\x01".to_vec();
+    let mut statement = b"RPPSTMT".to_vec();
+    statement.push(statement_version);
     statement.list(&tables, |out, (shape, table)| {
         out.word(shape.log_height);
-        out.words(shape.public_values);
-        out.list(&table.periodic, |out, column| out.words(column));
+        out.elements(prime, &shape.public_values);
+        out.list(&table.periodic, |out, column| out.elements(prime, column));
     });
     let start = &circuit.hashing.start;
-    statement.words(&start.state);
+    statement.elements(prime, &start.state);
     statement.bytes(&start.input);
     statement.bytes(&start.output);
 
     Encoded { body, statement }
 }
 
-fn put_table(out: &mut Vec<u8>, shape: &Shape<'_>, table: &Table) {
+fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table) {
     out.bytes(table.name.as_bytes());
     out.size(shape.width);
-    out.size(shape.public_values.len());
+    out.size(shape.public_values.len() / prime.words());
     out.size(table.periodic.len());
     out.size(shape.preprocessed_width);
     out.word(if shape.preprocessed_width > 0 {

@@ -3,8 +3,11 @@
 
 pub(crate) mod definition;
 pub(crate) mod graph;
+pub(crate) mod prime;
 pub(crate) mod scheme;
 pub(crate) mod traces;
+
+use prime::Prime;
 
 /// Appends the primitive types of the formats to a buffer.
 pub(crate) trait Put {
@@ -19,7 +22,13 @@ pub(crate) trait Put {
         self.word(saturate(size));
     }
 
-    /// Appends a `list<u32>` or a `list<elem>`.
+    /// Appends a `list<elem>`, which is given as the words of its elements.
+    fn elements(&mut self, prime: Prime, words: &[u32]) {
+        self.size(words.len() / prime.words());
+        words.iter().for_each(|&word| self.word(word));
+    }
+
+    /// Appends a `list<u32>`.
     fn words(&mut self, words: &[u32]) {
         self.list(words, |out, &word| out.word(word));
     }

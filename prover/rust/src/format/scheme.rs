@@ -1,22 +1,7 @@
 //! The parts of a definition and a statement that come from the configuration.
 
 use super::Put;
-
-/// A supported base field.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[repr(u32)]
-pub(crate) enum Prime {
-    KoalaBear = 2_130_706_433,
-    BabyBear = 2_013_265_921,
-}
-
-impl Prime {
-    /// Converts canonical values to Montgomery words.
-    pub(crate) fn montgomery(self, values: &[u32]) -> Vec<u32> {
-        let convert = |&value: &u32| ((u64::from(value) << 32) % self as u64) as u32;
-        values.iter().map(convert).collect()
-    }
-}
+use super::prime::Prime;
 
 /// The hash functions of the Merkle trees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,11 +14,27 @@ pub(crate) enum Suite {
     Sha256 = 4,
     #[allow(dead_code, reason = "the hash is optional")]
     Blake3 = 5,
+    Poseidon2Width8 = 6,
+    Poseidon2Width12 = 7,
+    /// Leaves of width 12, and nodes of width 8.
+    Poseidon2Width12And8 = 8,
 }
 
 impl Suite {
     pub(crate) fn is_poseidon2(self) -> bool {
-        matches!(self, Self::Poseidon2 | Self::Poseidon2Width16)
+        self.widths().is_some()
+    }
+
+    /// Returns the widths of Poseidon2 in the leaves and in the nodes.
+    pub(crate) fn widths(self) -> Option<[usize; 2]> {
+        match self {
+            Self::Poseidon2 => Some([24, 16]),
+            Self::Poseidon2Width16 => Some([16, 16]),
+            Self::Poseidon2Width8 => Some([8, 8]),
+            Self::Poseidon2Width12 => Some([12, 12]),
+            Self::Poseidon2Width12And8 => Some([12, 8]),
+            Self::Keccak | Self::KeccakBytes | Self::Sha256 | Self::Blake3 => None,
+        }
     }
 }
 
@@ -47,11 +48,24 @@ pub(crate) enum Challenger {
     Sha256 = 3,
     #[allow(dead_code, reason = "the hash is optional")]
     Blake3 = 4,
+    Duplex8 = 5,
+    Duplex12 = 6,
 }
 
 impl Challenger {
     pub(crate) fn is_duplex(self) -> bool {
-        matches!(self, Self::Duplex24 | Self::Duplex16)
+        self.width().is_some()
+    }
+
+    /// Returns the width of Poseidon2 in a duplex challenger.
+    pub(crate) fn width(self) -> Option<usize> {
+        match self {
+            Self::Duplex24 => Some(24),
+            Self::Duplex16 => Some(16),
+            Self::Duplex12 => Some(12),
+            Self::Duplex8 => Some(8),
+            Self::Keccak | Self::Sha256 | Self::Blake3 => None,
+        }
     }
 }
 
@@ -92,7 +106,7 @@ impl Parameters {
 }
 
 /// The parameters of hiding FRI.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Hiding {
     pub random_codewords: u32,
     /// The salt elements in each leaf, which are as many in FRI's trees as in the others.
@@ -119,7 +133,7 @@ pub(crate) struct Hashing {
     pub start: Transcript,
 }
 
-/// The round constants of a Poseidon2 permutation, as Montgomery words.
+/// The round constants of a Poseidon2 permutation, as the words of their elements.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Permutation {
     pub initial: Vec<u32>,
@@ -137,11 +151,11 @@ pub(crate) struct Transcript {
 
 /// Appends the fields of a definition from `format` to the last one before the tables.
 pub(super) fn put_scheme(out: &mut Vec<u8>, parameters: &Parameters, hashing: &Hashing) {
-    let grinding = &parameters.grinding;
+    let (prime, grinding) = (parameters.prime, &parameters.grinding);
+    out.word(parameters.format);
+    out.word(parameters.kind as u32);
+    out.extend(&(prime as u64).to_le_bytes()[..4 * prime.words()]);
     for word in [
-        parameters.format,
-        parameters.kind as u32,
-        parameters.prime as u32,
         parameters.degree,
         parameters.suite as u32,
         parameters.challenger as u32,
@@ -160,11 +174,12 @@ pub(super) fn put_scheme(out: &mut Vec<u8>, parameters: &Parameters, hashing: &H
         out.word(word);
     }
     out.list(&hashing.permutations, |out, permutation| {
-        out.words(&permutation.initial);
-        out.words(&permutation.internal);
-        out.words(&permutation.terminal);
+        out.elements(prime, &permutation.initial);
+        out.elements(prime, &permutation.internal);
+        out.elements(prime, &permutation.terminal);
     });
-    if let Some(hiding) = parameters.hiding {
+    let always = (prime == Prime::Goldilocks).then(Hiding::default);
+    if let Some(hiding) = parameters.hiding.or(always) {
         for word in [hiding.random_codewords, hiding.salt, hiding.salt] {
             out.word(word);
         }

@@ -1,8 +1,10 @@
 //! Lays out the traces file.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use super::definition::Shape;
+use super::prime::Prime;
 use super::{Put, as_bytes};
 
 /// The engine extends a table in place if the table has whole blocks of this size to itself.
@@ -11,8 +13,12 @@ const BLOCK: usize = 1 << 16;
 /// Smaller tables are packed without padding, and the engine copies them.
 const MIN_ALIGNED_BYTES: usize = 1 << 20;
 
+/// A piece of Goldilocks cells is searched and then copied, so it must fit into the cache.
+const PIECE_BYTES: usize = 128 << 10;
+
 /// A traces file whose rows are still in the caller's matrices.
 pub(crate) struct Traces<'a> {
+    prime: Prime,
     header: Vec<u8>,
     /// The offset and the rows of each table.
     tables: Vec<(usize, &'a [u8])>,
@@ -20,8 +26,9 @@ pub(crate) struct Traces<'a> {
 }
 
 impl<'a> Traces<'a> {
-    pub(crate) fn new(shapes: &[Shape<'a>]) -> Self {
-        let mut header = b"RPPTRCS\x01".to_vec();
+    pub(crate) fn new(prime: Prime, shapes: &[Shape<'a>]) -> Self {
+        let mut header = b"RPPTRCS".to_vec();
+        header.push(if prime == Prime::Goldilocks { 2 } else { 1 });
         let mut tables = Vec::with_capacity(shapes.len());
         let mut len = header.len() + 4 + 16 * shapes.len();
         header.list(shapes, |out, shape| {
@@ -29,7 +36,7 @@ impl<'a> Traces<'a> {
             let alignment = if rows.len() >= MIN_ALIGNED_BYTES {
                 BLOCK
             } else {
-                4
+                4 * prime.words()
             };
             let offset = len.next_multiple_of(alignment);
             len = (offset + rows.len()).next_multiple_of(alignment);
@@ -39,6 +46,7 @@ impl<'a> Traces<'a> {
             out.extend_from_slice(&(offset as u64).to_le_bytes());
         });
         Self {
+            prime,
             header,
             tables,
             len,
@@ -51,13 +59,27 @@ impl<'a> Traces<'a> {
     }
 
     /// Returns the contents of a range of the file, as offsets and bytes. The rest is padding.
-    pub(crate) fn pieces(&self, range: Range<usize>) -> impl Iterator<Item = (usize, &[u8])> {
-        let parts = std::iter::once((0, &self.header[..])).chain(self.tables.iter().copied());
-        parts.filter_map(move |(offset, bytes)| {
-            let start = range.start.max(offset);
-            let end = range.end.min(offset + bytes.len());
-            (start < end).then(|| (start, &bytes[start - offset..end - offset]))
-        })
+    ///
+    /// The range must not divide a cell. Every cell is reduced.
+    pub(crate) fn pieces(
+        &self,
+        range: Range<usize>,
+    ) -> impl Iterator<Item = (usize, Cow<'_, [u8]>)> {
+        let clip = move |(offset, bytes): (usize, &'_ [u8])| {
+            let (start, end) = (range.start.max(offset), range.end.min(offset + bytes.len()));
+            (start < end).then(|| (start, start - offset..end - offset))
+        };
+        let header = clip((0, &self.header)).map(|(start, part)| (start, self.header[part].into()));
+        let step = match self.prime {
+            Prime::Goldilocks => PIECE_BYTES,
+            _ => usize::MAX,
+        };
+        let tables = self.tables.iter().filter_map(move |&(offset, rows)| {
+            let (start, part) = clip((offset, rows))?;
+            let pieces = rows[part].chunks(step).enumerate();
+            Some(pieces.map(move |(i, piece)| (start + i * step, self.prime.reduced(piece))))
+        });
+        header.into_iter().chain(tables.flatten())
     }
 }
 
@@ -74,9 +96,9 @@ mod tests {
             preprocessed_width: 0,
             messages: 0,
             rows,
-            public_values: &[],
+            public_values: Vec::new(),
         });
-        let traces = Traces::new(&shapes);
+        let traces = Traces::new(Prime::BabyBear, &shapes);
         let places = |range| -> Vec<_> {
             traces
                 .pieces(range)

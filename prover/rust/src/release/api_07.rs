@@ -9,7 +9,7 @@ use p3::field::PrimeField;
 use p3::lookup::folder::{ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups};
 
 use super::p3;
-use crate::format::scheme::Prime;
+use crate::format::prime::Prime;
 
 crate::api::declare! {
     uni_output: Proof<SC>,
@@ -35,8 +35,8 @@ pub(super) fn has_boundary_io<F>(_: &impl BaseAir<F>) -> bool {
 
 /// Reports at compile time whether a configuration can be over the given field. The bounds of these
 /// releases do not reveal the modulus.
-pub(super) const fn may_have_field<SC: StarkGenericConfig>(_: Prime) -> bool {
-    size_of::<Val<SC>>() == size_of::<u32>()
+pub(super) const fn may_have_field<SC: StarkGenericConfig>(prime: Prime) -> bool {
+    size_of::<Val<SC>>() == prime.words() * size_of::<u32>()
 }
 
 /// Reports at compile time whether the PCS of a configuration hides.

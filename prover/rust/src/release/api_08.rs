@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::p3;
 use crate::fallback::Fallback;
-use crate::format::scheme::Prime;
+use crate::format::prime::Prime;
 
 crate::api::declare! {
     uni_output: Result<Proof<SC>, ProvingError<PcsProverError<SC>>>,

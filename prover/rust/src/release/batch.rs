@@ -101,10 +101,13 @@ where
 
     fn circuit(&self) -> Result<Circuit, Error> {
         let preprocessed = self.prover_data.common.preprocessed.as_ref();
-        let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Batch)?.suite);
+        let parameters = || config::parameters(self.config, &self.reading, Kind::Batch);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
-            commitment: encode_commitment(preprocessed.map(|global| &global.commitment), suite)?,
+            commitment: encode_commitment(
+                preprocessed.map(|global| &global.commitment),
+                parameters,
+            )?,
         })
     }
 

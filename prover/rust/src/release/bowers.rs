@@ -1,4 +1,4 @@
-//! Reads a PCS whose DFT is `Radix2Bowers`. Only this module and `lengths` rely on layouts.
+//! Reads a PCS whose DFT is `Radix2Bowers`. This module, `lengths` and `printable` rely on layouts.
 //!
 //! `Radix2Bowers` does not implement `Debug`, so its PCS has no text. The PCS is read as its *twin*,
 //! the same type with `NaiveDft`. Both DFTs are empty structs. rustc lays out a struct from the
@@ -22,7 +22,7 @@ pub(super) const READABLE: bool = same_size::<Radix2Bowers, ()>()
     && keeps_order::<NaiveDft>()
     && keeps_order::<()>();
 
-const fn same_size<A, B>() -> bool {
+pub(super) const fn same_size<A, B>() -> bool {
     size_of::<A>() == size_of::<B>() && align_of::<A>() == align_of::<B>()
 }
 
@@ -43,8 +43,8 @@ const fn keeps_order<M>() -> bool {
 pub(super) const fn show<S: Scheme>() -> Option<Show> {
     fn twin<'a, S: Scheme>(pcs: &Erased<'a>) -> Option<&'a dyn Debug> {
         let pcs: *const S::Pcs<Radix2Bowers> = pcs.downcast()?;
-        // SAFETY: The two types differ only in an empty struct, and the checks below have passed.
-        // The module's documentation states the remaining assumption.
+        // SAFETY: The two types differ only in an empty struct and in transparent wrappers, and the
+        // checks below have passed. The module's documentation states the remaining assumption.
         Some(unsafe { &*pcs.cast::<S::Printable<NaiveDft>>() })
     }
     if READABLE && same_size::<S::Pcs<Radix2Bowers>, S::Printable<NaiveDft>>() {

@@ -1,29 +1,24 @@
 //! Reads the caller's configuration.
 
 use std::any::{Any, TypeId};
-use std::fmt::Debug;
 use std::ops::Range;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
-use p3::baby_bear::{default_babybear_poseidon2_16, default_babybear_poseidon2_24};
-use p3::koala_bear::{default_koalabear_poseidon2_16, default_koalabear_poseidon2_24};
 use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
 use p3::uni_stark::StarkGenericConfig;
 
 use super::api::{FORMAT, outer_grinding};
 use super::known::{Known, recognise};
-use super::p3;
+use super::{constants, p3};
 use crate::debug_text::Fields;
 use crate::erased::Erased;
-use crate::format::scheme::{
-    Challenger, Grinding, Hashing, Hiding, Kind, Parameters, Permutation, Prime, Suite, Transcript,
-};
+use crate::format::scheme::{Grinding, Hashing, Hiding, Kind, Parameters, Transcript};
 use crate::format::{as_bytes, saturate};
 use crate::reading::{Accuracy, Reading, Source};
 use crate::{Error, warning};
 
 /// The fields of a PCS and of a challenger that a proof depends on.
-const FIELDS: &[&str] = &[
+pub(super) const FIELDS: &[&str] = &[
     "log_blowup",
     "log_final_poly_len",
     "max_log_arity",
@@ -40,6 +35,9 @@ const FIELDS: &[&str] = &[
     "input_buffer",
     "output_buffer",
 ];
+
+/// A salt with fewer bits causes a warning.
+const MIN_SALT_BITS: u32 = 124;
 
 /// Recognises a configuration and reads its numbers.
 pub(crate) fn parameters<SC: StarkGenericConfig>(
@@ -102,9 +100,7 @@ fn read_parameters(
     [lookup, out_of_domain]: [usize; 2],
 ) -> Result<Parameters, Error> {
     let fields = read_pcs(known, reading);
-    let hiding = known
-        .salt
-        .map(|salt| read_hiding(&fields, known.degree, salt));
+    let hiding = known.salt.map(|salt| read_hiding(&fields, known, salt));
     Ok(Parameters {
         format: FORMAT,
         kind,
@@ -134,7 +130,8 @@ fn read_parameters(
     })
 }
 
-fn read_hiding(fields: &Fields, degree: u32, salt: u32) -> Result<Hiding, Error> {
+fn read_hiding(fields: &Fields, known: &Known<'_>, salt: u32) -> Result<Hiding, Error> {
+    let (degree, bits) = (known.degree, known.prime.bits());
     let random_codewords = fields.number("num_random_codewords")?;
     if random_codewords < degree {
         return Err(Error::Invalid {
@@ -145,16 +142,17 @@ fn read_hiding(fields: &Fields, degree: u32, salt: u32) -> Result<Hiding, Error>
             remedy: "Give HidingFriPcs more random codewords.".into(),
         });
     }
+    let least_salt = MIN_SALT_BITS.div_ceil(bits);
     if salt == 0 {
         warning::once(
             "the Merkle trees do not hide, because HidingFriPcs is used over MerkleTreeMmcs, \
              whose leaves have no salts. Use MerkleTreeHidingMmcs for zero-knowledge proofs.",
         );
-    } else if salt < 4 {
+    } else if salt < least_salt {
         warning::once(&format!(
             "the Merkle trees hide weakly, because a salt has only about {} bits. \
-             Use salts of at least 4 elements for zero-knowledge proofs.",
-            31 * salt
+             Use salts of at least {least_salt} elements for zero-knowledge proofs.",
+            bits * salt
         ));
     }
     Ok(Hiding {
@@ -176,7 +174,7 @@ fn read_hashing(
         fields.lists("output_buffer")?,
     );
     if !known.challenger.is_duplex() {
-        let bytes = |list: &[u32]| list.iter().map(|&byte| byte as u8).collect();
+        let bytes = |list: &[u64]| list.iter().map(|&byte| byte as u8).collect();
         let start = Transcript {
             state: Vec::new(),
             input: bytes(input),
@@ -194,16 +192,16 @@ fn read_hashing(
     if state.iter().all(|&value| value == 0) {
         state = &[];
     }
-    let bytes = |list| as_bytes(&prime.montgomery(list)).to_vec();
+    let bytes = |list| as_bytes(&prime.encode(list)).to_vec();
     let start = Transcript {
-        state: prime.montgomery(state),
+        state: prime.encode(state),
         input: bytes(input),
         output: bytes(output),
     };
 
-    let mut permutations = read_permutations::<4>(&pcs, prime)?;
-    permutations.extend(read_permutations::<1>(&fields, prime)?);
-    if are_default(known, &permutations) {
+    let mut permutations = constants::read::<4>(&pcs, prime)?;
+    permutations.extend(constants::read::<1>(&fields, prime)?);
+    if constants::are_default(known, &permutations) {
         permutations.clear();
     }
     Ok(Hashing {
@@ -211,62 +209,6 @@ fn read_hashing(
         permutations,
         start,
     })
-}
-
-fn read_permutations<const N: usize>(
-    fields: &Fields,
-    prime: Prime,
-) -> Result<Vec<Permutation>, Error> {
-    let initial = fields.lists::<N>("initial")?;
-    let internal = fields.lists::<N>("internal_constants")?;
-    let terminal = fields.lists::<N>("terminal")?;
-    let permutation = |i: usize| Permutation {
-        initial: prime.montgomery(initial[i]),
-        internal: prime.montgomery(internal[i]),
-        terminal: prime.montgomery(terminal[i]),
-    };
-    Ok((0..N).map(permutation).collect())
-}
-
-/// Reports whether all five permutations have upstream's default constants.
-fn are_default(known: &Known<'_>, five: &[Permutation]) -> bool {
-    fn read(pair: &dyn Debug, prime: Prime) -> Vec<Permutation> {
-        let fields = Fields::read(pair, FIELDS);
-        read_permutations::<2>(&fields, prime).unwrap_or_default()
-    }
-    static KOALA_BEAR: LazyLock<Vec<Permutation>> = LazyLock::new(|| {
-        let pair = (
-            default_koalabear_poseidon2_16(),
-            default_koalabear_poseidon2_24(),
-        );
-        read(&pair, Prime::KoalaBear)
-    });
-    static BABY_BEAR: LazyLock<Vec<Permutation>> = LazyLock::new(|| {
-        let pair = (
-            default_babybear_poseidon2_16(),
-            default_babybear_poseidon2_24(),
-        );
-        read(&pair, Prime::BabyBear)
-    });
-
-    let defaults = match known.prime {
-        Prime::KoalaBear => &KOALA_BEAR,
-        Prime::BabyBear => &BABY_BEAR,
-    };
-    let [narrow, wide] = &defaults[..] else {
-        return false;
-    };
-    let leaves = if known.suite == Suite::Poseidon2 {
-        wide
-    } else {
-        narrow
-    };
-    let transcript = if known.challenger == Challenger::Duplex24 {
-        wide
-    } else {
-        narrow
-    };
-    five.iter().eq([leaves, narrow, leaves, narrow, transcript])
 }
 
 #[cfg(test)]
@@ -279,7 +221,9 @@ mod tests {
     };
     use p3::field::extension::BinomialExtensionField;
     use p3::fri::{FriParameters, TwoAdicFriPcs};
-    use p3::koala_bear::KoalaBear as F;
+    use p3::koala_bear::{
+        KoalaBear as F, default_koalabear_poseidon2_16, default_koalabear_poseidon2_24,
+    };
     use p3::merkle_tree::MerkleTreeMmcs;
     use p3::monty_31::dft::RecursiveDft;
     use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
@@ -287,6 +231,7 @@ mod tests {
 
     use super::super::bowers;
     use super::*;
+    use crate::format::scheme::Suite;
 
     /// Requires that a configuration with this DFT is read correctly, if it is read at all.
     fn read_with<D: TwoAdicSubgroupDft<F> + Sync>(dft: D) -> Result<(), Error> {

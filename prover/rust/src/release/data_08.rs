@@ -6,11 +6,11 @@
 
 use std::cell::Cell;
 
-use p3::challenger::{HashChallenger, SerializingChallenger32};
+use p3::challenger::{HashChallenger, SerializingChallenger64};
 use p3::commit::{BatchOpening, BatchOpeningRef, Mmcs, UnivariateStarkPcs};
 use p3::dft::NaiveDft;
 use p3::field::coset::TwoAdicMultiplicativeCoset;
-use p3::field::{Field, PrimeField32, TwoAdicField};
+use p3::field::{Field, PrimeField64, TwoAdicField};
 use p3::fri::{FriParameters, HidingFriPcs, HidingFriPcsProverData};
 use p3::keccak::Keccak256Hash;
 use p3::matrix::{Dimensions, Matrix};
@@ -23,12 +23,12 @@ use super::p3;
 use crate::erased::Erased;
 use crate::format::scheme::Parameters;
 
-type AnyChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+type AnyChallenger<F> = SerializingChallenger64<F, HashChallenger<u8, Keccak256Hash, 32>>;
 
 /// Returns the salts, or `None` unless the data has the digests of these plain trees.
 pub(super) fn salts<F, T>(trees: T, data: Erased<'_>, parameters: &Parameters) -> Option<Salts>
 where
-    F: TwoAdicField + PrimeField32,
+    F: TwoAdicField + PrimeField64,
     StandardUniform: Distribution<F>,
     T: Mmcs<F, ProverData<Salted<F>>: 'static>,
 {
@@ -109,6 +109,7 @@ impl<F: Field, T: Mmcs<F>> Mmcs<F> for Collector<'_, T> {
 #[cfg(test)]
 mod tests {
     use p3::baby_bear::BabyBear as F;
+    use p3::challenger::SerializingChallenger32;
     use p3::commit::{ExtensionMmcs, Pcs};
     use p3::field::PrimeCharacteristicRing;
     use p3::field::extension::BinomialExtensionField;
@@ -120,7 +121,8 @@ mod tests {
     use super::super::body::{config, salts};
     use super::*;
     use crate::debug_text::Fields;
-    use crate::format::scheme::{Kind, Prime};
+    use crate::format::prime::Prime;
+    use crate::format::scheme::Kind;
     use crate::reading::Reading;
 
     fn commit<SC: StarkGenericConfig>(config: &SC) -> Vec<Vec<u32>> {
@@ -137,7 +139,7 @@ mod tests {
         let text = Erased::new(&data).downcast::<Data>().unwrap();
         let fields = Fields::read(text, &["values"]);
         let [_, first, _, second] = fields.lists("values").unwrap();
-        assert!(salts == [first, second].map(|list| Prime::BabyBear.montgomery(list)));
+        assert!(salts == [first, second].map(|list| Prime::BabyBear.encode(list)));
         salts
     }
 
@@ -152,7 +154,7 @@ mod tests {
         let fri_trees = ExtensionMmcs::<F, Challenge, _>::new(trees.clone());
         let fri = FriParameters::new_testing(fri_trees, 0);
         let pcs = HidingFriPcs::<F, _, _, _, _>::new(NaiveDft, trees, fri, 4, rng(2));
-        let challenger = AnyChallenger::<F>::from_hasher(Vec::new(), hash);
+        let challenger = SerializingChallenger32::<F, _>::from_hasher(Vec::new(), hash);
         let salts = commit(&StarkConfig::<_, Challenge, _>::new(pcs, challenger));
         assert_eq!((salts[0].len(), salts[1].len()), (5 << 8, 5 << 7));
     }

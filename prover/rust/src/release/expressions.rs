@@ -9,7 +9,7 @@ use p3::air::symbolic::{
 use p3::field::{ExtensionField, Field};
 use p3::lookup::{Kind, Lookup};
 
-use super::known::words;
+use super::fields::element;
 use super::{p3, symbolic};
 use crate::Error;
 use crate::format::definition::{LookupColumn, LookupKind, Message};
@@ -171,11 +171,10 @@ impl<'a> Walker<'a> {
 
 fn leaf_node<F>(leaf: &BaseLeaf<F>) -> Result<Node, Error> {
     Ok(match leaf {
-        BaseLeaf::Constant(value) => (
-            Operation::Constant,
-            words(std::slice::from_ref(value))?[0],
-            0,
-        ),
+        BaseLeaf::Constant(value) => {
+            let [low, high] = element(value)?;
+            (Operation::Constant, low, high)
+        }
         BaseLeaf::IsFirstRow => (Operation::FirstRow, 0, 0),
         BaseLeaf::IsLastRow => (Operation::LastRow, 0, 0),
         BaseLeaf::IsTransition => (Operation::Transition, 0, 0),

@@ -17,44 +17,57 @@ use super::pcs::{Candidates, Scheme};
 use super::symbolic::IS_06;
 use crate::format::scheme::Suite;
 
-/// Plain Merkle trees, and the hiding trees with the same hashes and the generator `R`.
-pub(super) trait Trees: Debug + 'static {
-    type Salted<R: Debug + 'static, const SALT: usize>: Debug + 'static;
+/// Plain Merkle trees that are printed as `P`, and the hiding trees with the same hashes and the
+/// generator `R`.
+pub(super) trait Trees<P>: 'static {
+    type Salted<R: Debug + 'static, const SALT: usize>: 'static;
+    type Printable<R: Debug + 'static, const SALT: usize>: Debug + 'static;
 }
 
-impl<P, PW, H, C, const DIGEST: usize> Trees for MerkleTreeMmcs<P, PW, H, C, 2, DIGEST>
+impl<P, PW, H, C, TwinH, TwinC, const DIGEST: usize>
+    Trees<MerkleTreeMmcs<P, PW, TwinH, TwinC, 2, DIGEST>> for MerkleTreeMmcs<P, PW, H, C, 2, DIGEST>
 where
     P: Debug + 'static,
     PW: Debug + 'static,
-    H: Debug + 'static,
-    C: Debug + 'static,
+    H: 'static,
+    C: 'static,
+    TwinH: Debug + 'static,
+    TwinC: Debug + 'static,
 {
     type Salted<R: Debug + 'static, const SALT: usize> =
         MerkleTreeHidingMmcs<P, PW, H, C, R, 2, DIGEST, SALT>;
+    type Printable<R: Debug + 'static, const SALT: usize> =
+        MerkleTreeHidingMmcs<P, PW, TwinH, TwinC, R, 2, DIGEST, SALT>;
 }
 
-/// Hiding FRI over the field `F`, the extension `E`, the trees `T` and the generator `R`.
-struct Hiding<F, E, T, R>(PhantomData<(F, E, T, R)>);
+/// Hiding FRI over the field `F`, the extension `E`, the trees `T`, which are printed as `P`, and the
+/// generator `R`.
+struct Hiding<F, E, T, P, R>(PhantomData<(F, E, T, P, R)>);
 
-impl<F: Field, E: Field, T: Debug + 'static, R: Debug + 'static> Scheme for Hiding<F, E, T, R> {
+impl<F: Field, E: Field, T: 'static, P: Debug + 'static, R: Debug + 'static> Scheme
+    for Hiding<F, E, T, P, R>
+{
     type Pcs<D: 'static> = HidingFriPcs<F, D, T, ExtensionMmcs<F, E, T>, R>;
-    type Printable<D: Debug + 'static> = Self::Pcs<D>;
+    type Printable<D: Debug + 'static> = HidingFriPcs<F, D, P, ExtensionMmcs<F, E, P>, R>;
 }
 
 /// With the plain trees `T`, this type also stands for the schemes that add salts to them.
-impl<F: Field, E: Field, T: Trees, R: Debug + 'static> Salted for Hiding<F, E, T, R> {
-    type With<const SALT: usize> = Hiding<F, E, T::Salted<R, SALT>, R>;
+impl<F: Field, E: Field, T: Trees<P>, P, R: Debug + 'static> Salted for Hiding<F, E, T, P, R> {
+    type With<const SALT: usize> = Hiding<F, E, T::Salted<R, SALT>, T::Printable<R, SALT>, R>;
 }
 
 /// Adds the hiding candidates over the field `F` with the hashes of the plain trees `T`.
-pub(super) const fn add_candidates<SC: StarkGenericConfig, F: TwoAdicField, T: Trees>(
-    list: &mut Candidates,
-    suite: Suite,
-) {
+pub(super) const fn add_candidates<SC, F, T, P>(list: &mut Candidates, suite: Suite)
+where
+    SC: StarkGenericConfig,
+    F: TwoAdicField,
+    T: Trees<P>,
+    P: Debug + 'static,
+{
     macro_rules! add_generators {
         ($($generator:ty),*) => {$(
-            list.add_scheme::<F, Hiding<F, SC::Challenge, T, $generator>>(suite, Some(0));
-            list.add_salted::<F, Hiding<F, SC::Challenge, T, $generator>>(suite);
+            list.add_scheme::<F, Hiding<F, SC::Challenge, T, P, $generator>>(suite, Some(0));
+            list.add_salted::<F, Hiding<F, SC::Challenge, T, P, $generator>>(suite);
         )*};
     }
     if !hides::<SC>() {

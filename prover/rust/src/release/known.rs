@@ -3,9 +3,11 @@
 use std::fmt::Debug;
 
 use p3::baby_bear::{BabyBear, Poseidon2BabyBear};
-use p3::challenger::{DuplexChallenger, HashChallenger, SerializingChallenger32};
+use p3::challenger::{
+    DuplexChallenger, HashChallenger, SerializingChallenger32, SerializingChallenger64,
+};
 use p3::field::Field;
-use p3::field::extension::{BinomialExtensionField, QuinticTrinomialExtensionField};
+use p3::goldilocks::{Goldilocks, Poseidon2Goldilocks};
 use p3::keccak::{Keccak256Hash, KeccakF, VECTOR_LEN};
 use p3::koala_bear::{KoalaBear, Poseidon2KoalaBear};
 use p3::merkle_tree::MerkleTreeMmcs;
@@ -16,21 +18,25 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::api::may_have_field;
 use super::pcs::Candidates;
+use super::printable::{self, Printable};
 use super::symbolic::IS_06;
-use super::{DISABLED_HASHES, bowers, p3};
+use super::{DISABLED_HASHES, bowers, fields, p3};
 use crate::erased::{Erased, Show, Type, show};
-use crate::format::scheme::{Challenger, Prime, Suite};
+use crate::format::prime::Prime;
+use crate::format::scheme::{Challenger, Suite};
 use crate::{Error, optional, unsupported};
-
-type KoalaBear4 = BinomialExtensionField<KoalaBear, 4>;
-type KoalaBear5 = QuinticTrinomialExtensionField<KoalaBear>;
-type KoalaBear8 = BinomialExtensionField<KoalaBear, 8>;
-type BabyBear4 = BinomialExtensionField<BabyBear, 4>;
-type BabyBear5 = BinomialExtensionField<BabyBear, 5>;
-type BabyBear8 = BinomialExtensionField<BabyBear, 8>;
 
 type Poseidon2Trees<P, Leaves, Perm16> =
     MerkleTreeMmcs<P, P, Leaves, TruncatedPermutation<Perm16, 2, 8, 16>, 2, 8>;
+type GoldilocksTrees<P, Leaves, const WIDTH: usize, const RATE: usize, Nodes, const NODES: usize> =
+    MerkleTreeMmcs<
+        P,
+        P,
+        PaddingFreeSponge<Leaves, WIDTH, RATE, 4>,
+        TruncatedPermutation<Nodes, 2, 4, NODES>,
+        2,
+        4,
+    >;
 type KeccakSponge = PaddingFreeSponge<KeccakF, 25, 17, 4>;
 type KeccakTrees<P, PW> = MerkleTreeMmcs<
     P,
@@ -42,7 +48,6 @@ type KeccakTrees<P, PW> = MerkleTreeMmcs<
 >;
 type ByteTrees<F, H> =
     MerkleTreeMmcs<F, u8, SerializingHasher<H>, CompressionFunctionFromHasher<H, 2, 32>, 2, 32>;
-type ByteChallenger<F, H> = SerializingChallenger32<F, HashChallenger<u8, H, 32>>;
 
 /// What the types of a configuration say about it.
 pub(super) struct Known<'a> {
@@ -60,6 +65,24 @@ pub(super) struct Known<'a> {
 /// Lists the supported types that the PCS of a configuration can be.
 const fn candidates<SC: StarkGenericConfig>() -> Candidates {
     let mut list = Candidates::new::<SC::Pcs>();
+    macro_rules! add {
+        ($f:ty, $trees:ty, $suite:ident) => {
+            list.add_trees::<SC, $f, $trees, $trees>(Suite::$suite)
+        };
+    }
+    macro_rules! add_other_hashes {
+        ($f:ty) => {
+            add!($f, KeccakTrees<[$f; VECTOR_LEN], [u64; VECTOR_LEN]>, Keccak);
+            add!($f, KeccakTrees<$f, u64>, Keccak);
+            macro_rules! add_bytes {
+                ($hash:ty, $suite:ident, $challenger:ident) => {
+                    add!($f, ByteTrees<$f, $hash>, $suite)
+                };
+            }
+            add_bytes!(Keccak256Hash, KeccakBytes, Keccak);
+            optional_hashes!(add_bytes);
+        };
+    }
     macro_rules! add_field {
         ($f:ident, $perm:ident) => {
             if may_have_field::<SC>(Prime::$f) {
@@ -67,26 +90,38 @@ const fn candidates<SC: StarkGenericConfig>() -> Candidates {
                 type Trees<P, Leaves> = Poseidon2Trees<P, Leaves, $perm<16>>;
                 type Wide = PaddingFreeSponge<$perm<24>, 24, 16, 8>;
                 type Narrow = PaddingFreeSponge<$perm<16>, 16, 8, 8>;
-                type Lanes = KeccakTrees<[$f; VECTOR_LEN], [u64; VECTOR_LEN]>;
 
-                list.add_trees::<SC, $f, Trees<Packed, Wide>>(Suite::Poseidon2);
-                list.add_trees::<SC, $f, Trees<$f, Wide>>(Suite::Poseidon2);
-                list.add_trees::<SC, $f, Trees<Packed, Narrow>>(Suite::Poseidon2Width16);
-                list.add_trees::<SC, $f, Trees<$f, Narrow>>(Suite::Poseidon2Width16);
-                list.add_trees::<SC, $f, Lanes>(Suite::Keccak);
-                list.add_trees::<SC, $f, KeccakTrees<$f, u64>>(Suite::Keccak);
-                macro_rules! add_bytes {
-                    ($hash:ty, $suite:ident, $challenger:ident) => {
-                        list.add_trees::<SC, $f, ByteTrees<$f, $hash>>(Suite::$suite)
-                    };
-                }
-                add_bytes!(Keccak256Hash, KeccakBytes, Keccak);
-                optional_hashes!(add_bytes);
+                add!($f, Trees<Packed, Wide>, Poseidon2);
+                add!($f, Trees<$f, Wide>, Poseidon2);
+                add!($f, Trees<Packed, Narrow>, Poseidon2Width16);
+                add!($f, Trees<$f, Narrow>, Poseidon2Width16);
+                add_other_hashes!($f);
             }
         };
     }
+    macro_rules! add_twins {
+        ($width:literal, $rate:literal, $nodes:literal, $suite:ident) => {{
+            type Packed = <Goldilocks as Field>::Packing;
+            type Trees<P, L, N> = GoldilocksTrees<P, L, $width, $rate, N, $nodes>;
+            type Leaves = Poseidon2Goldilocks<$width>;
+            type Nodes = Poseidon2Goldilocks<$nodes>;
+            type Own<P> = Trees<P, Leaves, Nodes>;
+            type Twin<P> = Trees<P, Printable<Leaves>, Printable<Nodes>>;
+
+            list.add_trees::<SC, Goldilocks, Own<Packed>, Twin<Packed>>(Suite::$suite);
+            list.add_trees::<SC, Goldilocks, Own<Goldilocks>, Twin<Goldilocks>>(Suite::$suite);
+        }};
+    }
     add_field!(KoalaBear, Poseidon2KoalaBear);
     add_field!(BabyBear, Poseidon2BabyBear);
+    if may_have_field::<SC>(Prime::Goldilocks) {
+        if bowers::READABLE {
+            add_twins!(8, 4, 8, Poseidon2Width8);
+            add_twins!(12, 8, 12, Poseidon2Width12);
+            add_twins!(12, 8, 8, Poseidon2Width12And8);
+        }
+        add_other_hashes!(Goldilocks);
+    }
     list
 }
 
@@ -108,7 +143,8 @@ fn recognise_types<'a>(
     pcs: Erased<'a>,
     candidates: &Candidates,
 ) -> Result<Known<'a>, Error> {
-    let (prime, degree) = (prime(field)?, degree(extension)?);
+    let prime = fields::prime(field)?;
+    let degree = fields::degree(prime, extension)?;
     let refuse = |name, reason| {
         optional::missing_feature(name, DISABLED_HASHES)
             .unwrap_or_else(|| Error::unsupported(reason))
@@ -137,57 +173,41 @@ fn recognise_types<'a>(
 }
 
 fn find_challenger(prime: Prime, given: Type) -> Option<(Challenger, Show)> {
-    fn of<T: Debug + 'static>(given: Type, kind: Challenger) -> Option<(Challenger, Show)> {
-        given.is::<T>().then_some((kind, show::<T>))
+    macro_rules! try_type {
+        ($challenger:ty, $kind:ident, $($show:ident)::+) => {
+            if given.is::<$challenger>() {
+                return Some((Challenger::$kind, $($show)::+::<$challenger>));
+            }
+        };
     }
-    macro_rules! over {
-        ($f:ty, $perm:ident) => {{
-            type Wide = DuplexChallenger<$f, $perm<24>, 24, 16>;
-            type Narrow = DuplexChallenger<$f, $perm<16>, 16, 8>;
-            let mut found = of::<Wide>(given, Challenger::Duplex24)
-                .or(of::<Narrow>(given, Challenger::Duplex16));
-            macro_rules! try_bytes {
+    macro_rules! try_bytes {
+        ($f:ty, $serializing:ident) => {
+            macro_rules! try_hash {
                 ($hash:ty, $suite:ident, $kind:ident) => {
-                    found = found.or(of::<ByteChallenger<$f, $hash>>(given, Challenger::$kind))
+                    try_type!($serializing<$f, HashChallenger<u8, $hash, 32>>, $kind, show)
                 };
             }
-            try_bytes!(Keccak256Hash, KeccakBytes, Keccak);
-            optional_hashes!(try_bytes);
-            found
+            try_hash!(Keccak256Hash, KeccakBytes, Keccak);
+            optional_hashes!(try_hash);
+        };
+    }
+    macro_rules! try_field {
+        ($f:ty, $perm:ident) => {{
+            try_type!(DuplexChallenger<$f, $perm<24>, 24, 16>, Duplex24, show);
+            try_type!(DuplexChallenger<$f, $perm<16>, 16, 8>, Duplex16, show);
+            try_bytes!($f, SerializingChallenger32);
         }};
     }
     match prime {
-        Prime::KoalaBear => over!(KoalaBear, Poseidon2KoalaBear),
-        Prime::BabyBear => over!(BabyBear, Poseidon2BabyBear),
+        Prime::KoalaBear => try_field!(KoalaBear, Poseidon2KoalaBear),
+        Prime::BabyBear => try_field!(BabyBear, Poseidon2BabyBear),
+        Prime::Goldilocks => {
+            type Wide = DuplexChallenger<Goldilocks, Poseidon2Goldilocks<12>, 12, 8>;
+            type Narrow = DuplexChallenger<Goldilocks, Poseidon2Goldilocks<8>, 8, 4>;
+            try_type!(Wide, Duplex12, printable::show);
+            try_type!(Narrow, Duplex8, printable::show);
+            try_bytes!(Goldilocks, SerializingChallenger64);
+        }
     }
-}
-
-pub(super) fn degree(extension: Type) -> Result<u32, Error> {
-    if extension.is::<KoalaBear4>() || extension.is::<BabyBear4>() {
-        Ok(4)
-    } else if extension.is::<KoalaBear5>() || extension.is::<BabyBear5>() {
-        Ok(5)
-    } else if extension.is::<KoalaBear8>() || extension.is::<BabyBear8>() {
-        Ok(8)
-    } else {
-        let reason = unsupported::part("extension field", extension.name);
-        Err(Error::unsupported(reason + " (only degrees 4, 5 and 8)"))
-    }
-}
-
-pub(super) fn prime(field: Type) -> Result<Prime, Error> {
-    if field.is::<KoalaBear>() {
-        Ok(Prime::KoalaBear)
-    } else if field.is::<BabyBear>() {
-        Ok(Prime::BabyBear)
-    } else {
-        Err(Error::unsupported(unsupported::part("field", field.name)))
-    }
-}
-
-/// Returns field elements as their Montgomery words, without a copy.
-pub(super) fn words<F>(values: &[F]) -> Result<&[u32], Error> {
-    prime(Type::of::<F>())?;
-    // SAFETY: Both fields are a `MontyField31`, which is `repr(transparent)` over a `u32`.
-    Ok(unsafe { std::slice::from_raw_parts(values.as_ptr().cast(), values.len()) })
+    None
 }

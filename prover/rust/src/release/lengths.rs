@@ -10,7 +10,7 @@ use std::any::TypeId;
 use std::fmt::Debug;
 
 use super::bowers::READABLE;
-use super::pcs::Scheme;
+use super::pcs::{Scheme, show};
 use crate::erased::Erased;
 
 /// The schemes that differ only in the length of their salts.
@@ -20,7 +20,7 @@ pub(super) trait Salted {
 
 /// The type of a PCS with the DFT `D`.
 pub(super) type Pcs<S, D, const SALT: usize> = <<S as Salted>::With<SALT> as Scheme>::Pcs<D>;
-/// The same type, for a DFT that implements `Debug`.
+/// The type as which it is printed, for a DFT that implements `Debug`.
 pub(super) type Printable<S, D, const SALT: usize> =
     <<S as Salted>::With<SALT> as Scheme>::Printable<D>;
 
@@ -33,7 +33,7 @@ pub(super) fn find<'a, S: Salted, D: Debug + 'static>(
 ) -> Option<(&'a dyn Debug, u8)> {
     macro_rules! usual {
         ($($salt:literal)*) => {
-            $(if let Some(pcs) = pcs.downcast::<Printable<S, D, $salt>>() {
+            $(if let Some(pcs) = show::<S::With<$salt>, D>(pcs) {
                 return Some((pcs, $salt));
             })*
         };
@@ -60,8 +60,8 @@ pub(super) fn find_twin<'a, S: Salted, D: 'static, T: Debug + 'static>(
         return None;
     }
     // SAFETY: The address is that of a live PCS of one of the types above. The twin differs from it
-    // only in a constant that no field uses, and possibly in an empty DFT. The checks have passed,
-    // and the documentation of `bowers` states the remaining assumption.
+    // only in a constant that no field uses, and possibly in an empty DFT and in transparent
+    // wrappers. The checks have passed, and the documentation of `bowers` states the remaining assumption.
     let twin = unsafe { &*address.cast::<Printable<S, T, 4>>() };
     Some((twin, salt))
 }

@@ -13,7 +13,7 @@ use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::api::{StarkPcs, committed, hides};
-use super::{config, known, p3, salts};
+use super::{config, fields, p3, salts};
 use crate::Error;
 use crate::call::guarded;
 use crate::erased::{Erased, Type};
@@ -48,8 +48,8 @@ pub(crate) fn admit<SC: StarkGenericConfig>(
     in_cluster: bool,
 ) -> Result<Reading, Error> {
     let parameters = &stand_in.parameters;
-    let prime = known::prime(Type::of::<Val<SC>>())?;
-    let degree = known::degree(Type::of::<SC::Challenge>())?;
+    let prime = fields::prime(Type::of::<Val<SC>>())?;
+    let degree = fields::degree(prime, Type::of::<SC::Challenge>())?;
     if (prime, degree) != (parameters.prime, parameters.degree) {
         return Err(mismatch("their fields differ"));
     }

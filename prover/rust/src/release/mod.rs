@@ -7,12 +7,15 @@
 pub(super) mod batch;
 mod bowers;
 pub(super) mod config;
+mod constants;
 mod expressions;
+mod fields;
 mod hiding;
 mod known;
 mod lengths;
 pub(super) mod like;
 mod pcs;
+mod printable;
 pub(super) mod salts;
 mod table;
 pub(super) mod uni;

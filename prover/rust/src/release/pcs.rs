@@ -17,22 +17,40 @@ use p3::uni_stark::StarkGenericConfig;
 
 use super::lengths::{self, Find, Salted};
 use super::{bowers, hiding, p3};
-use crate::erased::{Erased, Show, show};
+use crate::erased::{Erased, Show};
 use crate::format::scheme::Suite;
 
 /// The types of PCS that differ only in their DFT.
 pub(super) trait Scheme {
     type Pcs<D: 'static>: 'static;
-    /// The same type as `Pcs`, for a DFT that implements `Debug`.
+    /// The same type as `Pcs`, or its twin if the trees lack `Debug`.
     type Printable<D: Debug + 'static>: Debug + 'static;
 }
 
-/// FRI without hiding over the field `F`, the extension `E` and the trees `T`.
-struct Plain<F, E, T>(PhantomData<(F, E, T)>);
+/// FRI without hiding over the field `F`, the extension `E` and the trees `T`, which are printed as `P`.
+struct Plain<F, E, T, P>(PhantomData<(F, E, T, P)>);
 
-impl<F: Field, E: Field, T: Debug + 'static> Scheme for Plain<F, E, T> {
+impl<F: Field, E: Field, T: 'static, P: Debug + 'static> Scheme for Plain<F, E, T, P> {
     type Pcs<D: 'static> = TwoAdicFriPcs<F, D, T, ExtensionMmcs<F, E, T>>;
-    type Printable<D: Debug + 'static> = Self::Pcs<D>;
+    type Printable<D: Debug + 'static> = TwoAdicFriPcs<F, D, P, ExtensionMmcs<F, E, P>>;
+}
+
+/// The [`Show`] function of the scheme `S` with the DFT `D`.
+pub(super) fn show<'a, S: Scheme, D: Debug + 'static>(pcs: &Erased<'a>) -> Option<&'a dyn Debug> {
+    // `map` or `?` would compile more generic functions for each of many types.
+    match pcs.downcast::<S::Pcs<D>>() {
+        Some(pcs) if const { bowers::same_size::<S::Pcs<D>, S::Printable<D>>() } => {
+            // SAFETY: The types are equal, or they differ only in transparent wrappers. The
+            // documentation of `bowers` states the remaining assumption.
+            Some(unsafe { &*(pcs as *const S::Pcs<D> as *const S::Printable<D>) })
+        }
+        _ => None,
+    }
+}
+
+/// Reports whether a field can be one of the 31-bit fields, which alone have `RecursiveDft`.
+const fn has_recursive_dft<F>() -> bool {
+    size_of::<F>() == size_of::<u32>()
 }
 
 /// What the type of a PCS says about its Merkle trees.
@@ -70,15 +88,17 @@ impl Candidates {
         }
     }
 
-    /// Adds the candidates over the field `F` with the hashes of the plain trees `T`.
-    pub(super) const fn add_trees<SC, F, T>(&mut self, suite: Suite)
+    /// Adds the candidates over the field `F` with the hashes of the plain trees `T`, which are
+    /// printed as `P`.
+    pub(super) const fn add_trees<SC, F, T, P>(&mut self, suite: Suite)
     where
         SC: StarkGenericConfig,
         F: TwoAdicField,
-        T: hiding::Trees,
+        T: hiding::Trees<P>,
+        P: Debug + 'static,
     {
-        self.add_scheme::<F, Plain<F, SC::Challenge, T>>(suite, None);
-        hiding::add_candidates::<SC, F, T>(self, suite);
+        self.add_scheme::<F, Plain<F, SC::Challenge, T, P>>(suite, None);
+        hiding::add_candidates::<SC, F, T, P>(self, suite);
     }
 
     /// Adds the candidates of one scheme with each of upstream's DFTs.
@@ -88,11 +108,13 @@ impl Candidates {
         salt: Option<u8>,
     ) {
         let leaves = Leaves { suite, salt };
-        self.add::<S::Printable<Radix2DitParallel<F>>>(leaves);
-        self.add::<S::Printable<Radix2Dit<F>>>(leaves);
-        self.add::<S::Printable<Radix2DFTSmallBatch<F>>>(leaves);
-        self.add::<S::Printable<RecursiveDft<F>>>(leaves);
-        self.add::<S::Printable<NaiveDft>>(leaves);
+        self.add::<S, Radix2DitParallel<F>>(leaves);
+        self.add::<S, Radix2Dit<F>>(leaves);
+        self.add::<S, Radix2DFTSmallBatch<F>>(leaves);
+        if has_recursive_dft::<F>() {
+            self.add::<S, RecursiveDft<F>>(leaves);
+        }
+        self.add::<S, NaiveDft>(leaves);
         if self.fits::<S::Pcs<Radix2Bowers>>()
             && let Some(show) = bowers::show::<S>()
         {
@@ -105,7 +127,9 @@ impl Candidates {
         self.add_family::<S, Radix2DitParallel<F>>(suite);
         self.add_family::<S, Radix2Dit<F>>(suite);
         self.add_family::<S, Radix2DFTSmallBatch<F>>(suite);
-        self.add_family::<S, RecursiveDft<F>>(suite);
+        if has_recursive_dft::<F>() {
+            self.add_family::<S, RecursiveDft<F>>(suite);
+        }
         self.add_family::<S, NaiveDft>(suite);
         if self.fits::<lengths::Pcs<S, Radix2Bowers, 4>>() {
             let find = lengths::find_twin::<S, Radix2Bowers, NaiveDft>;
@@ -113,9 +137,9 @@ impl Candidates {
         }
     }
 
-    const fn add<P: Debug + 'static>(&mut self, leaves: Leaves) {
-        if self.fits::<P>() {
-            self.push(Candidate::One(show::<P>, leaves));
+    const fn add<S: Scheme, D: Debug + 'static>(&mut self, leaves: Leaves) {
+        if self.fits::<S::Pcs<D>>() {
+            self.push(Candidate::One(show::<S, D>, leaves));
         }
     }
 

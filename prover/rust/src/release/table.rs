@@ -1,6 +1,7 @@
 //! Checks and exports one table. Both provers share this.
 
 use std::any::type_name;
+use std::array::from_fn;
 
 use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
 use p3::air::{Air, BaseAir, ExtensionBuilder};
@@ -12,11 +13,12 @@ use serde::Serialize;
 
 use super::api::has_boundary_io;
 use super::expressions::Walker;
-use super::known::words;
+use super::fields::{in_memory, words};
 use super::p3;
 use super::symbolic::{IS_06, Periodic};
 use crate::format::definition::{Shape, Table};
-use crate::format::scheme::{Parameters, Suite};
+use crate::format::prime::Prime;
+use crate::format::scheme::Parameters;
 use crate::{Error, type_names};
 
 /// The arguments that describe one table.
@@ -72,7 +74,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
                 .iter()
                 .map(|lookup| lookup.elements.len())
                 .sum(),
-            rows: words(&self.trace.values[..width * height])?,
+            rows: in_memory(&self.trace.values[..width * height])?,
             public_values: words(self.public_values)?,
         })
     }
@@ -132,9 +134,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
             periodic: &periodic,
             constraints: &constraints,
         };
-        let columns = periodic
-            .iter()
-            .map(|column| words(column).map(<[u32]>::to_vec));
+        let columns = periodic.iter().map(|column| words(column));
         Ok(Table {
             name: type_names::split(&type_names::short(type_name::<A>()))
                 .0
@@ -151,8 +151,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
 
     /// Has the AIR compute its preprocessed columns, and returns their width and rows.
     pub(super) fn preprocessed_values(&self) -> Result<Option<(usize, Vec<u32>)>, Error> {
-        let convert =
-            |matrix: RowMajorMatrix<F>| Ok((matrix.width, words(&matrix.values)?.to_vec()));
+        let convert = |matrix: RowMajorMatrix<F>| Ok((matrix.width, words(&matrix.values)?));
         self.air.preprocessed_trace().map(convert).transpose()
     }
 
@@ -176,25 +175,38 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
 /// Encodes the commitment to the preprocessed columns as a definition has it, if there is one.
 pub(super) fn encode_commitment(
     commitment: Option<&impl Serialize>,
-    suite: impl FnOnce() -> Result<Suite, Error>,
+    parameters: impl FnOnce() -> Result<Parameters, Error>,
 ) -> Result<Vec<u8>, Error> {
     let Some(commitment) = commitment else {
         return Ok(Vec::new());
     };
     let mut encoded = postcard::to_allocvec(commitment);
-    if IS_06 && suite()?.is_poseidon2() {
-        // Plonky3 0.6 writes a field element as a varint, and later releases as four bytes.
-        encoded = encoded.and_then(|bytes| {
-            let cap: Vec<[u32; 8]> = postcard::from_bytes(&bytes)?;
-            let fixed = cap.iter().map(|digest| digest.map(u32::to_le_bytes));
-            postcard::to_allocvec(&Vec::from_iter(fixed))
-        });
+    if IS_06 {
+        let parameters = parameters()?;
+        if parameters.suite.is_poseidon2() {
+            encoded = encoded.and_then(|bytes| with_fixed_widths(&bytes, parameters.prime));
+        }
     }
     encoded.map_err(|error| {
         Error::invalid(format!(
             "the preprocessed commitment cannot be encoded: {error}"
         ))
     })
+}
+
+/// Converts a cap of field elements. Plonky3 0.6 writes an element as a varint, and later releases
+/// as four or eight bytes.
+fn with_fixed_widths(cap: &[u8], prime: Prime) -> postcard::Result<Vec<u8>> {
+    let digests: Vec<[u8; 32]> = if prime == Prime::Goldilocks {
+        let cap: Vec<[u64; 4]> = postcard::from_bytes(cap)?;
+        let bytes = |digest: &[u64; 4]| from_fn(|i| digest[i / 8].to_le_bytes()[i % 8]);
+        cap.iter().map(bytes).collect()
+    } else {
+        let cap: Vec<[u32; 8]> = postcard::from_bytes(cap)?;
+        let bytes = |digest: &[u32; 8]| from_fn(|i| digest[i / 4].to_le_bytes()[i % 4]);
+        cap.iter().map(bytes).collect()
+    };
+    postcard::to_allocvec(&digests)
 }
 
 /// What an AIR asserted on a symbolic builder.

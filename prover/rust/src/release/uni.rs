@@ -77,10 +77,13 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
     }
 
     fn circuit(&self) -> Result<Circuit, Error> {
-        let suite = || Ok(config::parameters(self.config, &self.reading, Kind::Uni)?.suite);
+        let parameters = || config::parameters(self.config, &self.reading, Kind::Uni);
         Ok(Circuit {
             hashing: config::hashing(self.config, &self.reading)?,
-            commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment), suite)?,
+            commitment: encode_commitment(
+                self.preprocessed.map(|data| &data.commitment),
+                parameters,
+            )?,
         })
     }
 

@@ -24,8 +24,12 @@ pub struct Dev(Child);
 
 impl Dev {
     pub fn start(data: &Path) -> Self {
-        let mut command = rpp_node();
-        command.args(["dev", "--voters", "1", "--workers", "1", "--data"]);
+        Self::with_workers(data, 1)
+    }
+
+    pub fn with_workers(data: &Path, workers: usize) -> Self {
+        let (mut command, workers) = (rpp_node(), workers.to_string());
+        command.args(["dev", "--voters", "1", "--workers", &workers, "--data"]);
         let mut dev = Self(command.arg(data).stdout(Stdio::piped()).spawn().unwrap());
         let mut lines = BufReader::new(dev.0.stdout.as_mut().unwrap()).lines();
         assert!(lines.any(|line| line.unwrap().contains("the cluster is running")));

@@ -7,7 +7,6 @@ use std::process::Command;
 
 use p3_challenger_08::SerializingChallenger64;
 use p3_field_08::PrimeCharacteristicRing;
-use p3_field_08::extension::BinomialExtensionField;
 use p3_goldilocks_08::Goldilocks;
 use p3_keccak_08::Keccak256Hash;
 use p3_uni_stark_08::{StarkConfig, verify};
@@ -43,16 +42,16 @@ fn an_unknown_mode_is_reported_once() {
 }
 
 #[test]
-fn an_unsupported_field_falls_back_with_one_warning() {
+fn an_unsupported_extension_falls_back_with_one_warning() {
     let (report, cause) = (
         scratch().join("report"),
-        "the field Goldilocks is not supported",
+        "the extension field Goldilocks is not supported (only degrees 2, 3 and 5)",
     );
     let test = Isolated::new()
         .env("RPP_FALLBACK", "unsupported")
         .env("RPP_REPORT", &report);
     test.warns(&[cause], || {
-        type Challenge = BinomialExtensionField<Goldilocks, 2>;
+        type Challenge = Goldilocks;
         let challenger =
             SerializingChallenger64::<Goldilocks, _>::from_hasher(Vec::new(), Keccak256Hash);
         let config =
@@ -144,7 +143,7 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\007\010' >&0", "it speaks versions 7 to 8");
+    assert_mismatch(r"printf 'RPPPIPE\010\011' >&0", "it speaks versions 8 to 9");
 }
 
 #[test]

@@ -13,6 +13,7 @@ mod conversion;
 mod dump;
 mod errors;
 mod fallback;
+mod goldilocks_calls;
 mod hiding;
 mod isolation;
 mod lifetime;
@@ -34,6 +35,7 @@ macro_rules! release {
             use rpp_p3::$module as rpp;
 
             pub mod circuits;
+            pub mod goldilocks;
             #[allow(unused_imports)]
             #[path = $crates]
             mod p3;

@@ -1,0 +1,82 @@
+//! The ways to a proof over Goldilocks. The conformance tests cover the other configurations.
+
+use std::path::Path;
+
+use p3_field_08::PrimeCharacteristicRing;
+use p3_goldilocks_08::Goldilocks;
+use rpp_p3::v08::{Prover, prove};
+
+use crate::cluster::{Dev, remove_floor, rpp_node};
+use crate::fallback::impostor;
+use crate::isolation::{Isolated, assert_outcomes, scratch};
+use crate::v08::circuits::{PLAIN, ROWS};
+use crate::v08::goldilocks::{bytes, config, trace, unreduced};
+
+const PUBLICS: [Goldilocks; 1] = [Goldilocks::ZERO];
+
+#[test]
+fn every_kind_of_call_gives_upstreams_bytes() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        let (config, trace) = (config(2, Goldilocks::NEG_ONE), trace(ROWS, unreduced));
+        let prover = Prover::local().unwrap();
+        let like = prover.clone().like(&config);
+        let proofs = [
+            prove(&config, &PLAIN, trace.clone(), &PUBLICS).unwrap(),
+            like.prove(&config, &PLAIN, trace.clone(), &PUBLICS)
+                .unwrap(),
+            prover
+                .prepare(&config, &PLAIN, None)
+                .prove(&trace, &PUBLICS)
+                .unwrap(),
+        ];
+        let expected = bytes(p3_uni_stark_08::prove(&config, &PLAIN, trace, &PUBLICS).unwrap());
+        assert!(proofs.into_iter().all(|proof| bytes(proof) == expected));
+        assert_outcomes([3, 0, 0]);
+    });
+}
+
+#[test]
+fn an_older_engine_causes_a_fallback_that_names_the_field() {
+    let cause = "too old for the field Goldilocks";
+    let test = Isolated::new().env("RPP_FALLBACK", "unsupported").env(
+        "RPP_NODE",
+        impostor(r"printf 'RPPPIPE\001\006' >&0; exec cat"),
+    );
+    test.warns(&[cause], || {
+        let (config, trace) = (config(2, Goldilocks::ONE), trace(ROWS, unreduced));
+        let cluster = Prover::cluster("me").unwrap();
+        let error = cluster
+            .prove(&config, &PLAIN, trace.clone(), &PUBLICS)
+            .err()
+            .unwrap();
+        assert!(error.to_string().contains(cause), "{error}");
+        prove(&config, &PLAIN, trace, &PUBLICS).unwrap();
+        assert_outcomes([0, 0, 1]);
+    });
+}
+
+/// Returns the output of `rpp-node validator proofs`.
+fn proofs(identity: &Path, arguments: &[&str]) -> String {
+    let mut command = rpp_node();
+    command.args(["validator", "proofs"]).args(arguments);
+    String::from_utf8(command.arg("--as").arg(identity).output().unwrap().stdout).unwrap()
+}
+
+#[test]
+fn one_worker_and_four_workers_give_the_bytes_of_local_mode() {
+    let data = scratch().join("dev");
+    let identity = data.join("validator-dev");
+    Isolated::new().env("RPP_AS", &identity).warns(&[], || {
+        let _dev = Dev::with_workers(&data, 4);
+        remove_floor(&data);
+        let (config, local) = (config(4, Goldilocks::ONE), Prover::local().unwrap());
+        for (rows, workers) in [(ROWS, 1), (1 << 16, 4)] {
+            let trace = trace(rows, unreduced);
+            let expected = local.prove_borrowed(&config, &PLAIN, &trace, &PUBLICS, None);
+            let proof = prove(&config, &PLAIN, trace, &PUBLICS).unwrap();
+            assert!(bytes(proof) == bytes(expected.unwrap()));
+            eprintln!("{workers} {}", proofs(&identity, &["list"]));
+        }
+        assert_eq!(rpp_p3::statistics().cluster, 2);
+    });
+}
