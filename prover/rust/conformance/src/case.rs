@@ -14,6 +14,9 @@ pub enum Kind {
     Batch,
 }
 
+/// The modulus of Goldilocks.
+pub const GOLDILOCKS: u64 = 0xffff_ffff_0000_0001;
+
 /// A base field and the degree of its extension.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Field {
@@ -23,6 +26,9 @@ pub enum Field {
     BabyBear4,
     BabyBear5,
     BabyBear8,
+    Goldilocks2,
+    Goldilocks3,
+    Goldilocks5,
 }
 
 impl Field {
@@ -30,17 +36,32 @@ impl Field {
         matches!(self, Self::BabyBear4 | Self::BabyBear5 | Self::BabyBear8)
     }
 
-    pub fn modulus(self) -> u32 {
-        if self.is_baby_bear() {
+    pub fn is_goldilocks(self) -> bool {
+        matches!(
+            self,
+            Self::Goldilocks2 | Self::Goldilocks3 | Self::Goldilocks5
+        )
+    }
+
+    /// Returns the size of an element in the files and in a proof.
+    pub fn element_bytes(self) -> usize {
+        if self.is_goldilocks() { 8 } else { 4 }
+    }
+
+    pub fn modulus(self) -> u64 {
+        if self.is_goldilocks() {
+            GOLDILOCKS
+        } else if self.is_baby_bear() {
             2_013_265_921
         } else {
             2_130_706_433
         }
     }
 
-    /// Returns the usual number of partial rounds of Poseidon2 of width 16 or 24.
+    /// Returns the usual number of partial rounds of Poseidon2 of a width.
     pub fn partial_rounds(self, width: usize) -> usize {
         match (self.is_baby_bear(), width) {
+            (_, 8 | 12) => 22,
             (true, 16) => 13,
             (true, _) => 21,
             (false, 16) => 20,
@@ -50,8 +71,10 @@ impl Field {
 
     pub fn degree(self) -> usize {
         match self {
+            Self::Goldilocks2 => 2,
+            Self::Goldilocks3 => 3,
             Self::KoalaBear4 | Self::BabyBear4 => 4,
-            Self::KoalaBear5 | Self::BabyBear5 => 5,
+            Self::KoalaBear5 | Self::BabyBear5 | Self::Goldilocks5 => 5,
             Self::KoalaBear8 | Self::BabyBear8 => 8,
         }
     }
@@ -61,6 +84,9 @@ impl Field {
 pub enum Suite {
     Poseidon2,
     Poseidon2W16,
+    Poseidon2W8,
+    Poseidon2W12,
+    Poseidon2W12W8,
     Keccak,
     KeccakBytes,
     Sha256,
@@ -73,6 +99,9 @@ impl Suite {
         match self {
             Self::Poseidon2 => &[24, 16, 24, 16, 24],
             Self::Poseidon2W16 => &[16; 5],
+            Self::Poseidon2W8 => &[8; 5],
+            Self::Poseidon2W12 => &[12; 5],
+            Self::Poseidon2W12W8 => &[12, 8, 12, 8, 12],
             Self::Keccak | Self::KeccakBytes | Self::Sha256 | Self::Blake3 => &[],
         }
     }
@@ -112,15 +141,15 @@ pub struct Grinding {
 /// The round constants of one Poseidon2 permutation, round by round.
 #[derive(Clone, Debug)]
 pub struct Constants {
-    pub initial: Vec<u32>,
-    pub internal: Vec<u32>,
-    pub terminal: Vec<u32>,
+    pub initial: Vec<u64>,
+    pub internal: Vec<u64>,
+    pub terminal: Vec<u64>,
 }
 
 /// An operation on the challenger before the proof begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    Observe(u32),
+    Observe(u64),
     Sample,
 }
 
@@ -147,7 +176,7 @@ pub struct Scheme {
 /// A node of an expression graph. An operand is the position of an earlier node.
 #[derive(Clone, Copy, Debug)]
 pub enum Node {
-    Constant(u32),
+    Constant(u64),
     Main { next: bool, column: usize },
     Preprocessed { next: bool, column: usize },
     Public(usize),
@@ -183,11 +212,11 @@ pub struct Table {
     pub log_height: usize,
     pub width: usize,
     /// This is empty if the table is only verified.
-    pub trace: Vec<u32>,
+    pub trace: Vec<u64>,
     pub preprocessed_width: usize,
-    pub preprocessed: Vec<u32>,
-    pub publics: Vec<u32>,
-    pub periodic: Vec<Vec<u32>>,
+    pub preprocessed: Vec<u64>,
+    pub publics: Vec<u64>,
+    pub periodic: Vec<Vec<u64>>,
     pub main_next: bool,
     pub preprocessed_next: bool,
     pub degree_hint: Option<usize>,

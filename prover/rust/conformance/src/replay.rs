@@ -5,12 +5,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand::{Rng, SeedableRng, TryCryptoRng, TryRng};
 
-/// The Montgomery words that Plonky3 must draw from each of its generators, in order.
+/// The elements that Plonky3 must draw from each of its generators, in order and as it stores them.
 #[derive(Default)]
 pub struct Draws {
-    pub masks: Vec<u32>,
-    pub salts: Vec<u32>,
-    pub fold_salts: Vec<u32>,
+    pub masks: Vec<u64>,
+    pub salts: Vec<u64>,
+    pub fold_salts: Vec<u64>,
 }
 
 const NAMES: [&str; 3] = ["masks", "salts", "salts of FRI's trees"];
@@ -25,7 +25,16 @@ pub(crate) fn usual_generators<R: SeedableRng>() -> [R; 3] {
 struct State<R> {
     usual: R,
     /// The words that are being replayed, and the number that were asked for.
-    script: Option<(Vec<u32>, usize)>,
+    script: Option<(Vec<u64>, usize)>,
+}
+
+impl<R> State<R> {
+    /// Returns the next word of the script. Draws past its end are counted and reported afterwards.
+    fn scripted(&mut self) -> Option<u64> {
+        let (words, drawn) = self.script.as_mut()?;
+        *drawn += 1;
+        Some(words.get(*drawn - 1).copied().unwrap_or(0))
+    }
 }
 
 /// A usual generator that replays a script while it has one. It is only fit for tests.
@@ -47,18 +56,17 @@ impl<R> Replay<R> {
 impl<R: Rng> TryRng for Replay<R> {
     type Error = Infallible;
 
+    /// Plonky3 draws an element of a 31-bit field in this way, and drops the lowest bit.
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        let State { usual, script } = &mut *self.state();
-        let Some((words, drawn)) = script else {
-            return Ok(usual.next_u32());
-        };
-        *drawn += 1;
-        // Plonky3 drops the lowest bit. Draws past the end are counted and reported afterwards.
-        Ok(words.get(*drawn - 1).map_or(0, |word| word << 1))
+        let mut state = self.state();
+        let scripted = state.scripted().map(|word| (word as u32) << 1);
+        Ok(scripted.unwrap_or_else(|| state.usual.next_u32()))
     }
 
+    /// Plonky3 draws an element of Goldilocks in this way.
     fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        panic!("Plonky3 drew something other than a field element");
+        let mut state = self.state();
+        Ok(state.scripted().unwrap_or_else(|| state.usual.next_u64()))
     }
 
     fn try_fill_bytes(&mut self, _: &mut [u8]) -> Result<(), Infallible> {

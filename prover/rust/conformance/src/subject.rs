@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Once;
 
-use crate::case::{Case, Kind, Release, Types};
+use crate::case::{Case, Kind, Types};
 use crate::replay::Draws;
 use crate::{v06, v07, v08, v09};
 
@@ -24,7 +24,7 @@ pub(crate) struct Entry {
     pub set_up: fn(&Case) -> Result<Handler<'_>, String>,
 }
 
-fn entries() -> impl Iterator<Item = &'static Entry> {
+fn provers() -> impl Iterator<Item = &'static Entry> {
     [
         v07::ENTRIES,
         v08::ENTRIES,
@@ -36,7 +36,11 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
         v06::HIDING_ENTRIES,
         v07::HIDING_ENTRIES,
         v08::HIDING_ENTRIES,
-        v09::HIDING_ENTRIES,
+        v06::GOLDILOCKS_ENTRIES,
+        v07::GOLDILOCKS_ENTRIES,
+        v08::GOLDILOCKS_ENTRIES,
+        #[cfg(feature = "exhaustive")]
+        v09::GOLDILOCKS_ENTRIES,
     ]
     .into_iter()
     .flatten()
@@ -44,13 +48,15 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
 
 /// Returns the combinations of types for which this build contains Plonky3's prover.
 pub fn compiled_types() -> Vec<(Types, Kind)> {
-    let provers = entries().filter(|entry| entry.types.release != Release::V09);
-    provers.map(|entry| (entry.types, entry.kind)).collect()
+    provers().map(|entry| (entry.types, entry.kind)).collect()
 }
 
 /// Returns the number of threads on which Plonky3 proves.
 pub fn upstream_threads() -> usize {
-    v06::threads().max(v07::threads()).max(v08::threads())
+    v06::threads()
+        .max(v07::threads())
+        .max(v08::threads())
+        .max(v09::threads())
 }
 
 /// A case and Plonky3's preprocessed data for it. Its methods return a panic as an error.
@@ -58,7 +64,8 @@ pub struct Subject<'a>(Handler<'a>);
 
 impl<'a> Subject<'a> {
     pub fn new(case: &'a Case) -> Result<Self, String> {
-        let entry = entries()
+        let entry = provers()
+            .chain(v09::VERIFIERS)
             .find(|entry| entry.types == case.types && entry.kind == case.kind)
             .ok_or_else(|| format!("this build does not contain {:?}", case.types))?;
         caught(|| (entry.set_up)(case)).map(Self)

@@ -4,8 +4,8 @@
 mod air;
 #[path = "release/config_07.rs"]
 mod config;
-// Only the feature `exhaustive` uses every hash suite with this release.
-#[allow(dead_code)]
+#[path = "release/fields.rs"]
+mod fields;
 #[path = "release/hashes.rs"]
 mod hashes;
 #[path = "release/hiding.rs"]
@@ -23,7 +23,6 @@ mod subject;
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
 use p3_blake3_06 as blake3;
-use p3_poseidon2_06 as poseidon2;
 use p3_sha256_06 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::SmallRng as Generator;
@@ -61,4 +60,22 @@ pub(crate) const HIDING_ENTRIES: &[Entry] = &[
     hiding_entry!(V06, Uni, BabyBear4, Poseidon2W16, 2),
     #[cfg(feature = "exhaustive")]
     hiding_entry!(V06, Batch, BabyBear8, Poseidon2, 0),
+];
+
+pub(crate) const GOLDILOCKS_ENTRIES: &[Entry] = &[
+    entry!(V06, Batch, Goldilocks2, Poseidon2W12),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Uni, Goldilocks3, Poseidon2W8),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Uni, Goldilocks2, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Batch, Goldilocks5, KeccakBytes),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Batch, Goldilocks3, Sha256),
+    #[cfg(feature = "exhaustive")]
+    entry!(V06, Uni, Goldilocks5, Blake3),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V06, Batch, Goldilocks2, Poseidon2W12W8, 4, like),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V06, Uni, Goldilocks3, Keccak, 2),
 ];

@@ -4,6 +4,8 @@
 mod air;
 #[path = "release/config_07.rs"]
 mod config;
+#[path = "release/fields.rs"]
+mod fields;
 #[path = "release/hashes.rs"]
 mod hashes;
 #[path = "release/hiding.rs"]
@@ -21,7 +23,6 @@ mod subject;
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
 use p3_blake3_07 as blake3;
-use p3_poseidon2_07 as poseidon2;
 use p3_sha256_07 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::StdRng as Generator;
@@ -75,4 +76,24 @@ pub(crate) const HIDING_ENTRIES: &[Entry] = &[
     hiding_entry!(V07, Uni, BabyBear8, Poseidon2, 7),
     #[cfg(feature = "exhaustive")]
     hiding_entry!(V07, Batch, KoalaBear4, Sha256, 4),
+];
+
+pub(crate) const GOLDILOCKS_ENTRIES: &[Entry] = &[
+    entry!(V07, Uni, Goldilocks5, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Uni, Goldilocks5, KeccakBytes),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Batch, Goldilocks2, Poseidon2W8),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Uni, Goldilocks3, Poseidon2W12),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Batch, Goldilocks5, Poseidon2W12W8),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Uni, Goldilocks2, Sha256),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Batch, Goldilocks2, Blake3),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V07, Uni, Goldilocks2, Poseidon2W8, 4),
+    #[cfg(feature = "exhaustive")]
+    hiding_entry!(V07, Batch, Goldilocks3, Sha256, 0, like),
 ];

@@ -4,6 +4,8 @@
 mod air;
 #[path = "release/config_08.rs"]
 mod config;
+#[path = "release/fields.rs"]
+mod fields;
 #[path = "release/hashes.rs"]
 mod hashes;
 #[path = "release/hiding.rs"]
@@ -21,7 +23,6 @@ mod subject;
 use crate::subject::Entry;
 use config::{fri_parameters, outcome, stark_config};
 use p3_blake3_08 as blake3;
-use p3_poseidon2_08 as poseidon2;
 use p3_sha256_08 as sha256;
 use provers::{entry, hiding_entry};
 use rand::rngs::StdRng as Generator;
@@ -77,3 +78,19 @@ pub(crate) const EXHAUSTIVE_ENTRIES: &[Entry] = &[
 ];
 
 pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(V08, hiding_entry);
+
+pub(crate) const GOLDILOCKS_ENTRIES: &[Entry] = &[
+    entry!(V08, Batch, Goldilocks3, Poseidon2W12W8),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, Goldilocks2, Poseidon2W8),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Batch, Goldilocks5, Poseidon2W12),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Batch, Goldilocks2, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, Goldilocks3, KeccakBytes),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Batch, Goldilocks5, Sha256),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, Goldilocks3, Blake3),
+];

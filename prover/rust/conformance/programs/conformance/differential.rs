@@ -12,23 +12,37 @@ use crate::mutate::mutate;
 use crate::random::Random;
 use crate::{converted, draw, hiding};
 
-/// One of the two differential tests.
+/// One of the differential tests.
 pub struct Test {
     command: &'static str,
-    hides: bool,
+    selects: fn(Types) -> bool,
+    default_cases: usize,
     /// A run of this many cases must cover every feature.
     covering_cases: usize,
+    /// Whether such a run must also cover every pair of types.
+    covers_pairs: bool,
 }
 
 pub const PLAIN: Test = Test {
     command: "differential",
-    hides: false,
+    selects: |types| !types.field.is_goldilocks() && !types.hides(),
+    default_cases: 200,
     covering_cases: 200,
+    covers_pairs: true,
 };
 pub const HIDING: Test = Test {
     command: "hiding",
-    hides: true,
+    selects: |types| !types.field.is_goldilocks() && types.hides(),
+    default_cases: 50,
     covering_cases: 50,
+    covers_pairs: false,
+};
+pub const GOLDILOCKS: Test = Test {
+    command: "goldilocks",
+    selects: |types| types.field.is_goldilocks(),
+    default_cases: 50,
+    covering_cases: 200,
+    covers_pairs: false,
 };
 
 /// Every so many cases, one has a tall table. A prime spreads them over the types.
@@ -64,7 +78,7 @@ pub fn dumping_workspace() -> Result<Workspace, String> {
 }
 
 pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
-    let cases = flags.take("--cases")?.unwrap_or(test.covering_cases);
+    let cases = flags.take("--cases")?.unwrap_or(test.default_cases);
     let mutations: usize = flags.take("--mutations")?.unwrap_or(5 * cases);
     let seed = flags.take("--seed")?.unwrap_or(1);
     let first: usize = flags.take("--first")?.unwrap_or(0);
@@ -73,7 +87,7 @@ pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
         return Err("--cases must be at least 1".into());
     }
     let mut types = subject::compiled_types();
-    types.retain(|(types, _)| types.hides() == test.hides);
+    types.retain(|&(types, _)| (test.selects)(types));
     let mut run = Run {
         command: test.command,
         types,
@@ -101,7 +115,7 @@ pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
 
     run.counts.print();
     let mut missing = run.counts.missing_features();
-    if !test.hides {
+    if test.covers_pairs {
         missing.extend(run.counts.missing_types());
     }
     if failures > 0 {

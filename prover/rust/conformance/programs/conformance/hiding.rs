@@ -14,9 +14,10 @@ use crate::masks::Masks;
 pub const OVER_BUDGET: &str = "HidingBudgetExceeded";
 const UNKNOWN_LAYOUT: &str = "a proof has an unknown layout";
 
-/// The offsets in a definition file of the number of queries and of the list of permutations.
-const QUERIES_AT: usize = 44;
-const PERMUTATIONS_AT: usize = 76;
+/// The offsets in a definition file of the number of queries and of the list of permutations, without
+/// the modulus before them.
+const QUERIES_AT: usize = 40;
+const PERMUTATIONS_AT: usize = 72;
 
 /// Returns Plonky3's proof with the masks of a seed, and writes the seed to `case.seed`.
 /// `own` is any proof of the case.
@@ -45,12 +46,12 @@ pub fn replay(
 
 /// Returns the size of a definition's flag, preprocessed values and preprocessed salts.
 fn bytes_after_body(case: &Case) -> usize {
-    let words = |table: &Table| {
+    let elements = |table: &Table| {
         table.preprocessed.len()
             + (case.types.salt.unwrap_or(0) << log_extended_height(case, table))
     };
     let tables = case.tables.iter().filter(|t| t.preprocessed_width > 0);
-    4 * (1 + tables.map(words).sum::<usize>())
+    4 + case.types.field.element_bytes() * tables.map(elements).sum::<usize>()
 }
 
 /// Checks the proofs for which the crate and the command draw the seed: all verifiers accept
@@ -132,17 +133,18 @@ pub fn check_too_short(case: &Case, counts: &mut Counts) -> Result<(), String> {
 /// except Plonky3 before release 0.8, which has no such limits.
 pub fn check_limits(workspace: &Workspace, case: &Case, counts: &mut Counts) -> Result<(), String> {
     let circuit = workspace.read("case.circuit")?;
+    let element = case.types.field.element_bytes();
     if case.scheme.num_queries == case.query_budget() {
         let mut beyond = case.clone();
         beyond.scheme.num_queries += 1;
-        let circuit = with_word(&circuit, QUERIES_AT, beyond.scheme.num_queries);
+        let circuit = with_word(&circuit, element + QUERIES_AT, beyond.scheme.num_queries);
         check_refused(workspace, &beyond, &circuit, OVER_BUDGET, "quer")?;
         counts.add(RESULTS, "refusals of one query too many", 1);
     }
     if case.scheme.random_codewords == case.types.field.degree() {
         let mut beyond = case.clone();
         beyond.scheme.random_codewords -= 1;
-        let at = after_permutations(&circuit);
+        let at = after_permutations(&circuit, element);
         let circuit = with_word(&circuit, at, beyond.scheme.random_codewords);
         check_refused(
             workspace,
@@ -192,10 +194,10 @@ pub fn expect<T>(who: &str, outcome: Result<T, String>, word: &str) -> Result<()
 }
 
 /// Returns the offset of the word after the permutations, which counts the random codewords.
-fn after_permutations(circuit: &[u8]) -> usize {
+fn after_permutations(circuit: &[u8], element: usize) -> usize {
     let word = |at: usize| u32::from_le_bytes(std::array::from_fn(|i| circuit[at + i])) as usize;
-    let lists = 3 * word(PERMUTATIONS_AT);
-    (0..lists).fold(PERMUTATIONS_AT + 4, |at, _| at + 4 + 4 * word(at))
+    let start = element + PERMUTATIONS_AT;
+    (0..3 * word(start)).fold(start + 4, |at, _| at + 4 + element * word(at))
 }
 
 fn with_word(file: &[u8], at: usize, value: usize) -> Vec<u8> {

@@ -12,7 +12,7 @@ struct Circuit {
     degree: usize,
     hash: String,
     fri: Fri,
-    seed: Vec<u32>,
+    seed: Vec<u64>,
     tables: Vec<JsonTable>,
 }
 
@@ -43,7 +43,7 @@ struct JsonTable {
 #[derive(Default, Deserialize)]
 struct Preprocessed {
     width: usize,
-    values: Vec<u32>,
+    values: Vec<u64>,
 }
 
 #[derive(Deserialize)]
@@ -80,7 +80,7 @@ struct Branch {
 #[derive(Deserialize)]
 struct Instance {
     log_heights: Vec<usize>,
-    public_values: Vec<Vec<u32>>,
+    public_values: Vec<Vec<u64>>,
 }
 
 pub fn read_case(circuit: &[u8], instance: &[u8]) -> Result<Case, String> {
@@ -129,7 +129,7 @@ pub fn read_case(circuit: &[u8], instance: &[u8]) -> Result<Case, String> {
     })
 }
 
-fn table((table, (log_height, publics)): (JsonTable, (usize, Vec<u32>))) -> Result<Table, String> {
+fn table((table, (log_height, publics)): (JsonTable, (usize, Vec<u64>))) -> Result<Table, String> {
     let preprocessed = table.preprocessed.unwrap_or_default();
     let nodes = table
         .nodes

@@ -7,7 +7,8 @@ use rpp_p3_conformance::case::{Case, Kind, Release, Suite};
 /// The encoding of a value. The names tell the parts of a proof apart in reports.
 #[derive(Clone)]
 pub enum Shape {
-    Element(&'static str),
+    /// A field element of so many bytes.
+    Element(&'static str, usize),
     Number(&'static str),
     Bytes(&'static str, usize),
     List(&'static str, Box<Shape>),
@@ -21,9 +22,8 @@ impl Shape {
     /// Encodes zeros, with `length` items in every list.
     pub fn zeros(&self, length: u8) -> Vec<u8> {
         match self {
-            Element(_) => vec![0; 4],
             Number(_) | Optional(..) => vec![0],
-            Bytes(_, count) => vec![0; *count],
+            Element(_, count) | Bytes(_, count) => vec![0; *count],
             List(_, item) => [vec![length], item.zeros(length).repeat(length.into())].concat(),
             Tuple(parts) => parts.iter().flat_map(|part| part.zeros(length)).collect(),
         }
@@ -42,18 +42,22 @@ fn optional(name: &'static str, value: Shape) -> Shape {
 pub fn proof_shape(case: &Case) -> Shape {
     let new = case.types.release >= Release::V08;
     let only = |present: bool, shape| if present { shape } else { Tuple(Vec::new()) };
-    let extension = |name| Tuple(vec![Element(name); case.types.field.degree()]);
+    let element = |name| Element(name, case.types.field.element_bytes());
+    let extension = |name| Tuple(vec![element(name); case.types.field.degree()]);
     let row = |name| list(name, extension(name));
     let digests = |name| {
         let digest = match case.types.suite {
-            Suite::Poseidon2 | Suite::Poseidon2W16 => Tuple(vec![Element(name); 8]),
+            Suite::Poseidon2 | Suite::Poseidon2W16 => Tuple(vec![element(name); 8]),
+            Suite::Poseidon2W8 | Suite::Poseidon2W12 | Suite::Poseidon2W12W8 => {
+                Tuple(vec![element(name); 4])
+            }
             Suite::Keccak => Tuple(vec![Number(name); 4]),
             Suite::KeccakBytes | Suite::Sha256 | Suite::Blake3 => Bytes(name, 32),
         };
         list(name, digest)
     };
     let salts = |name| {
-        let salts = list(name, list(name, list(name, Element(name))));
+        let salts = list(name, list(name, list(name, element(name))));
         only(case.types.salt.is_some_and(|salt| salt > 0), salts)
     };
     let optional_row = |name| optional(name, row(name));
@@ -67,7 +71,7 @@ pub fn proof_shape(case: &Case) -> Shape {
         list("quotient chunks", row("quotient chunk")),
         optional_row("random row"),
     ]);
-    let queried_row = list("queried row", Element("queried row"));
+    let queried_row = list("queried row", element("queried row"));
     let input = Tuple(vec![
         list("input queries", list("queried matrices", queried_row)),
         salts("input salts"),
@@ -85,15 +89,15 @@ pub fn proof_shape(case: &Case) -> Shape {
     );
     let fri = Tuple(vec![
         only(case.types.hides(), list("codeword commitments", codewords)),
-        only(new, Element("batch witness")),
+        only(new, element("batch witness")),
         list("fold caps", digests("fold cap")),
-        list("fold witnesses", Element("fold witness")),
+        list("fold witnesses", element("fold witness")),
         list("inputs", input),
         list("rounds", round),
         row("final polynomial"),
-        Element("query witness"),
+        element("query witness"),
     ]);
-    let last_witness = only(new, Element("out-of-domain witness"));
+    let last_witness = only(new, element("out-of-domain witness"));
     Tuple(match case.kind {
         Kind::Uni => vec![
             digests("main cap"),
@@ -120,7 +124,7 @@ pub fn proof_shape(case: &Case) -> Shape {
             fri,
             list("terminals", optional("terminal", extension("terminal"))),
             list("degree bits", Number("degree bits")),
-            only(new, optional("lookup witness", Element("lookup witness"))),
+            only(new, optional("lookup witness", element("lookup witness"))),
             last_witness,
         ],
     })
@@ -161,8 +165,7 @@ fn walk<'a>(
                 .iter()
                 .try_fold(start, |at, s| walk(s, proof, at, parts));
         }
-        Element(name) => (name, start + 4),
-        Bytes(name, count) => (name, start + count),
+        Element(name, count) | Bytes(name, count) => (name, start + count),
         Number(name) => (name, read_number(proof, start)?.1),
         List(name, item) | Optional(name, item) => {
             let (count, mut at) = read_number(proof, start)?;

@@ -20,13 +20,15 @@ use rpp_p3_conformance::flags::Flags;
 const USAGE: &str = "\
 usage: conformance differential [--cases 200] [--mutations 1000] [--seed 1] [--first 0]
        conformance hiding [--cases 50] [--mutations 250] [--seed 1] [--first 0]
-       conformance vectors --out FOLDER
+       conformance goldilocks [--cases 50] [--mutations 250] [--seed 1] [--first 0]
+       conformance vectors --out FOLDER [--field goldilocks]
        conformance families
 
 differential  Draws random circuits and configurations. The engine's proof must equal Plonky3's,
               and rpp-node must refuse every mutated proof that Plonky3 refuses.
 hiding        Does the same with hiding FRI, where Plonky3's generators replay the engine's masks.
-vectors       Writes small cases with Plonky3's proofs, for the tests in prover/proving.
+goldilocks    Does both over Goldilocks, which the other two leave out.
+vectors       Writes small cases with Plonky3's proofs, for the Go tests.
 families      Has Plonky3 0.7.0 verify a fresh proof of every circuit family.
 
 RPP_NODE names the rpp-node under test. Without it, the one on PATH is used.";
@@ -37,6 +39,7 @@ fn run(arguments: &[String]) -> Result<(), String> {
     match command.as_str() {
         "differential" => differential::run(flags, &differential::PLAIN),
         "hiding" => differential::run(flags, &differential::HIDING),
+        "goldilocks" => differential::run(flags, &differential::GOLDILOCKS),
         "vectors" => vectors::run(flags),
         "families" => flags.finish().and_then(|()| families::run()),
         _ => Err(USAGE.into()),

@@ -40,11 +40,15 @@ pub struct Masks<'a> {
 
 impl<'a> Masks<'a> {
     pub fn new(case: &'a Case, seed: &[u8; 32], body: &[u8], statement: &[u8]) -> Self {
-        let modulus = u64::from(case.types.field.modulus());
-        let cells = case.tables.iter().flat_map(|table| &table.trace);
-        let traces: Vec<u8> = cells
-            .flat_map(|&cell| (((u64::from(cell) << 32) % modulus) as u32).to_le_bytes())
-            .collect();
+        let field = case.types.field;
+        let mut traces = Vec::new();
+        for &cell in case.tables.iter().flat_map(|table| &table.trace) {
+            if field.is_goldilocks() {
+                traces.extend(cell.to_le_bytes());
+            } else {
+                traces.extend((((cell << 32) % field.modulus()) as u32).to_le_bytes());
+            }
+        }
         let mut key = blake3::Hasher::new_keyed(seed);
         key.update(b"rpp-node masks 1");
         for input in [body, statement, &traces] {
@@ -54,15 +58,19 @@ impl<'a> Masks<'a> {
         Self { case, cipher }
     }
 
-    /// Returns the first `count` Montgomery words of a stream.
-    fn stream(&self, purpose: Purpose, (commitment, index): Matrix, count: usize) -> Vec<u32> {
+    /// Returns the first `count` elements of a stream, as Plonky3 stores them.
+    fn stream(&self, purpose: Purpose, (commitment, index): Matrix, count: usize) -> Vec<u64> {
         let name = (purpose as u128) << 120 | (commitment as u128) << 112 | (index as u128) << 80;
+        let bits = 8 * self.case.types.field.element_bytes();
         let block = |number: u128| {
-            let key_stream = (name | number << 32..).flat_map(|counter| {
+            let key_stream = (name | number << 32..).flat_map(move |counter| {
                 let mut bytes = counter.to_be_bytes().into();
                 self.cipher.encrypt_block(&mut bytes);
                 let words = u128::from_le_bytes(bytes.into());
-                [0, 32, 64, 96].map(|shift| (words >> shift) as u32 >> 1)
+                (0..128).step_by(bits).map(move |shift| match bits {
+                    32 => u64::from((words >> shift) as u32 >> 1),
+                    _ => (words >> shift) as u64,
+                })
             });
             let modulus = self.case.types.field.modulus();
             key_stream
@@ -149,7 +157,7 @@ impl<'a> Masks<'a> {
         }
     }
 
-    fn salts(&self, matrix: Matrix, rows: usize) -> Vec<u32> {
+    fn salts(&self, matrix: Matrix, rows: usize) -> Vec<u64> {
         self.stream(
             Purpose::Salts,
             matrix,

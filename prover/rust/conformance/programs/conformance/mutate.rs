@@ -14,7 +14,7 @@ pub struct Mutant {
 }
 
 /// Returns a proof that differs from the given one.
-pub fn mutate(random: &mut Random, proof: &[u8], parts: &[Part<'_>], modulus: u32) -> Mutant {
+pub fn mutate(random: &mut Random, proof: &[u8], parts: &[Part<'_>], modulus: u64) -> Mutant {
     loop {
         let mutant = if random.percent(25) {
             blind(random, proof)
@@ -72,17 +72,18 @@ fn replacement(
     random: &mut Random,
     proof: &[u8],
     part: &Part<'_>,
-    modulus: u32,
+    modulus: u64,
 ) -> (&'static str, Vec<u8>) {
     let old = &proof[part.bytes.clone()];
     match part.shape {
-        Shape::Element(name) => {
-            let word = u32::from_le_bytes(old.try_into().expect("an element has four bytes"));
+        Shape::Element(name, len) => {
+            let word = (old.iter().rev()).fold(0, |word, &byte| word << 8 | u64::from(byte));
+            let bytes = |word: u64| word.to_le_bytes()[..*len].to_vec();
             if random.percent(15) {
-                return (
-                    "add the modulus to an element",
-                    (word + modulus).to_le_bytes().into(),
-                );
+                return match word.checked_add(modulus) {
+                    Some(alias) => ("add the modulus to an element", bytes(alias)),
+                    None => ("put an element beyond the modulus", bytes(word | modulus)),
+                };
             }
             let any = random.element(modulus);
             let new = random.pick(&[0, (word + 1) % modulus, any]);
@@ -92,7 +93,7 @@ fn replacement(
             } else {
                 "change an element"
             };
-            (change, new.to_le_bytes().into())
+            (change, bytes(new))
         }
         Shape::Number(name) => {
             let (value, _) = read_number(old, 0).expect("the part was read before");

@@ -43,15 +43,18 @@ impl Random {
         items[self.below(items.len())].clone()
     }
 
-    /// Draws a field element. One in eight lies at an edge of the field's range.
-    pub fn element(&mut self, modulus: u32) -> u32 {
-        if self.below(8) == 0 {
-            return self.pick(&[0, 1, 2, modulus - 1, modulus - 2, modulus / 2]);
+    /// Draws a field element. One in eight lies at an edge of the field's range, or of half an element.
+    pub fn element(&mut self, modulus: u64) -> u64 {
+        if self.below(8) != 0 {
+            return self.next() % modulus;
         }
-        self.below(modulus as usize) as u32
+        let ends = [0, 1, 2, modulus - 1, modulus - 2, modulus / 2];
+        let halves = [(1 << 32) - 2, (1 << 32) - 1, 1 << 32, 1 << 63];
+        let edges = ends.into_iter().chain(halves);
+        self.pick(&Vec::from_iter(edges.filter(|&edge| edge < modulus)))
     }
 
-    pub fn elements(&mut self, modulus: u32, count: usize) -> Vec<u32> {
+    pub fn elements(&mut self, modulus: u64, count: usize) -> Vec<u64> {
         (0..count).map(|_| self.element(modulus)).collect()
     }
 }

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use rpp_p3_conformance::case::Release::{V07, V08};
 use rpp_p3_conformance::case::{Case, Field, Kind, Node, Release, Suite, Types};
 use rpp_p3_conformance::flags::Flags;
 use rpp_p3_conformance::workspace::Workspace;
@@ -12,37 +13,113 @@ use crate::differential::{dumping_workspace, prove_both, upstream};
 use crate::draw;
 use crate::random::Random;
 
-const VECTORS: [(Kind, Field, Suite, Option<usize>); 9] = [
-    (Kind::Uni, Field::KoalaBear4, Suite::Poseidon2W16, Some(4)),
-    (Kind::Batch, Field::KoalaBear4, Suite::Keccak, Some(5)),
-    (Kind::Batch, Field::BabyBear4, Suite::Poseidon2, Some(0)),
-    (Kind::Uni, Field::BabyBear5, Suite::KeccakBytes, Some(7)),
-    (Kind::Batch, Field::BabyBear5, Suite::Keccak, None),
-    (Kind::Batch, Field::KoalaBear8, Suite::Poseidon2, None),
-    (Kind::Uni, Field::BabyBear8, Suite::Poseidon2W16, None),
-    (Kind::Batch, Field::KoalaBear8, Suite::Poseidon2, Some(8)),
-    (Kind::Uni, Field::BabyBear8, Suite::Poseidon2W16, Some(6)),
+/// The release, the kind, the field, the hash suite, and the salt elements if FRI hides.
+type Vector = (Release, Kind, Field, Suite, Option<usize>);
+
+const VECTORS: &[Vector] = &[
+    (
+        V08,
+        Kind::Uni,
+        Field::KoalaBear4,
+        Suite::Poseidon2W16,
+        Some(4),
+    ),
+    (V08, Kind::Batch, Field::KoalaBear4, Suite::Keccak, Some(5)),
+    (
+        V08,
+        Kind::Batch,
+        Field::BabyBear4,
+        Suite::Poseidon2,
+        Some(0),
+    ),
+    (
+        V08,
+        Kind::Uni,
+        Field::BabyBear5,
+        Suite::KeccakBytes,
+        Some(7),
+    ),
+    (V08, Kind::Batch, Field::BabyBear5, Suite::Keccak, None),
+    (V08, Kind::Batch, Field::KoalaBear8, Suite::Poseidon2, None),
+    (V08, Kind::Uni, Field::BabyBear8, Suite::Poseidon2W16, None),
+    (
+        V08,
+        Kind::Batch,
+        Field::KoalaBear8,
+        Suite::Poseidon2,
+        Some(8),
+    ),
+    (
+        V08,
+        Kind::Uni,
+        Field::BabyBear8,
+        Suite::Poseidon2W16,
+        Some(6),
+    ),
+];
+
+/// These need the feature `exhaustive`.
+const GOLDILOCKS: &[Vector] = &[
+    (
+        V07,
+        Kind::Batch,
+        Field::Goldilocks2,
+        Suite::Poseidon2W8,
+        None,
+    ),
+    (
+        V07,
+        Kind::Uni,
+        Field::Goldilocks3,
+        Suite::Poseidon2W12,
+        None,
+    ),
+    (V07, Kind::Uni, Field::Goldilocks5, Suite::KeccakBytes, None),
+    (V08, Kind::Batch, Field::Goldilocks2, Suite::Keccak, None),
+    (
+        V08,
+        Kind::Batch,
+        Field::Goldilocks3,
+        Suite::Poseidon2W12W8,
+        None,
+    ),
+    (V08, Kind::Batch, Field::Goldilocks5, Suite::Sha256, None),
+    (
+        V08,
+        Kind::Batch,
+        Field::Goldilocks2,
+        Suite::Poseidon2W8,
+        Some(4),
+    ),
 ];
 
 const MAX_DRAWS: usize = 1_000_000;
-/// The most words of traces, preprocessed values and salts in a case.
-const MAX_WORDS: usize = 4_000;
+/// The most bytes of traces, preprocessed values and salts in a case.
+const MAX_INPUT_BYTES: usize = 16_000;
 const MAX_PROOF_BYTES: usize = 28_000;
 
 pub fn run(mut flags: Flags) -> Result<(), String> {
     let folder: PathBuf = flags.take("--out")?.ok_or("--out is missing")?;
+    let vectors = match flags.take::<String>("--field")?.as_deref() {
+        None => VECTORS,
+        Some("goldilocks") => GOLDILOCKS,
+        Some(_) => return Err("--field must be goldilocks".into()),
+    };
     flags.finish()?;
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let workspace = dumping_workspace()?;
-    for (index, (kind, field, suite, salt)) in VECTORS.into_iter().enumerate() {
+    for (index, &(release, kind, field, suite, salt)) in vectors.iter().enumerate() {
         let types = Types {
-            release: Release::V08,
+            release,
             field,
             suite,
             salt,
         };
         let hiding = salt.map_or("plain".into(), |salt| format!("hiding-salt{salt}"));
-        let name = format!("{kind:?}-{field:?}-{suite:?}-{hiding}").to_lowercase();
+        let mut name = format!("{kind:?}-{field:?}-{suite:?}-{hiding}").to_lowercase();
+        if field.is_goldilocks() {
+            name.insert_str(0, if release == V07 { "07-" } else { "08-" });
+        }
         write(
             &mut Random::new(1, index),
             &workspace,
@@ -96,7 +173,7 @@ fn write(
 fn is_suitable(case: &Case) -> bool {
     let (tables, salt) = (&case.tables, case.types.salt.unwrap_or(0));
     let reads = |test: fn(&Node) -> bool| tables.iter().flat_map(|t| &t.nodes).any(test);
-    let words = tables.iter().map(|table| {
+    let elements = tables.iter().map(|table| {
         let salted = usize::from(table.preprocessed_width > 0) * salt;
         let salts = salted << log_extended_height(case, table);
         table.trace.len() + table.preprocessed.len() + salts
@@ -107,7 +184,7 @@ fn is_suitable(case: &Case) -> bool {
             && !pair[1].lookups.is_empty()
     });
     (2..=4).contains(&case.scheme.num_queries)
-        && words.sum::<usize>() <= MAX_WORDS
+        && elements.sum::<usize>() * case.types.field.element_bytes() <= MAX_INPUT_BYTES
         && tables.iter().all(|table| table.log_height >= 3)
         && reads(|node| matches!(node, Node::Preprocessed { .. }))
         && reads(|node| matches!(node, Node::Periodic(_)))

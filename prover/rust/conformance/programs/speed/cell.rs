@@ -27,6 +27,7 @@ pub enum Circuit {
 #[derive(Clone, Copy)]
 pub struct Shape {
     group: &'static str,
+    pub hides: bool,
     pub circuit: Circuit,
     pub log_rows: usize,
     pub log_blowup: usize,
@@ -36,6 +37,7 @@ impl Shape {
     pub const fn wide(circuit: Circuit, log_rows: usize) -> Self {
         Self {
             group: "wide",
+            hides: false,
             circuit,
             log_rows,
             log_blowup: 1,
@@ -58,6 +60,7 @@ impl Shape {
     ) -> Self {
         Self {
             group,
+            hides: false,
             circuit: Circuit::Cubic {
                 width,
                 messages,
@@ -77,6 +80,7 @@ impl Shape {
     ) -> Self {
         Self {
             group: "hiding",
+            hides: true,
             circuit: Circuit::Cubic {
                 width,
                 messages,
@@ -90,6 +94,7 @@ impl Shape {
     fn project(project: Project) -> Self {
         Self {
             group: "projects",
+            hides: false,
             circuit: Circuit::Project(project),
             log_rows: 0,
             log_blowup: project.log_blowup,
@@ -100,28 +105,32 @@ impl Shape {
     fn has(&self, suite: Suite) -> bool {
         match self.circuit {
             Circuit::Project(project) => suite == project.suite,
+            _ if self.is_goldilocks() => release::GOLDILOCKS_SUITES.contains(&suite),
             _ => {
-                release::SUITES.contains(&suite)
-                    && (!self.hides() || HIDING_SUITES.contains(&suite))
+                release::SUITES.contains(&suite) && (!self.hides || HIDING_SUITES.contains(&suite))
             }
         }
     }
 
-    pub fn hides(&self) -> bool {
-        self.group == "hiding"
+    pub fn is_goldilocks(&self) -> bool {
+        self.group == GOLDILOCKS
     }
 
     pub fn queries(&self) -> usize {
         match self.circuit {
             Circuit::Project(project) => project.queries,
-            _ if self.hides() => 48,
+            _ if self.hides => 48,
             _ => 100usize.div_ceil(self.log_blowup),
         }
     }
 
     pub fn name(&self) -> String {
         match self.circuit {
-            Circuit::Cubic { width, .. } if self.hides() => {
+            Circuit::Cubic { width, .. } if self.is_goldilocks() => {
+                let mode = if self.hides { "hiding-" } else { "" };
+                format!("gl-{mode}{}x{width}", self.log_rows)
+            }
+            Circuit::Cubic { width, .. } if self.hides => {
                 format!("hiding-{}x{width}", self.log_rows)
             }
             Circuit::Project(project) => project.name.into(),
@@ -132,7 +141,10 @@ impl Shape {
     }
 }
 
-const SHAPES: [Shape; 26] = [
+/// The only group whose field is Goldilocks, with the extension of degree 2.
+const GOLDILOCKS: &str = "goldilocks";
+
+const SHAPES: [Shape; 29] = [
     Shape::wide(Circuit::Poseidon2, 15),
     Shape::wide(Circuit::Poseidon2, 17),
     Shape::wide(Circuit::Keccak, 14),
@@ -163,6 +175,12 @@ const SHAPES: [Shape; 26] = [
     Shape::hiding(7, 261, 0, 35, 4),
     HIDING_WIDE,
     Shape::hiding(17, 50, 8, 0, 3),
+    Shape::cubic(GOLDILOCKS, 16, 64, 0, 3),
+    Shape::cubic(GOLDILOCKS, 20, 8, 0, 2),
+    Shape {
+        group: GOLDILOCKS,
+        ..Shape::hiding(15, 50, 8, 0, 3)
+    },
 ];
 
 /// The shape that the engine must also prove in half of Plonky3's memory.
@@ -171,9 +189,10 @@ pub const HIDING_WIDE: Shape = Shape::hiding(14, 261, 0, 0, 4);
 /// The suites for which hiding provers are compiled.
 pub const HIDING_SUITES: [Suite; 2] = [Suite::Poseidon2W16, Suite::Keccak];
 
-const SUITES: [(&str, Suite); 6] = [
+const SUITES: [(&str, Suite); 7] = [
     ("poseidon2", Suite::Poseidon2),
     ("poseidon2-w16", Suite::Poseidon2W16),
+    ("poseidon2-w8", Suite::Poseidon2W8),
     ("keccak", Suite::Keccak),
     ("keccak-bytes", Suite::KeccakBytes),
     ("sha256", Suite::Sha256),

@@ -16,37 +16,42 @@ macro_rules! tree {
 
 /// Expands to the Merkle tree and the challenger of a suite, over the field `F` of the caller.
 macro_rules! hashes {
-    (Poseidon2, $mode:ident) => {
-        config::hashes!(@sponge $mode, 24, 16, default_koalabear_poseidon2_24)
-    };
-    (Poseidon2W16, $mode:ident) => {
-        config::hashes!(@sponge $mode, 16, 8, default_koalabear_poseidon2_16)
-    };
+    (Poseidon2, $mode:ident) => {{
+        use p3::koala_bear::{default_koalabear_poseidon2_16, default_koalabear_poseidon2_24};
+        config::hashes!(@sponge $mode, 24, 16, default_koalabear_poseidon2_24, 16, 8, default_koalabear_poseidon2_16)
+    }};
+    (Poseidon2W16, $mode:ident) => {{
+        use p3::koala_bear::default_koalabear_poseidon2_16 as permutation;
+        config::hashes!(@sponge $mode, 16, 8, permutation, 16, 8, permutation)
+    }};
+    (Poseidon2W8, $mode:ident) => {{
+        use p3::goldilocks::default_goldilocks_poseidon2_8 as permutation;
+        config::hashes!(@sponge $mode, 8, 4, permutation, 8, 4, permutation)
+    }};
     (Keccak, $mode:ident) => {{
         use p3::keccak::{Keccak256Hash, KeccakF, VECTOR_LEN};
         let hash = p3::symmetric::PaddingFreeSponge::<KeccakF, 25, 17, 4>::new(KeccakF);
         let leaves = p3::symmetric::SerializingHasher::new(hash);
         let nodes = p3::symmetric::CompressionFunctionFromHasher::<_, 2, 4>::new(hash);
         let tree = config::tree!($mode, [F; VECTOR_LEN], [u64; VECTOR_LEN], 4, leaves, nodes);
-        (tree, config::ByteChallenger::<F, _>::from_hasher(Vec::new(), Keccak256Hash))
+        (tree, <F as config::Serializes<_>>::challenger(Keccak256Hash))
     }};
     (KeccakBytes, $mode:ident) => { config::hashes!(@bytes $mode, p3::keccak::Keccak256Hash) };
     (Sha256, $mode:ident) => { config::hashes!(@bytes $mode, p3_sha256_09::Sha256) };
     (Blake3, $mode:ident) => { config::hashes!(@bytes $mode, p3_blake3_09::Blake3) };
-    (@sponge $mode:ident, $width:literal, $rate:literal, $permutation:ident) => {{
+    (@sponge $mode:ident, $width:literal, $rate:literal, $outer:ident, $nodes:literal, $digest:literal, $inner:ident) => {{
         type Packed = <F as p3::field::Field>::Packing;
-        let outer = p3::koala_bear::$permutation();
-        let inner = p3::koala_bear::default_koalabear_poseidon2_16();
-        let leaves = p3::symmetric::PaddingFreeSponge::<_, $width, $rate, 8>::new(outer.clone());
-        let nodes = p3::symmetric::TruncatedPermutation::<_, 2, 8, 16>::new(inner);
-        let tree = config::tree!($mode, Packed, Packed, 8, leaves, nodes);
+        let (outer, inner) = ($outer(), $inner());
+        let leaves = p3::symmetric::PaddingFreeSponge::<_, $width, $rate, $digest>::new(outer.clone());
+        let nodes = p3::symmetric::TruncatedPermutation::<_, 2, $digest, $nodes>::new(inner);
+        let tree = config::tree!($mode, Packed, Packed, $digest, leaves, nodes);
         (tree, p3::challenger::DuplexChallenger::<F, _, $width, $rate>::new(outer))
     }};
     (@bytes $mode:ident, $hash:expr) => {{
         let leaves = p3::symmetric::SerializingHasher::new($hash);
         let nodes = p3::symmetric::CompressionFunctionFromHasher::<_, 2, 32>::new($hash);
         let tree = config::tree!($mode, F, u8, 32, leaves, nodes);
-        (tree, config::ByteChallenger::<F, _>::from_hasher(Vec::new(), $hash))
+        (tree, <F as config::Serializes<_>>::challenger($hash))
     }};
 }
 
@@ -74,10 +79,37 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 
 use crate::cell::Cell;
-use crate::p3::challenger::{HashChallenger, SerializingChallenger32};
+use crate::p3::baby_bear::BabyBear;
+use crate::p3::challenger::{HashChallenger, SerializingChallenger32, SerializingChallenger64};
 use crate::p3::fri::FriParameters;
+use crate::p3::goldilocks::Goldilocks;
+use crate::p3::koala_bear::KoalaBear;
+use crate::p3::symmetric::CryptographicHasher;
 
-pub type ByteChallenger<F, H> = SerializingChallenger32<F, HashChallenger<u8, H, 32>>;
+/// A field and its challenger over the hash of bytes `H`.
+pub trait Serializes<H> {
+    type Challenger;
+
+    fn challenger(hash: H) -> Self::Challenger;
+}
+
+macro_rules! serializes {
+    ($($field:ty: $challenger:ident),*) => {$(
+        impl<H: CryptographicHasher<u8, [u8; 32]>> Serializes<H> for $field {
+            type Challenger = $challenger<Self, HashChallenger<u8, H, 32>>;
+
+            fn challenger(hash: H) -> Self::Challenger {
+                $challenger::from_hasher(Vec::new(), hash)
+            }
+        }
+    )*};
+}
+
+serializes!(
+    KoalaBear: SerializingChallenger32,
+    BabyBear: SerializingChallenger32,
+    Goldilocks: SerializingChallenger64
+);
 
 pub fn generator(seed: u64) -> StdRng {
     StdRng::seed_from_u64(seed)

@@ -39,9 +39,11 @@ cap     Has the engine prove hiding-14x261 in half of Plonky3's peak memory. The
         the one that the same seed gives without a limit.
 
 CELLS:
-  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects) or shapes, such as keccak-f-14.
+  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects, goldilocks) or shapes, such as
+                  keccak-f-14.
   --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes. A build for Plonky3 0.9 has
-                  keccak-bytes, sha256 and blake3. Each project has a suite of its own.
+                  keccak-bytes, sha256 and blake3. Each project has a suite of its own, and Goldilocks
+                  has poseidon2-w8 and keccak.
   --pow-bits N    The grinding before the queries; by default 16, and 0 for tiny shapes.
 
 Lists are separated by commas, and all cells run by default. RAYON_NUM_THREADS sets the threads.

@@ -107,9 +107,9 @@ macro_rules! batch {
 
 pub(crate) use {batch, sample, uni};
 
-/// Expands to the `Run` of a cubic table over KoalaBear with degree 4.
+/// Expands to the `Run` of a cubic table over the field `F` of the caller.
 macro_rules! cubic {
-    ($cell:ident, $side:ident, $suite:ident, $mode:ident) => {{
+    ($cell:ident, $side:ident, $degree:literal, $suite:ident, $mode:ident) => {{
         let Circuit::Cubic {
             width,
             messages,
@@ -118,7 +118,7 @@ macro_rules! cubic {
         else {
             unreachable!("the caller has matched the other circuits");
         };
-        let config = config::stark!($cell, 4, $suite, $mode);
+        let config = config::stark!($cell, $degree, $suite, $mode);
         let airs = [CubicAir {
             log_rows: $cell.shape.log_rows,
             width,
@@ -156,7 +156,7 @@ macro_rules! plain {
                     air.generate_random_trace_rows::<F>(hashes, spare)
                 )
             }
-            _ => cubic!($cell, $side, $suite, plain),
+            _ => cubic!($cell, $side, 4, $suite, plain),
         }
     }};
 }
@@ -166,17 +166,28 @@ pub fn set_up(cell: Cell, side: Side) -> Run {
     if let Circuit::Project(project) = cell.shape.circuit {
         return (project.set_up)(cell, side);
     }
-    match (cell.suite, cell.shape.hides()) {
+    #[cfg(not(feature = "speed-09"))]
+    if cell.shape.is_goldilocks() {
+        type F = p3::goldilocks::Goldilocks;
+        return match (cell.suite, cell.shape.hides) {
+            (Suite::Poseidon2W8, false) => cubic!(cell, side, 2, Poseidon2W8, plain),
+            (Suite::Poseidon2W8, true) => cubic!(cell, side, 2, Poseidon2W8, hiding),
+            (Suite::Keccak, false) => cubic!(cell, side, 2, Keccak, plain),
+            (Suite::Keccak, true) => cubic!(cell, side, 2, Keccak, hiding),
+            _ => panic!("this build has no prover for {cell}"),
+        };
+    }
+    match (cell.suite, cell.shape.hides) {
         #[cfg(not(feature = "speed-09"))]
         (Suite::Poseidon2, false) => plain!(cell, side, Poseidon2),
         #[cfg(not(feature = "speed-09"))]
         (Suite::Poseidon2W16, false) => plain!(cell, side, Poseidon2W16),
         #[cfg(not(feature = "speed-09"))]
-        (Suite::Poseidon2W16, true) => cubic!(cell, side, Poseidon2W16, hiding),
+        (Suite::Poseidon2W16, true) => cubic!(cell, side, 4, Poseidon2W16, hiding),
         #[cfg(not(feature = "speed-09"))]
         (Suite::Keccak, false) => plain!(cell, side, Keccak),
         #[cfg(not(feature = "speed-09"))]
-        (Suite::Keccak, true) => cubic!(cell, side, Keccak, hiding),
+        (Suite::Keccak, true) => cubic!(cell, side, 4, Keccak, hiding),
         (Suite::KeccakBytes, false) => plain!(cell, side, KeccakBytes),
         #[cfg(feature = "speed-09")]
         (Suite::Sha256, false) => plain!(cell, side, Sha256),

@@ -14,3 +14,6 @@ pub const SUITES: &[Suite] = &[
     Suite::Keccak,
     Suite::KeccakBytes,
 ];
+
+/// The suites with which the shapes over Goldilocks are compiled.
+pub const GOLDILOCKS_SUITES: &[Suite] = &[Suite::Poseidon2W8, Suite::Keccak];

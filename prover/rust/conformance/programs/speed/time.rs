@@ -65,6 +65,8 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             file.as_deref()
                 .map_or(Ok(()), |file| write_times(file, &tuned_times))?;
             Some(tuned_bound(cell, upstream, call == "first"))
+        } else if cell.shape.is_goldilocks() {
+            Some(0.35)
         } else {
             tuned_times
                 .get(&key)
@@ -106,14 +108,16 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
 
 /// Returns the largest ratio that is allowed beside a tuned build that takes so many seconds.
 fn tuned_bound(cell: Cell, seconds: f64, first: bool) -> f64 {
-    // The bound of a hiding shape depends on its size, however fast the machine is.
-    let large = seconds > 1.0 || (cell.shape.hides() && cell.shape.log_rows > 7);
+    // The bound of a hiding shape, or one over Goldilocks, depends on its size, however fast the machine is.
+    let goldilocks = cell.shape.is_goldilocks();
+    let large = seconds > 1.0 || goldilocks || (cell.shape.hides && cell.shape.log_rows > 7);
     let small_bound = match cell.shape.circuit {
         Circuit::Project(_) => 1.05,
         _ => 1.15,
     };
     match cell.suite {
         _ if first || !large || !cfg!(target_feature = "avx2") => small_bound,
+        _ if goldilocks => 0.7,
         Suite::Keccak | Suite::KeccakBytes if cfg!(target_feature = "avx512f") => 0.45,
         Suite::Keccak | Suite::KeccakBytes => 0.55,
         Suite::Poseidon2 | Suite::Poseidon2W16 if cfg!(target_feature = "avx512ifma") => 0.7,

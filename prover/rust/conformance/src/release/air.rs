@@ -2,13 +2,21 @@
 
 use super::lookups::{Periodic, push_exclusive};
 use super::p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
-use super::p3::field::{Field, PrimeCharacteristicRing};
+use super::p3::field::Field;
 use super::p3::lookup::{Count, InteractionBuilder};
 use super::p3::matrix::dense::RowMajorMatrix;
-use crate::case::{Lookup, Message, Node, Table};
+use crate::case::{GOLDILOCKS, Lookup, Message, Node, Table};
 
-pub fn elements<F: Field>(values: &[u32]) -> Vec<F> {
-    values.iter().map(|&value| F::from_u32(value)).collect()
+/// Returns an element. Over Goldilocks, every value that allows it exceeds the modulus in memory.
+pub fn element<F: Field>(value: u64) -> F {
+    let unreduced = value
+        .checked_add(GOLDILOCKS)
+        .filter(|_| size_of::<F>() == 8);
+    F::from_u64(unreduced.unwrap_or(value))
+}
+
+pub fn elements<F: Field>(values: &[u64]) -> Vec<F> {
+    values.iter().map(|&value| element(value)).collect()
 }
 
 /// `LOOKUPS` is false for uni-stark, whose builders cannot record lookups.
@@ -73,7 +81,7 @@ fn columns_if(opened: bool, width: usize) -> Vec<usize> {
 }
 
 /// Asserts the table's constraints in order and returns the value of every node.
-fn assert_constraints<AB: AirBuilder>(table: &Table, builder: &mut AB) -> Vec<AB::Expr> {
+fn assert_constraints<AB: AirBuilder<F: Field>>(table: &Table, builder: &mut AB) -> Vec<AB::Expr> {
     fn cell<T: Copy>(window: &impl WindowAccess<T>, next: bool, column: usize) -> T {
         if next {
             window.next_slice()[column]
@@ -86,7 +94,7 @@ fn assert_constraints<AB: AirBuilder>(table: &Table, builder: &mut AB) -> Vec<AB
     let mut values: Vec<AB::Expr> = Vec::with_capacity(table.nodes.len());
     for node in &table.nodes {
         values.push(match *node {
-            Node::Constant(value) => AB::F::from_u32(value).into(),
+            Node::Constant(value) => element::<AB::F>(value).into(),
             Node::Main { next, column } => cell(&main, next, column).into(),
             Node::Preprocessed { next, column } => {
                 cell(builder.preprocessed(), next, column).into()

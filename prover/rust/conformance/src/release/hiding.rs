@@ -81,6 +81,15 @@ macro_rules! entries {
             $entry!($release, Uni, KoalaBear5, Sha256, 5),
             #[cfg(feature = "exhaustive")]
             $entry!($release, Batch, BabyBear8, Sha256, 16),
+            $entry!($release, Batch, Goldilocks2, Poseidon2W8, 4, like),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Uni, Goldilocks3, Poseidon2W12, 8),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Batch, Goldilocks5, Keccak, 5),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Uni, Goldilocks2, Blake3, 1, like),
+            #[cfg(feature = "exhaustive")]
+            $entry!($release, Batch, Goldilocks3, KeccakBytes, 0),
         ]
     };
 }

@@ -10,8 +10,8 @@ macro_rules! typed_entry {
         use $crate::case::{Case, Field, Kind, Release, Suite, Types};
         use $crate::subject::{Entry, Handler};
 
-        type E = hashes::extension!($field);
-        type F = <E as hashes::Fields>::Base;
+        type E = fields::extension!($field);
+        type F = <E as fields::Fields>::Base;
         type Hash = hashes::$suite;
 
         fn set_up($case: &Case) -> Result<Handler<'_>, String> {
@@ -54,13 +54,12 @@ macro_rules! prepare {
 macro_rules! config {
     ($scheme:expr, $pcs:expr) => {{
         use p3::challenger::{CanObserve, CanSample};
-        use p3::field::PrimeCharacteristicRing;
         use $crate::case::Step;
 
         let mut challenger = <Hash as hashes::Hashes<F>>::challenger(&$scheme);
         for step in &$scheme.start_steps {
             match *step {
-                Step::Observe(value) => challenger.observe(F::from_u32(value)),
+                Step::Observe(value) => challenger.observe(air::element::<F>(value)),
                 Step::Sample => {
                     let _: F = challenger.sample();
                 }

@@ -5,7 +5,7 @@ use rpp_p3_conformance::case::{Node, Table};
 use super::draft::Draft;
 use crate::random::Random;
 
-pub fn draw(random: &mut Random, modulus: u32, log_height: usize) -> Draft {
+pub fn draw(random: &mut Random, modulus: u64, log_height: usize) -> Draft {
     let preprocessed = random.sometimes(45, 1..=5);
     let publics = random.sometimes(50, 1..=20);
     let periodic = (0..random.sometimes(40, 1..=4))

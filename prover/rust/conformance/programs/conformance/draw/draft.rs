@@ -6,14 +6,14 @@ use crate::random::Random;
 
 pub struct Draft {
     pub table: Table,
-    pub modulus: u32,
-    main: Vec<Vec<u32>>,
-    preprocessed: Vec<Vec<u32>>,
-    values: Vec<Vec<u32>>,
+    pub modulus: u64,
+    main: Vec<Vec<u64>>,
+    preprocessed: Vec<Vec<u64>>,
+    values: Vec<Vec<u64>>,
 }
 
 impl Draft {
-    pub fn new(table: Table, modulus: u32) -> Self {
+    pub fn new(table: Table, modulus: u64) -> Self {
         Self {
             table,
             modulus,
@@ -27,18 +27,18 @@ impl Draft {
         1 << self.table.log_height
     }
 
-    pub fn values(&self, node: usize) -> &[u32] {
+    pub fn values(&self, node: usize) -> &[u64] {
         &self.values[node]
     }
 
-    pub fn random_column(&self, random: &mut Random) -> Vec<u32> {
+    pub fn random_column(&self, random: &mut Random) -> Vec<u64> {
         random.elements(self.modulus, self.height())
     }
 
     /// Adds a node. A selector has the value 1 in the rows that it selects.
     pub fn node(&mut self, node: Node) -> usize {
-        let (height, p) = (self.height(), u64::from(self.modulus));
-        let at = |node: usize, row: usize| u64::from(self.values[node][row]);
+        let (height, p) = (self.height(), u128::from(self.modulus));
+        let at = |node: usize, row: usize| u128::from(self.values[node][row]);
         let value = |row: usize| match node {
             Node::Constant(value) => value,
             Node::Main { next, column } => self.main[column][(row + usize::from(next)) % height],
@@ -50,13 +50,13 @@ impl Draft {
                 let period = &self.table.periodic[column];
                 period[row % period.len()]
             }
-            Node::First => u32::from(row == 0),
-            Node::Last => u32::from(row == height - 1),
-            Node::Transition => u32::from(row != height - 1),
-            Node::Add(a, b) => ((at(a, row) + at(b, row)) % p) as u32,
-            Node::Sub(a, b) => ((at(a, row) + p - at(b, row)) % p) as u32,
-            Node::Mul(a, b) => (at(a, row) * at(b, row) % p) as u32,
-            Node::Neg(a) => ((p - at(a, row)) % p) as u32,
+            Node::First => u64::from(row == 0),
+            Node::Last => u64::from(row == height - 1),
+            Node::Transition => u64::from(row != height - 1),
+            Node::Add(a, b) => ((at(a, row) + at(b, row)) % p) as u64,
+            Node::Sub(a, b) => ((at(a, row) + p - at(b, row)) % p) as u64,
+            Node::Mul(a, b) => (at(a, row) * at(b, row) % p) as u64,
+            Node::Neg(a) => ((p - at(a, row)) % p) as u64,
         };
         let values = (0..height).map(value).collect();
         self.values.push(values);
@@ -65,7 +65,7 @@ impl Draft {
     }
 
     /// Adds a main column and returns a node that reads these values from this row or the next.
-    pub fn column(&mut self, mut values: Vec<u32>, next: bool) -> usize {
+    pub fn column(&mut self, mut values: Vec<u64>, next: bool) -> usize {
         values.rotate_right(usize::from(next));
         self.main.push(values);
         self.node(Node::Main {
@@ -74,7 +74,7 @@ impl Draft {
         })
     }
 
-    pub fn add_preprocessed(&mut self, values: Vec<u32>) {
+    pub fn add_preprocessed(&mut self, values: Vec<u64>) {
         self.preprocessed.push(values);
     }
 
@@ -133,7 +133,7 @@ impl Draft {
 
     pub fn finish(self) -> Table {
         let height = self.height();
-        let rows = |columns: &[Vec<u32>]| {
+        let rows = |columns: &[Vec<u64>]| {
             (0..height)
                 .flat_map(|row| columns.iter().map(move |c| c[row]))
                 .collect()

@@ -89,7 +89,7 @@ fn branches(random: &mut Random, draft: &mut Draft, supply: &mut Supply) -> Vec<
         .collect();
     (0..count)
         .map(|branch| {
-            let flags: Vec<_> = chosen.iter().map(|&c| u32::from(c == branch)).collect();
+            let flags: Vec<_> = chosen.iter().map(|&c| u64::from(c == branch)).collect();
             let message = supply.query(random, draft, Some(&flags));
             (draft.column(flags, false), message)
         })
@@ -99,8 +99,8 @@ fn branches(random: &mut Random, draft: &mut Draft, supply: &mut Supply) -> Vec<
 /// The tuples that one table provides, and how often each has been asked for.
 struct Supply {
     fields: Vec<usize>,
-    columns: Vec<Vec<u32>>,
-    asked: Vec<u32>,
+    columns: Vec<Vec<u64>>,
+    asked: Vec<u64>,
 }
 
 impl Supply {
@@ -120,7 +120,7 @@ impl Supply {
     }
 
     /// Adds the columns of a query. Rows without a count or a flag hold tuples that nobody provides.
-    fn query(&mut self, random: &mut Random, draft: &mut Draft, flags: Option<&[u32]>) -> Message {
+    fn query(&mut self, random: &mut Random, draft: &mut Draft, flags: Option<&[u64]>) -> Message {
         let (count, weight) = multiplicity(random, draft);
         let mut columns: Vec<_> = self
             .fields
@@ -162,11 +162,11 @@ impl Supply {
 fn multiplicity(random: &mut Random, draft: &mut Draft) -> (usize, u32) {
     let bound = random.pick(&[1, 1, 1, 2, 3]);
     let mut column = |random: &mut Random, bound: u32| {
-        let values = (0..draft.height()).map(|_| random.within(0..=bound as usize) as u32);
+        let values = (0..draft.height()).map(|_| random.within(0..=bound as usize) as u64);
         draft.column(values.collect(), false)
     };
     let node = match random.below(10) {
-        0..5 => Node::Constant(bound),
+        0..5 => Node::Constant(bound.into()),
         5..9 => return (column(random, bound), bound),
         _ => Node::Mul(column(random, bound), column(random, 1)),
     };
@@ -174,7 +174,7 @@ fn multiplicity(random: &mut Random, draft: &mut Draft) -> (usize, u32) {
 }
 
 /// Returns a node with these values: a new column, or the sum of one and an expression.
-fn field(random: &mut Random, draft: &mut Draft, mut values: Vec<u32>) -> usize {
+fn field(random: &mut Random, draft: &mut Draft, mut values: Vec<u64>) -> usize {
     let next = draft.table.main_next && random.percent(20);
     if random.percent(75) {
         return draft.column(values, next);
@@ -182,7 +182,9 @@ fn field(random: &mut Random, draft: &mut Draft, mut values: Vec<u32>) -> usize 
     let degree = random.within(0..=2);
     let offset = draft.expression(random, degree, false);
     for (value, offset) in values.iter_mut().zip(draft.values(offset)) {
-        *value = (*value + draft.modulus - offset) % draft.modulus;
+        *value = value
+            .checked_sub(*offset)
+            .unwrap_or_else(|| draft.modulus - offset + *value);
     }
     let column = draft.column(values, next);
     draft.node(Node::Add(column, offset))

@@ -33,7 +33,7 @@ fn grinding(random: &mut Random, release: Release, kind: Kind) -> Grinding {
             0
         }
     };
-    let new = release == Release::V08;
+    let new = release >= Release::V08;
     Grinding {
         lookup: bits(new && kind == Kind::Batch),
         out_of_domain: bits(new),
