@@ -180,7 +180,7 @@ func TestMatrices(t *testing.T) {
 	everySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 10))
 		for _, f := range fields {
-			for log := range 13 {
+			for log := 0; field.WordBytes<<log <= 16<<10; log++ {
 				widths := []int{1, 4, 5, 15, 16, 17, 31, 32, 33, 48, 63, 64, 65, 70}
 				if log > 7 {
 					widths = []int{1 + rng.IntN(16), 17 + rng.IntN(15), 32, 33 + rng.IntN(37)}

@@ -14,8 +14,6 @@ import (
 	"rpp-node/prover/span/threadclock"
 )
 
-func alone(n int, body func(from, to int)) { body(0, n) }
-
 // BenchmarkExtend reports the least CPU time of an extension on one thread. A column needs log·2^log/2
 // butterflies for the inverse transform and for each coset.
 func BenchmarkExtend(b *testing.B) {

@@ -1,6 +1,7 @@
 package ntt
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -29,9 +30,15 @@ func extremeMatrix(rng *rand.Rand, width, log int) []field.Elem {
 	return m
 }
 
+// fmaProbe is a variable, so that the compiler leaves the operation to the processor.
+var fmaProbe = [...]float64{0x1.7fffffffp0, 0x1.fffffffcp-2, -0x1.7ffffffcp-1}
+
 // TestExtremeWords has extreme words as the input and as the output of each transform, in matrices that end where
 // memory does. The widths have whole tiles, half vectors, pairs and other remainders.
 func TestExtremeWords(t *testing.T) {
+	if math.FMA(fmaProbe[0], fmaProbe[1], fmaProbe[2]) != 0x1p-64 {
+		t.Skip("fused multiply-add is not exact, as on some emulators")
+	}
 	f, rng := field.Goldilocks, rand.New(rand.NewPCG(7, 40))
 	for i, s := range []struct{ width, log int }{{1, 4}, {2, 4}, {2, 5}, {15, 5}, {70, 6}, {10, 7}, {2, 11}, {3, 11}, {13, 11}} {
 		width, log, shift := s.width, s.log, extremes[1+rng.IntN(len(extremes)-1)]

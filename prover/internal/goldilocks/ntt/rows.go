@@ -14,7 +14,6 @@ func ExtendRows(f *field.Field, each For, dst []field.Elem, rows []int, values [
 	if len(rows) == 0 {
 		return
 	}
-	alone := func(n int, body func(from, to int)) { body(0, n) }
 	each(Panels(width), func(first, last int) {
 		store := matrix.Get(2<<log, min(width, lane))
 		defer store.Put()
@@ -46,3 +45,6 @@ func (t *transform) evaluateRows(out coset, coeffs []field.Elem, rows []int) {
 	t.evaluateStrips([]coset{out}, t.coefficients(coeffs))
 	t.evaluateBlocks(len(blocks), func(i int) (coset, int) { return out, blocks[i] })
 }
+
+// alone is the For of one goroutine.
+func alone(n int, body func(from, to int)) { body(0, n) }

@@ -68,7 +68,11 @@ func BlockBytes(log int) int {
 // ScratchBytes bounds the memory for buffers while a matrix of that many columns, with 2^log coefficients each, is
 // transformed. Only ExtendRows takes all of it; for the other functions, see InBlocks.
 func ScratchBytes(width, log, _, workers int) int {
-	return min(workers, Panels(width)) * (2*min(width, lane)*field.WordBytes<<log + BlockBytes(log))
+	panels, tiles := min(workers, Panels(width)), workers
+	if !InBlocks(width, log, workers) {
+		tiles = min(workers, newCut(log, width).count)
+	}
+	return panels*2*min(width, lane)*field.WordBytes<<log + max(panels, tiles)*BlockBytes(log)
 }
 
 // ConstantBytes is the memory that the Go heap keeps after transforms of 2^log points on one coset. It is zero,

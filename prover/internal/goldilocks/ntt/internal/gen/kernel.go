@@ -1,10 +1,6 @@
 package main
 
-import (
-	"fmt"
-
-	"rpp-node/prover/internal/asm"
-)
+import "fmt"
 
 // A kernel runs one kind of pass. It has a loop over the blocks, and within it a loop over the vectors of a run.
 type kernel struct {
@@ -145,7 +141,7 @@ func (k kernel) emit(w arithmetic) {
 	var ahead prefetches
 	w.Loop(blocksLeft, 1, func() {
 		w.I("MOVQ pass_run(DI), CX")
-		if k.layers == 2 && w.ISA == asm.AVX2 {
+		if k.layers == 2 {
 			w.steps, w.lastStore = nil, nil // The description has only loaded the constants.
 			k.pipelinedRun(w, &ahead)
 		} else {
@@ -175,8 +171,7 @@ func (k kernel) vector(w arithmetic, ahead *prefetches) {
 	}
 }
 
-// pipelinedRun emits the first head, a loop over each tail with the next head, and the last tail. With AVX-512, the
-// arithmetic units are the limit without this.
+// pipelinedRun emits the first head, a loop over each tail with the next head, and the last tail.
 func (k kernel) pipelinedRun(w arithmetic, ahead *prefetches) {
 	b, this, next, lanes := k.butterfly(), k.rows(w, 0), k.rows(w, 1), w.Bytes()/8
 	places := [2]string{w.V(0), w.V(1)}
