@@ -97,7 +97,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 			m.Building += t.bytes(t.logHeight)
 		}
 		if t.partial() {
-			m.Querying = max(m.Querying, int64(ntt.ScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
+			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
 		scratch += int64(ntt.ScratchBytes(t.width, t.logHeight, b, workers))
 		panelScratch = max(panelScratch, int64(ntt.ScratchBytes(t.width, t.logHeight, b, 1)))

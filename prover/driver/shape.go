@@ -49,7 +49,7 @@ func (s Shape) Choose(want Mode, limits ...int64) Choice {
 			want.Frugal, f = true, less
 		}
 	}
-	return Choice{want, f, strings.Join(notices, "; ")}
+	return Choice{Mode: want, Footprint: f, Notice: strings.Join(notices, "; ")}
 }
 
 // checkGPU returns the reason why the proof cannot use a GPU, or nil.

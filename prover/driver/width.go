@@ -2,7 +2,10 @@
 
 package driver
 
-import "rpp-node/prover/field"
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/ntt"
+)
 
 // The costs of moving a cell and of multiplying two elements, relative to the figures in work.go.
 const cellFactor, productFactor = 1, 1
@@ -15,3 +18,6 @@ func poseidon2Cost(f *field.Field) float64 {
 	}
 	return koalaBear
 }
+
+// rowsScratchBytes is the scratch memory of ntt.ExtendRows.
+var rowsScratchBytes = ntt.ScratchBytes

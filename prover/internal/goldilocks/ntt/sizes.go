@@ -65,14 +65,17 @@ func BlockBytes(log int) int {
 	return field.WordBytes * max(workerElems(top, 2), workerElems(log-top, 1))
 }
 
-// ScratchBytes bounds the memory for buffers while a matrix of that many columns, with 2^log coefficients each, is
-// transformed. Only ExtendRows takes all of it; for the other functions, see InBlocks.
+// ScratchBytes bounds the memory for buffers while a matrix of that many columns, with 2^log coefficients each, is transformed.
 func ScratchBytes(width, log, _, workers int) int {
-	panels, tiles := min(workers, Panels(width)), workers
 	if !InBlocks(width, log, workers) {
-		tiles = min(workers, newCut(log, width).count)
+		workers = min(workers, newCut(log, width).count)
 	}
-	return panels*2*min(width, lane)*field.WordBytes<<log + max(panels, tiles)*BlockBytes(log)
+	return workers * BlockBytes(log)
+}
+
+// RowsScratchBytes is ScratchBytes for ExtendRows, whose workers each hold two copies of a panel.
+func RowsScratchBytes(width, log, workers int) int {
+	return min(workers, Panels(width)) * (2*min(width, lane)*field.WordBytes<<log + BlockBytes(log))
 }
 
 // ConstantBytes is the memory that the Go heap keeps after transforms of 2^log points on one coset. It is zero,
