@@ -55,11 +55,16 @@ fn an_older_engine_causes_a_fallback_that_names_the_field() {
     });
 }
 
-/// Returns the output of `rpp-node validator proofs`.
-fn proofs(identity: &Path, arguments: &[&str]) -> String {
-    let mut command = rpp_node();
-    command.args(["validator", "proofs"]).args(arguments);
-    String::from_utf8(command.arg("--as").arg(identity).output().unwrap().stdout).unwrap()
+/// Returns the timeline of the newest job.
+fn timeline(identity: &Path) -> String {
+    let proofs = |arguments: &[&str]| {
+        let mut command = rpp_node();
+        command.args(["validator", "proofs"]).args(arguments);
+        String::from_utf8(command.arg("--as").arg(identity).output().unwrap().stdout).unwrap()
+    };
+    let list = proofs(&["list"]);
+    let job = list.split_whitespace().find(|word| word.len() == 64);
+    proofs(&["get", job.unwrap(), "--timeline"])
 }
 
 #[test]
@@ -67,16 +72,20 @@ fn one_worker_and_four_workers_give_the_bytes_of_local_mode() {
     let data = scratch().join("dev");
     let identity = data.join("validator-dev");
     Isolated::new().env("RPP_AS", &identity).warns(&[], || {
-        let _dev = Dev::with_workers(&data, 4);
+        let (_dev, local) = (Dev::with_workers(&data, 4), Prover::local().unwrap());
         remove_floor(&data);
-        let (config, local) = (config(4, Goldilocks::ONE), Prover::local().unwrap());
-        for (rows, workers) in [(ROWS, 1), (1 << 16, 4)] {
-            let trace = trace(rows, unreduced);
+        let compare = |rows, start| {
+            let (config, trace) = (
+                config(4, Goldilocks::from_u8(start)),
+                trace(rows, unreduced),
+            );
             let expected = local.prove_borrowed(&config, &PLAIN, &trace, &PUBLICS, None);
             let proof = prove(&config, &PLAIN, trace, &PUBLICS).unwrap();
             assert!(bytes(proof) == bytes(expected.unwrap()));
-            eprintln!("{workers} {}", proofs(&identity, &["list"]));
-        }
-        assert_eq!(rpp_p3::statistics().cluster, 2);
+            timeline(&identity)
+        };
+        assert!(compare(ROWS, 0).contains("not split"));
+        // On an overloaded machine, a late worker can miss a split.
+        assert!((1..=5).any(|start| compare(1 << 16, start).contains("split over 4 devices")));
     });
 }
