@@ -39,7 +39,7 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, custom.Circuit, error) 
 // splitsWithoutShape reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
 // that were accepted without a shape, and a leader of that release may still read them.
 func splitsWithoutShape(s custom.Circuit) bool {
-	return s.Needs()&(capability.Hiding|capability.Degree8|capability.WideQuotient) == 0
+	return s.Needs()&(capability.Hiding|capability.Degree8|capability.WideQuotient|^capability.Original) == 0
 }
 
 func openBody(body []byte) (custom.Circuit, error) {

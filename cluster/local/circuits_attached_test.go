@@ -75,6 +75,7 @@ func (w *world) refusesLaterFeatures(ctx context.Context, t *testing.T) {
 	t.Helper()
 	acme := w.validator(ctx, t, "acme")
 	for feature, g := range map[string]golden{
+		"the field Goldilocks": goldilocks(t, smallGoldilocks),
 		"salts of":             secretCounterWith(t, system.Format08, 16, 16),
 		"hiding in format 0.7": secretCounterWith(t, system.Format07, 4, 4),
 		"SHA-256":              squaresUnder(t, merkle.SHA256, 4, 1, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 1}),

@@ -11,7 +11,7 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/custom"
+	"rpp-node/prover/definition"
 )
 
 // circuitsUnderKills proves jobs of ten circuits, which the clients register at first use. A worker and the leader
@@ -24,7 +24,7 @@ func (w *world) circuitsUnderKills(ctx context.Context, t *testing.T, jobs int) 
 	for i := 0; len(all) < circuitCount; i++ { // one more query makes another circuit
 		g, s := all[i], all[i].system(t)
 		s.FRI.NumQueries++
-		g.Circuit = must(caller.CircuitOf(custom.Of(s)))(t)
+		g.Circuit = must(caller.NewCircuit(definition.Encode(s)))(t)
 		all = append(all, g)
 	}
 	requests := make(chan caller.CircuitRequest, jobs)

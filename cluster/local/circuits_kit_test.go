@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -43,9 +44,11 @@ type golden struct {
 }
 
 // goldens reads the golden files of package definition, whose proofs Plonky3 has made.
-func goldens(t *testing.T) (all []golden) {
+func goldens(t *testing.T) []golden { return goldensLike(t, "../../prover/definition/testdata/*") }
+
+func goldensLike(t *testing.T, pattern string) (all []golden) {
 	t.Helper()
-	paths, err := filepath.Glob("../../prover/definition/testdata/*.circuit")
+	paths, err := filepath.Glob(pattern + ".circuit")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no golden definitions (%v)", err)
 	}
@@ -55,6 +58,9 @@ func goldens(t *testing.T) (all []golden) {
 		g := golden{definition: read(".circuit"), proof: read(".proof")}
 		g.Name, g.Statement, g.Traces = filepath.Base(base), read(".statement"), read(".traces")
 		g.Circuit = must(caller.NewCircuit(g.definition))(t)
+		if g.Circuit.Circuit().Scheme().Hides() {
+			g.Seed = (*custom.Seed)(must(hex.DecodeString(string(read(".seed"))))(t))
+		}
 		all = append(all, g)
 	}
 	return all
@@ -216,7 +222,7 @@ func (z zeros) request(t *testing.T) caller.CircuitRequest {
 	if err := definition.WriteTraces(&traces, []matrix.Matrix{{Width: width, Values: make([]field.Elem, width<<max(z.logRows, 2))}}); err != nil {
 		t.Fatal(err)
 	}
-	return caller.CircuitRequest{Circuit: must(caller.CircuitOf(custom.Of(z.system(t))))(t), Statement: z.statement(0), Traces: traces.Bytes()}
+	return caller.CircuitRequest{Circuit: must(caller.NewCircuit(definition.Encode(z.system(t))))(t), Statement: z.statement(0), Traces: traces.Bytes()}
 }
 
 // startOf returns a transcript that starts with a number.

@@ -9,6 +9,8 @@ import (
 )
 
 // Absorb is Transcript.ObserveExt for either element type of a 31-bit field.
+//
+// Deprecated: use AbsorbOver.
 func Absorb[T field.Element](t Transcript, label string, v ...T) {
 	if elements, ok := any(v).([]field.E); ok {
 		t.ObserveExt(label, elements...)
@@ -18,6 +20,8 @@ func Absorb[T field.Element](t Transcript, label string, v ...T) {
 }
 
 // Draw is Transcript.SampleExt for either element type of a 31-bit field.
+//
+// Deprecated: use DrawOver.
 func Draw[T field.Element](t Transcript, label string) (v T) {
 	low := t.SampleExt(label)
 	copy(field.Parts(&v), low[:])

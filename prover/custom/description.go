@@ -47,19 +47,22 @@ type Lookup struct {
 	Messages, Degree int
 }
 
-// StatementValues is proof.CircuitStatement for any field.
+// StatementValues has the fields of proof.CircuitStatement.
 type StatementValues struct {
 	LogHeights     []int            `json:"log_heights"`
-	Publics        [][]uint64       `json:"public_values"`
-	Periodic       [][][]uint64     `json:"periodic_columns,omitempty"`
+	Publics        [][]uint32       `json:"public_values"`
+	Periodic       [][][]uint32     `json:"periodic_columns,omitempty"`
 	Start          *TranscriptStart `json:"transcript_start,omitempty"`
 	PeriodicDigest string           `json:"periodic_digest,omitempty"`
 	StartDigest    string           `json:"transcript_start_digest,omitempty"`
+	Publics64      [][]string       `json:"public_values_64,omitempty"`
+	Periodic64     [][][]string     `json:"periodic_columns_64,omitempty"`
 }
 
-// TranscriptStart is proof.TranscriptStart for any field.
+// TranscriptStart has the fields of proof.TranscriptStart.
 type TranscriptStart struct {
-	Sponge []uint64 `json:"sponge"`
-	Input  string   `json:"input"`
-	Output string   `json:"output"`
+	Sponge   []uint32 `json:"sponge"`
+	Input    string   `json:"input"`
+	Output   string   `json:"output"`
+	Sponge64 []string `json:"sponge_64,omitempty"`
 }

@@ -13,9 +13,6 @@ import (
 func ownCPU(cpu *CPU) *device.CPU                 { return cpu }
 func ownAccelerator(o *Options) shard.Accelerator { return o.Accelerator }
 
-// Of returns the circuit of a system that package definition has read.
-func Of(s *system.System) Circuit { return circuit{s} }
-
 // ValuesOf is Statement.Values.
 func ValuesOf(s *system.System, st *verifier.Statement) StatementValues {
 	return (&statement{s, st}).Values()

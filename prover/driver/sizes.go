@@ -59,7 +59,8 @@ type KeyMemory struct {
 	InFootprint int64
 }
 
-// Split is what a planner must know about a proof to share it among devices. It is zero if the proof is not to be split.
+// Split is what a planner must know about a proof to share it among devices. A proof that is not to be split has
+// one block, because a cluster assumes a shape for a job that has none.
 type Split struct {
 	// Blocks is the number of independent parts of the extension. A participant extends each block of which it has a shard.
 	Blocks int

@@ -7,7 +7,7 @@
 // writes to proofs and byte transcripts. Encoding a proof therefore needs no multiplication, and a
 // []Elem can be passed to gnark-crypto's vector operations without a copy.
 //
-// The package has two encodings. Word and FromWord use Plonky3's Montgomery encoding, for proofs
+// The package has two encodings. AppendWord and FromWord use Plonky3's Montgomery encoding, for proofs
 // and transcripts. Uint and FromUint32 use the canonical encoding, for this project's own formats.
 // Both decoders reject values that are not below the modulus.
 //

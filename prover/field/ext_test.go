@@ -91,21 +91,6 @@ func testExtMul[T Element](t *testing.T, x Arithmetic[T]) {
 	}
 }
 
-func TestReduction(t *testing.T) {
-	for _, x := range narrow {
-		testReduction(t, x)
-	}
-	for _, x := range wide {
-		testReduction(t, x)
-	}
-}
-
-func testReduction[T Element](t *testing.T, x Arithmetic[T]) {
-	if got, want := x.Reduction(), slowMul(x, x.Monomial(1), x.Monomial(x.D-1)); got != want {
-		t.Errorf("%s: X^%d = %d, want %d", x.Base.Name(), x.D, got, want)
-	}
-}
-
 func TestExtMaps(t *testing.T) {
 	for _, x := range narrow {
 		testExtMaps(t, x)

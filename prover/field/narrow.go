@@ -15,9 +15,6 @@ func (x *Ext) Monomial(i int) E {
 	return r
 }
 
-// Reduction returns X^D as a combination of lower powers of X.
-func (x *Ext) Reduction() E { return Over[E](x).Reduction() }
-
 // Add returns a + b.
 func (x *Ext) Add(a, b E) (r E) {
 	x.AddTo(&r, &a, &b)

@@ -68,7 +68,7 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (*C
 	}
 	r := claim.Soundness()
 	return &CircuitProof{
-		Fingerprint: s.Fingerprint(), CircuitStatement: describe(s, st),
+		Fingerprint: s.Fingerprint(), CircuitStatement: describe(st.Values()),
 		Bits: r.Proven().Bits(), ConjecturedBits: r.Conjectured.Bits(), Warning: r.Warning,
 	}, nil
 }

@@ -72,3 +72,18 @@ func TestVerifyCircuit(t *testing.T) {
 		t.Errorf("Verify: %v", err)
 	}
 }
+
+func TestVerifyGoldilocksCircuit(t *testing.T) {
+	read := func(ending string) []byte {
+		return must(os.ReadFile("../custom/decode/testdata/07-batch-goldilocks2-poseidon2w8-plain." + ending))
+	}
+	bare, v := read("proof"), Verifier{Floor: -1}
+	p := must(v.VerifyCircuit(bare, read("circuit"), read("statement")))
+	if p.Publics != nil || len(p.Publics64) != len(p.LogHeights) || !slices.ContainsFunc(slices.Concat(p.Publics64...), func(decimal string) bool { return len(decimal) >= 19 }) {
+		t.Errorf("the result is %+v", p)
+	}
+	bare[len(bare)/2] ^= 1
+	if _, err := v.VerifyCircuit(bare, read("circuit"), read("statement")); !errors.Is(err, ErrRejected) {
+		t.Errorf("a changed proof: %v", err)
+	}
+}

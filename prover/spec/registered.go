@@ -13,7 +13,7 @@ const Registered = "registered"
 
 const (
 	registeredVersion = 2
-	// maxLogHeight is the limit of air.PackedLimits.
+	// maxLogHeight bounds the tables of every field.
 	maxLogHeight = 27
 )
 

@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -53,14 +54,21 @@ const shownValues, shownDigits = 1024, 8192
 
 // printCircuitStatement shows every part of a statement about a user's own circuit.
 func printCircuitStatement(w io.Writer, s custom.Circuit, st *custom.StatementValues) {
-	tables := s.Tables()
-	for i, height := range st.LogHeights {
-		fmt.Fprintf(w, "Table %d %s: 2^%d rows, public values %v\n", i, plaintext.Quote(tables[i].Name), height, st.Publics[i])
+	if st.Publics64 != nil {
+		printValues(w, s.Tables(), st, st.Publics64, st.Periodic64, cmp.Or(st.Start, &custom.TranscriptStart{}).Sponge64)
+	} else {
+		printValues(w, s.Tables(), st, st.Publics, st.Periodic, cmp.Or(st.Start, &custom.TranscriptStart{}).Sponge)
 	}
-	if st.Periodic != nil {
+}
+
+func printValues[T uint32 | string](w io.Writer, tables []custom.Table, st *custom.StatementValues, publics [][]T, periodic [][][]T, sponge []T) {
+	for i, height := range st.LogHeights {
+		fmt.Fprintf(w, "Table %d %s: 2^%d rows, public values %v\n", i, plaintext.Quote(tables[i].Name), height, publics[i])
+	}
+	if periodic != nil {
 		fmt.Fprintf(w, "The statement supplies periodic columns, which are a part of the constraints. Check that they are yours: digest %s\n", st.PeriodicDigest)
 	}
-	for i, columns := range st.Periodic {
+	for i, columns := range periodic {
 		for k, values := range columns {
 			fmt.Fprintf(w, "  table %d, column %d: %v%s\n", i, k, values[:min(len(values), shownValues)], omitted(len(values)-shownValues, "values"))
 		}
@@ -68,7 +76,7 @@ func printCircuitStatement(w io.Writer, s custom.Circuit, st *custom.StatementVa
 	if start := st.Start; start != nil {
 		fmt.Fprintf(w, "The statement supplies the start of the transcript: digest %s\n", st.StartDigest)
 		fmt.Fprintf(w, "  sponge: %v\n  input: [%.*s]%s\n  output: [%s]\n",
-			start.Sponge, shownDigits, start.Input, omitted(len(start.Input)-shownDigits, "digits"), start.Output)
+			sponge, shownDigits, start.Input, omitted(len(start.Input)-shownDigits, "digits"), start.Output)
 	}
 }
 

@@ -74,7 +74,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x06" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x07" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c

@@ -3,19 +3,13 @@
 package custom
 
 import (
-	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
-	"slices"
 	"time"
-
-	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/internal/goldilocks/definition"
 	"rpp-node/prover/internal/goldilocks/device"
 	"rpp-node/prover/internal/goldilocks/driver"
-	"rpp-node/prover/internal/goldilocks/field"
 	"rpp-node/prover/internal/goldilocks/format06"
 	"rpp-node/prover/internal/goldilocks/internal/estimate"
 	"rpp-node/prover/internal/goldilocks/key"
@@ -35,37 +29,6 @@ type statement struct {
 
 func (t *statement) LogHeights() []int { return t.st.LogHeights }
 func (t *statement) Encode() []byte    { return definition.EncodeStatement(t.st) }
-
-func (t *statement) Values() StatementValues {
-	digest := func(part *verifier.Statement) string {
-		return fmt.Sprintf("%x", blake3.Sum256(definition.EncodeStatement(part)))
-	}
-	st, base := t.st, t.s.Ext.Base
-	d := StatementValues{LogHeights: slices.Clone(st.LogHeights), Publics: canonical(base, st.Publics...)}
-	if slices.ContainsFunc(st.Periodic, func(columns [][]field.Elem) bool { return len(columns) > 0 }) {
-		for _, columns := range st.Periodic {
-			d.Periodic = append(d.Periodic, canonical(base, columns...))
-		}
-		tables := len(st.Periodic)
-		d.PeriodicDigest = digest(&verifier.Statement{LogHeights: make([]int, tables), Publics: make([][]field.Elem, tables), Periodic: st.Periodic})
-	}
-	if start := st.Start; len(start.Sponge)+len(start.Input)+len(start.Output) > 0 {
-		d.Start = &TranscriptStart{Sponge: canonical(base, start.Sponge)[0], Input: hex.EncodeToString(start.Input), Output: hex.EncodeToString(start.Output)}
-		d.StartDigest = digest(&verifier.Statement{Start: start})
-	}
-	return d
-}
-
-func canonical(base *field.Field, lists ...[]field.Elem) [][]uint64 {
-	out := make([][]uint64, len(lists))
-	for i, list := range lists {
-		out[i] = make([]uint64, len(list))
-		for k, x := range list {
-			out[i][k] = uint64(base.Uint(x))
-		}
-	}
-	return out
-}
 
 func (t *statement) Soundness() (soundness.Report, error) { return key.Analyse(t.s, t.st.LogHeights) }
 

@@ -49,7 +49,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 		m.WireBytes += int64(field.WordBytes*s.Ext.D) << (logHeight + s.Layout.Tables[i].LogChunks)
 	}
 	if m.WireBytes > MaxWireBytes {
-		return Split{}
+		return Split{Blocks: 1}
 	}
 	whole := CellCost * float64(Cells(s, logHeights))
 	m.Repeated = min((repeated+wireByteCost*float64(m.WireBytes))/whole, 1)

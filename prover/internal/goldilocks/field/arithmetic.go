@@ -167,10 +167,3 @@ func (x *Ext) Wide() bool { return x.D > MaxDegree }
 
 // Binomial returns W if the modulus of x is X^D - W. The result ok is false for the trinomial.
 func (x *Ext) Binomial() (w Elem, ok bool) { return x.w, x.w != 0 }
-
-// Reduction returns X^D as a combination of lower powers of X, which defines the extension.
-func (x Arithmetic[T]) Reduction() T {
-	r := x.Monomial(x.D - 1)
-	x.timesX(&r)
-	return r
-}

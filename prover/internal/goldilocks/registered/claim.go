@@ -87,7 +87,11 @@ func (c *Claim) checkLabels(f *container.File, o *ClaimOptions) error {
 		return mismatch("the built-in family %s", plaintext.Quote(f.Family))
 	}
 	s := c.system
-	if own := definition.Fingerprint(s); f.Fingerprint != own || f.Hash != s.Hash.String() || f.Field != s.Ext.Base.Name() {
+	own, otherScheme := definition.Fingerprint(s), f.Hash != s.Hash.String() || f.Field != s.Ext.Base.Name()
+	switch known := !s.HasPreprocessed() || len(s.PrepCap) > 0; { // a malformed proof does not cause a commitment
+	case !known && otherScheme:
+		return mismatch("circuit %x (%s, %s), but %s is another circuit (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, s.Ext.Base.Name(), s.Hash)
+	case known && (otherScheme || f.Fingerprint != own):
 		return mismatch("circuit %x (%s, %s), but %s is circuit %x (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, own, s.Ext.Base.Name(), s.Hash)
 	}
 	stated, err := definition.DecodeStatement(f.Statement, s)

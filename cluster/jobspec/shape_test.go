@@ -1,0 +1,20 @@
+package jobspec
+
+import (
+	"testing"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv/shapetest"
+)
+
+// The leader assumes a shape for a job without one, so a job that must stay whole needs a shape that says so.
+func TestTooLargeQuotientStaysWhole(t *testing.T) {
+	d := shapetest.Design{Ext: field.BabyBear5, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Tables: []shapetest.Table{{LogRows: 23, Free: 9, Derived: 1, Terms: 1, Degree: 9}}}
+	shape := ShapeOf(driver.SplitOf(d.System(t), []int{23}, func(int, int) driver.SeatSize { return driver.SeatSize{Blocks: 8} }))
+	if shape == (fsm.Shape{}) || SchedulerShape(shape).Valid() {
+		t.Errorf("the shape is %+v", shape)
+	}
+}
