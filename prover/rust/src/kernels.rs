@@ -1,8 +1,8 @@
 //! The instruction sets of upstream's build and of the engine, and what work costs with each.
 //!
 //! All costs are nanoseconds on one Zen 3 core, of which only the ratios matter. The costs of scalar
-//! code and AVX2 were fitted to the speed program. Those of AVX-512 follow from benchmarks of single
-//! kernels, and those of arm64 from counts of instructions.
+//! code and AVX2 were fitted to the speed program. Those of AVX-512 and Goldilocks follow from
+//! benchmarks of single kernels, and those of arm64 from counts of instructions.
 
 use crate::format::prime::Prime;
 use crate::format::scheme::{Challenger, Suite};
