@@ -4,9 +4,12 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +22,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -77,6 +81,31 @@ func unpack(t *testing.T, archive, dir string) {
 	}
 }
 
+// claimSavedPorts waits until no other test has drawn the ports of a stored cluster, and keeps them from ClaimPorts.
+func claimSavedPorts(t *testing.T, dir string) {
+	t.Helper()
+	for _, file := range must(filepath.Glob(filepath.Join(dir, "*.ports")))(t) {
+		var saved config.Listen
+		if err := json.Unmarshal(must(os.ReadFile(file))(t), &saved); err != nil {
+			t.Fatal(err)
+		}
+		// The oldest release did not align its ports, so they can overlap two triples.
+		api := int(netip.MustParseAddrPort(saved.API).Port())
+		for at := api - (api-firstPort)%3; at < api+3; at += 3 {
+			var claim net.PacketConn
+			poll.Until(t.Context(), t, "no other test uses the ports of "+file, 10*time.Minute, func() (err error) {
+				claim, err = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: at})
+				return err
+			})
+			if at == api+1 { // The node's own gossip socket becomes the claim.
+				claim.Close()
+			} else {
+				t.Cleanup(func() { claim.Close() })
+			}
+		}
+	}
+}
+
 // What a cluster of a release has stored opens whole: every proof is served, byte for byte,
 // and verifies; what was accepted is proved; the audit logs hold; validators and operators
 // are who they were; and the cluster goes on, before and after its log is finalised.
@@ -92,6 +121,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			for _, node := range []string{"voter-1", "voter-2", "voter-3"} {
 				checkAudit(t, filepath.Join(dir, node, "data"))
 			}
+			claimSavedPorts(t, dir)
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 			defer cancel()
