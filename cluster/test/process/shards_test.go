@@ -42,17 +42,18 @@ const stopsEnv = "RPP_PROCESSTEST_STOPS"
 // makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
 var stopping = []patch{
 	{"cluster/worker/device/seat.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
-	{"cluster/worker/device/seat.go", "kept := s.seat.Made()", `kept, notes := s.seat.Made(), os.Getenv("` + stopsEnv + `")+"/"
-	o.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }
+	{"cluster/worker/device/seat.go", "_, kept := s.seat.Progress()", `_, kept := s.seat.Progress()
+	seat, notes := custom.ProvingOptions(o).Seat, os.Getenv("` + stopsEnv + `")+"/"
+	g.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }
 	began := time.Now()
-	o.Clock.Now = func() time.Time { return began.Add(time.Since(began) / 1000) }
+	g.Clock.Now = func() time.Time { return began.Add(time.Since(began) / 1000) }
 	o.Begin = func(stage stark.Stage) {
 		for err := os.Rename(notes+string(stage), notes+"waits"); err == nil; _, err = os.Stat(notes + "waits") {
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	if s.seat.Expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
-		s.seat.Expanded = func(traces []matrix.Matrix) {
+	if seat.Expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
+		seat.Expanded = func(traces []matrix.Matrix) {
 			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)
 			for _, m := range traces {
 				m.Values[0] ^= 1

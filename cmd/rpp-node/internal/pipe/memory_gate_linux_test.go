@@ -120,14 +120,14 @@ func startInContainer(t *testing.T, bin string, room int64) *engineProcess {
 	}
 	must(0, os.Symlink(".", filepath.Join(dir, "unified")))
 	must(0, os.WriteFile(filepath.Join(dir, "memory.max"), fmt.Append(nil, others+room), 0o600))
-	e := startProcess(t, inContainer(bin, "pipe"))
 	// Each reader of memory.stat gets a FIFO of its own, so the usage is measured during the read, as in the kernel.
 	stat := filepath.Join(dir, "memory.stat")
 	renew := func() {
 		must(0, unix.Mkfifo(stat+".next", 0o600))
 		must(0, os.Rename(stat+".next", stat))
 	}
-	renew()
+	renew() // before the engine starts, which would otherwise find no usage at its first reading
+	e := startProcess(t, inContainer(bin, "pipe"))
 	var kernel sync.WaitGroup
 	kernel.Go(func() {
 		for t.Context().Err() == nil {
