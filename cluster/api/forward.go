@@ -121,7 +121,11 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 	if len(chain) == 0 && rt.action != identity.Join {
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
-	ctx, cancel := s.whileLeads(r.Context(), address)
+	var grace time.Duration
+	if !rt.repeatable && rt.class != stream {
+		grace = deposedGrace
+	}
+	ctx, cancel := s.whileLeads(r.Context(), address, grace)
 	defer cancel()
 	r = r.WithContext(ctx)
 	target := &url.URL{Scheme: "https", Host: address}
@@ -158,9 +162,9 @@ func askLeader(why, address string) error {
 // errDeposed ends the calls that were passed on to a leader when there is another one.
 var errDeposed = errors.New("another node is now the leader")
 
-// whileLeads ends when another leader is known than the one at an address. A leader that
-// stands still keeps its connections open: who waits for it would wait until the deadline.
-func (s *Server) whileLeads(ctx context.Context, address string) (context.Context, context.CancelFunc) {
+// whileLeads returns a context that ends a grace period after another node has replaced the leader at an address.
+// A paused leader keeps its connections open, so a call would otherwise wait until its deadline.
+func (s *Server) whileLeads(ctx context.Context, address string, grace time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		look := time.NewTicker(leaderLookInterval)
@@ -172,7 +176,8 @@ func (s *Server) whileLeads(ctx context.Context, address string) (context.Contex
 			case <-look.C:
 			}
 			if now, local := s.Leader(); local || now != "" && now != address {
-				cancel(errDeposed)
+				time.AfterFunc(grace, func() { cancel(errDeposed) })
+				return
 			}
 		}
 	}()

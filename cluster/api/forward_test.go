@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -286,6 +287,33 @@ func TestLeaderThatStandsStill(t *testing.T) {
 	_, code, body := post(t, w.http(identity.Operator, ""), a, string(identity.ClusterListTokens), "{}")
 	if code != string(fault.CodeUnreachable) || !strings.Contains(body, "another node is now the leader") {
 		t.Errorf("code %q, want %s: %s", code, fault.CodeUnreachable, body)
+	}
+}
+
+// The former leader answers a transfer of leadership only after the other nodes know its successor.
+func TestFormerLeaderAnswersATransfer(t *testing.T) {
+	w := newWorld(t)
+	var transferred atomic.Bool
+	noticed := make(chan struct{})
+	notice := sync.OnceFunc(func() { close(noticed) })
+	former := w.node(identity.Voter, func(c *Config) {
+		c.Leader = func() (string, bool) {
+			transferred.Store(true) // the forwarded call has arrived
+			<-noticed
+			return "", true
+		}
+	})
+	a := w.node(identity.Voter, func(c *Config) {
+		c.Leader = func() (string, bool) {
+			if transferred.Load() {
+				notice()
+				return "127.0.0.1:1", false
+			}
+			return former.address, false
+		}
+	})
+	if _, code, body := post(t, w.http(identity.Operator, ""), a, string(identity.ClusterTransferLeadership), "{}"); code != "" {
+		t.Errorf("code %q: %s", code, body)
 	}
 }
 

@@ -130,6 +130,9 @@ const (
 
 	// leaderLookInterval is how often a passed-on call makes sure that its leader leads.
 	leaderLookInterval = 100 * time.Millisecond
+	// deposedGrace is how long a former leader may still answer a forwarded call that cannot be repeated.
+	// The answer to a transfer of leadership always comes after the change.
+	deposedGrace = 3 * time.Second
 )
 
 // The client.
