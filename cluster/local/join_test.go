@@ -73,8 +73,11 @@ func TestTokenRace(t *testing.T) {
 	var race sync.WaitGroup
 	for i, j := range all {
 		race.Go(func() {
-			// All newcomers share one address, so a slow voter can refuse their connections more often than Join tries.
-			for outcomes[i] = joinFault(ctx, j); fault.Is(outcomes[i], fault.CodeUnreachable) && ctx.Err() == nil; {
+			// All newcomers share one address, so a slow voter can refuse their connections or calls more often than Join tries.
+			busy := func() bool {
+				return fault.Is(outcomes[i], fault.CodeUnreachable) || fault.Is(outcomes[i], fault.CodeOverload)
+			}
+			for outcomes[i] = joinFault(ctx, j); busy() && ctx.Err() == nil; {
 				outcomes[i] = joinFault(ctx, j)
 			}
 		})

@@ -40,11 +40,12 @@ func (c *Cluster) keepPorts(name string, k *config.Config) error {
 	return json.Unmarshal(b, &k.Listen)
 }
 
-// Ports are drawn from below the range that systems give to outgoing connections: one of
-// those must not sit on a node's port while the node is down.
+// Ports are drawn from below the range that systems give to outgoing connections, because such a
+// connection must not take a node's port while the node is down. The stored clusters in testdata
+// cannot change their ports, so they use ports above lastPort.
 const (
-	firstPort = 20000
-	lastPort  = 32000
+	firstPort = 10000
+	lastPort  = 20000
 )
 
 // ClaimPorts finds three ports in a row that nobody listens on, the second for UDP too. No other

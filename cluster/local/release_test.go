@@ -81,7 +81,7 @@ func unpack(t *testing.T, archive, dir string) {
 	}
 }
 
-// claimSavedPorts waits until no other test has drawn the ports of a stored cluster, and keeps them from ClaimPorts.
+// claimSavedPorts waits until no other run of this test uses the ports of a stored cluster, and claims them.
 func claimSavedPorts(t *testing.T, dir string) {
 	t.Helper()
 	for _, file := range must(filepath.Glob(filepath.Join(dir, "*.ports")))(t) {
@@ -89,20 +89,16 @@ func claimSavedPorts(t *testing.T, dir string) {
 		if err := json.Unmarshal(must(os.ReadFile(file))(t), &saved); err != nil {
 			t.Fatal(err)
 		}
-		// The oldest release did not align its ports, so they can overlap two triples.
-		api := int(netip.MustParseAddrPort(saved.API).Port())
-		for at := api - (api-firstPort)%3; at < api+3; at += 3 {
-			var claim net.PacketConn
-			poll.Until(t.Context(), t, "no other test uses the ports of "+file, 10*time.Minute, func() (err error) {
-				claim, err = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: at})
-				return err
-			})
-			if at == api+1 { // The node's own gossip socket becomes the claim.
-				claim.Close()
-			} else {
-				t.Cleanup(func() { claim.Close() })
-			}
+		first := netip.MustParseAddrPort(saved.API)
+		if first.Port() < lastPort {
+			t.Fatalf("%s names the port %d, which ClaimPorts can give to another test", file, first.Port())
 		}
+		var claim net.PacketConn
+		poll.Until(t.Context(), t, "no other run uses the ports of "+file, 10*time.Minute, func() (err error) {
+			claim, err = net.ListenUDP("udp", net.UDPAddrFromAddrPort(first))
+			return err
+		})
+		t.Cleanup(func() { claim.Close() })
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -14,6 +15,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -135,31 +137,42 @@ func (l *life) memberLeaves(d time.Duration) {
 	if l.joins%3 == 2 {
 		leaves = l.names[len(l.names)-1]
 	}
-	l.lead(leaves)
 	if leaves[0] == 'v' {
+		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, leaves) })
 		l.sign() // its issuer may stand above those of others
-		l.lead(leaves)
 	}
 	l.haunt(leaves, l.data(leaves), true)
 	l.remove(leaves)
 	l.newcomer(kindOf(leaves))
 }
 
-// lead has another node lead than the one that leaves.
-func (l *life) lead(name string) {
-	l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error {
-		if n := l.leading(); n == nil || n.Name() != name {
-			return nil
-		}
-		_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
-		return err
-	})
+// unseat moves the leadership away from a node, if that node has it.
+func (l *life) unseat(ctx context.Context, o *caller.Caller, name string) error {
+	switch n := l.leading(); {
+	case n == nil:
+		return errors.New("there is no leader")
+	case n.Name() != name:
+		return nil
+	}
+	_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+	return err
 }
 
-// remove takes a node out.
+// remove takes a node out. On a busy machine, the node may win an election or an answer may be lost in between.
 func (l *life) remove(name string) {
+	maybeRemoved := false
 	l.asOperator("removing "+name, func(ctx context.Context, o *caller.Caller) error {
+		if err := l.unseat(ctx, o, name); err != nil {
+			return err
+		}
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+		switch {
+		case err == nil:
+		case !fault.Is(api.FromError(err), fault.CodeNoMember):
+			maybeRemoved = true
+		case maybeRemoved:
+			return nil // The probes of its ghost check that an earlier attempt has removed it.
+		}
 		return err
 	})
 	l.Kill(name)
@@ -236,7 +249,7 @@ func (l *life) disaster() {
 	defer again.Close()
 	after, err := again.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
 	if err != nil || len(after.Msg.Jobs) != len(before.Msg.Jobs) {
-		l.t.Errorf("after the loss of all voters: %v, %d jobs, before it %d", err, len(after.Msg.GetJobs()), len(before.Msg.Jobs))
+		l.fail("after the loss of all voters: %v, %d jobs, before it %d", err, len(after.Msg.GetJobs()), len(before.Msg.Jobs))
 		return
 	}
 	l.work()

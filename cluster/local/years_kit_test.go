@@ -44,10 +44,16 @@ type life struct {
 	ghosts  []*ghost
 
 	lockouts, expired, revoked, recovered int
+	failures                              []string
 }
 
 func newLife(t *testing.T) *life {
 	l := &life{t: t, tenants: map[string]string{}}
+	t.Cleanup(func() { // The log of the nodes is long, so the failures are repeated after it.
+		for _, failure := range l.failures {
+			t.Log(failure)
+		}
+	})
 	_, l.world = start(t, 3, 1, func(o *Options) {
 		o.Now = l.now
 	})
@@ -81,10 +87,18 @@ func (l *life) roots() []*x509.Certificate {
 
 func (l *life) now() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
 
+// fail reports a failure with the cluster's date.
+func (l *life) fail(format string, args ...any) {
+	l.t.Helper()
+	failure := l.now().Format(time.DateOnly) + ": " + fmt.Sprintf(format, args...)
+	l.failures = append(l.failures, failure)
+	l.t.Error(failure)
+}
+
 // lockedOut counts somebody honest who does not get back in by the documented way.
 func (l *life) lockedOut(who string, err error) {
 	l.lockouts++
-	l.t.Errorf("%s: %s is locked out: %v", l.now().Format(time.DateOnly), who, err)
+	l.fail("%s is locked out: %v", who, err)
 }
 
 func (l *life) data(name string) string { return filepath.Join(l.opt.Dir, name) }
@@ -357,7 +371,7 @@ func (l *life) probe() {
 				} else {
 					l.expired++
 				}
-				l.t.Errorf("%s: %s, whose certificate ended at %s (removed: %v), may %s over %s", l.now().Format(time.DateOnly), g.name, g.c.Identity().NotAfter.Format(time.DateOnly), g.removed, what, how)
+				l.fail("%s, whose certificate ended at %s (removed: %v), may %s over %s", g.name, g.c.Identity().NotAfter.Format(time.DateOnly), g.removed, what, how)
 			}
 		}
 		done()
@@ -414,7 +428,7 @@ func (l *life) raftAs(ctx context.Context, c *identity.Credential) error {
 		return err
 	}
 	defer conn.Close()
-	conn.SetReadDeadline(time.Now().Add(300 * time.Millisecond))
+	conn.SetReadDeadline(time.Now().Add(5 * time.Second)) // A busy machine needs time to refuse the connection.
 	_, err = conn.Read(make([]byte, 1))
 	if late := net.Error(nil); errors.As(err, &late) && late.Timeout() {
 		return nil // it is kept

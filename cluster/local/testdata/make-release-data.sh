@@ -12,6 +12,12 @@ trap '[ -z "$dev" ] || { kill "$dev"; wait "$dev"; } || true; rm -rf "$work"' EX
 mkdir "$work/cluster" "$work/cluster/proofs" "$work/cluster/files"
 cd "$work/cluster"
 
+# The cluster keeps its ports for ever, so they must lie above those that other tests draw (see ports.go).
+port=$((20000 + RANDOM % 12000))
+for node in voter-1 voter-2 voter-3 worker-1; do
+  printf '{"API":"127.0.0.1:%d","Gossip":"127.0.0.1:%d","HTTP":"127.0.0.1:%d"}' $port $((port + 1)) $((port + 2)) > $node.ports
+  port=$((port + 3))
+done
 "$RPP" dev --voters 3 --workers 1 --threads 1 --data . --json > ../dev.json & dev=$!
 until [ -s ../dev.json ]; do kill -0 "$dev"; sleep .2; done
 RPP_API=$(grep -o -m1 '127.0.0.1:[0-9]*' voter-1.ports | sed -n 1p)
