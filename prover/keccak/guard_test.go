@@ -27,7 +27,7 @@ func TestBounds(t *testing.T) {
 		fill := edges(rng)
 		for _, side := range guard.Sides {
 			for width := 1; width <= 2*blockWords+3; width++ {
-				for _, leaves := range []int{1, 3, 4, 5, 8, 9} {
+				for _, leaves := range []int{1, 3, 4, 5, 8, 9, maxStates, maxStates + 1} {
 					stride := width + width%2
 					rows := make([]uint32, (leaves-1)*stride+width)
 					for i := range rows {

@@ -20,34 +20,23 @@ func compressAVX512(dst, src *uint32, groups int)
 func permuteAVX2(state *uint64)
 
 //go:noescape
-func absorbAVX2(state *uint64, rows *uint32, stride, words int)
-
-//go:noescape
-func squeezeAVX2(dst *uint32, state *uint64)
-
-//go:noescape
-func compressAVX2(dst, src *uint32, groups int, state *uint64)
-
-//go:noescape
 func absorb256AVX512(state *uint64, rows *uint32, stride, words int)
 
 //go:noescape
 func compress256AVX512(dst, src *uint32, groups int)
 
-//go:noescape
-func absorb256AVX2(state *uint64, rows *uint32, stride, words int)
-
-//go:noescape
-func compress256AVX2(dst, src *uint32, groups int, state *uint64)
-
-// permute permutes all states.
-func (s *states) permute() {
+// absorbPadding absorbs a block that holds only padding. It ends a message of Keccak-256
+// whose length is a multiple of the rate.
+func (s *states) absorbPadding() {
 	switch s.set {
 	case kernels.AVX512:
+		s.pad()
 		permuteAVX512(&s.words()[0], &s.words()[0])
 	case kernels.AVX2:
-		permuteAVX2(&s.words()[0])
+		s.padSliced(0)
+		permuteSlicedAVX2(&s.words()[0], digestRows, nil, 0)
 	default:
+		s.pad()
 		Permute(s.one())
 	}
 }
@@ -62,10 +51,8 @@ func (s *states) absorb(rows []uint32, stride, words int) {
 		absorb256AVX512(&s.words()[0], &rows[0], stride, words)
 	case s.set == kernels.AVX512:
 		absorbAVX512(&s.words()[0], &rows[0], stride, words)
-	case s.set == kernels.AVX2 && s.mode == keccak256:
-		absorb256AVX2(&s.words()[0], &rows[0], stride, words)
 	case s.set == kernels.AVX2:
-		absorbAVX2(&s.words()[0], &rows[0], stride, words)
+		s.absorbSliced([]Segment{{rows, words, stride}}, 0, words, false)
 	default:
 		s.mode.absorbOne(s.one(), rows)
 	}
@@ -93,10 +80,8 @@ func (s *states) compress(dst, src []uint32) {
 		compress256AVX512(&dst[0], &src[0], groups)
 	case s.set == kernels.AVX512:
 		compressAVX512(&dst[0], &src[0], groups)
-	case s.set == kernels.AVX2 && s.mode == keccak256:
-		compress256AVX2(&dst[0], &src[0], groups, &s.words()[0])
 	case s.set == kernels.AVX2:
-		compressAVX2(&dst[0], &src[0], groups, &s.words()[0])
+		s.compressSliced(dst, src)
 	default:
 		s.mode.compressEach(dst, src)
 	}

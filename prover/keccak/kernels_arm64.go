@@ -32,8 +32,9 @@ func compress256NEON(dst, src *uint32, groups int)
 // neonStates is the number of states in NEON's registers.
 const neonStates = 2
 
-// permute permutes all states.
-func (s *states) permute() {
+// absorbPadding absorbs a block that holds only padding.
+func (s *states) absorbPadding() {
+	s.pad()
 	if s.set == kernels.NEON {
 		permuteNEON(&s.words()[0], &s.words()[0], 8*neonStates)
 	} else {
@@ -88,3 +89,5 @@ func permuteBatch(dst, src *[25][Batch]uint64) {
 		permuteNEON(&dst[0][i], &src[0][i], 8*Batch)
 	}
 }
+
+func (s *states) leavesInPlace([]Segment, int) bool { return false }

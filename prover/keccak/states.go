@@ -7,7 +7,7 @@ import (
 )
 
 // maxStates is the largest number of states that a kernel takes at once.
-const maxStates = 8
+const maxStates = 16
 
 // A mode selects the hash that states compute.
 type mode uint8
@@ -49,24 +49,27 @@ const (
 func (s *states) align() { s.skip = int(-uintptr(unsafe.Pointer(&s.room)) / 8 % lineWords) }
 
 // words are the states in the kernels' layout: lane after lane, each with one element for
-// every state. AVX2 cannot keep four states in registers, and uses the second half as scratch.
+// every state. With AVX2, each lane is bit-sliced instead.
 func (s *states) words() *[stateWords]uint64 { return (*[stateWords]uint64)(s.room[s.skip:]) }
 
 // count is the number of states.
 func (s *states) count() int {
-	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8, kernels.NEON: 2}[s.set]
+	return [...]int{kernels.Portable: 1, kernels.AVX2: 16, kernels.AVX512: 8, kernels.NEON: 2}[s.set]
 }
 
 func (s *states) clear() { clear(s.words()[:25*s.count()]) }
 
-// mostWords bounds what a call of a kernel absorbs of a leaf: such a call cannot be
-// preempted.
+// mostWords bounds what a call of a kernel absorbs of a leaf, because such a call cannot be
+// preempted. The AVX2 kernels take only one block in a call.
 const mostWords = 256 * blockWords
 
 // leaves absorbs n leaves from that one on. Whole blocks of one segment, and its end if it
 // ends the leaf, go from where they lie into the states; a block that straddles segments,
 // and all blocks of fewer leaves than there are states, are gathered first.
 func (s *states) leaves(segments []Segment, from, n int) {
+	if n == s.count() && s.leavesInPlace(segments, from) {
+		return
+	}
 	gathered := 0 // words of each leaf in s.block
 	for i, seg := range segments {
 		base := from * seg.Stride
@@ -102,15 +105,13 @@ func (s *states) leaves(segments []Segment, from, n int) {
 	}
 }
 
-// absorbPadding absorbs a block that holds only padding. It ends a message of Keccak-256
-// whose length is a multiple of the rate.
-func (s *states) absorbPadding() {
+// pad adds a block that holds only padding to states that are not bit-sliced.
+func (s *states) pad() {
 	n := s.count()
 	for k := range n {
 		s.words()[k] ^= firstPadding
 		s.words()[(SpongeRate-1)*n+k] ^= lastPadding
 	}
-	s.permute()
 }
 
 // digests writes the leaves' digests, as many as dst has room for.

@@ -72,12 +72,19 @@ func keccakOperations() []operation {
 	case runtime.GOARCH == "arm64":
 		rounds = "roundsPlain"
 	}
+	// With AVX2, all four hashes spend their time in the bit-sliced permutation.
+	unlessSliced := func(name string) string {
+		if kernels.Active() == kernels.AVX2 {
+			return "permuteSliced"
+		}
+		return name
+	}
 	var states [25][keccak.Batch]uint64
 	return []operation{
-		op("keccak", func() { keccak.LaneSpongeSegments(digests, leaves) }, "absorb"),
-		op("keccak", func() { keccak.Sum256Segments(digests, leaves) }, "absorb256"),
-		op("keccak", func() { keccak.CompressPairs(digests, pairs) }, "compress"),
-		op("keccak", func() { keccak.Sum256Pairs(digests, pairs) }, "compress256"),
+		op("keccak", func() { keccak.LaneSpongeSegments(digests, leaves) }, unlessSliced("absorb")),
+		op("keccak", func() { keccak.Sum256Segments(digests, leaves) }, unlessSliced("absorb256")),
+		op("keccak", func() { keccak.CompressPairs(digests, pairs) }, unlessSliced("compress")),
+		op("keccak", func() { keccak.Sum256Pairs(digests, pairs) }, unlessSliced("compress256")),
 		op("keccak", func() { keccak.PermuteBatch(&states, &states) }, "permute", rounds),
 	}
 }

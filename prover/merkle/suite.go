@@ -58,7 +58,7 @@ func NewPoseidon2Suite(leaf, node *poseidon2.Perm) Suite {
 			kind = k
 		}
 	}
-	return &algebraic{kind, leaf, leaf.Width() - digestElems, node}
+	return &algebraic{kind, leaf, leaf.Width() - poseidon2.DigestLen, node}
 }
 
 // algebraic is a Poseidon2 sponge over the leaves and a truncated permutation over the
@@ -73,7 +73,7 @@ type algebraic struct {
 func (s *algebraic) Kind() Kind { return s.kind }
 
 func (s *algebraic) HashRow(row []field.Elem) Digest {
-	var out [digestElems]field.Elem
+	var out [poseidon2.DigestLen]field.Elem
 	s.leaf.Sponge(out[:], row, s.rate)
 	return Digest(field.Words(out[:]))
 }

@@ -78,8 +78,8 @@ type walk struct {
 // anything.
 func sized[T any](s []T, n int) []T { return slices.Grow(s[:0], n)[:n] }
 
-// hashBlock rows are brought together and hashed at a time: several times as fast as one
-// by one, and in the first levels of cache.
+// hashBlock is the number of rows that are gathered and hashed together. They fill the widest kernels and
+// stay in the cache: 32 rows in a 31-bit field, and 64 in Goldilocks.
 const hashBlock = 8 * field.WordBytes
 
 // hashRows sets dst[i] to the digest of the rows of height 2^log that the queries through

@@ -55,10 +55,17 @@ func (f *File) Vs(from, to int) []string {
 	return out
 }
 
+// mostUncheckedFrame is the space that Go's linker leaves for functions that do not check the stack's size.
+const mostUncheckedFrame = 800
+
 // Text begins a function; the instruction set's suffix is added to its name. Its Go
 // declaration lies beside the file, and go vet compares the two.
 func (f *File) Text(name string, frame, args int) {
-	fmt.Fprintf(&f.text, "\n// func %s\nTEXT ·%s%s(SB), NOSPLIT, $%d-%d\n", name+f.Suffix(), name, f.Suffix(), frame, args)
+	flags := "NOSPLIT"
+	if frame > mostUncheckedFrame {
+		flags = "0"
+	}
+	fmt.Fprintf(&f.text, "\n// func %s\nTEXT ·%s%s(SB), %s, $%d-%d\n", name+f.Suffix(), name, f.Suffix(), flags, frame, args)
 	f.labels++
 	f.suffix = fmt.Sprintf("_%d", f.labels)
 }

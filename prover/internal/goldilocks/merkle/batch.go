@@ -34,7 +34,7 @@ func (s lanes) HashRows(dst []Digest, mats ...Rows) {
 // appendSegments appends the matrices in the form that packages keccak and bytehash take.
 func appendSegments(segments []keccak.Segment, mats []Rows) []keccak.Segment {
 	for _, m := range mats {
-		words := m.Width * field.WordBytes / 4
+		words := m.Width * field.ElemWords
 		segments = append(segments, keccak.Segment{Words: field.Words(m.Values), Width: words, Stride: words})
 	}
 	return segments
@@ -52,10 +52,7 @@ func (s bytewise) HashRows(dst []Digest, mats ...Rows) {
 // CompressPairs implements Suite.
 func (s bytewise) CompressPairs(dst, nodes []Digest) { s.hash.Pairs(Words(dst), Words(nodes)) }
 
-// digestElems is the number of elements in a digest of a Poseidon2 suite.
-const digestElems = 32 / field.WordBytes
-
 // Elements lends digests as the elements that a Poseidon2 suite's are.
 func Elements(d []Digest) []field.Elem {
-	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*digestElems)
+	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*poseidon2.DigestLen)
 }

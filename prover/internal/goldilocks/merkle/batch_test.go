@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/internal/goldilocks/field"
+	"rpp-node/prover/internal/goldilocks/poseidon2"
 	"rpp-node/prover/kernels"
 )
 
@@ -45,7 +46,7 @@ func TestBatch(t *testing.T) {
 						mats = append(mats, Rows{Width: w, Values: randomElems(rng, f, n*w)})
 					}
 					nodes := make([]Digest, 2*n)
-					copy(Elements(nodes), randomElems(rng, f, 2*n*digestElems))
+					copy(Elements(nodes), randomElems(rng, f, 2*n*poseidon2.DigestLen))
 					want, wantUp := make([]Digest, n), make([]Digest, n)
 					hashRows(s, want, mats)
 					compressPairs(s, wantUp, nodes)

@@ -34,11 +34,7 @@ func avx2() *asm.File {
 	n.bytes56 = f.Words64("bytes56", 0x0007060504030201, 0x080f0e0d0c0b0a09, 0x0007060504030201, 0x080f0e0d0c0b0a09)
 	n.permutation()
 	n.permute()
-	n.squeeze()
-	for _, m := range modes {
-		n.absorb(m)
-		n.compress(m)
-	}
+	emitSliced(f)
 	return f
 }
 
