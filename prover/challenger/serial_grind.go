@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"rpp-node/prover/field"
 	"rpp-node/prover/internal/bytehash"
 )
 
@@ -29,7 +30,7 @@ func (s *serial) search(n int) func(from, to uint64) (uint64, bool) {
 
 // newTail returns the messages that end in a witness. If that has 64 bits, its upper half is given.
 func (s *serial) newTail(upper uint32) bytehash.Tail {
-	if elemWords == 1 {
+	if field.ElemWords == 1 {
 		return s.hash.NewTail(s.in)
 	}
 	return s.hash.NewTail64(s.in, upper)

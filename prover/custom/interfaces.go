@@ -143,6 +143,7 @@ type JobKey interface {
 	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, checked bool, o Options) error
 	PeakBytes(witness []byte, workers int) int64
 	Bytes() int64
+	Hides() bool
 	Release()
 }
 

@@ -174,8 +174,7 @@ func (r *reader) places(s *system.System, logHeights []int) (offsets []int64, en
 func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m matrix.Matrix, mapped bool) {
 	padded := (int64(field.WordBytes*height*width) + Alignment - 1) &^ (Alignment - 1)
 	if f.Map != nil && offset%Alignment == 0 && offset+padded <= next {
-		const wordsPerElement = field.WordBytes / 4
-		if words := f.Map(offset, wordsPerElement*height*width, wordsPerElement*capacity*width); words != nil {
+		if words := f.Map(offset, field.ElemWords*height*width, field.ElemWords*capacity*width); words != nil {
 			return matrix.Over(words, width), true
 		}
 	}

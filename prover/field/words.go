@@ -2,9 +2,12 @@ package field
 
 import "unsafe"
 
+// ElemWords is the number of 32-bit words in an element.
+const ElemWords = WordBytes / 4
+
 // Words returns the memory of v as 32-bit words, without a copy.
 func Words(v []Elem) []uint32 {
-	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(v))), WordBytes/4*len(v))
+	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(v))), ElemWords*len(v))
 }
 
 // Bytes returns the memory of v as bytes, without a copy. Every supported processor is little-endian.

@@ -2,10 +2,7 @@ package memory
 
 import (
 	"fmt"
-	"math"
-	"sync"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
@@ -15,43 +12,6 @@ const (
 	hugePage  = 2 << 20
 	smallPage = 64 << 10 // the largest that architectures have
 )
-
-// hugePages says whether large mappings ask for huge pages.
-var hugePages = sync.OnceValue(func() bool {
-	switch v, _ := syscall.Getenv(HugePages); v {
-	case "on":
-		return true
-	case "off":
-		return false
-	}
-	now := clock.Load()
-	return now != nil && pageCost(*now) > dearPage
-})
-
-// dearPage is what the first use of a page that is there costs at least where a hypervisor
-// shadows the page tables. Where the processor walks them itself it is a fiftieth.
-const dearPage = time.Microsecond
-
-// pageCost measures the first use of pages that are there: the least of a few tries. It is 0
-// where pages come with their first use only.
-func pageCost(now func() time.Time) time.Duration {
-	const pages, tries = 64, 4
-	page := syscall.Getpagesize()
-	b := mapBytes(tries * pages * page)
-	defer unmapRegion(region{raw: b})
-	if populate(b) != nil {
-		return 0 // nobody can say
-	}
-	least := time.Duration(math.MaxInt64)
-	for try := range tries {
-		began := now()
-		for i := range pages {
-			b[(try*pages+i)*page] = 1
-		}
-		least = min(least, now().Sub(began)/pages)
-	}
-	return least
-}
 
 // mapRegion maps n words, rounded up to whole pages. It panics where the system has no
 // more memory, as the Go runtime does for its heap; callers that must not fail predict
@@ -70,8 +30,7 @@ func mapRegion(n int) region {
 		skip = toHugePage(raw)
 	}
 	b := raw[skip : skip+size]
-	// Advice only: without huge pages everything works, a little slower.
-	_ = syscall.Madvise(b, syscall.MADV_HUGEPAGE)
+	adviseHugePages(b)
 	return region{words: words(b), raw: raw}
 }
 

@@ -15,7 +15,7 @@ const readyWords = 4 << 20
 const minWords = 1 << 18
 
 // HugePages is the environment variable that says whether large buffers ask for huge pages:
-// "on" or "off". Otherwise they do where each page is dear (UseClock).
+// "on" or "off". Otherwise they do where that is faster (UseClock).
 //
 // Huge pages save a fifth of a large proof on a machine that owns its memory, and more where
 // a hypervisor shadows the page tables. A virtual machine that has tables of its own, but
@@ -43,7 +43,7 @@ type region struct {
 	raw   []byte // what the system gave
 	asked int    // words that its user has asked for
 	ready int    // words whose pages have been brought in
-	// shared words at its start belong to a file (GetShared). Such a region is used again only after Shed or Wipe.
+	// shared words at its start belong to a file (GetShared). Such a region is used again only after Shed, Unshare or Wipe.
 	shared int
 }
 
@@ -205,12 +205,30 @@ func Shed() {
 	pool.Lock()
 	defer pool.Unlock()
 	trim(pool.kept)
-	detachFree()
+	detachFree(freeShared)
 }
 
-func detachFree() {
+// Unshare makes the waiting buffers give up their files, whose pages stay allocated. It reports whether no
+// buffer maps a file afterwards.
+func Unshare() bool {
+	pool.Lock()
+	defer pool.Unlock()
+	detachFree(func(region) {})
+	for _, r := range pool.used {
+		if r.shared > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// detachFree makes ordinary regions of the waiting regions that map a file. It first calls leave for each of them.
+func detachFree(leave func(region)) {
 	for i, r := range slices.Backward(pool.free) {
-		if r.shared > 0 && !detach(&pool.free[i]) {
+		if r.shared == 0 {
+			continue
+		}
+		if leave(r); !detach(&pool.free[i]) {
 			unmapFree(i)
 		}
 	}

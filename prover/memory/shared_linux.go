@@ -7,7 +7,7 @@ import (
 
 // GetShared returns a buffer of n words with room for capacity, whose first n words are a shared
 // mapping of a memory file from the given offset. Writing to them changes the file, and giving
-// the buffer back frees those pages of the file. The offset is a multiple of 64 KiB, and the file
+// the buffer back frees those pages of the file, unless Unshare follows. The offset is a multiple of 64 KiB, and the file
 // goes on to the next such multiple after the words.
 //
 // It returns nil if the words are too few to be worth a mapping, or if the file cannot be mapped.
@@ -39,9 +39,7 @@ func GetShared(fd int, offset int64, n, capacity int) []uint32 {
 func mapCongruent(n int, offset int64) region {
 	raw := mapBytes(mapSize(n) + hugePage)
 	b := raw[(toHugePage(raw)+int(offset%hugePage))%hugePage:][:mapSize(n)]
-	if hugePages() {
-		_ = syscall.Madvise(b, syscall.MADV_HUGEPAGE) // advice only
-	}
+	adviseHugePages(b)
 	return region{words: words(b), raw: raw}
 }
 
@@ -52,12 +50,15 @@ func remap(b []uint32, flags, fd int, offset int64) bool {
 	return errno == 0
 }
 
-// detach makes an ordinary region of a region that maps a file, and frees those pages of the file.
+// detach makes an ordinary region of a region that maps a file.
 func detach(r *region) bool {
-	freeShared(*r)
 	head := r.words[:r.shared]
 	r.shared, r.ready = 0, 0
-	return remap(head, syscall.MAP_ANON|syscall.MAP_PRIVATE, -1, 0)
+	if !remap(head, syscall.MAP_ANON|syscall.MAP_PRIVATE, -1, 0) {
+		return false
+	}
+	adviseHugePages(bytes(head))
+	return true
 }
 
 // freeShared frees the pages of the file that a region maps, although other mappings keep the file.

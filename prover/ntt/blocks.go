@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/scratch"
 	"rpp-node/prover/memory"
 )
 
@@ -80,17 +81,13 @@ type blocked struct {
 // blockWords is the size of a block.
 func (e *blocked) blockWords() int { return e.width << (e.log - e.top) }
 
-// blockBuffers keeps the buffers of ended tasks, for each processor apart.
-var blockBuffers = sync.Pool{New: func() any { return new([]field.Elem) }}
+var blockBuffers scratch.Pool
 
 // work calls body with a worker that has so many buffers of 2^log rows.
 func (e *blocked) work(log, columns, buffers int, body func(w *worker)) {
-	store := blockBuffers.Get().(*[]field.Elem)
-	defer blockBuffers.Put(store)
-	if words := BlockBytes(e.log) / field.WordBytes; len(*store) < words {
-		*store = make([]field.Elem, words)
-	}
-	body(newWorker(e.f, log, (*store)[:buffers*columns<<log], buffers))
+	store := blockBuffers.Get(BlockBytes(e.log))
+	defer store.Put()
+	body(newWorker(e.f, log, scratch.Slice[field.Elem](store)[:buffers*columns<<log], buffers))
 }
 
 // panels calls body for every panel of so many blocks. The panels of a block follow each other, because

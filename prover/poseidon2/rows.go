@@ -21,7 +21,8 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		p.spongeEach(dst, rate, segments, 0, n)
 		return
 	}
-	s, spare := pool.Get().(*states), pool.Get().(*states)
+	s, buffer := getStates()
+	spare, spareBuffer := getStates()
 	for at := 0; at < n; at += Lanes {
 		count := min(Lanes, n-at)
 		if count < Lanes && n > Lanes && p.kernels.loads(rate) {
@@ -34,8 +35,8 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		p.spongeLanes(s, spare, rate, segments, at, count)
 		s.digests(dst[at*DigestLen:], count)
 	}
-	pool.Put(spare)
-	pool.Put(s)
+	spareBuffer.Put()
+	buffer.Put()
 }
 
 // spongeLanes leaves in s the states that have absorbed count rows, up to Lanes.
@@ -122,7 +123,7 @@ func (p *Perm) CompressPairs(dst, src []field.Elem) {
 		p.spongeEach(dst, pair, []Segment{seg}, 0, n)
 		return
 	}
-	s := pool.Get().(*states)
+	s, buffer := getStates()
 	for at := 0; at < n; at += Lanes {
 		count := min(Lanes, n-at)
 		if count < Lanes {
@@ -133,7 +134,7 @@ func (p *Perm) CompressPairs(dst, src []field.Elem) {
 		p.permute(s, count, everything)
 		s.digests(dst[at*DigestLen:], count)
 	}
-	pool.Put(s)
+	buffer.Put()
 }
 
 // compressTail compresses fewer pairs than there are lanes: it makes them a block.

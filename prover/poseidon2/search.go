@@ -46,8 +46,8 @@ func (s *Search) First(from, to uint64) (uint64, bool) {
 // firstAlone is First by permuting whole states.
 func (s *Search) firstAlone(from, to uint64) (uint64, bool) {
 	p := s.perm
-	tried := pool.Get().(*states)
-	defer pool.Put(tried)
+	tried, buffer := getStates()
+	defer buffer.Put()
 	drawn := tried.elem(p.width - plan.Capacity - 1)
 	for x := from; x < to; x += Lanes {
 		for i, v := range s.state {

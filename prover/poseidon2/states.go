@@ -3,10 +3,8 @@
 package poseidon2
 
 import (
-	"sync"
-	"unsafe"
-
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/scratch"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
@@ -18,13 +16,13 @@ const Lanes = plan.Lanes
 // and store.
 type states [plan.BufferBytes / 4]uint32
 
-const cacheLine = 64
+var pool scratch.Pool
 
-var pool = sync.Pool{New: func() any {
-	raw := make([]byte, plan.BufferBytes+cacheLine)
-	at := -uintptr(unsafe.Pointer(unsafe.SliceData(raw))) % cacheLine
-	return (*states)(unsafe.Pointer(&raw[at]))
-}}
+// getStates returns states with unspecified contents, and their buffer, which the caller puts back.
+func getStates() (*states, *scratch.Buffer) {
+	b := pool.Get(plan.BufferBytes)
+	return (*states)(scratch.Slice[uint32](b)), b
+}
 
 // elem is element i of all states.
 func (s *states) elem(i int) *[Lanes]uint32 { return (*[Lanes]uint32)(s[i*Lanes:]) }
@@ -66,7 +64,7 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 		p.Permute(state)
 		return
 	}
-	s := pool.Get().(*states)
+	s, buffer := getStates()
 	for i, v := range state {
 		s.elem(i)[0] = uint32(v)
 	}
@@ -78,7 +76,7 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 	for i := range state {
 		state[i] = field.Elem(s.elem(i)[0])
 	}
-	pool.Put(s)
+	buffer.Put()
 }
 
 // PermuteLanes permutes Lanes states, given side by side: element i of state j is
@@ -87,10 +85,10 @@ func (p *Perm) PermuteLanes(elems []field.Elem) {
 	if len(elems) != p.width*Lanes {
 		panic("poseidon2: the length of the states is not the width times the number of lanes")
 	}
-	s := pool.Get().(*states)
+	s, buffer := getStates()
 	w := field.Words(elems)
 	copy(s[:], w)
 	p.permute(s, Lanes, everything)
 	copy(w, s[:])
-	pool.Put(s)
+	buffer.Put()
 }

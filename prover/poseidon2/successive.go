@@ -30,6 +30,7 @@ type searchBuffer [plan.SearchBytes / 4]uint32
 func (b *searchBuffer) row(i int) *[Lanes]uint32 { return (*[Lanes]uint32)(b[i*Lanes:]) }
 
 func newSuccessive(p *Perm, state []field.Elem, at int) *successive {
+	const cacheLine = 64
 	raw := make([]byte, plan.SearchBytes+cacheLine)
 	skip := -uintptr(unsafe.Pointer(unsafe.SliceData(raw))) % cacheLine
 	s := &successive{perm: p, buf: (*searchBuffer)(unsafe.Pointer(&raw[skip])), witness: make([]field.Elem, p.width*Lanes)}

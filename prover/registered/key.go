@@ -68,6 +68,9 @@ func (k *Key) Fingerprint() [32]byte { return k.fingerprint }
 // Bytes is about the memory that the key holds.
 func (k *Key) Bytes() int64 { return keyBytes(k.custom.Sys) }
 
+// Hides reports whether the circuit's proofs hide their traces.
+func (k *Key) Hides() bool { return k.custom.Sys.Hides() }
+
 // Release gives back what the key holds outside the Go heap.
 func (k *Key) Release() { k.custom.Release() }
 

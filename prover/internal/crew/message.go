@@ -16,9 +16,6 @@ var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 4}
 // maxLog is above the log of every height.
 const maxLog = 32
 
-// elementWords is the number of 32-bit words in an element.
-const elementWords = field.WordBytes / 4
-
 // Invitation asks a helper to take part in a proof.
 type Invitation struct {
 	Fingerprint [32]byte // of the key
@@ -118,7 +115,7 @@ func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
 
 // maxPuzzle words hold a sponge; or a digest, the final polynomial and the arities; or any other shared puzzle.
 func maxPuzzle(j *shard.Job) int {
-	return max(shard.MaxPuzzle, elementWords*(2*maxLog+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
+	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLog+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
 }
 
 func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
@@ -150,5 +147,5 @@ func maxRequest(j *shard.Job) int {
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	return 4 * (numbers + 2*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + elementWords*j.Sys.Ext.D*elements)
+	return 4 * (numbers + 2*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + field.ElemWords*j.Sys.Ext.D*elements)
 }

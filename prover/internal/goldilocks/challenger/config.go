@@ -15,7 +15,7 @@ import (
 var byteHashes = map[Kind]bytehash.Hash{Keccak256: bytehash.Keccak256, SHA256: bytehash.SHA256, BLAKE3: bytehash.BLAKE3}
 
 // capacity is the part of a duplex challenger's state that input never overwrites. It has the size of a digest.
-const capacity = 32 / field.WordBytes
+const capacity = poseidon2.DigestLen
 
 // Config describes a challenger.
 type Config struct {

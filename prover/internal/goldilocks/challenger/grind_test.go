@@ -56,7 +56,7 @@ func TestPuzzles(t *testing.T) {
 		if want := live.Grind("", bits, 1); err != nil || f.FromUint(uint64(nonce)) != want {
 			t.Errorf("%s: nonce %d, want %d: %v", k, nonce, f.Uint(want), err)
 		}
-		if _, err := c.Solve(puzzle[1:], f, bits, 0, 1, 1); elemWords > 1 && !errors.Is(err, ErrPuzzle) {
+		if _, err := c.Solve(puzzle[1:], f, bits, 0, 1, 1); field.ElemWords > 1 && !errors.Is(err, ErrPuzzle) {
 			t.Errorf("%s with half an element: %v", k, err)
 		}
 		puzzle[0], puzzle[1] = math.MaxUint32, math.MaxUint32

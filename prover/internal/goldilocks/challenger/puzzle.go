@@ -14,16 +14,13 @@ import (
 // others can share the search: a duplex's state and input, or the bytes since the last squeeze.
 type Puzzle []uint32
 
-// elemWords is the number of words of a Puzzle that hold one element.
-const elemWords = field.WordBytes / 4
-
 // Puzzle returns what Grind would solve. The transcript stays as it is.
 func (t *Live) Puzzle() Puzzle { return t.awaitingWitness().puzzle() }
 
 // Solve returns the smallest witness in [from, to), as an integer, or to if there is none. It allows up to MaxBits bits.
 func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, workers int) (uint32, error) {
 	s := c.newSource(f)
-	if bits < 1 || bits > MaxBits || from > to || field.Word(to) > f.Modulus() || len(p)%elemWords != 0 || !s.resume(p) {
+	if bits < 1 || bits > MaxBits || from > to || field.Word(to) > f.Modulus() || len(p)%field.ElemWords != 0 || !s.resume(p) {
 		return 0, ErrPuzzle
 	}
 	return uint32(smallest(s, bits, uint64(from), uint64(to), parallel.On(workers))), nil
@@ -32,7 +29,7 @@ func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, worke
 func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.sponge[:], d.in[:d.inLen])) }
 
 func (d *duplex) resume(p Puzzle) bool {
-	d.inLen = len(p)/elemWords - len(d.sponge)
+	d.inLen = len(p)/field.ElemWords - len(d.sponge)
 	if d.inLen < 0 || d.inLen >= d.rate {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/internal/bytehash"
+	"rpp-node/prover/internal/goldilocks/field"
 )
 
 // search implements source: it hashes the input and a witness for several witnesses at once.
@@ -31,7 +32,7 @@ func (s *serial) search(n int) func(from, to uint64) (uint64, bool) {
 
 // newTail returns the messages that end in a witness. If that has 64 bits, its upper half is given.
 func (s *serial) newTail(upper uint32) bytehash.Tail {
-	if elemWords == 1 {
+	if field.ElemWords == 1 {
 		return s.hash.NewTail(s.in)
 	}
 	return s.hash.NewTail64(s.in, upper)

@@ -9,9 +9,6 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// elemWords is the size of an element in the 32-bit words of package memory.
-const elemWords = field.WordBytes / 4
-
 // Matrix is row-major: element (r, c) is Values[r·Width + c].
 type Matrix struct {
 	Width  int
@@ -45,19 +42,19 @@ func Get(height, width int) Matrix { return GetWithin(height, height, width) }
 // GetZero returns a zero matrix, like New; but a large one goes when it is Put, not when the
 // collector finds it. Traces are made of these.
 func GetZero(height, width int) Matrix {
-	return Over(memory.GetZero(elemWords*height*width), width)
+	return Over(memory.GetZero(field.ElemWords*height*width), width)
 }
 
 // GetWithin returns a matrix with unspecified contents whose buffer has room for capacity
 // rows: a trace that is to be extended where it lies.
 func GetWithin(height, capacity, width int) Matrix {
-	return Over(memory.Get(elemWords * capacity * width)[:elemWords*height*width], width)
+	return Over(memory.Get(field.ElemWords * capacity * width)[:field.ElemWords*height*width], width)
 }
 
 // Over returns the matrix whose elements lie in the given words. It keeps their capacity as room.
 func Over(words []uint32, width int) Matrix {
-	all := unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(words))), cap(words)/elemWords)
-	return Matrix{Width: width, Values: all[:len(words)/elemWords]}
+	all := unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(words))), cap(words)/field.ElemWords)
+	return Matrix{Width: width, Values: all[:len(words)/field.ElemWords]}
 }
 
 // Grow returns the same buffer as a matrix of height rows, and whether it has room.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/internal/goldilocks/field"
+	"rpp-node/prover/internal/scratch"
 )
 
 func TestTilesHaveProvenHeights(t *testing.T) {
@@ -20,9 +21,8 @@ func TestWorkersFitThePredictions(t *testing.T) {
 	for log := range 23 {
 		top := topLog(log)
 		for buffers, tileLog := range map[int]int{1: log - top, 2: top} {
-			w := new(worker)
-			w.prepare(field.Goldilocks, tileLog, buffers)
-			if bytes := field.WordBytes * cap(w.memory); bytes > BlockBytes(log) || bytes > ScratchBytes(1, log, 0, 1) {
+			memories = scratch.Pool{} // An idle buffer may be larger than this worker needs.
+			if bytes := len(scratch.Slice[byte](getWorker(field.Goldilocks, tileLog, buffers).memory)); bytes > BlockBytes(log) || bytes > ScratchBytes(1, log, 0, 1) {
 				t.Errorf("2^%d rows: a worker has %d bytes, but %d are predicted", log, bytes, BlockBytes(log))
 			}
 		}

@@ -1,11 +1,11 @@
 package poseidon2
 
 import (
-	"sync"
 	"unsafe"
 
 	"rpp-node/prover/internal/goldilocks/field"
 	"rpp-node/prover/internal/goldilocks/poseidon2/internal/plan"
+	"rpp-node/prover/internal/scratch"
 	"rpp-node/prover/kernels"
 )
 
@@ -29,11 +29,7 @@ type kernelSet struct {
 	steps       [plan.Kernels]kernel
 }
 
-var batches = sync.Pool{New: func() any {
-	const cacheLine = 64
-	raw := make([]byte, unsafe.Sizeof(batch{})+cacheLine)
-	return (*batch)(unsafe.Pointer(&raw[-uintptr(unsafe.Pointer(&raw[0]))%cacheLine]))
-}}
+var batches scratch.Pool
 
 const (
 	// granule is the number of elements that load and store convert at a time.
@@ -58,8 +54,9 @@ func (p *Perm) inBatches(n uint64, do func(l lanes, first uint64) bool) uint64 {
 	if k == nil || n < minBatch {
 		return 0
 	}
-	l := lanes{batch: batches.Get().(*batch), perm: p, kernels: k}
-	defer batches.Put(l.batch)
+	buffer := batches.Get(int(unsafe.Sizeof(batch{})))
+	defer buffer.Put()
+	l := lanes{batch: &scratch.Slice[batch](buffer)[0], perm: p, kernels: k}
 	for first := uint64(0); first < n; first += uint64(l.count) {
 		if l.count = int(min(plan.Lanes, n-first)); !do(l, first) {
 			break

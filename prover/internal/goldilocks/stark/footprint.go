@@ -148,7 +148,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			if s.Hides() {
 				masks = max(masks, bufferBytes((s.Ext.D+s.Hiding().RandomCodewords)<<m.LogHeight))
 			}
-			if memory.InHeap(elemWords * m.Width << (m.LogHeight + b)) {
+			if memory.InHeap(field.ElemWords * m.Width << (m.LogHeight + b)) {
 				small += size(mats[i:i+1], b)
 			}
 			held += size(mats[i:i+1], b)
@@ -265,11 +265,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	return f
 }
 
-// elemWords is the size of an element in the 32-bit words of package memory.
-const elemWords = field.WordBytes / 4
-
 // bufferBytes is the memory of a matrix with so many elements.
-func bufferBytes(elements int) int64 { return memory.Size(elemWords * elements) }
+func bufferBytes(elements int) int64 { return memory.Size(field.ElemWords * elements) }
 
 // threadBytes is what the workers hold in the Go heap, beyond the two that processBytes covers.
 func (k *Key) threadBytes(logHeights []int, workers int) int64 {
