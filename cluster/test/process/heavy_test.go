@@ -118,9 +118,10 @@ func TestHeavyFaultsGate(t *testing.T) {
 			if !poll.Holds(10*time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }) {
 				t.Fatalf("no coordinator has reached the stage %s: %v", stage, h.leases(id))
 			}
-			leases := h.leases(id)
-			if len(leases) != workers {
-				t.Fatalf("%d participants: %s", len(leases), leases[0].Reason)
+			// After an election, which a busy machine can cause, the new leader hears of the participants one by one.
+			var leases []*rppv1.Span
+			if !poll.Holds(2*time.Minute, func() bool { leases = h.leases(id); return len(leases) == workers }) {
+				t.Fatalf("%d participants: %v", len(leases), leases)
 			}
 			victim = choose(leases)
 			victim.end(syscall.SIGKILL)
@@ -129,7 +130,19 @@ func TestHeavyFaultsGate(t *testing.T) {
 					t.Fatalf("the new leader does not have the group: %v", h.leases(id))
 				}
 			}
+			// The coordinator holds its proof back, because a helper's report is not recorded after the release.
+			holds := filepath.Join(notes, "holds")
+			h.must(os.WriteFile(holds, nil, 0o600))
 			h.must(os.Remove(waits))
+			runs := func(l *rppv1.Span) bool { return l.Outcome == "" }
+			helped := func(l *rppv1.Span) bool { return l.Outcome == "helped" }
+			if !poll.Holds(10*time.Minute, func() bool {
+				leases = named(h.leases(id), "help")
+				return slices.ContainsFunc(leases, helped) && !slices.ContainsFunc(leases, runs)
+			}) {
+				t.Fatalf("the helpers have not reported: %v", leases)
+			}
+			h.must(os.Remove(holds))
 		})
 		if len(named(r.leases, "prove")) > 0 {
 			t.Errorf("%s was killed, and the proof started again: %v", victim.name, r.leases)

@@ -60,6 +60,10 @@ var stopping = []patch{
 			}
 		}
 	}`},
+	{"cluster/worker/device/seat.go", "made, err = k.Make(sp, t.Witness, o)", `made, err = k.Make(sp, t.Witness, o)
+		for _, err := os.Stat(notes + "holds"); err == nil; _, err = os.Stat(notes + "holds") {
+			time.Sleep(5 * time.Millisecond)
+		}`},
 	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
 	{"scheduler/report.go", "r.LinkRate", "0"},
 	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},

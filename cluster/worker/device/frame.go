@@ -42,11 +42,25 @@ func Read(r io.Reader) (Message, error) {
 	if limit := maxPayload[k]; uint64(size) > uint64(limit) {
 		return nil, fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, k, size, limit)
 	}
-	b := make([]byte, size)
-	if _, err := io.ReadFull(r, b); err != nil {
+	b, err := readPayload(r, int(size))
+	if err != nil {
 		return nil, fmt.Errorf("%w: kind %d: %w", ErrFrame, k, err)
 	}
 	return decodeMessage(k, b)
+}
+
+// readPayload allocates a large payload only after its beginning has arrived, so a stray header costs little memory.
+func readPayload(r io.Reader, size int) ([]byte, error) {
+	const beginningBytes = 2 * MaxPieceBytes // The frequent messages need no second buffer.
+	beginning := make([]byte, min(size, beginningBytes))
+	if _, err := io.ReadFull(r, beginning); err != nil || len(beginning) == size {
+		return beginning, err
+	}
+	b := make([]byte, size)
+	copy(b, beginning)
+	clear(beginning) // It can hold a part of a witness.
+	_, err := io.ReadFull(r, b[len(beginning):])
+	return b, err
 }
 
 // WriteMagic and ReadMagic open a stream.

@@ -171,6 +171,19 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+func TestLargePayloadsAreAllocatedAfterTheyBegin(t *testing.T) {
+	if b, err := readPayload(bytes.NewReader([]byte{1}), 1<<30); err == nil || cap(b) > 16<<20 {
+		t.Errorf("one byte of a large payload gives a buffer of %d bytes and the error %v", cap(b), err)
+	}
+	want := bytes.Repeat([]byte{1, 2, 3}, MaxPieceBytes)
+	if b, err := readPayload(bytes.NewReader(want), len(want)); err != nil || !bytes.Equal(b, want) {
+		t.Errorf("a large payload has changed (%v)", err)
+	}
+	if _, err := readPayload(bytes.NewReader(want), len(want)+1); err == nil {
+		t.Error("a truncated payload was accepted")
+	}
+}
+
 func FuzzRead(f *testing.F) {
 	for _, m := range samples() {
 		f.Add(frame(f, m))

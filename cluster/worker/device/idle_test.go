@@ -1,10 +1,18 @@
 package device
 
 import (
+	"errors"
+	"io"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"rpp-node/prover/custom"
+	"rpp-node/prover/device"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
 )
 
 // idleGPU counts what is done to its buffers.
@@ -36,4 +44,39 @@ func TestIdleGPUIsWipedAtOnceAndFreedAfterMinutes(t *testing.T) {
 		after(gpuKept, 2, 1)
 		after(time.Hour, 2, 1)
 	})
+}
+
+// staining is a key that leaves a value in a kept buffer instead of proving.
+type staining struct {
+	custom.JobKey
+	hides bool
+}
+
+const stainedWords = 1 << 19
+
+func (k staining) Hides() bool { return k.hides }
+
+func (staining) Make(*spec.Spec, []byte, bool, custom.Options) (*proving.Made, error) {
+	buffer := memory.Get(stainedWords)
+	buffer[0] = 7
+	memory.Put(buffer)
+	return nil, errors.New("no proof")
+}
+
+func TestBusyDeviceWipesItsBuffersAfterAHidingTask(t *testing.T) {
+	j := goldenJob(t, withValues)
+	defer memory.Trim()
+	for hides, want := range map[bool]uint32{true: 0, false: 7} {
+		memory.Trim()
+		keys := []loadedKey{{fingerprint: j.load().Fingerprint, keys: circuitKey{JobKey: staining{hides: hides}}}}
+		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), keys: keys}
+		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {
+			t.Fatal(err)
+		}
+		kept := memory.Get(stainedWords)
+		if kept[0] != want {
+			t.Errorf("hiding is %v: the next task finds %d, want %d", hides, kept[0], want)
+		}
+		memory.Put(kept)
+	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/prover/custom"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -100,6 +101,14 @@ func (s *server) leave() {
 		release()
 	}
 	s.seatOf, s.seatWitnesses = spec.ID{}, nil
+}
+
+// wipe overwrites the buffers that a hiding task has left, unless its seat is still kept.
+func (s *server) wipe() {
+	if s.hidden && s.seatOf == (spec.ID{}) {
+		memory.Wipe()
+		s.hidden = false
+	}
 }
 
 func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {

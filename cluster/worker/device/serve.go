@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -87,6 +88,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 			}
 		case <-idle.C:
 			s.leave()
+			s.wipe()
 			switch {
 			case s.gpu == nil:
 				memory.Trim()
@@ -99,6 +101,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 				wiped = true
 				idle.Reset(gpuKept)
 			}
+			runtime.GC() // Pooled buffers survive one collection.
 			debug.FreeOSMemory()
 		}
 	}
@@ -120,6 +123,7 @@ type server struct {
 	seatOf spec.ID // zero while it is empty
 	// seatWitnesses release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
 	seatWitnesses []func()
+	hidden        bool       // a hiding task has run since the buffers were last wiped
 	writing       sync.Mutex // guards out
 }
 
@@ -133,7 +137,9 @@ func (s *server) write(m Message) error {
 func (s *server) handle(m Message, links []*Queue) error {
 	if t, ok := m.(*Task); !ok || t.Role&Resumes == 0 || spec.IDOf(t.Spec) != s.seatOf {
 		s.leave()
+		s.wipe()
 	}
+	defer s.wipe() // after the answer, which it would otherwise delay
 	switch m := m.(type) {
 	case *Load:
 		return s.load(m)
@@ -205,8 +211,8 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
 	}
-	if circuit, ok := k.(circuitKey); ok && t.Attached {
-		k = circuitKey{circuit.JobKey, true}
+	if circuit, ok := k.(circuitKey); ok {
+		k, s.hidden = circuitKey{circuit.JobKey, t.Attached}, s.hidden || circuit.Hides()
 	}
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, o)
