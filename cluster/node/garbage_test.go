@@ -5,6 +5,8 @@ import (
 	"runtime/metrics"
 	"testing"
 	"testing/synctest"
+
+	"rpp-node/cluster/ballast"
 )
 
 func TestVoterHasRoomForGarbage(t *testing.T) {
@@ -12,8 +14,8 @@ func TestVoterHasRoomForGarbage(t *testing.T) {
 		found(t).open("voter-1")
 		runtime.GC()
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-		if metrics.Read(live); live[0].Value.Uint64() < ballastBytes {
-			t.Errorf("the collector counts %d bytes as live, want at least %d", live[0].Value.Uint64(), ballastBytes)
+		if metrics.Read(live); live[0].Value.Uint64() < ballast.Bytes {
+			t.Errorf("the collector counts %d bytes as live, want at least %d", live[0].Value.Uint64(), ballast.Bytes)
 		}
 	})
 }

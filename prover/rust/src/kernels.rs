@@ -15,6 +15,7 @@ pub(crate) enum Set {
     Avx2,
     /// AVX-512 without IFMA, which only the engine's Poseidon2 uses.
     Avx512,
+    #[cfg_attr(not(target_arch = "x86_64"), allow(dead_code))]
     Avx512Ifma,
     Neon,
     /// NEON with the SHA-3 instructions, which is the default build for Apple's processors.
@@ -56,6 +57,10 @@ impl Set {
 
     /// Returns the set that the engine uses on a CPU with this set.
     pub(crate) fn of_engine(self) -> Self {
+        #[cfg(target_arch = "x86_64")]
+        if !(is_x86_feature_detected!("bmi2") && is_x86_feature_detected!("fma")) {
+            return Self::Scalar;
+        }
         match settings::kernels() {
             Some(name) if name == "portable" => Self::Scalar,
             Some(name) if name == "avx2" && matches!(self, Self::Avx512 | Self::Avx512Ifma) => {
@@ -149,11 +154,20 @@ impl Hash {
             Self::Poseidon2W24 => [1500.0, 175.0, 117.0, 95.0, 360.0, 360.0],
             Self::Poseidon2W8 => [1000.0, 270.0, 175.0, 175.0, 1000.0, 1000.0],
             Self::Poseidon2W12 => [1450.0, 390.0, 250.0, 250.0, 1450.0, 1450.0],
-            Self::Keccak => [500.0, 118.0, 40.0, 40.0, 290.0, 130.0],
+            Self::Keccak => [500.0, 92.0, 40.0, 40.0, 290.0, 130.0],
             Self::Sha256 => [150.0, 55.0, 55.0, 55.0, 150.0, 150.0],
             Self::Blake3 => [250.0, 25.0, 25.0, 25.0, 250.0, 250.0],
         };
         costs[set as usize]
+    }
+
+    /// Returns the engine's cost of an attempt at a proof of work. An attempt costs upstream one call in a tree.
+    pub(crate) fn engine_attempt(self, set: Set) -> f64 {
+        match (self, set) {
+            // Only the trees use the bit-sliced kernel.
+            (Self::Keccak, Set::Avx2) => 140.0,
+            _ => 1.2 * self.engine(set),
+        }
     }
 }
 

@@ -220,6 +220,7 @@ mod limits;
 mod optional;
 mod pending;
 mod prepared;
+mod prover;
 mod reading;
 mod replay;
 mod settings;

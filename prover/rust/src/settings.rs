@@ -74,13 +74,19 @@ pub(crate) fn kernels() -> Option<String> {
     })
 }
 
-/// Reports whether the user has given the engine a GPU or a memory limit, which upstream would ignore.
-pub(crate) fn engine_is_configured() -> bool {
-    let is_set = |name, neutral: &[&str]| {
-        let value = variable(name).filter(|value| switch(value) != Some(false));
-        value.is_some_and(|value| !neutral.iter().any(|word| value.eq_ignore_ascii_case(word)))
-    };
-    is_set("RPP_GPU", &["cpu"]) || is_set("RPP_MEMORY_LIMIT", &["unlimited", "max"])
+/// Reports whether the user has given the engine a GPU.
+pub(crate) fn has_gpu() -> bool {
+    is_set("RPP_GPU", &["cpu"])
+}
+
+/// Reports whether the user has set a memory limit, which upstream would ignore.
+pub(crate) fn has_memory_limit() -> bool {
+    is_set("RPP_MEMORY_LIMIT", &["unlimited", "max"])
+}
+
+fn is_set(name: &str, neutral: &[&str]) -> bool {
+    let value = variable(name).filter(|value| switch(value) != Some(false));
+    value.is_some_and(|value| !neutral.iter().any(|word| value.eq_ignore_ascii_case(word)))
 }
 
 /// Returns the identity that `RPP_AS` names.

@@ -37,8 +37,6 @@ const EXPORT_COLUMN: f64 = 2500.0;
 const VERIFY_CELL: f64 = 25.0;
 /// The hashes of the verifier for one query and one level of the tallest tree.
 const VERIFY_HASHES: f64 = 6.5;
-/// An attempt at a proof of work costs the engine this many hashes of a tree, and upstream one.
-const GRINDING_HASHES: f64 = 1.2;
 
 /// Starting the engine.
 const START: f64 = 20_000_000.0;
@@ -61,8 +59,10 @@ pub(crate) struct Build {
     upstream: Set,
     cpu: Set,
     engine: Set,
-    /// The engine has a GPU or a memory limit, so it gets every large proof.
-    configured: bool,
+    /// The engine has a GPU, so it gets every large proof that a GPU supports.
+    gpu: bool,
+    /// The engine has a memory limit, so it gets every large proof.
+    limited: bool,
     /// Each proof needs a second request, in which the engine verifies and converts it.
     converts: bool,
     debug: bool,
@@ -77,7 +77,8 @@ impl Build {
             upstream: Set::UPSTREAM,
             cpu,
             engine: cpu.of_engine(),
-            configured: settings::engine_is_configured(),
+            gpu: settings::has_gpu(),
+            limited: settings::has_memory_limit(),
             converts,
             debug: cfg!(debug_assertions),
             upstream_threads,
@@ -95,6 +96,13 @@ impl Build {
             _ => hash.upstream(self.upstream),
         }
     }
+}
+
+/// Reports whether a GPU has the field and the hashes of a configuration.
+fn gpu_supports(parameters: &Parameters) -> bool {
+    parameters.prime != Prime::Goldilocks
+        && parameters.degree <= 5
+        && !parameters.has_sha256_or_blake3()
 }
 
 /// The size of a proof, in units that depend on no instruction set.
@@ -183,7 +191,7 @@ impl Estimate {
 
         let hash = |hash: Hash| hash.engine(build.engine);
         let engine = work.time(parameters, &Arithmetic::engine(build.engine, prime), hash)
-            + work.attempts * GRINDING_HASHES * hash(transcript);
+            + work.attempts * transcript.engine_attempt(build.engine);
         let (leaves, nodes) = Hash::of_tree(parameters.suite);
         let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate(prime))
             + work.levels * VERIFY_HASHES * nodes.single();
@@ -194,7 +202,7 @@ impl Estimate {
         // Upstream has assembly for Goldilocks on arm64, and the engine has only portable code.
         let competes =
             prime != Prime::Goldilocks || !matches!(build.cpu, Set::Neon | Set::NeonSha3);
-        let saving = if large && build.configured {
+        let saving = if large && (build.limited || (build.gpu && gpu_supports(parameters))) {
             f64::INFINITY
         } else if competes && upstream > LEAST_WORK {
             MARGIN * upstream - ours
@@ -269,7 +277,8 @@ mod tests {
             upstream,
             cpu: engine,
             engine,
-            configured: false,
+            gpu: false,
+            limited: false,
             converts: false,
             debug: false,
             upstream_threads: 1,
@@ -364,13 +373,30 @@ mod tests {
 
     #[test]
     fn a_gpu_or_a_memory_limit_gets_large_proofs_whatever_the_kernels() {
-        let configured = Build {
-            configured: true,
-            ..build(Scalar, Scalar)
+        for gpu in [false, true] {
+            let configured = Build {
+                gpu,
+                limited: !gpu,
+                ..build(Scalar, Scalar)
+            };
+            let first = first_height(&configured, Suite::Keccak).unwrap();
+            assert!(estimate(&configured, parameters(Suite::Keccak, 1), first, 261).large);
+            assert!(!estimate(&configured, parameters(Suite::Keccak, 1), first - 1, 261).large);
+        }
+    }
+
+    #[test]
+    fn a_gpu_gets_no_proof_that_it_would_leave_to_slower_kernels() {
+        let with_gpu = Build {
+            gpu: true,
+            ..build(NeonSha3, NeonSha3)
         };
-        let first = first_height(&configured, Suite::Keccak).unwrap();
-        assert!(estimate(&configured, parameters(Suite::Keccak, 1), first, 261).large);
-        assert!(!estimate(&configured, parameters(Suite::Keccak, 1), first - 1, 261).large);
+        assert_eq!(first_height(&with_gpu, Suite::Blake3), None);
+        let goldilocks = Parameters {
+            prime: Prime::Goldilocks,
+            ..parameters(Suite::Keccak, 3)
+        };
+        assert!(estimate(&with_gpu, goldilocks, 20, 64).prefers_upstream(None));
     }
 
     #[test]

@@ -28,6 +28,11 @@ pub(crate) fn part(role: &str, name: &str) -> String {
 pub(crate) fn pcs(name: &str, is_06: bool, reads_twins: bool) -> String {
     let check = check_pcs(name, is_06, reads_twins).err();
     check.unwrap_or_else(|| {
+        // In a build with vector instructions, the alias has other layers than these portable layers.
+        if name.contains("p3_goldilocks::poseidon2::Poseidon2ExternalLayerGoldilocks<") {
+            return "the trees mix hashes or packings, their permutation is not the alias Poseidon2Goldilocks, \
+                    or their generator is not from version 0.10 of its crate".into();
+        }
         "the trees mix hashes or packings, or their generator is not from version 0.10 of its crate".into()
     })
 }
@@ -133,7 +138,12 @@ fn check_trees(name: &str, generator: Option<&str>, reads_twins: bool) -> Check 
         format!("Merkle trees of arity {arity} are not supported"),
     )?;
     check_hash("leaf hash", leaves)?;
-    check_hash("node hash", nodes)
+    check_hash("node hash", nodes)?;
+    let (leaves, nodes) = (upstream(leaves).1, upstream(nodes).1);
+    require(
+        !matches!((&leaves[..], &nodes[..]), ([_, "8", _, _], [_, _, _, "12"])),
+        "a node hash of width 12 is not supported with a leaf hash of width 8",
+    )
 }
 
 fn check_hash(role: &str, name: &str) -> Check {
@@ -313,6 +323,9 @@ mod tests {
         assert_reason::<Plain<Trees<Sponge<Perm<12>, 12, 8, 6>>>>(
             "Poseidon2 digests of 6 elements are not supported (only 4)",
         );
+        assert_reason::<
+            Plain<Trees<Sponge<Perm<8>, 8, 4, 4>, TruncatedPermutation<Perm<12>, 2, 4, 12>>>,
+        >("a node hash of width 12 is not supported with a leaf hash of width 8");
     }
 
     #[test]

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/ballast"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
@@ -114,6 +115,7 @@ func (b *budget) update(event func()) {
 	clear(d.evicted) // so that the collector can free the keys
 	if d.reclaim {
 		ntt.ReleaseConstants()
+		runtime.GC() // Pooled buffers survive one collection.
 		returnMemory()
 		memory.ReleaseProgram()
 	}
@@ -146,7 +148,7 @@ func (b *budget) limitHeap() {
 	if limit == b.heapLimit {
 		return
 	}
-	debug.SetMemoryLimit(min(limit, userHeapLimit()-ballastBytes) + ballastBytes)
+	debug.SetMemoryLimit(min(limit, userHeapLimit()-ballast.Bytes) + ballast.Bytes)
 	if limit < b.heapLimit && heapBytes() > limit { // the runtime would return the excess only gradually
 		debug.FreeOSMemory()
 	}
@@ -157,7 +159,7 @@ func (b *budget) limitHeap() {
 func heapBytes() int64 {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(samples)
-	return int64(samples[0].Value.Uint64()-samples[1].Value.Uint64()) - ballastBytes
+	return int64(samples[0].Value.Uint64()-samples[1].Value.Uint64()) - ballast.Bytes
 }
 
 // returnMemory returns free buffers and garbage to the system.

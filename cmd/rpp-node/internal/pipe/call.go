@@ -78,7 +78,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 		defer c.budget.leaveGarbage()
 		answer, err = convert(q)
 	default:
-		answer, err = c.proveOrCheck(q)
+		if answer, err = c.proveOrCheck(q); err == nil {
+			c.returnTraces()
+		}
 	}
 	return frameProof, answer, err
 }
@@ -164,6 +166,13 @@ func (c *call) readTraces(st custom.Statement) (custom.Traces, error) {
 		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
 	}}
 	return st.ReadTraces(file, c.dev)
+}
+
+// returnTraces lets the client reuse the shared memory, if the engine keeps its own buffers too.
+func (c *call) returnTraces() {
+	if c.version >= version8 && buffersAreMapped && c.LimitBytes == 0 && !c.hasHidden.Load() && c.budget.plentiful() && memory.Unshare() {
+		_ = writeFrame(c.socket, frameReturned, nil) // it fails only if the client has gone
+	}
 }
 
 // mapTraces maps the shared memory, because some systems cannot read it. The mapping can outlive the call.

@@ -27,6 +27,7 @@ const (
 	frameJob
 	frameNeedTraces
 	frameTraces
+	frameReturned
 )
 
 const (

@@ -2,11 +2,15 @@ package pipe
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
@@ -70,5 +74,46 @@ func TestKeptBuffersHoldNothingOfAHidingProof(t *testing.T) {
 	extension := memory.Get(64 << 18)
 	if now, _ := memory.Mapped(); now != left || slices.Max(extension) != 0 {
 		t.Errorf("the extension's buffer was kept: %v; its largest word is %d", now == left, slices.Max(extension))
+	}
+}
+
+func TestSharedMemoryIsReturnedOnlyWhereItMayStay(t *testing.T) {
+	if !inOwnProcess(t) {
+		return
+	}
+	plain, hiding := newJobWith(15, 64, 0, 3, system.Hiding{}), newJobWith(10, 4, 0, 1, system.Hiding{RandomCodewords: 4})
+	request := requestOfVersion6(plain, actionProve, "")
+	for _, c := range []struct {
+		name     string
+		version  byte
+		memory   int64
+		hidden   bool
+		returned bool
+	}{
+		{"plentiful memory", version8, 4096 * mib, false, true},
+		{"an older client", version7, 4096 * mib, false, false},
+		{"short memory", version8, 256 * mib, false, false},
+		{"after a hiding proof", version8, 4096 * mib, true, false},
+	} {
+		client := startUntimed(t, c.memory)
+		if c.hidden {
+			client.version = version2
+			client.leftBy(hiding, withSeed(hiding.request(actionProve), seedA))
+		}
+		shared := os.NewFile(uintptr(must(unix.MemfdCreate("traces", unix.MFD_CLOEXEC))), "traces")
+		defer shared.Close()
+		client.version = c.version
+		client.newMemory = func() *os.File {
+			must(shared.Seek(0, io.SeekStart))
+			return os.NewFile(uintptr(must(unix.Dup(int(shared.Fd())))), "traces")
+		}
+		for range 2 {
+			returned := client.proveWith(plain, request).returned
+			client.awaitStates()
+			allocated := must(shared.Stat()).Sys().(*syscall.Stat_t).Blocks * 512
+			if returned != c.returned || allocated >= 8*mib != c.returned {
+				t.Errorf("%s: returned is %v, and %d bytes stay allocated", c.name, returned, allocated)
+			}
+		}
 	}
 }

@@ -74,7 +74,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x07" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x08" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -172,6 +172,7 @@ func (c *client) openWith(shared *os.File, request []byte) *net.UnixConn {
 type answer struct {
 	stages       []string
 	neededValues bool
+	returned     bool
 	notices      []string
 	last         frameType
 	payload      []byte
@@ -192,6 +193,8 @@ func (c *client) call(j *job, request []byte) (a answer) {
 			a.stages = append(a.stages, string(a.payload))
 		case frameNotice:
 			a.notices = append(a.notices, string(a.payload))
+		case frameReturned:
+			a.returned = true
 		case frameNeedTraces:
 			j.fill(shared)
 			must(0, writeFrame(socket, frameTraces, nil))
@@ -304,7 +307,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version7 + 1}))
+	must(c.control.Write([]byte{version8 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}

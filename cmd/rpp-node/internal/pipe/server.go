@@ -13,13 +13,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"rpp-node/cluster/ballast"
 	"rpp-node/prover/memory"
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
 // the jobs of a cluster, version 4 adds heartbeats and deferred traces, version 5 adds the
 // deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
-// and version 7 announces Goldilocks.
+// version 7 announces Goldilocks, and version 8 returns the shared memory.
 const (
 	version1 = 1
 	version2 = 2
@@ -28,9 +29,8 @@ const (
 	version5 = 5
 	version6 = 6
 	version7 = 7
+	version8 = 8
 )
-
-const ballastBytes = 48 << 20
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
 var ErrNoSocket = errors.New("standard input is not a Unix socket; 'rpp-node pipe' is started by the Rust crate rpp-p3, not by hand")
@@ -68,13 +68,12 @@ func (s *Server) Serve(control *os.File) error {
 	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
 	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
 	// about 10 MiB of garbage gather between collections.
-	ballast := make([]byte, ballastBytes)
-	defer runtime.KeepAlive(ballast)
+	defer runtime.KeepAlive(ballast.New())
 	s.budget = newBudget(s.limit(), s.Available)
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version7)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version8)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()

@@ -5,10 +5,11 @@ use std::os::fd::AsFd;
 
 use super::connection::Connection;
 use super::process::Engine;
+use super::spare::Spare;
 use super::transfer::{Memory, Transfer};
 use crate::format::definition::Encoded;
 use crate::format::prime::Prime;
-use crate::format::scheme::{Challenger, Parameters, Suite};
+use crate::format::scheme::Parameters;
 use crate::format::{Put, as_bytes};
 use crate::limits::Deadline;
 use crate::pending::JobId;
@@ -24,6 +25,7 @@ const NOTICE: u32 = 7;
 const JOB: u32 = 8;
 const NEED_TRACES: u32 = 9;
 const TRACES: u32 = 10;
+const RETURNED: u32 = 11;
 
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
@@ -39,6 +41,9 @@ const BYTE_HASHES_VERSION: u8 = 6;
 
 /// From this version of the protocol on, the engine has Goldilocks.
 const GOLDILOCKS_VERSION: u8 = 7;
+
+/// From this version of the protocol on, the engine can return the shared memory.
+const RETURN_VERSION: u8 = 8;
 
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
@@ -72,12 +77,7 @@ pub(super) fn check_scheme(engine: &Engine, parameters: &Parameters) -> Result<(
             "this rpp-node is too old for the field Goldilocks, which needs version 7 of the protocol",
         ));
     }
-    let needed = matches!(parameters.suite, Suite::Sha256 | Suite::Blake3)
-        || matches!(
-            parameters.challenger,
-            Challenger::Sha256 | Challenger::Blake3
-        );
-    if needed && engine.version() < BYTE_HASHES_VERSION {
+    if parameters.has_sha256_or_blake3() && engine.version() < BYTE_HASHES_VERSION {
         return Err(Error::unavailable(
             "this rpp-node is too old for SHA-256 and BLAKE3, which need version 6 of the protocol",
         ));
@@ -153,11 +153,18 @@ pub(super) fn run(
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
     let deadline = request.deadline;
+    let may_return = cfg!(target_os = "linux") && engine.version() >= RETURN_VERSION;
+    let mut spare = match (&memory, request.action, request.seed) {
+        (Memory::Filled(memory), Action::Prove, None) if may_return => {
+            Spare::candidate(memory.as_fd())
+        }
+        _ => None,
+    };
     let request = request
         .encode(engine.version(), &memory)
         .map_err(Failure::Other)?;
     let opened = Connection::open(engine, deadline, memory.as_fd());
-    // Filled memory is closed here, so that the engine decides when it is freed.
+    // Filled memory is closed here. The engine frees its pages, unless it returns them.
     let mut deferred = memory.into_deferred();
     deadline.check().map_err(Failure::Other)?;
     let mut stream = opened.map_err(|error| {
@@ -191,6 +198,11 @@ pub(super) fn run(
                 let transfer = deferred.take().ok_or_else(malformed);
                 transfer.and_then(Transfer::copy).map_err(Failure::Other)?;
                 send_frame(&mut stream, TRACES, &[]);
+            }
+            RETURNED => {
+                if let Some(memory) = spare.take() {
+                    engine.spare.keep(memory);
+                }
             }
             STAGE => {
                 // The previous span must end first, or it would become the parent of this one.

@@ -3,24 +3,21 @@
 //! With pages of 4 KiB, most of the time goes into allocating, mapping and freeing them. Huge pages
 //! make those steps and the copy together about five times as fast.
 
-use std::ffi::c_void;
+use std::ffi::{c_int, c_void};
 use std::fs::File;
 use std::io;
 use std::ops::Range;
-use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
+use std::os::fd::{AsFd, AsRawFd, BorrowedFd, FromRawFd, OwnedFd};
 use std::os::unix::fs::FileExt;
 use std::ptr::null_mut;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-
-use rustix::fs::{MemfdFlags, memfd_create};
-use rustix::mm::{MapFlags, ProtFlags, mmap, mmap_anonymous, munmap};
 
 use crate::format::traces::Traces;
 
 const HUGE_PAGE: usize = 2 << 20;
 
 /// Asks Linux 6.1 or later to back a range with huge pages now. `libc` names it only for glibc.
-const MADV_COLLAPSE: libc::c_int = 25;
+const MADV_COLLAPSE: c_int = 25;
 
 pub(super) struct SharedMemory {
     file: File,
@@ -31,12 +28,21 @@ pub(super) struct SharedMemory {
 impl SharedMemory {
     pub(super) fn new(len: usize) -> io::Result<Self> {
         super::check_file_size(len as u64)?;
-        let file = File::from(memfd_create("rpp-p3 traces", MemfdFlags::CLOEXEC)?);
+        // SAFETY: The name ends with a zero byte. Older versions of glibc have no function for this call.
+        let descriptor = unsafe {
+            libc::syscall(
+                libc::SYS_memfd_create,
+                c"rpp-p3 traces".as_ptr(),
+                libc::MFD_CLOEXEC,
+            )
+        };
+        if descriptor < 0 {
+            return Err(io::Error::last_os_error());
+        }
+        // SAFETY: The descriptor is new, and nothing else owns it.
+        let file = unsafe { File::from_raw_fd(descriptor as c_int) };
         file.set_len(len as u64)?;
-        Ok(Self {
-            file,
-            try_huge_pages: AtomicBool::new(true),
-        })
+        Ok(OwnedFd::from(file).into())
     }
 
     /// Copies a range of the traces, which starts at a multiple of the size of a huge page.
@@ -67,20 +73,21 @@ impl SharedMemory {
             .start
             .map_addr(|address| address.next_multiple_of(HUGE_PAGE));
         let (access, flags) = (
-            ProtFlags::READ | ProtFlags::WRITE,
-            MapFlags::SHARED | MapFlags::FIXED,
+            libc::PROT_READ | libc::PROT_WRITE,
+            libc::MAP_SHARED | libc::MAP_FIXED,
         );
+        let offset = libc::off_t::try_from(range.start).map_err(io::Error::other)?;
         // SAFETY: The mapping replaces a part of our own reservation, to which nothing refers.
-        unsafe {
-            mmap(
+        mapped(unsafe {
+            libc::mmap(
                 start,
                 range.len(),
                 access,
                 flags,
-                &self.file,
-                range.start as u64,
+                self.file.as_raw_fd(),
+                offset,
             )
-        }?;
+        })?;
         // SAFETY: The range is the mapping above, and the advice does not change its contents.
         if unsafe { libc::madvise(start, range.len(), MADV_COLLAPSE) } != 0 {
             return Err(io::Error::last_os_error());
@@ -104,10 +111,27 @@ impl AsFd for SharedMemory {
     }
 }
 
+impl From<OwnedFd> for SharedMemory {
+    fn from(memory: OwnedFd) -> Self {
+        Self {
+            file: memory.into(),
+            try_huge_pages: AtomicBool::new(true),
+        }
+    }
+}
+
 impl From<SharedMemory> for OwnedFd {
     fn from(memory: SharedMemory) -> Self {
         memory.file.into()
     }
+}
+
+/// Returns the address that `mmap` has returned, or its error.
+fn mapped(start: *mut c_void) -> io::Result<*mut c_void> {
+    if start == libc::MAP_FAILED {
+        return Err(io::Error::last_os_error());
+    }
+    Ok(start)
 }
 
 /// A range of addresses, which is unmapped on drop together with whatever was mapped into it.
@@ -118,9 +142,9 @@ struct AddressSpace {
 
 impl AddressSpace {
     fn reserve(len: usize) -> io::Result<Self> {
+        let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
         // SAFETY: The kernel chooses an unused address.
-        let start =
-            unsafe { mmap_anonymous(null_mut(), len, ProtFlags::empty(), MapFlags::PRIVATE) }?;
+        let start = mapped(unsafe { libc::mmap(null_mut(), len, libc::PROT_NONE, flags, -1, 0) })?;
         Ok(Self { start, len })
     }
 }
@@ -128,6 +152,6 @@ impl AddressSpace {
 impl Drop for AddressSpace {
     fn drop(&mut self) {
         // SAFETY: This value owns the range, and no reference into it exists.
-        let _ = unsafe { munmap(self.start, self.len) };
+        unsafe { libc::munmap(self.start, self.len) };
     }
 }

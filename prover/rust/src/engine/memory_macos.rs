@@ -74,6 +74,12 @@ impl AsFd for SharedMemory {
     }
 }
 
+impl From<OwnedFd> for SharedMemory {
+    fn from(memory: OwnedFd) -> Self {
+        Self(memory)
+    }
+}
+
 impl From<SharedMemory> for OwnedFd {
     fn from(memory: SharedMemory) -> Self {
         memory.0

@@ -10,6 +10,7 @@ mod host;
 mod memory;
 mod process;
 mod socket;
+mod spare;
 mod start;
 mod stopwatch;
 mod supervisor;
@@ -84,8 +85,15 @@ pub(crate) fn prove(
     if first.version() > 0 || in_flight.must_reserve(&traces) {
         check_engine()?;
     }
-    let transfer = Transfer::new(&traces, threads)?;
-    let (memory, encoded) = if in_flight.defers(&first, &traces) {
+    let defers = in_flight.defers(&first, &traces);
+    let transfer = if defers || outline.parameters.hiding.is_some() {
+        // The engine's budget does not count kept memory, and a process that was forked since can read it.
+        first.spare.clear();
+        Transfer::new(&traces, threads)?
+    } else {
+        Transfer::reusing(&first.spare, &traces, threads)?
+    };
+    let (memory, encoded) = if defers {
         (Memory::Deferred(transfer), export(call, outline)?)
     } else {
         let (memory, encoded) = transfer.copy_during(|| export(call, outline))?;

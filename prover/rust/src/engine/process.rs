@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process_group};
 
 use super::socket;
+use super::spare::Spare;
 use super::start::Program;
 use super::stopwatch::Stopwatch;
 use crate::limits::Deadline;
@@ -40,6 +41,7 @@ pub(crate) struct Engine {
     silence: Mutex<Stopwatch>,
     silent: AtomicBool,
     unreachable: AtomicBool,
+    pub(super) spare: Spare,
 }
 
 enum State {
@@ -73,6 +75,7 @@ impl Engine {
             silence: Mutex::default(),
             silent: AtomicBool::new(false),
             unreachable: AtomicBool::new(false),
+            spare: Spare::default(),
         }
     }
 

@@ -6,6 +6,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use super::memory::SharedMemory;
+use super::spare::Spare;
 use crate::Error;
 use crate::format::traces::Traces;
 
@@ -39,7 +40,7 @@ impl AsFd for Memory<'_> {
     }
 }
 
-/// A copy that has not begun. Its shared memory has the final size, but no pages yet.
+/// A copy that has not begun. Its shared memory has the final size.
 pub(super) struct Transfer<'a> {
     memory: SharedMemory,
     traces: &'a Traces<'a>,
@@ -61,6 +62,22 @@ impl<'a> Transfer<'a> {
             traces,
             threads,
         })
+    }
+
+    /// Is like `new`, but takes the memory of an earlier call if there is any.
+    pub(super) fn reusing(
+        spare: &Spare,
+        traces: &'a Traces<'a>,
+        threads: usize,
+    ) -> Result<Self, Error> {
+        match spare.take(traces.len() as u64) {
+            Some(memory) => Ok(Self {
+                memory: memory.into(),
+                traces,
+                threads,
+            }),
+            None => Self::new(traces, threads),
+        }
     }
 
     pub(super) fn copy(self) -> Result<OwnedFd, Error> {

@@ -143,7 +143,10 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\010\011' >&0", "it speaks versions 8 to 9");
+    assert_mismatch(
+        r"printf 'RPPPIPE\011\012' >&0",
+        "it speaks versions 9 to 10",
+    );
 }
 
 #[test]

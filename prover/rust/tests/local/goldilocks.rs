@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::circuits::{Counter, PLAIN};
+use super::circuits::{Counter, Done, PLAIN};
 use super::p3::challenger::{CanObserve, DuplexChallenger};
 use super::p3::commit::ExtensionMmcs;
 use super::p3::dft::Radix2Bowers;
@@ -15,7 +15,7 @@ use super::p3::goldilocks::{
 use super::p3::matrix::dense::RowMajorMatrix;
 use super::p3::merkle_tree::MerkleTreeMmcs;
 use super::p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
-use super::p3::uni_stark::StarkConfig;
+use super::p3::uni_stark::{self, Proof, StarkConfig};
 use super::rpp::Prover;
 
 type Challenge = BinomialExtensionField<Goldilocks, 2>;
@@ -57,11 +57,14 @@ pub fn bytes(proof: impl Serialize) -> Vec<u8> {
 }
 
 #[test]
-fn unreduced_cells_give_the_proof_of_reduced_cells() {
+fn reduced_and_unreduced_cells_give_the_proof_of_upstream() {
     let [first, second] = [std::convert::identity, unreduced].map(|change| {
         let (config, publics) = (config(1, change(Goldilocks::ONE)), [change(Goldilocks::ZERO)]);
         let prover = Prover::local().unwrap();
         bytes(prover.prove(&config, &PLAIN, trace(64, change), &publics).unwrap())
     });
     assert!(first == second);
+    let (config, trace) = (config(1, Goldilocks::ONE), trace(64, std::convert::identity));
+    let upstream: Proof<Config> = uni_stark::prove(&config, &PLAIN, trace, &[Goldilocks::ZERO]).done();
+    assert!(first == bytes(upstream));
 }

@@ -22,6 +22,7 @@ mod memory;
 mod prepared;
 mod reading;
 mod secrecy;
+mod spare;
 mod stand_in;
 mod tables;
 mod urgency;
