@@ -2,7 +2,8 @@
 # Runs the unit tests of the crate rpp-p3, which read configurations and salts, with other struct layouts:
 #   scripts/layout_test.sh
 # The builds have one more private field in p3-fri's PCS, -Zrandomize-layout for p3-fri alone, and
-# -Zrandomize-layout for all crates. The tests need no engine. The script needs jq and perl.
+# -Zrandomize-layout for all crates. A further build has this CPU's vector instructions, with which Plonky3 has other types.
+# The tests need no engine. The script needs jq and perl.
 # CARGO_TARGET_DIR may name a folder that keeps the compiled dependencies between runs.
 set -euo pipefail
 
@@ -36,6 +37,7 @@ read -r version manifest < <(cargo metadata --locked --format-version 1 |
 run 'p3-fri is randomised' -Zprofile-rustflags \
   --config "profile.test.package.'p3-fri@$version'.rustflags=['-Zrandomize-layout']"
 RUSTFLAGS=-Zrandomize-layout run 'all crates are randomised'
+RUSTFLAGS='-C target-cpu=native' run "Plonky3 uses this CPU's vector instructions"
 
 cp -R "${manifest%/*}" "$work/p3-fri"
 pcs=$work/p3-fri/src/two_adic_pcs.rs

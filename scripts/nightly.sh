@@ -2,6 +2,7 @@
 # Runs the checks that take too long for every change, keeps their logs, and reports the results:
 #   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
 #   scripts/nightly.sh report
+# '.ci/prepare nightly' installs the programs that the steps need.
 # A run of steps that are chosen by NAME is kept in the folder partial, and does not count as a night.
 # Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
 # log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of

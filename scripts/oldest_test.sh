@@ -28,5 +28,7 @@ versions=$(cargo metadata --all-features --format-version 1 | jq -r '.packages[]
 echo "oldest_test: Plonky3 ${versions//$'\n'/, }"
 cargo test --all-features --test local -- proofs:: goldilocks:: | tee output
 for module in v06 v07 v08 v09; do
-  grep -q "^test $module::proofs::.* ok$" output || fail "no proof of $module was compared."
+  for group in proofs goldilocks; do
+    grep -q "^test $module::$group::.* ok$" output || fail "no test of $module::$group has run."
+  done
 done
