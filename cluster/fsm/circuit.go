@@ -34,8 +34,8 @@ type CircuitBlobs struct {
 	BodyBytes    uint64
 	ValuesDigest Digest // of the preprocessed values; zero if the circuit has none
 	ValuesBytes  uint64
-	// Shards is into how many parts a proof can be split; below 2, it is never split. It follows from
-	// the body, and is recorded so that scheduling does not need the body.
+	// Shards is the number of parts into which a job without a shape can be split; below 2, such a job is
+	// never split. It follows from the body, and is recorded so that scheduling does not need the body.
 	Shards uint32
 	// Needs are the features that a device must have, as a capability.Set. They follow from the body too.
 	Needs uint64

@@ -80,7 +80,7 @@ type controlOnCmd struct {
 
 func (c *controlOnCmd) Help() string {
 	return "These actions then need approval: rotating keys, restoring a backup, finalising an upgrade, lowering the " +
-		"minimum circuit version, enabling registered circuits or lowering their floors, lifting an incident or a quarantine, creating a token for a voter or an " +
+		"minimum circuit version, enabling registered circuits or lowering their floors, lifting an incident or a quarantine, resuming a tenant, creating a token for a voter or an " +
 		"operator, removing a voter, and changing the dual-control policy. The first time you run such a command, " +
 		"it only opens an approval request. Run the command again after the request is approved. Freezing a family " +
 		"with 'rpp-node incident contain' never needs approval.\n\nExample:\n  rpp-node cluster dual-control on " +
