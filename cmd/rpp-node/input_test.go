@@ -27,15 +27,17 @@ func fileWith(t *testing.T, name, text string) string {
 // The test is not parallel, because it counts what the process allocates.
 func TestLargeJunkIsRefusedByItsHeader(t *testing.T) {
 	const size = 60 << 20
-	allocating := func(args []string, stderr io.Writer) (code int, bytes uint64) {
+	allocating := func(command, file string, stderr io.Writer) (code int, bytes uint64) {
+		args := strings.Fields(command)
+		for i := range args {
+			args[i] = strings.Replace(args[i], "FILE", file, 1)
+		}
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		code = run(args, &cli.Env{Out: io.Discard, Err: stderr})
 		runtime.ReadMemStats(&after)
 		return code, after.TotalAlloc - before.TotalAlloc
 	}
-	// Every command builds the parser of the command line, which costs more under the race detector.
-	_, parser := allocating([]string{"verify", filepath.Join(t.TempDir(), "missing")}, io.Discard)
 	for _, c := range []struct{ head, command string }{
 		{"RPPBNDL\x01\x00\x00\x00\x00", "verify FILE"},
 		{"RPPBNDL\x01\x01\x00\x00\x00\x00\x00\x00\x03", "verify FILE"},
@@ -55,12 +57,10 @@ func TestLargeJunkIsRefusedByItsHeader(t *testing.T) {
 		if err := os.Truncate(name, size); err != nil {
 			t.Fatal(err)
 		}
-		args := strings.Fields(c.command)
-		for i := range args {
-			args[i] = strings.Replace(args[i], "FILE", name, 1)
-		}
+		// Each command builds its own part of the command-line parser, which costs more under the race detector.
+		_, parser := allocating(c.command, name+".missing", io.Discard)
 		var said strings.Builder
-		code, took := allocating(args, &said)
+		code, took := allocating(c.command, name, &said)
 		aboutFile := strings.Contains(said.String(), name) || strings.Contains(said.String(), "export")
 		if code == exit.OK || !aboutFile || took > parser+size/4 {
 			t.Errorf("%s: exit %d after allocating %d MiB: %.200s", c.command, code, took>>20, said.String())
