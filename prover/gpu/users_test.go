@@ -181,10 +181,15 @@ func userExam(t *testing.T, seed int) *exam {
 	}
 	if seed%2 == 1 { // only the tallest tables are cut, and the CPU makes the others
 		e.plan.LogCrown = slices.Max(e.logs) + e.fri.LogBlowup - 1
-		if p.Hiding != (system.Hiding{}) {
+		hides := p.Hiding != system.Hiding{}
+		if hides {
 			e.plan.LogCrown++
 		}
 		e.fri.CapHeight, p.FoldCapHeight = rng.IntN(e.plan.LogCrown+1), rng.IntN(e.plan.LogCrown+1)
+		// The even tables have preprocessed columns, which may not lie below the cap in a hiding circuit.
+		for i := 0; hides && i < len(e.logs); i += 2 {
+			e.fri.CapHeight = min(e.fri.CapHeight, e.logs[i]+e.fri.LogBlowup+1)
+		}
 	}
 	e.fri.LogFinalPolyLen = rng.IntN(max(slices.Min(e.logs)-1, 1))
 	return e
