@@ -35,6 +35,8 @@ cd "$(dirname "$0")/.."
 . .ci/env
 . .ci/skips
 collect_skips
+# The tests must not reach the cluster or the files that the caller's shell selects.
+unset RPP_API RPP_AS RPP_CONFIG RPP_DATA RPP_HTTP RPP_IDENTITY RPP_JOIN RPP_KEYS RPP_PEERS
 code=0
 # Packages without tests are left out, because go test would compile them and their dependencies.
 tested=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")

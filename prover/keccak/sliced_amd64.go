@@ -69,7 +69,7 @@ func (s *states) absorbSliced(segments []Segment, from, left int, ends bool) {
 	}
 }
 
-// compressSliced is compress for AVX2.
+// compressSliced is compress for AVX2. Both modes start from a zero state, so both overwrite it with the pair of digests.
 func (s *states) compressSliced(dst, src []uint32) {
 	const pairWords = 2 * DigestWords
 	state := s.words()

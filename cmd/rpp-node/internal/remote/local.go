@@ -18,8 +18,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
-// InstalledDataDir is the data directory of the systemd units and the container image.
-const InstalledDataDir = "/var/lib/rpp"
+// InstalledDataDir is the data directory of the systemd units and the container image. Only tests change it.
+var InstalledDataDir = "/var/lib/rpp"
 
 // admissionTimeout bounds the creation of an operator, even for commands that wait much longer.
 const admissionTimeout = 30 * time.Second
