@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"runtime"
@@ -29,7 +30,8 @@ import (
 func TestSpanGate(t *testing.T) {
 	testenv.Gate(t, "gate-span")
 	memory.UseClock(time.Now) // as the program does
-	const tolerance = 0.10
+	// A shared machine can slow one run by more than the tolerance, so the fastest run of each kind counts.
+	const tolerance, rounds = 0.10, 9
 	for _, c := range []struct {
 		name  string
 		least float64
@@ -50,17 +52,17 @@ func TestSpanGate(t *testing.T) {
 				return rec.Whole()
 			}
 			timed := c.timed && testenv.FullSize(t) && runtime.GOMAXPROCS(0) >= 2
-			var works, predicted, measured []float64
-			for len(works) == 0 || timed && len(works) < 3 {
+			var works, alone, together []float64
+			var recordings []span.Task
+			for len(works) == 0 || timed && len(works) < rounds {
 				// The recording of one worker is an ordinary proof, because it has no parallel loops.
 				start := time.Now()
-				work := millis(record(1).Work())
-				alone := output.MillisSince(start)
-				if works = append(works, work); timed {
+				works = append(works, millis(record(1).Work()))
+				if alone = append(alone, output.MillisSince(start)); timed {
 					start = time.Now()
 					check(t, proof.run(two))
-					measured = append(measured, alone/output.MillisSince(start))
-					predicted = append(predicted, predictSpeedUp(work, record(2), 2).SpeedUp)
+					together = append(together, output.MillisSince(start))
+					recordings = append(recordings, record(2))
 				}
 			}
 			work, longest := slices.Min(works), millis(record(slices.Max(modelledCores)).Span())
@@ -69,10 +71,11 @@ func TestSpanGate(t *testing.T) {
 				t.Errorf("work/span is %.1f, want at least %.0f", work/longest, c.least)
 			}
 			if timed {
-				model, real := output.QuantilesOf(predicted).P50, output.QuantilesOf(measured).P50
+				fastest := slices.MinFunc(recordings, func(a, b span.Task) int { return cmp.Compare(a.Work(), b.Work()) })
+				model, real := predictSpeedUp(work, fastest, 2).SpeedUp, slices.Min(alone)/slices.Min(together)
 				line += fmt.Sprintf(" predicted_2=%.2f measured_2=%.2f", model, real)
 				if math.Abs(model/real-1) > tolerance {
-					t.Errorf("the model predicts speed-ups of %.2f on two threads, but %.2f were measured; both cores must be idle", predicted, measured)
+					t.Errorf("the model predicts a speed-up of %.2f on two threads, but one thread took %.0f ms and two took %.0f ms; both cores must be idle", model, alone, together)
 				}
 			}
 			fmt.Println(line)
