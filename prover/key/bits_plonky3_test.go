@@ -1,9 +1,12 @@
+//width:both
+
 package key
 
 import (
 	"bytes"
 	"flag"
 	"fmt"
+	"math/big"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -40,7 +43,8 @@ func TestBitsNeverExceedPlonky3(t *testing.T) {
 			t.Fatal(err)
 		}
 		reports[i].exact = r
-		r.Params.ExtensionBits = soundness.ExtensionBits(s.Ext.Base.Modulus(), s.Ext.D, soundness.BitLength)
+		size := new(big.Int).SetUint64(uint64(s.Ext.Base.Modulus()))
+		r.Params.ExtensionBits = float64(size.Exp(size, big.NewInt(int64(s.Ext.D)), nil).BitLen())
 		if reports[i].rounded, err = soundness.AnalyseWith(r.Params, r.Shape, r.Grinding); err != nil {
 			t.Fatal(err)
 		}
@@ -85,13 +89,17 @@ func TestBitsNeverExceedPlonky3(t *testing.T) {
 func randomSystem(t *testing.T, rng *rand.Rand) (*system.System, []int) {
 	t.Helper()
 	sometimes := func(most int) int { return rng.IntN(2) * rng.IntN(most+1) }
-	f := []*field.Field{field.KoalaBear, field.BabyBear}[rng.IntN(2)]
-	ext := field.ChallengeExt(f, []int{4, 4, 5, 8}[rng.IntN(4)])
+	degrees := []int{4, 4, 5, 8}
+	if field.WordBytes == 8 {
+		degrees = []int{2, 2, 3, 5}
+	}
+	f := field.Fields[rng.IntN(len(field.Fields))]
+	ext := field.ChallengeExt(f, degrees[rng.IntN(len(degrees))])
 	params := fri.Params{
 		LogBlowup: 1 + sometimes(5), NumQueries: 1 + rng.IntN(400), MaxLogArity: 1 + sometimes(usualLogArity-1),
 		LogFinalPolyLen: sometimes(5), CommitPoWBits: sometimes(24), QueryPoWBits: sometimes(24),
 	}
-	protocol := system.DefaultProtocol(merkle.Poseidon2, params)
+	protocol := system.DefaultProtocol(merkle.Keccak, params)
 	protocol.Format = system.Format08
 	protocol.LookupPoWBits, protocol.OODPoWBits, protocol.BatchPoWBits = sometimes(24), sometimes(24), sometimes(24)
 	hides := rng.IntN(3) == 0
@@ -106,11 +114,11 @@ func randomSystem(t *testing.T, rng *rand.Rand) (*system.System, []int) {
 	var heights []int
 	var rules []lookup.Rules
 	for i := range 1 + sometimes(5) {
-		height := lowest + rng.IntN(f.TwoAdicity()-params.LogBlowup-lowest)
+		height := lowest + rng.IntN(system.MaxLogRows(f)-params.LogBlowup-lowest)
 		c.Tables = append(c.Tables, randomTable(rng, f, fmt.Sprint("table", i), height, sometimes(30)))
 		heights, rules = append(heights, height), append(rules, lookup.Rules{HintRaises: true, Hiding: hides})
 	}
-	s, err := system.NewCustom(lookup.Pack(c, rules), ext, merkle.Poseidon2, params, protocol)
+	s, err := system.NewCustom(lookup.Pack(c, rules), ext, merkle.Keccak, params, protocol)
 	if err != nil {
 		t.Fatal(err)
 	}
