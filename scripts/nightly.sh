@@ -18,6 +18,7 @@ steps=(
   'cross=ALL=1 make cross'
   'kernels=ALL=1 make kernels'
   'arm64=ALL=1 make arm64'
+  'rust-arm64=make build && .ci/rust arm64'
   'avx512=grep -qw avx512vl /proc/cpuinfo || .ci/avx512'
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'

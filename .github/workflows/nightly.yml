@@ -10,7 +10,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        steps: [race kernels cross arm64 demo release, avx512, rust, fuzz, gates, gpu-races aggregate span kubernetes]
+        steps: [race kernels cross arm64 demo release, avx512 rust-arm64, rust, fuzz, gates, gpu-races aggregate span kubernetes]
     # gate-attached needs 20 GiB of memory, so the repository's variable should name a large runner.
     runs-on: ${{ vars.NIGHTLY_RUNNER || 'ubuntu-24.04' }}
     container: {image: 'rust:1-bookworm', options: --privileged --init}

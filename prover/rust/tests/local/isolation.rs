@@ -13,13 +13,20 @@ use rustix::process::{Pid, Signal, kill_process};
 use crate::v08::circuits::{Counter, F, PLAIN, config};
 
 const INSIDE: &str = "RPP_TEST_INSIDE";
+/// Names the program that runs a test binary for another CPU.
+const EMULATOR: &str = "RPP_TEST_EMULATOR";
 
 /// The test binary, set up to run only the current test.
 pub struct Isolated(Command);
 
 impl Isolated {
     pub fn new() -> Self {
-        let mut command = Command::new(std::env::current_exe().unwrap());
+        let program = std::env::current_exe().unwrap();
+        let emulator = std::env::var_os(EMULATOR);
+        let mut command = Command::new(emulator.as_deref().unwrap_or(program.as_os_str()));
+        if emulator.is_some() {
+            command.arg(program);
+        }
         command
             .args([&test_name(), "--exact", "--nocapture"])
             .env(INSIDE, "1");
