@@ -118,11 +118,14 @@ web := cluster/console/web
 $(web)/node_modules: $(web)/package-lock.json
 	npm ci --silent --prefix $(web)
 
+bin/tools/actionlint: Makefile
+	GOBIN='$(CURDIR)/$(@D)' go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+
 # These scripts are older than the rule that shell scripts must pass shellcheck. Add no script to the list.
 unlinted := .ci/differing .ci/fuzz .ci/gates .ci/kernels .ci/kubernetes scripts/build_release.sh scripts/try_gpu.sh
-lint: $(web)/node_modules ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
+lint: $(web)/node_modules bin/tools/actionlint ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
 	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh'))
-	go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+	bin/tools/actionlint
 	npm run --silent --prefix $(web) lint
 	go vet -C $(web) .
 	go run ./cmd/tools/policy
