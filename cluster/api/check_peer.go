@@ -44,7 +44,7 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 
 func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
 	return first(
-		checkBytes("body", r.Body, CircuitBytesMax-len(r.Values)),
+		checkBytes("body", r.Body, DefinitionBytesMax-len(r.Values)),
 		checkDigest("fingerprint", r.Fingerprint),
 		checkDigest("values_digest", r.ValuesDigest),
 	)

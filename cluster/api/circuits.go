@@ -52,10 +52,10 @@ func (c circuits) Configure(ctx context.Context, req *connect.Request[rppv1.Conf
 }
 
 func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {
-	if n := len(r.Body) + len(r.Values); n > CircuitBytesMax {
-		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d", n, CircuitBytesMax)
+	if n := len(r.Body) + len(r.Values); n > DefinitionBytesMax {
+		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d", n, DefinitionBytesMax)
 	}
-	return first(checkBytes("body", r.Body, CircuitBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
+	return first(checkBytes("body", r.Body, DefinitionBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
 }
 
 func checkRegistration(tenant string, fingerprint []byte) error {

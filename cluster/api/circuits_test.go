@@ -73,7 +73,7 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 }
 
 func TestCircuitRequestsAreChecked(t *testing.T) {
-	s, half := &Server{}, make([]byte, CircuitBytesMax/2+1)
+	s, half := &Server{}, make([]byte, DefinitionBytesMax/2+1)
 	submit := func(change func(*rppv1.SubmitRequest)) error {
 		r := &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Witness: []byte{1}}
 		change(r)

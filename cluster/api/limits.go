@@ -11,7 +11,7 @@ import (
 const (
 	WitnessBytesMax      = 64 << 20
 	ProofBytesMax        = 5 << 20
-	CircuitBytesMax      = 64 << 20 // the body of a definition together with its preprocessed values
+	CircuitBytesMax      = 64 << 20 // DefinitionBytesMax for a cluster that uses log version 6 or lower
 	StatementBytesMax    = 4 << 20  // in the field statement
 	ListCountMax         = 1000
 	BundleCountMax       = 256
@@ -19,6 +19,10 @@ const (
 	KeyGraceMax          = 7 * 24 * time.Hour
 	DeadlineMax          = 366 * 24 * time.Hour
 	PriorityMax          = 1000 // and its negative is the lowest priority
+
+	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values. Such a request still
+	// fits the least value of the setting limits.request_bytes.
+	DefinitionBytesMax = 72 << 20
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	releasedBytesMax = container.MaxRegisteredBytes
@@ -58,7 +62,7 @@ const (
 	slackBytes      = 64 << 10
 	smallBodyMax    = 64 << 10
 	witnessBodyMax  = WitnessBytesMax + slackBytes
-	circuitBodyMax  = CircuitBytesMax + slackBytes
+	circuitBodyMax  = DefinitionBytesMax + slackBytes
 	proofBodyMax    = ProofBytesMax + slackBytes
 	releasedBodyMax = releasedBytesMax + slackBytes
 	reportBodyMax   = 128 << 10

@@ -18,8 +18,8 @@ const (
 	proofsMagic   = "RPPPROOF"
 	proofsVersion = 1
 
-	// MaxProofBytes bounds one proof.
-	MaxProofBytes = 64 << 20
+	// MaxProofBytes bounds one proof, or one blob of a registered circuit.
+	MaxProofBytes = 72 << 20
 )
 
 // Writer adds proofs to a backup.

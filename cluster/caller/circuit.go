@@ -32,8 +32,8 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 
 // CheckCircuit refuses a circuit that no cluster accepts, as far as that is known without its preprocessed values.
 func CheckCircuit(s custom.Circuit) error {
-	if size := s.ValuesBytes(); size > api.CircuitBytesMax {
-		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.CircuitBytesMax)
+	if size := s.ValuesBytes(); size > api.DefinitionBytesMax {
+		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.DefinitionBytesMax)
 	}
 	return nil
 }
@@ -57,8 +57,8 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 		return nil, err
 	}
 	c.values = s.Values()
-	if n := len(c.body) + len(c.values); n > api.CircuitBytesMax {
-		return nil, fault.New(fault.CodeTooBig, "the definition has %d bytes, but the limit is %d", n, api.CircuitBytesMax)
+	if n := len(c.body) + len(c.values); n > api.DefinitionBytesMax {
+		return nil, fault.New(fault.CodeTooBig, "the definition has %d bytes, but the limit is %d", n, api.DefinitionBytesMax)
 	}
 	return c, nil
 }

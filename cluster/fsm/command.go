@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 6
+const CommandVersion = 7
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {

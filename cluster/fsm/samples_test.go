@@ -151,8 +151,11 @@ func tenantSamples() []Command {
 	return list
 }
 
+// largeCircuitSamples puts version 7 in force, which has no commands of its own.
+func largeCircuitSamples() []Command { return append(announce(7, 0, 1, 2), &Finalise{Version: 7}) }
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

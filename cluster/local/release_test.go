@@ -154,6 +154,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
 				w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)
 			}
+			if release.logVersion >= fsm.TenantsVersion && release.logVersion < fsm.LargeCircuitsVersion {
+				w.refusesLargeCircuit(ctx, t)
+			}
 			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {

@@ -16,7 +16,7 @@ const (
 	fileBytes = 64 << 10
 
 	// What an artifact of each kind holds at most.
-	MaxWitnessBytes = 64 << 20
+	MaxWitnessBytes = 72 << 20 // the blobs of registered circuits have this kind too
 	MaxProofBytes   = 24 << 20 // a proof file, and room for its format to grow
 	MaxKeyBytes     = 1 << 30
 	MaxOtherBytes   = 64 << 20

@@ -30,7 +30,7 @@ func (t *Term) askFor(c *fsm.SubmitJob) scheduler.Ask {
 	return scheduler.Ask{
 		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Savings: savings, KeptBytes: keptBytes(&c.Statement), Level: t.levelWith(c.VariantID, needs),
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Savings: savings, KeptBytes: keptBytes(&c.Statement), Level: t.levelOf(j),
 	}
 }
 

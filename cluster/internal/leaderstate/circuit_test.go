@@ -17,10 +17,14 @@ func (r *rig) submitRegistered(shards uint32, attached bool) fsm.CircuitBlobs {
 }
 
 func (r *rig) submitNeeding(needs capability.Set, shards uint32, attached bool) fsm.CircuitBlobs {
+	return r.submitWith(fsm.CircuitBlobs{ValuesBytes: 20, Shards: shards, Needs: uint64(needs)}, attached)
+}
+
+func (r *rig) submitWith(blobs fsm.CircuitBlobs, attached bool) fsm.CircuitBlobs {
 	for _, v := range r.voters {
 		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
 	}
-	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards, Needs: uint64(needs)}
+	blobs.Fingerprint, blobs.BodyBytes, blobs.ValuesDigest = fsm.Digest{1}, 10, fsm.Digest{2}
 	c := submission("t", "job")
 	c.VariantID = fsm.VariantID{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: "keccak"}
 	c.Fingerprint, c.Cells, c.Attached = blobs.Fingerprint, 40e6, attached
@@ -87,6 +91,21 @@ func TestJobWithALaterFeatureWaitsForANewWorker(t *testing.T) {
 		t.Errorf("grants: %v", got)
 	}
 	r.granted(join("newer", fsm.CommandVersion, capability.CPU))
+}
+
+func TestJobOfALargeCircuitWaitsForANewWorker(t *testing.T) {
+	r := newRig(t)
+	join := func(name string, version uint32) *Session {
+		h := hello(name)
+		h.CommandVersion, h.Devices[0].Supports = version, uint64(capability.CPU)
+		return r.open(name, name, h)
+	}
+	older := join("older", fsm.LargeCircuitsVersion-1)
+	r.submitWith(fsm.CircuitBlobs{ValuesBytes: 68 << 20, Shards: 1, Needs: uint64(capability.Keccak)}, false)
+	if got := sent(r, older, grants); len(got) > 0 {
+		t.Errorf("grants: %v", got)
+	}
+	r.granted(join("newer", fsm.LargeCircuitsVersion))
 }
 
 // The state machine does not import the prover, so it has its own constant.

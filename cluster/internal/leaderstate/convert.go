@@ -218,7 +218,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 		DevicesMax: int(j.WorkersMax()),
 	}
 	job.Shape, job.Needs = t.shapeOf(j)
-	job.Level = t.levelWith(j.VariantID, job.Needs)
+	job.Level = t.levelOf(j)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:
 		job.AttachedBytes = max(j.WitnessBytes, 1)
@@ -262,9 +262,10 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 	return level
 }
 
-// levelWith is level for a job whose circuit needs features, which an older worker could not even read.
-func (t *Term) levelWith(k fsm.VariantID, needs uint64) uint32 {
-	return max(t.level(k), jobspec.VersionOfNeeds(needs))
+// levelOf is level for a job. An older worker could not even read a circuit with later features, or download a large circuit.
+func (t *Term) levelOf(j *fsm.Job) uint32 {
+	circuit := t.circuitOf(j)
+	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.VersionOfSize())
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

@@ -1,10 +1,14 @@
 package replica
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/store/artifact"
+)
 
 const (
-	// witnessBytes is the size of the largest witness.
-	witnessBytes = 64 << 20
+	// witnessBytes is the size of the largest witness, or blob of a registered circuit.
+	witnessBytes = artifact.MaxWitnessBytes
 	// smallProofBytes is the disk space that a further job needs at least.
 	smallProofBytes = 1 << 20
 	// defaultShare is the part of its own and the free space that a tenant may use by default.

@@ -210,7 +210,7 @@ type RegisterCircuitRequest struct {
 	// columns, a body by itself must contain their commitment.
 	Body []byte `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
 	// With a body by itself: the preprocessed values, as they stand at the end of a definition file. Together with
-	// the body, they may have at most 64 MiB.
+	// the body, they may have at most 72 MiB.
 	Values        []byte `protobuf:"bytes,4,opt,name=values,proto3" json:"values,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

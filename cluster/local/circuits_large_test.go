@@ -1,0 +1,67 @@
+package local
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"testing"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/backup"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+	"rpp-node/store/artifact"
+)
+
+// largeCircuit returns a job whose circuit has 68 MiB of preprocessed zeros.
+func largeCircuit(t *testing.T) caller.CircuitRequest {
+	t.Helper()
+	const logRows, prepWidth = 16, 272
+	f, params := field.KoalaBear, fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 2}
+	table := air.Table{
+		Name: "large", Width: 1, PrepWidth: prepWidth, Prep: make([]field.Elem, prepWidth<<logRows), Packed: true, MaxDegree: air.NoDegreeHint,
+		Nodes: []air.Node{{Op: air.OpMain}, {Op: air.OpPrep}, {Op: air.OpSub, A: 0, B: 1}}, Constraints: []air.NodeID{2},
+	}
+	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Keccak, params,
+		system.DefaultProtocol(merkle.Keccak, params)))(t)
+	var traces bytes.Buffer
+	if err := definition.WriteTraces(&traces, []matrix.Matrix{matrix.New(1<<logRows, 1)}); err != nil {
+		t.Fatal(err)
+	}
+	return caller.CircuitRequest{
+		Circuit: must(caller.NewCircuit(definition.Encode(s)))(t), Traces: traces.Bytes(),
+		Statement: definition.EncodeStatement(&verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}),
+	}
+}
+
+// refusesLargeCircuit checks that a cluster stores no blob that a downgraded node could not read.
+func (w *world) refusesLargeCircuit(ctx context.Context, t *testing.T) {
+	t.Helper()
+	_, err := w.op.RegisterCircuit(ctx, largeCircuit(t).Circuit, "acme", "")
+	if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "more than 64 MiB") {
+		t.Errorf("a large circuit: %v", err)
+	}
+}
+
+func TestLargeCircuitFitsTheDefaultLimits(t *testing.T) {
+	if api.DefinitionBytesMax > min(artifact.MaxWitnessBytes, backup.MaxProofBytes) {
+		t.Fatal("the largest definition does not fit the store or a backup")
+	}
+	if testing.Short() {
+		t.Skip("moves 68 MiB between four nodes")
+	}
+	ctx, w := start(t, 3, 1)
+	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
+	if job := awaitCircuit(ctx, t, w.validator(ctx, t, "acme"), largeCircuit(t)); job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		t.Errorf("the job is %s: %s %s", job.State, job.Code, job.Reason)
+	}
+}
