@@ -228,7 +228,7 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	p.excuseStall(c, l)
-	if p.repace(c, 0); at.Left {
+	if p.repace(c, 0, p.rework(c, l)); at.Left {
 		p.regroup(c)
 	}
 }

@@ -22,6 +22,9 @@ const (
 	settleFor = 5 * time.Second
 	// gainMin is the least time that a change of a group must save.
 	gainMin = 500 * time.Millisecond
+	// joinGain is the least fraction of the remaining time that a join must save. It exceeds SeatGain, because a device
+	// that joins repeats work, and is worth more to a proof that has not begun.
+	joinGain = 0.15
 	// overloadCost is how many times longer a group takes if its members own more blocks than they can hold.
 	overloadCost = 1.5
 	// traceShare is the part of a proof's extension that is assumed to be for the traces.
@@ -148,7 +151,7 @@ func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *gro
 	if share >= stuckShare {
 		left = max(left, c.device.run(j))
 	}
-	bar := max(gainMin, scale(float64(left)*SeatGain))
+	bar := max(gainMin, scale(float64(left)*joinGain))
 	for k := len(members) + 1; k <= min(size, len(devices)); k++ {
 		g := p.redivide(j, devices[:k], c.roster.division)
 		if g == nil {
@@ -228,8 +231,20 @@ func (p *groups) shareOf(c *lease) float64 {
 	return c.roster.share
 }
 
-// repace predicts the end of a group again after its members have changed. The old pace lasts for the warm-up.
-func (p *groups) repace(c *lease, warmUp time.Duration) {
+// rework predicts how long the members of a group need to extend the blocks of a lost helper again.
+func (p *groups) rework(c, lost *lease) time.Duration {
+	if !lost.begun || p.s.now.Before(lost.warmAt) {
+		return 0
+	}
+	j, r := c.job, c.roster
+	shards := float64(r.seats[lost.position].Shards) / float64(int(1)<<r.division.LogShards)
+	extension := scale(float64(c.device.run(j)) * j.Shape.Extension * shards)
+	return min(extension, lost.ran(p.s.now)) / time.Duration(len(c.members()))
+}
+
+// repace predicts the end of a group again after its members have changed. The old pace lasts for the warm-up, and the
+// rework comes on top.
+func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 	before := cmp.Or(c.roster.share, 1)
 	c.share, c.roster.share = 0, 0
 	after := p.shareOf(c)
@@ -242,7 +257,7 @@ func (p *groups) repace(c *lease, warmUp time.Duration) {
 	}
 	for _, l := range c.members() {
 		if l.share = 0; l.begun {
-			l.predicted, l.earlier = p.s.now.Sub(l.start)+left, 0
+			l.predicted, l.earlier = p.s.now.Sub(l.start)+left+rework, 0
 		}
 	}
 }
@@ -261,7 +276,7 @@ func (p *groups) add(c *lease, g *growth) {
 	for i := len(old); i < len(g.devices); i++ {
 		added = append(added, p.seat(j, g.devices[i], role{helps: true, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp)}, g.cut.Shares[i]))
 	}
-	p.repace(c, g.warmUp)
+	p.repace(c, g.warmUp, 0)
 	left := c.left(p.s.now)
 	j.decision = fmt.Sprintf("%s, split over %d devices: %s joined the running proof, whose predicted remaining time fell from %s to %s",
 		kind(j.RateKey, j.Class), len(g.devices), plural(len(added), "device"), brief(left+g.gain), brief(left))

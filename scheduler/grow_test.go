@@ -372,6 +372,20 @@ func TestPausesOfHelpersDoNotHideAHungCoordinator(t *testing.T) {
 	}
 }
 
+func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
+	l := newLive(t, 4)
+	l.step(lengthy(1, "t"))
+	l.pass(3 * time.Second)
+	coordinator := l.jobs[JobID{1}].leases[0]
+	for _, h := range coordinator.members()[1:] {
+		h.device.queue = append(h.device.queue, &lease{preempts: true})
+		if longest := coordinator.awaitStep(time.Minute); longest != time.Minute {
+			t.Errorf("after a pause of %s, the longest pause is %v", h.device.id, longest)
+		}
+		h.device.queue = h.device.queue[:1]
+	}
+}
+
 func TestStepMayTakeLongerAfterTheLossOfAHelper(t *testing.T) {
 	for _, joinsDuringStep := range []bool{false, true} {
 		l, job := newLive(t, 3), lengthy(1, "t")

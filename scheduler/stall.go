@@ -2,20 +2,25 @@ package scheduler
 
 import (
 	"fmt"
-	"slices"
 	"time"
 )
 
 // A worker's heartbeats continue while its device hangs. The parts of open groups therefore report two counters. Pulses
 // stop if the device's process does not run at all, and steps stop if the proof makes no progress.
 
+// stepLeases is the number of lease periods for which a coordinator may wait for a helper that is lost.
+const stepLeases = 3
+
 // progress is what the heartbeats have said about a part of a group.
 type progress struct {
 	pulses, steps uint64
 	residentBytes uint64    // of the device's process
 	at            time.Time // of the latest heartbeat
-	// silent and stepless are the times for which the counters have not changed. Pauses and gaps between heartbeats do not count.
+	steppedAt     time.Time // of the latest heartbeat with a new step
+	// silent and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
+	// heartbeats do not count.
 	silent, stepless time.Duration
+	paused           time.Duration // for a helper: the part of its coordinator's stepless time for which it was paused
 }
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
@@ -45,14 +50,13 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		return
 	}
 	seen.silent += elapsed
-	if !slices.ContainsFunc(l.members(), (*lease).isPaused) {
-		seen.stepless += elapsed
-	}
+	longestPause := l.awaitStep(elapsed)
 	if state.Pulses != seen.pulses {
 		seen.pulses, seen.silent = state.Pulses, 0
 	}
 	if state.Steps != seen.steps || seen.pulses == 0 {
-		seen.steps, seen.stepless = state.Steps, 0
+		seen.steps, seen.steppedAt = state.Steps, p.s.now
+		l.restartStep()
 	}
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
@@ -61,25 +65,49 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
-	case l.coordinates && seen.stepless > p.stepLimit(l):
+	case l.coordinates && seen.stepless-longestPause > p.stepLimit(l):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
 	}
 }
 
-func (l *lease) isPaused() bool { return l.device.guest() != nil }
+// awaitStep adds to a coordinator's time without a step, and returns the longest time for which one helper was paused
+// meanwhile. The helpers work in parallel, so the pauses of different helpers do not add up.
+func (l *lease) awaitStep(elapsed time.Duration) (longestPause time.Duration) {
+	if l.helps {
+		return 0
+	}
+	l.progress.stepless += elapsed
+	for _, h := range l.members()[1:] {
+		if h.device.guest() != nil {
+			h.progress.paused += elapsed
+		}
+		longestPause = max(longestPause, h.progress.paused)
+	}
+	return longestPause
+}
+
+// restartStep forgets a coordinator's time without a step.
+func (l *lease) restartStep() {
+	if l.helps {
+		return
+	}
+	for _, m := range l.members() {
+		m.progress.stepless, m.progress.paused = 0, 0
+	}
+}
 
 // stepLimit is the longest time between two steps of a coordinator. One step may be most of the group's work, and the
 // coordinator may wait for a lost helper. The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
 	work := scale(float64(c.device.run(c.job)) * min(p.shareOf(c), 1))
-	return backoff(p.s.patience(work)+3*p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.patience(work)+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
-// excuseStall restarts the time for a coordinator's step, because the other members must repeat the work of a lost helper.
-// A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
+// excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of a lost
+// helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
-	if p.s.now.Sub(helper.granted) >= c.progress.stepless {
-		c.progress.stepless = 0
+	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
+		c.progress.stepless = min(c.progress.stepless, stepLeases*p.s.config.Lease)
 	}
 }
 

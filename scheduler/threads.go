@@ -46,7 +46,9 @@ func (s *Scheduler) savingsKnown(e SavingsKnown) {
 		if queued {
 			s.dequeue(j)
 		}
-		j.Savings, j.AllBlocksSaving, j.SavingsPending = known.Savings, known.AllBlocksSaving, false
+		j.Savings = known.Savings
+		j.AllBlocksSaving = known.AllBlocksSaving
+		j.SavingsPending = false
 		if queued {
 			s.enqueue(j, j.decision)
 		}

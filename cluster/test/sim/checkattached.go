@@ -93,7 +93,7 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 		if a.Joins {
 			return
 		}
-		if a.Resumes && len(s.t.w.spec(fsm.JobID(a.Job)).witnesses) > 1 { // The helpers have the traces.
+		if a.Resumes && max(len(s.t.w.spec(fsm.JobID(a.Job)).witnesses), len(s.seats[a.Job])) > 1 { // The helpers have the traces.
 			p.resumed = now
 			return
 		}

@@ -27,10 +27,33 @@ func (s *watch) noteLoss(f scheduler.Fence) {
 	}
 }
 
+// hold is the time for which a hung coordinator has kept its helpers.
+type hold struct {
+	since   time.Duration
+	offsets map[*member]time.Duration // by helper, how far its clock was behind when the oracle first saw it
+}
+
+// length is the time of the hold, without the pauses of the helper that was paused longest. The coordinator may seem to
+// wait for that helper.
+func (h *hold) length(c *crew) time.Duration {
+	var longestPause time.Duration
+	for _, m := range c.parts {
+		if m.gone() || !m.part.Helps() {
+			continue
+		}
+		offset := c.w.now - m.clock()
+		if _, seen := h.offsets[m]; !seen {
+			h.offsets[m] = offset
+		}
+		longestPause = max(longestPause, offset-h.offsets[m])
+	}
+	return c.w.now - h.since - longestPause
+}
+
 // checkHung says that the leader frees the helpers of a hung coordinator, if it hears that coordinator's worker.
 func (s *watch) checkHung(v scheduler.View) {
 	w, before := s.t.w, s.hung
-	s.hung = map[*member]time.Duration{}
+	s.hung = map[*member]*hold{}
 	for _, d := range v.Devices {
 		o := s.t.joined[d.Worker]
 		m := o.members[s.slot(d.ID).working]
@@ -38,9 +61,9 @@ func (s *watch) checkHung(v scheduler.View) {
 			continue
 		}
 		if job, _ := s.Job(d.Running); len(job.Helpers) > 0 {
-			since := cmp.Or(before[m], w.now)
-			if s.hung[m] = since; w.now-since > m.hangLimit() {
-				w.violate("%s: the hung coordinator %s has held %d helpers of job %x for %v", s.t.v.name, d.ID, len(job.Helpers), d.Running[:4], w.now-since)
+			s.hung[m] = cmp.Or(before[m], &hold{w.now, map[*member]time.Duration{}})
+			if held := s.hung[m].length(m.crew); held > m.hangLimit() {
+				w.violate("%s: the hung coordinator %s has held %d helpers of job %x for %v", s.t.v.name, d.ID, len(job.Helpers), d.Running[:4], held)
 			}
 		}
 	}

@@ -26,6 +26,11 @@ func TestRareSituations(t *testing.T) {
 		"the voters stop before a helper's coordinator has reconnected": {444, Seams{Groups: true}},
 		"a worker returns after it has declined a job during a drain":   {78, Seams{Mixed: true}},
 		"one tenant's consensus jobs fill a small queue":                {201, Seams{Mixed: true}},
+		"a helper is recalled while it is cut off from the leader":      {549, Seams{Groups: true}},
+		"a helper on the coordinator's own worker takes over":           {735, Seams{Groups: true}},
+		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},
+		"the helpers of a hung coordinator are paused in turns":         {932, Seams{Groups: true}},
+		"a thief is idle but still holds a cancelled job's witness":     {682, Seams{Mixed: true}},
 	} {
 		for _, v := range Run(c.seed, c.seams, nil).Violations {
 			t.Errorf("%s: %s", name, v)

@@ -80,6 +80,10 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 				watch.latest[place{r.Job, r.Device}] = a.Renewed
 				watch.renewed(a, r)
 			}
+		case scheduler.Revoke:
+			o.noteRecall(a.Fence, a.Reason)
+		case scheduler.Lost:
+			o.noteRecall(a.Fence, a.Reason)
 		case scheduler.Assembled:
 			watch.proved[a.Job] = a.Device
 		case scheduler.Discard:

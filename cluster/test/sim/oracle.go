@@ -27,7 +27,8 @@ type oracle struct {
 	first   map[fsm.JobID]uint64
 	lives   map[uint64]uint64 // of verdicts: which life of the job they are about
 	terms   map[*term]*watch
-	lied    map[string]bool // devices, as helpers
+	lied    map[string]bool            // devices, as helpers
+	recalls map[scheduler.Fence]string // why helpers had to make way for other work
 	// referring says that a leader is being given a voter's journal.
 	referring bool
 
@@ -66,7 +67,7 @@ type watch struct {
 	builds map[scheduler.WorkerID]string // of each worker's latest session
 
 	understaffed map[fsm.JobID]time.Duration // since when a running proof has had idle devices that would help it
-	hung         map[*member]time.Duration   // since when the leader has heard the worker of a hung coordinator that has helpers
+	hung         map[*member]*hold           // of the hung coordinators that have helpers, and whose workers the leader hears
 
 	held     []scheduler.DeviceID                     // at the last audit
 	forming  scheduler.JobID                          // for which they were held
@@ -101,7 +102,7 @@ func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{}, feeds: map[fsm.JobID]int{},
 		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
-		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{},
+		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{}, recalls: map[scheduler.Fence]string{},
 		aggregates: aggregatesSeen{forgotten: map[fsm.AggregationID]bool{}, live: map[fsm.AggregationID]*liveAggregation{}},
 	}
 }

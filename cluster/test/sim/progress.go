@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -185,7 +186,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 			w.violate("job %x starves: it was pre-empted %d times, and has lost %v", p.Job[:4], sp.kills, sp.killed)
 		}
 	case x.progressOf(p) <= w.config.Lease || sp.kind != good:
-	case p.Helps() && o.mayRecall(x.members[p], reason):
+	case p.Helps() && o.mayRecall(x.members[p], cmp.Or(o.recalls[scheduler.Fence(p.Fence())], reason)):
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
 	case w.mixed != nil && w.attempts(sp) >= 2 && !p.Helps(): // The scheduler adopts no third attempt.
@@ -220,7 +221,19 @@ func (o *oracle) mayRecall(m *member, reason string) bool {
 		s := o.terms[v.term]
 		return s.spareDevices(s.View(), m.crew.job.tenant) <= 0
 	}
+	return makesWay(reason)
+}
+
+// makesWay reports whether a helper is recalled for other work.
+func makesWay(reason string) bool {
 	return slices.ContainsFunc([]string{"another job", "another proof", "needs a group", "a late job"}, func(s string) bool { return strings.Contains(reason, s) })
+}
+
+// noteRecall remembers why a helper was recalled. A worker that is cut off learns only later that its part is stale.
+func (o *oracle) noteRecall(f scheduler.Fence, reason string) {
+	if makesWay(reason) {
+		o.recalls[f] = reason
+	}
 }
 
 // attempts counts the workers that prove the job or coordinate it.
