@@ -220,7 +220,8 @@ func Footprint(j *shard.Job) int64 {
 	s, top := j.Sys, j.LogMax()
 	// Commitments are kept to the end. Beside them lie first the traces for the lookups, then the values of the
 	// quotient, and at last the codewords. The parts of an opening come before the codewords.
-	kept, traces, quotient, passing, parts, words := smallWords+2<<top, 0, 0, 0, 0, 0
+	kept := smallWords + 2<<top
+	var traces, quotient, passing, parts, words int
 	for _, r := range j.Rounds {
 		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) {
 			kept += tree << j.LogLeaves(id)
@@ -237,7 +238,8 @@ func Footprint(j *shard.Job) int64 {
 			case r.Kind == system.Quotient:
 				quotient += values
 			}
-			passing, parts = max(passing, passingWords(j, r.Kind, &m)), max(parts, m.Width*s.Ext.D<<(m.LogHeight/2))
+			passing = max(passing, passingWords(j, r.Kind, &m))
+			parts = max(parts, m.Width*s.Ext.D<<(m.LogHeight/2))
 		}
 	}
 	for _, h := range j.CutHeights() {
