@@ -148,16 +148,15 @@ impl Hash {
     }
 
     /// Returns the engine's cost of a call in a tree. It has no NEON kernels for SHA-256 and BLAKE3.
-    /// The costs for Goldilocks on arm64 are those of the portable code.
     pub(crate) fn engine(self, set: Set) -> f64 {
         let costs = match self {
             Self::Poseidon2W16 => [1000.0, 118.0, 78.0, 65.0, 240.0, 240.0],
             Self::Poseidon2W24 => [1500.0, 175.0, 117.0, 95.0, 360.0, 360.0],
-            Self::Poseidon2W8 => [1000.0, 270.0, 175.0, 175.0, 1000.0, 1000.0],
-            Self::Poseidon2W12 => [1450.0, 390.0, 250.0, 250.0, 1450.0, 1450.0],
+            Self::Poseidon2W8 => [1000.0, 270.0, 175.0, 175.0, 300.0, 300.0],
+            Self::Poseidon2W12 => [1450.0, 390.0, 250.0, 250.0, 435.0, 435.0],
             Self::Keccak => [500.0, 92.0, 40.0, 40.0, 290.0, 130.0],
             Self::Sha256 => [150.0, 55.0, 55.0, 55.0, 150.0, 150.0],
-            Self::Blake3 => [250.0, 25.0, 25.0, 25.0, 250.0, 250.0],
+            Self::Blake3 => [250.0, 25.0, 12.0, 12.0, 250.0, 250.0],
         };
         costs[set as usize]
     }
@@ -196,7 +195,8 @@ impl Arithmetic {
 
     pub(crate) fn engine(set: Set, prime: Prime) -> Self {
         let (cells, rows) = match (prime, set) {
-            (Prime::Goldilocks, Set::Scalar | Set::Neon | Set::NeonSha3) => (4.5, 1.5),
+            (Prime::Goldilocks, Set::Scalar) => (4.5, 1.5),
+            (Prime::Goldilocks, Set::Neon | Set::NeonSha3) => (2.2, 0.9),
             (Prime::Goldilocks, Set::Avx2) => (1.7, 0.5),
             (Prime::Goldilocks, Set::Avx512 | Set::Avx512Ifma) => (1.15, 0.4),
             (_, Set::Scalar) => (3.5, 2.5),

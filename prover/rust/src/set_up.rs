@@ -15,9 +15,9 @@ pub(crate) fn wants_engine(outline: &Outline<'_>, build: &Build) -> bool {
     if settings::fallback_mode() != FallbackMode::On {
         return true;
     }
-    let proves_here =
-        settings::identity().is_none() && !Estimate::new(outline, build).upstream_is_faster();
-    set_up_pays(outline, build, proves_here)
+    let proves_here = settings::identity().is_none();
+    let proof = proves_here.then(|| Estimate::new(outline, build));
+    set_up_pays(outline, build, proof.as_ref())
 }
 
 /// Warns that upstream commits because the engine has failed, or panics if that is not allowed.

@@ -4,13 +4,16 @@
 //! and the verification, which hardly shrink with the height. The first call also starts the engine.
 //! The constants have the unit of the module `kernels`, and those for arithmetic hold for AVX2.
 
+mod set_up;
+
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+pub(crate) use set_up::set_up_pays;
 
 use crate::format::definition::Outline;
 use crate::format::prime::Prime;
 use crate::format::scheme::{Parameters, Suite};
 use crate::kernels::{Arithmetic, Hash, Set};
-use crate::parts::DIGEST_BYTES;
 use crate::settings;
 
 /// The arithmetic for each row of an extended trace.
@@ -43,8 +46,6 @@ const VERIFY_HASHES: f64 = 6.5;
 const START: f64 = 20_000_000.0;
 /// Compiling the constraints of a column, at the engine's first proof of a circuit.
 const COMPILE_COLUMN: f64 = 3000.0;
-/// Receiving, decoding and checking one byte of a commitment, most of which takes one thread.
-const COMMITMENT_BYTE: f64 = 1.5;
 /// A proof that takes less time is never worth a second process.
 const LEAST_WORK: f64 = 10_000_000.0;
 /// A proof that takes one thread more time is large, even if upstream is the faster prover.
@@ -206,12 +207,9 @@ impl Estimate {
         let requests = if build.converts { 2.0 } else { 1.0 };
         let ours = requests * (ROUND_TRIP + checks * rust) + engine / threads(build.engine_threads);
 
-        // Upstream has assembly for Goldilocks on arm64, and no gain over it has been shown.
-        let competes =
-            prime != Prime::Goldilocks || !matches!(build.cpu, Set::Neon | Set::NeonSha3);
         let saving = if large && (build.limited || (build.gpu && gpu_supports(parameters))) {
             f64::INFINITY
-        } else if competes && upstream > LEAST_WORK {
+        } else if upstream > LEAST_WORK {
             MARGIN * upstream - ours
         } else {
             0.0
@@ -252,38 +250,6 @@ impl Estimate {
 
 static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 
-/// Reports whether a set-up through the engine saves time. If the engine also makes the proof, its
-/// own commitment costs nothing, because the proof would need it anyway.
-pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, engine_proves: bool) -> bool {
-    let (parameters, work) = (&outline.parameters, Work::of(outline));
-    let (prime, cells) = (parameters.prime, work.preprocessed_cells);
-    let tallest = outline
-        .preprocessed_shapes()
-        .map(|(_, shape)| shape.log_height);
-    let log_rows = f64::from(tallest.max().unwrap_or(0)) + f64::from(parameters.log_blowup);
-    let (rows, (leaves, nodes)) = (log_rows.exp2(), Hash::of_tree(parameters.suite));
-    // A commitment is large enough to use all threads.
-    let commitment = |arithmetic: Arithmetic, hash: &dyn Fn(Hash) -> f64, threads: usize| {
-        let cell = EXTENDED_CELL * arithmetic.cells + hash(leaves) / leaves.rate(prime);
-        (cells * cell + rows * hash(nodes)) / threads.max(1) as f64
-    };
-    let upstream = commitment(
-        Arithmetic::upstream(build.upstream, prime),
-        &|hash| build.upstream_hash(parameters, hash),
-        build.upstream_threads,
-    );
-    let engine = commitment(
-        Arithmetic::engine(build.engine, prime),
-        &|hash| hash.engine(build.engine),
-        build.engine_threads,
-    );
-    let bytes =
-        cells * (prime.words() * size_of::<u32>()) as f64 + rows * 2.0 * DIGEST_BYTES as f64;
-    let saved =
-        (upstream - COMMITMENT_BYTE * bytes - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
-    saved > LEAST_WORK + if engine_proves { 0.0 } else { START + engine }
-}
-
 #[cfg(test)]
 mod tests {
     use super::Set::{Avx2, Avx512, Avx512Ifma, Neon, NeonSha3, Scalar};
@@ -291,7 +257,7 @@ mod tests {
     use crate::format::definition::Shape;
     use crate::format::scheme::{Challenger, Grinding, Hiding, Kind};
 
-    fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
+    pub(super) fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
         Parameters {
             format: 8,
             kind: Kind::Uni,
@@ -312,7 +278,7 @@ mod tests {
         }
     }
 
-    fn build(upstream: Set, engine: Set) -> Build {
+    pub(super) fn build(upstream: Set, engine: Set) -> Build {
         Build {
             upstream,
             cpu: engine,
@@ -392,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn goldilocks_goes_to_the_engine_except_on_arm64() {
+    fn goldilocks_goes_to_the_engine_where_it_has_kernels() {
         for suite in [Suite::Poseidon2Width8, Suite::Keccak] {
             let stays = |upstream, engine, engine_threads| {
                 let build = Build {
@@ -407,7 +373,7 @@ mod tests {
             };
             assert!(!stays(Avx2, Avx2, 1) && !stays(Avx512, Avx512, 1));
             assert!(stays(Scalar, Scalar, 1));
-            assert!(stays(Neon, Neon, 8) && stays(NeonSha3, NeonSha3, 8));
+            assert!(!stays(NeonSha3, NeonSha3, 1));
         }
     }
 
@@ -436,7 +402,11 @@ mod tests {
             prime: Prime::Goldilocks,
             ..parameters(Suite::Keccak, 3)
         };
-        assert!(estimate(&with_gpu, goldilocks, 20, 64).prefers_upstream(None));
+        let portable = Build {
+            gpu: true,
+            ..build(Scalar, Scalar)
+        };
+        assert!(estimate(&portable, goldilocks, 20, 64).prefers_upstream(None));
     }
 
     #[test]
@@ -475,30 +445,6 @@ mod tests {
         assert!(is_small(Avx2, Avx2));
         assert!(!is_small(Scalar, Avx2));
         assert!(!is_small(Avx512, Avx512));
-    }
-
-    #[test]
-    fn a_set_up_pays_for_large_columns_unless_upstream_has_many_threads() {
-        let pays = |log_height, threads, engine_proves| {
-            let shapes = vec![Shape {
-                log_height,
-                width: 80,
-                preprocessed_width: 48,
-                messages: 0,
-                rows: &[],
-                public_values: Vec::new(),
-            }];
-            let parameters = parameters(Suite::Poseidon2Width16, 3);
-            let build = Build {
-                upstream_threads: threads,
-                engine_threads: threads,
-                ..build(Avx2, Avx2)
-            };
-            set_up_pays(&Outline { parameters, shapes }, &build, engine_proves)
-        };
-        assert!(pays(17, 1, true) && pays(17, 2, true));
-        assert!(!pays(17, 64, true) && !pays(6, 1, true));
-        assert!(pays(11, 1, true) && !pays(11, 1, false));
     }
 
     #[test]
