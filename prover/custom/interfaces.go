@@ -120,7 +120,14 @@ type Statement interface {
 	TracesSize(file io.ReaderAt) (int64, error)
 	CheckTraces(file TraceFile) error
 	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
+	// CommitEarly is for the statement of an outline. It reads the traces and calls driver.CommitEarly.
+	CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error)
+	// TracesOf returns the traces of an early commitment for Key.Prove, unless the commitment does not fit this statement.
+	TracesOf(e Early) (_ Traces, fits bool)
 }
+
+// Early is a *driver.Early.
+type Early interface{ Release() }
 
 // Traces are the tables of one statement. One call of Key.Prove or Key.Diagnose uses them up.
 type Traces any

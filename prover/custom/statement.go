@@ -73,13 +73,31 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	if err != nil {
 		return nil, err
 	}
-	return traces{t.st, tables}, nil
+	return traces{st: t.st, tables: tables}, nil
+}
+
+func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
+	file.NoRoom = hasLookups
+	tables, err := definition.TraceFile(file).Read(t.s, t.st.LogHeights, cpu.For)
+	if err != nil {
+		return nil, err
+	}
+	return driver.CommitEarly(t.s, hasLookups, tables, ownCPU(cpu)), nil
+}
+
+func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
+	early, sameField := e.(*driver.Early)
+	if !sameField || !early.Fits(t.s, t.st.LogHeights) {
+		return nil, false
+	}
+	return traces{st: t.st, early: early}, true
 }
 
 // traces is the type of Traces.
 type traces struct {
 	st     *verifier.Statement
 	tables []matrix.Matrix
+	early  *driver.Early // if it is set, it has the tables
 }
 
 // claim implements Claim.

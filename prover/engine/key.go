@@ -91,3 +91,14 @@ func (k *Key) Prove(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.
 	}
 	return job.Prove(o)
 }
+
+// ProveEarly is Prove for the traces of an early commitment that fits the key and the statement. It releases the commitment.
+func (k *Key) ProveEarly(st *verifier.Statement, early *driver.Early, o stark.Options) ([]byte, error) {
+	defer early.Release()
+	if o.Consume = true; !early.Serves(o) {
+		return k.Prove(st, early.Undo(), nil, o)
+	}
+	w := driver.NewWitness(k.Sys, st, early.Traces, nil)
+	job := driver.Job{Key: k.Key, Policy: driver.Local, Early: early, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
+	return job.Prove(o)
+}

@@ -18,6 +18,7 @@ type Description = shared.Description
 type Contents = shared.Contents
 type Jobs = shared.Jobs
 type Statement = shared.Statement
+type Early = shared.Early
 type Traces = shared.Traces
 type Claim = shared.Claim
 type Key = shared.Key

@@ -37,6 +37,9 @@ func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
 func (k localKey) Prove(t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)
 	options := engine.ProverOptions(o)
+	if own.early != nil {
+		return k.ProveEarly(own.st, own.early, options)
+	}
 	options.Consume = true
 	return k.Key.Prove(own.st, own.tables, seed, options)
 }

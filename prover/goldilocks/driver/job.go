@@ -38,6 +38,8 @@ type Job struct {
 	SeatBorrows bool
 	// Custody, if it is set and in use, keeps the traces of each attempt, so that Witness and Diagnose can take them from there.
 	Custody *Custody
+	// Early, if it is set, has the traces of the only attempt, and has begun their commitment. It must serve the options.
+	Early *Early
 	// Admit makes room in the process for an attempt, before its traces exist. A job that needs to see
 	// the traces first has AdmitWitness instead.
 	Admit        func(Mode) (Tidy, error)
@@ -143,6 +145,9 @@ func (j *Job) proveAlone(m Mode, o stark.Options) ([]byte, *verifier.Statement, 
 	}
 	if j.Custody.active() {
 		return j.run(j.Custody.prove, w, tidy, o)
+	}
+	if j.Early != nil {
+		return j.run(j.Early.prove, w, tidy, o)
 	}
 	return j.run(ProveUnchecked, w, tidy, o)
 }

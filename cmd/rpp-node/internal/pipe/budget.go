@@ -69,6 +69,20 @@ func (b *budget) rename(c *claim, id keyID) (renamed bool) {
 	return renamed
 }
 
+// holdEarly is ledger.holdEarly. If it reports true, endEarly must follow.
+func (b *budget) holdEarly(bytes int64) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.ledger.holdEarly(bytes, b.read().room)
+}
+
+func (b *budget) endEarly() {
+	b.update(func() {
+		b.ledger.early = 0
+		b.ledger.leaveGarbage(time.Now())
+	})
+}
+
 // willMap announces how much memory a running call needs outside the Go heap from now on.
 func (b *budget) willMap(c *claim, bytes int64) {
 	b.update(func() { c.mapped = bytes })

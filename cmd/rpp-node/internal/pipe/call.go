@@ -34,6 +34,9 @@ type call struct {
 	dev   *device.CPU
 	claim *claim // on the budget; nil if the call has none
 	large bool
+
+	early      custom.Early // nil unless an outline has begun the commitment to the traces
+	holdsEarly bool         // the budget holds memory for that commitment
 }
 
 // serve answers the call. Memory is given back after the answer, so that the client need not wait.
@@ -53,6 +56,10 @@ func (c *call) serve() {
 func (c *call) close() {
 	_ = c.socket.Close() // nothing is buffered
 	_ = c.traces.Close() // it was only read and mapped
+	if c.early != nil {
+		c.early.Release()
+	}
+	c.endEarlyHold()
 	c.giveBack()
 }
 
@@ -64,7 +71,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 			err = fmt.Errorf("the engine failed: %s", crash.Redact(cause))
 		}
 	}()
-	q, err := readRequest(c.socket, c.version)
+	q, err := c.receive()
 	if err != nil {
 		return 0, nil, err
 	}
@@ -101,6 +108,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.endEarlyHold() // The reservation includes the commitment.
 	key, st, mode := r.key, r.statement, r.Choice
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
@@ -164,17 +172,29 @@ func (c *call) askForTraces() error {
 	return err
 }
 
-// readTraces maps the large tables of the shared memory and copies the others.
+// readTraces returns the traces of the shared memory, or of the early commitment that has read them.
 func (c *call) readTraces(st custom.Statement) (custom.Traces, error) {
-	whole, unmap, err := c.mapTraces()
+	if c.early != nil {
+		traces, fits := st.TracesOf(c.early)
+		if !fits {
+			return nil, fmt.Errorf("%w: the request has another scheme or other tables than its outline", errProtocol)
+		}
+		return traces, nil
+	}
+	file, unmap, err := c.openTraces()
 	if err != nil {
 		return nil, err
 	}
 	defer unmap()
-	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
-		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
-	}}
 	return st.ReadTraces(file, c.dev)
+}
+
+// openTraces returns the shared memory as a file whose large tables are mapped, and whose other tables are copied.
+func (c *call) openTraces() (file definition.TraceFile, unmap func(), err error) {
+	whole, unmap, err := c.mapTraces()
+	return definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
+		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
+	}}, unmap, err
 }
 
 // returnTraces lets the client reuse the shared memory, if the engine keeps its own buffers too.

@@ -29,6 +29,7 @@ const (
 	frameTraces
 	frameReturned
 	framePiece
+	frameOutline
 )
 
 const (
@@ -56,20 +57,51 @@ func writeFrame(w io.Writer, t frameType, contents ...[]byte) error {
 	return err
 }
 
+// header begins a frame.
+type header struct {
+	kind   frameType
+	length uint64
+}
+
+func nextHeader(r io.Reader) (header, error) {
+	var b [headerBytes]byte
+	if _, err := io.ReadFull(r, b[:]); err != nil {
+		return header{}, err
+	}
+	return header{frameType(binary.LittleEndian.Uint32(b[:])), binary.LittleEndian.Uint64(b[4:])}, nil
+}
+
+// check refuses a frame of another type than the wanted type, and a frame that is too long.
+func (h header) check(want frameType, most int64) error {
+	if h.kind != want {
+		return fmt.Errorf("%w: a frame has type %d, want %d", errProtocol, h.kind, want)
+	}
+	if h.length > uint64(most) {
+		return fmt.Errorf("%w: a frame has %d bytes, but the limit is %d", definition.ErrTooLarge, h.length, most)
+	}
+	return nil
+}
+
+// readContents checks the header, and reads the rest of its frame.
+func (h header) readContents(r io.Reader, want frameType, most int64) ([]byte, error) {
+	if err := h.check(want, most); err != nil {
+		return nil, err
+	}
+	contents := make([]byte, h.length)
+	_, err := io.ReadFull(r, contents)
+	return contents, err
+}
+
 // readHeader reads the header of a frame of the wanted type, and returns the frame's length.
 func readHeader(r io.Reader, want frameType, most int64) (int64, error) {
-	var header [headerBytes]byte
-	if _, err := io.ReadFull(r, header[:]); err != nil {
+	h, err := nextHeader(r)
+	if err == nil {
+		err = h.check(want, most)
+	}
+	if err != nil {
 		return 0, err
 	}
-	t, length := frameType(binary.LittleEndian.Uint32(header[:])), binary.LittleEndian.Uint64(header[4:])
-	if t != want {
-		return 0, fmt.Errorf("%w: a frame has type %d, want %d", errProtocol, t, want)
-	}
-	if length > uint64(most) {
-		return 0, fmt.Errorf("%w: a frame has %d bytes, but the limit is %d", definition.ErrTooLarge, length, most)
-	}
-	return int64(length), nil
+	return int64(h.length), nil
 }
 
 // The actions of a request.
@@ -82,7 +114,7 @@ const (
 	actionCommit
 )
 
-// request is the first frame of a call.
+// request is the first frame of a call, unless an outline precedes it.
 type request struct {
 	action          uint32
 	threads         int // 0 for all cores
@@ -93,18 +125,6 @@ type request struct {
 	urgency         caller.Urgency   // of the job to submit
 	proof           []byte           // to convert
 	valuesChecksum  uint64           // of the preprocessed values, by any function that the client chooses
-}
-
-func readRequest(r io.Reader, version byte) (*request, error) {
-	length, err := readHeader(r, frameRequest, maxRequestBytes)
-	if err != nil {
-		return nil, err
-	}
-	payload := make([]byte, length)
-	if _, err := io.ReadFull(r, payload); err != nil {
-		return nil, err
-	}
-	return decodeRequest(payload, version)
 }
 
 // cutBytes splits off a field that begins with its length. It reports whether b holds the whole field.

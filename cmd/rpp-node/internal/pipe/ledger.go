@@ -45,6 +45,7 @@ type ledger struct {
 	limit  int64    // the fixed limit, or math.MaxInt64
 	claims []*claim // in the order of arrival
 	keys   []*entry // the least recently used first
+	early  int64    // the memory of the only early commitment whose call is not yet admitted
 
 	expired   map[keyID]time.Time // the last use of the keys that have expired recently
 	lastLeave time.Time
@@ -133,6 +134,16 @@ func (l *ledger) rename(c *claim, id keyID) bool {
 	}
 	e := l.find(c.id)
 	e.id, c.id = id, id
+	return true
+}
+
+// holdEarly sets memory aside for an early commitment, if the engine has no other work and memory is plentiful. It never
+// waits, and no call waits for that memory, so the commitment cannot cause a deadlock.
+func (l *ledger) holdEarly(bytes, room int64) bool {
+	if len(l.claims) > 0 || l.early > 0 || l.used()+bytes >= l.capacity(room, 0)/4 {
+		return false
+	}
+	l.early = bytes
 	return true
 }
 
@@ -303,7 +314,7 @@ func (l *ledger) capacity(room, traces int64) int64 {
 }
 
 func (l *ledger) used() int64 {
-	used := baseBytes + totalBytes(l.keys)
+	used := baseBytes + totalBytes(l.keys) + l.early
 	for _, c := range l.claims {
 		used += c.bytes + c.reserved
 	}
@@ -337,7 +348,7 @@ func (l *ledger) unusedKeys() (spare, awaited []*entry) {
 }
 
 func (l *ledger) idleTime(now time.Time) time.Duration {
-	if len(l.claims) > 0 {
+	if len(l.claims) > 0 || l.early > 0 {
 		return 0
 	}
 	return now.Sub(l.lastLeave)

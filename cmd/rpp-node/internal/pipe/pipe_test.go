@@ -159,12 +159,18 @@ func (c *client) open(j *job, request []byte) *net.UnixConn {
 }
 
 func (c *client) openWith(shared *os.File, request []byte) *net.UnixConn {
+	socket := c.connect(shared)
+	must(0, writeFrame(socket, frameRequest, request))
+	return socket
+}
+
+// connect opens a call without sending a frame.
+func (c *client) connect(shared *os.File) *net.UnixConn {
 	socket, theirs := socketPair()
 	defer theirs.Close()
 	if _, _, err := c.control.WriteMsgUnix([]byte{c.version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
 		c.t.Error(err)
 	}
-	must(0, writeFrame(socket, frameRequest, request))
 	return socket
 }
 
@@ -180,11 +186,16 @@ type answer struct {
 	payload      []byte
 }
 
-func (c *client) call(j *job, request []byte) (a answer) {
+func (c *client) call(j *job, request []byte) answer {
 	shared := c.share(j, request)
 	defer shared.Close()
 	socket := c.openWith(shared, request)
 	defer socket.Close()
+	return converse(j, shared, socket)
+}
+
+// converse answers the engine until the call ends.
+func converse(j *job, shared *os.File, socket *net.UnixConn) (a answer) {
 	for a.last != frameProof && a.last != frameError {
 		var header [headerBytes]byte
 		must(io.ReadFull(socket, header[:]))

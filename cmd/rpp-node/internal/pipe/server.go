@@ -21,7 +21,7 @@ import (
 // the jobs of a cluster, version 4 adds heartbeats and deferred traces, version 5 adds the
 // deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
 // version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
-// preprocessed values, and announces the conversion of a table below the Merkle cap.
+// preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
 const (
 	version1 = 1
 	version2 = 2

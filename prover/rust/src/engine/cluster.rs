@@ -120,11 +120,13 @@ fn ask_about(
     exchange::check_scheme(&engine, &outline.parameters)?;
     drop(engine);
     let traces = Traces::new(outline.parameters.prime, &outline.shapes);
-    let (memory, encoded) = Transfer::new(&traces, threads)?.copy_during(|| {
+    let checked_export = || {
         let encoded = export(call, outline)?;
         check_committed(call, outline)?;
         Ok(encoded)
-    })?;
+    };
+    let transfer = Transfer::new(&traces, threads)?;
+    let (memory, encoded) = transfer.copy_during(checked_export, &|_| ())?;
     let hiding = outline.parameters.hiding;
     let seed = hiding.map(|_| fresh_seed()).transpose()?;
     let request = Request {

@@ -30,6 +30,7 @@ const NEED_TRACES: u32 = 9;
 const TRACES: u32 = 10;
 const RETURNED: u32 = 11;
 const PIECE: u32 = 12;
+pub(super) const OUTLINE: u32 = 13;
 
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
@@ -58,6 +59,9 @@ const BELOW_CAP_VERSION: u8 = 9;
 /// From this version of the protocol on, the engine commits to preprocessed columns for a set-up.
 pub(super) const SET_UP_VERSION: u8 = 9;
 
+/// From this version of the protocol on, an outline can precede a request.
+pub(super) const OUTLINE_VERSION: u8 = 9;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -70,7 +74,7 @@ pub(super) enum Action {
     Commit = 5,
 }
 
-/// The first frame of a call. It has no `Debug` text, so that no message can contain the seed.
+/// The frame that says what a call is for. It has no `Debug` text, so that no message can contain the seed.
 pub(super) struct Request<'a> {
     pub action: Action,
     pub threads: usize,
@@ -193,7 +197,9 @@ pub(super) fn run(
     let (deadline, parts) = (request.deadline, request.parts);
     let may_return = cfg!(target_os = "linux") && engine.version() >= RETURN_VERSION;
     let mut spare = match (&memory, request.action, request.seed) {
-        (Memory::Filled(memory), Action::Prove, None) if may_return => {
+        (Memory::Filled(memory) | Memory::Outlined(memory, _), Action::Prove, None)
+            if may_return =>
+        {
             Spare::candidate(memory.as_fd())
         }
         _ => None,
@@ -201,9 +207,15 @@ pub(super) fn run(
     let request = request
         .encode(engine.version(), &memory)
         .map_err(Failure::Other)?;
-    let opened = Connection::open(engine, deadline, memory.as_fd());
     // Filled memory is closed here. The engine frees its pages, unless it returns them.
-    let mut deferred = memory.into_deferred();
+    let (opened, mut deferred) = match memory {
+        Memory::Filled(memory) => (Connection::open(engine, deadline, memory.as_fd()), None),
+        Memory::Outlined(_, connection) => (Ok(connection), None),
+        Memory::Deferred(transfer) => (
+            Connection::open(engine, deadline, transfer.as_fd()),
+            Some(transfer),
+        ),
+    };
     deadline.check().map_err(Failure::Other)?;
     let mut stream = opened.map_err(|error| {
         Failure::Unheard(Error::engine(format!(
@@ -278,7 +290,7 @@ pub(super) fn malformed() -> Error {
 }
 
 /// Sends a frame. If that fails, the next read returns the engine's refusal or notices its death.
-fn send_frame(mut stream: impl Write, kind: u32, parts: &[&[u8]]) {
+pub(super) fn send_frame(mut stream: impl Write, kind: u32, parts: &[&[u8]]) {
     let len: u64 = parts.iter().map(|part| part.len() as u64).sum();
     let header = [&kind.to_le_bytes()[..], &len.to_le_bytes()].concat();
     let _ = stream

@@ -8,6 +8,7 @@ mod host;
 #[cfg_attr(target_os = "linux", path = "memory_linux.rs")]
 #[cfg_attr(target_os = "macos", path = "memory_macos.rs")]
 mod memory;
+mod outline;
 mod process;
 mod socket;
 mod spare;
@@ -99,8 +100,7 @@ pub(crate) fn prove(
     let (memory, encoded) = if defers {
         (Memory::Deferred(transfer), export(call, outline)?)
     } else {
-        let (memory, encoded) = transfer.copy_during(|| export(call, outline))?;
-        (Memory::Filled(memory), encoded)
+        outline::copy_and_export(&first, transfer, call, outline, threads, deadline)?
     };
     check_engine()?;
     let seed = match (replay, outline.parameters.hiding) {

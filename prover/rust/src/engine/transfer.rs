@@ -3,8 +3,10 @@
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::Ordering::{AcqRel, Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 
+use super::connection::Connection;
 use super::memory::SharedMemory;
 use super::spare::Spare;
 use crate::Error;
@@ -19,25 +21,9 @@ const MAX_THREADS: usize = 8;
 /// The shared memory of one request.
 pub(super) enum Memory<'a> {
     Filled(OwnedFd),
+    /// The memory is filled, and the engine has received it with an outline on this connection.
+    Outlined(OwnedFd, Connection<'a>),
     Deferred(Transfer<'a>),
-}
-
-impl<'a> Memory<'a> {
-    pub(super) fn into_deferred(self) -> Option<Transfer<'a>> {
-        match self {
-            Self::Filled(_) => None,
-            Self::Deferred(transfer) => Some(transfer),
-        }
-    }
-}
-
-impl AsFd for Memory<'_> {
-    fn as_fd(&self) -> BorrowedFd<'_> {
-        match self {
-            Self::Filled(memory) => memory.as_fd(),
-            Self::Deferred(transfer) => transfer.memory.as_fd(),
-        }
-    }
 }
 
 /// A copy that has not begun. Its shared memory has the final size.
@@ -45,6 +31,12 @@ pub(super) struct Transfer<'a> {
     memory: SharedMemory,
     traces: &'a Traces<'a>,
     threads: usize,
+}
+
+impl AsFd for Transfer<'_> {
+    fn as_fd(&self) -> BorrowedFd<'_> {
+        self.memory.as_fd()
+    }
 }
 
 fn refused(len: usize, error: &io::Error) -> Error {
@@ -80,11 +72,18 @@ impl<'a> Transfer<'a> {
         }
     }
 
+    /// Reports whether other threads than the caller's take part in the copy.
+    pub(super) fn is_parallel(&self) -> bool {
+        self.threads > 1 && self.traces.len() > WINDOW
+    }
+
     pub(super) fn copy(self) -> Result<OwnedFd, Error> {
-        self.copy_during(|| Ok(())).map(|(memory, ())| memory)
+        self.copy_during(|| Ok(()), &|_| ())
+            .map(|(memory, ())| memory)
     }
 
     /// Copies the traces while this thread does other work, and returns the memory and that result.
+    /// If the copy ends before the work does, a copying thread passes the memory to `filled_early`.
     ///
     /// The work stays on this thread, so it needs neither `Send` nor `Sync`. The copying threads are
     /// not rayon's: waiting for those could make this thread run another job of the caller's pool.
@@ -92,6 +91,7 @@ impl<'a> Transfer<'a> {
     pub(super) fn copy_during<T>(
         self,
         work: impl FnOnce() -> Result<T, Error>,
+        filled_early: &(dyn Fn(BorrowedFd<'_>) + Sync),
     ) -> Result<(OwnedFd, T), Error> {
         let Self {
             memory,
@@ -101,6 +101,8 @@ impl<'a> Transfer<'a> {
         let len = traces.len();
         let windows = len.div_ceil(WINDOW);
         let next = AtomicUsize::new(0);
+        let copied = AtomicUsize::new(0);
+        let working = AtomicBool::new(true);
         let failure = OnceLock::new();
         let cancel = || next.store(windows, Relaxed);
         let copy = || {
@@ -110,6 +112,8 @@ impl<'a> Transfer<'a> {
                 if let Err(error) = memory.fill(range, traces) {
                     let _ = failure.set(error);
                     cancel();
+                } else if copied.fetch_add(1, AcqRel) + 1 == windows && working.load(Relaxed) {
+                    filled_early(memory.as_fd());
                 }
             }
         };
@@ -121,6 +125,7 @@ impl<'a> Transfer<'a> {
                 let _ = std::thread::Builder::new().spawn_scoped(scope, copy);
             }
             let result = work().inspect_err(|_| cancel());
+            working.store(false, Relaxed);
             span = Some(tracing::info_span!("copy", bytes = len).entered());
             copy();
             result

@@ -45,7 +45,7 @@ impl<'a> Outline<'a> {
 }
 
 /// The circuit of a table.
-#[derive(Hash)]
+#[derive(Default, Hash)]
 pub(crate) struct Table {
     pub name: String,
     pub opens_next_main: bool,
@@ -136,6 +136,28 @@ pub(crate) fn encode(
         statement,
         values_checksum,
     }
+}
+
+/// Encodes the outline of a circuit, whose tables have their widths, but no constraints or preprocessed columns.
+pub(crate) fn encode_outline(outline: &Outline<'_>, hashing: Hashing) -> Encoded {
+    let bare_shape = |shape: &Shape<'_>| Shape {
+        log_height: shape.log_height,
+        width: shape.width,
+        preprocessed_width: 0,
+        messages: 0,
+        rows: &[],
+        public_values: Vec::new(),
+    };
+    let bare = Outline {
+        parameters: outline.parameters.clone(),
+        shapes: outline.shapes.iter().map(bare_shape).collect(),
+    };
+    let circuit = Circuit {
+        hashing,
+        commitment: Vec::new(),
+    };
+    let tables = Vec::from_iter(bare.shapes.iter().map(|_| Table::default()));
+    encode(&bare, &circuit, &tables, 0)
 }
 
 fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table) {

@@ -79,6 +79,8 @@ thread_local! {
     pub static ON_PREPROCESSED: Cell<Option<fn()>> = const { Cell::new(None) };
     /// Holds that function between the two times.
     pub static AFTER_CHECKSUM: Cell<Option<fn()>> = const { Cell::new(None) };
+    /// Runs when this thread next evaluates the constraints of a `Counter`.
+    pub static ON_EVALUATION: Cell<Option<fn()>> = const { Cell::new(None) };
     /// How often this thread has evaluated the constraints of a `Counter`.
     pub static EVALUATIONS: Cell<usize> = const { Cell::new(0) };
 }
@@ -150,6 +152,9 @@ impl<V: PrimeCharacteristicRing + Send + Sync> BaseAir<V> for Counter {
 impl<AB: AirBuilder<F: Send>> Air<AB> for Counter {
     fn eval(&self, builder: &mut AB) {
         EVALUATIONS.set(EVALUATIONS.get() + 1);
+        if let Some(hook) = ON_EVALUATION.take() {
+            hook();
+        }
         let main = builder.main();
         let (this, next) = (main.current_slice(), main.next_slice());
         let (start, step) = (builder.public_values()[0], builder.periodic_values()[0]);

@@ -20,6 +20,7 @@ mod isolation;
 mod lifetime;
 mod limits;
 mod memory;
+mod outline;
 mod prepared;
 mod reading;
 mod secrecy;

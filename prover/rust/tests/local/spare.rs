@@ -12,7 +12,7 @@ use crate::v08::circuits::{Counter, F, PLAIN, config};
 const ROWS: usize = 1 << 19;
 
 /// Returns the paths of this process's shared memory.
-fn shared() -> impl Iterator<Item = String> {
+pub fn shared() -> impl Iterator<Item = String> {
     let paths = numbered("/proc/self/fd").map(|fd| format!("/proc/self/fd/{fd}"));
     paths.filter(|path| {
         fs::read_link(path).is_ok_and(|name| name.to_string_lossy().contains("memfd:"))

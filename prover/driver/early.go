@@ -1,0 +1,149 @@
+package driver
+
+import (
+	"bytes"
+	"slices"
+	"sync"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// Early is a commitment to traces that begins before their constraints are known. It needs only an outline, which is a
+// system with the circuit's scheme and the widths of its tables. The commitment runs on a goroutine of its own. The
+// methods are not safe for concurrent use.
+type Early struct {
+	// Traces have been given away, so only their shapes are valid.
+	Traces []matrix.Matrix
+
+	outline    *system.System
+	hasLookups bool
+	borrows    bool // the participant does not give the traces back
+	plan       shard.Plan
+	own        hidden.Carrier // a *shard.ParticipantOf the scheme's element type; nil once it is released
+	done       chan struct{}
+	failure    any // the error or the panic that has ended the commitment; valid once done is closed
+}
+
+// adopter is the hidden part of a shard.ParticipantOf any element type.
+type adopter interface {
+	traceHolder
+	Adopt(*shard.Job)
+}
+
+// CommitEarly begins to extend and hash traces, which it uses up. The outline must not hide, because masks are derived
+// from the whole definition. hasLookups says whether the circuit will have lookups. The caller must call Release.
+func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix, dev device.Device) *Early {
+	e := &Early{Traces: traces, outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
+	if outline.Ext.Wide() {
+		beginEarly[field.EWide](e, dev)
+	} else {
+		beginEarly[field.E](e, dev)
+	}
+	return e
+}
+
+func beginEarly[T field.Element](e *Early, dev device.Device) {
+	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.Traces), nil, e.plan)
+	e.borrows = e.hasLookups // Lookup columns are made from the traces after their extension.
+	own := shard.NewParticipantOf[T](job, e.Traces, dev, shard.Part{Alone: true, Consume: !e.borrows})
+	e.own = own
+	go func() {
+		defer close(e.done)
+		defer func() {
+			if cause := recover(); cause != nil {
+				e.failure = cause
+			}
+		}()
+		if id := (shard.TreeID{Round: system.Main}); job.Cut(id) {
+			if _, err := own.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, 0); err != nil {
+				e.failure = err
+			}
+		}
+	}()
+}
+
+// Fits reports whether a system with these heights has the same commitment.
+func (e *Early) Fits(s *system.System, logHeights []int) bool {
+	sameWidth := func(a, b air.Table) bool { return a.Width == b.Width }
+	return slices.Equal(LogHeights(e.Traces), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
+		e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
+}
+
+// encodeScheme returns the body of a definition without tables.
+func encodeScheme(s *system.System) []byte {
+	bare := *s
+	bare.Circuit = &air.Circuit{Field: s.Circuit.Field}
+	bare.PrepCap = nil
+	return definition.EncodeBody(&bare)
+}
+
+// Serves reports whether a proof with these options can continue from the commitment.
+func (e *Early) Serves(o stark.Options) bool {
+	return !o.Frugal && o.Accelerator == nil && o.Plan == e.plan
+}
+
+// await returns when the commitment has ended. A panic, such as for a lack of memory, continues on the caller's goroutine.
+func (e *Early) await() {
+	if <-e.done; e.failure != nil {
+		panic(e.failure)
+	}
+}
+
+// Undo gives the commitment up, and returns the traces.
+func (e *Early) Undo() []matrix.Matrix {
+	e.await()
+	own := hidden.Of(e.own).(adopter)
+	e.own = nil
+	return own.ReleaseToTraces()
+}
+
+// Release waits for the commitment, and gives its buffers and the traces back. It may be called repeatedly.
+func (e *Early) Release() {
+	if <-e.done; e.own == nil {
+		return
+	}
+	own := hidden.Of(e.own).(adopter)
+	e.own = nil
+	if own.Release(); e.borrows {
+		PutTraces(e.Traces)
+	}
+}
+
+// prove is ProveUnchecked for a key that the commitment fits, and for options that it serves.
+func (e *Early) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	if k.Sys.Ext.Wide() {
+		return proveEarly[field.EWide](e, k, w, o)
+	}
+	return proveEarly[field.E](e, k, w, o)
+}
+
+func proveEarly[T field.Element](e *Early, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	// The proof waits only before its first step, so that it compiles the constraints beside the commitment.
+	adopt := sync.OnceFunc(func() {
+		e.await()
+		hidden.Of(e.own).(adopter).Adopt(shardJob(k, w, e.plan))
+		e.borrows = false
+	})
+	stop := o.Stop
+	o.Stop = func() error {
+		if adopt(); stop == nil {
+			return nil
+		}
+		return stop()
+	}
+	o.Consume = false // The participant has the traces.
+	p, err := stark.ConductOf(k, w, o, e.own.(*shard.ParticipantOf[T]), nil)
+	if err != nil {
+		return nil, err
+	}
+	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
+}
