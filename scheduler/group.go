@@ -228,7 +228,7 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	p.excuseStall(c, l)
-	if p.repace(c, 0, p.rework(c, l)); at.Left {
+	if p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.rework(c, l)); at.Left {
 		p.regroup(c)
 	}
 }

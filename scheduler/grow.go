@@ -138,7 +138,7 @@ func (p *groups) leaseEnded(l *lease) {
 // bestGrowth returns the enlargement of a group to at most so many members that saves the most time, or nil if none pays.
 func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *growth) {
 	j, members := c.job, devicesOf(c.members())
-	size = min(size, p.sizeMax(j.DevicesMax), len(members)+j.owner.spareDevices(), len(members)+SeatsMax-1-len(j.group.helpers),
+	size = min(size, p.sizeMax(j.DevicesMax), len(members)+p.spareFor(c), len(members)+SeatsMax-1-len(j.group.helpers),
 		len(members)+PositionsMax-len(c.roster.seats))
 	if size <= len(members) || len(candidates) == 0 {
 		return nil
@@ -167,6 +167,21 @@ func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *gro
 		}
 	}
 	return best
+}
+
+// spareFor returns how many further devices the tenant's limit allows a group. A group that has the memory to continue
+// leaves room for the tenant's jobs that wait for a group, which would otherwise recall the new helpers at once.
+func (p *groups) spareFor(c *lease) int {
+	j, kept := c.job, 0
+	if j.owner.limits.Devices == 0 || roomOfAll(j, devicesOf(c.members())) < j.Shape.Blocks {
+		return j.owner.spareDevices()
+	}
+	for _, k := range p.gathering {
+		if k.owner == j.owner {
+			kept = max(kept, k.group.needs)
+		}
+	}
+	return j.owner.spareDevices() - kept
 }
 
 // withinLimits removes the devices after the given ones that would show the witness to more workers than its tenant allows.

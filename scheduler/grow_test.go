@@ -379,10 +379,11 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	coordinator := l.jobs[JobID{1}].leases[0]
 	for _, h := range coordinator.members()[1:] {
 		h.device.queue = append(h.device.queue, &lease{preempts: true})
-		if longest := coordinator.awaitStep(time.Minute); longest != time.Minute {
-			t.Errorf("after a pause of %s, the longest pause is %v", h.device.id, longest)
-		}
-		h.device.queue = h.device.queue[:1]
+		coordinator.awaitStep(time.Minute)
+		h.device.queue, h.over = h.device.queue[:1], true
+	}
+	if seen := coordinator.progress; seen.stepless != 3*time.Minute || seen.paused != time.Minute {
+		t.Errorf("after three helpers were paused and have left, %v of %v are excused", seen.paused, seen.stepless)
 	}
 }
 

@@ -20,7 +20,9 @@ type progress struct {
 	// silent and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
 	// heartbeats do not count.
 	silent, stepless time.Duration
-	paused           time.Duration // for a helper: the part of its coordinator's stepless time for which it was paused
+	// paused is the part of the coordinator's stepless time for which a helper was paused. The coordinator's own field
+	// has the longest such time, also of helpers that have left.
+	paused time.Duration
 }
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
@@ -50,13 +52,13 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		return
 	}
 	seen.silent += elapsed
-	longestPause := l.awaitStep(elapsed)
+	l.awaitStep(elapsed)
 	if state.Pulses != seen.pulses {
 		seen.pulses, seen.silent = state.Pulses, 0
 	}
 	if state.Steps != seen.steps || seen.pulses == 0 {
 		seen.steps, seen.steppedAt = state.Steps, p.s.now
-		l.restartStep()
+		l.limitStall(0)
 	}
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
@@ -65,34 +67,34 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
-	case l.coordinates && seen.stepless-longestPause > p.stepLimit(l):
+	case l.coordinates && seen.stepless-seen.paused > p.stepLimit(l):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
 	}
 }
 
-// awaitStep adds to a coordinator's time without a step, and returns the longest time for which one helper was paused
-// meanwhile. The helpers work in parallel, so the pauses of different helpers do not add up.
-func (l *lease) awaitStep(elapsed time.Duration) (longestPause time.Duration) {
+// awaitStep adds to a coordinator's time without a step. The helpers work in parallel, so the pauses of different helpers
+// do not add up.
+func (l *lease) awaitStep(elapsed time.Duration) {
 	if l.helps {
-		return 0
+		return
 	}
 	l.progress.stepless += elapsed
 	for _, h := range l.members()[1:] {
 		if h.device.guest() != nil {
 			h.progress.paused += elapsed
 		}
-		longestPause = max(longestPause, h.progress.paused)
+		l.progress.paused = max(l.progress.paused, h.progress.paused)
 	}
-	return longestPause
 }
 
-// restartStep forgets a coordinator's time without a step.
-func (l *lease) restartStep() {
+// limitStall forgets the pauses of a coordinator's helpers, and its other time without a step beyond the given time.
+func (l *lease) limitStall(most time.Duration) {
 	if l.helps {
 		return
 	}
+	l.progress.stepless = min(l.progress.stepless-l.progress.paused, most)
 	for _, m := range l.members() {
-		m.progress.stepless, m.progress.paused = 0, 0
+		m.progress.paused = 0
 	}
 }
 
@@ -107,7 +109,7 @@ func (p *groups) stepLimit(c *lease) time.Duration {
 // helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
 	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
-		c.progress.stepless = min(c.progress.stepless, stepLeases*p.s.config.Lease)
+		c.limitStall(stepLeases * p.s.config.Lease)
 	}
 }
 

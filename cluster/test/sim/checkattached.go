@@ -93,7 +93,9 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 		if a.Joins {
 			return
 		}
-		if a.Resumes && max(len(s.t.w.spec(fsm.JobID(a.Job)).witnesses), len(s.seats[a.Job])) > 1 { // The helpers have the traces.
+		witnesses := w.spec(fsm.JobID(a.Job)).witnesses
+		sameWorker := len(s.seats[a.Job]) > 1 && slices.Contains(witnesses, s.t.joined[a.Worker]) // It had several seats.
+		if a.Resumes && (len(witnesses) > 1 || sameWorker) {                                      // The helpers have the traces.
 			p.resumed = now
 			return
 		}

@@ -29,25 +29,26 @@ func (s *watch) noteLoss(f scheduler.Fence) {
 
 // hold is the time for which a hung coordinator has kept its helpers.
 type hold struct {
-	since   time.Duration
-	offsets map[*member]time.Duration // by helper, how far its clock was behind when the oracle first saw it
+	since        time.Duration
+	longestPause time.Duration
+	offsets      map[*member]time.Duration // by helper, how far its clock was behind when the oracle first saw it
 }
 
-// length is the time of the hold, without the pauses of the helper that was paused longest. The coordinator may seem to
-// wait for that helper.
-func (h *hold) length(c *crew) time.Duration {
-	var longestPause time.Duration
+// length is the time of the hold, without the pauses of the helper that was paused longest. A coordinator whose
+// process runs may seem to wait for that helper.
+func (h *hold) length(coordinator *member) time.Duration {
+	c := coordinator.crew
 	for _, m := range c.parts {
-		if m.gone() || !m.part.Helps() {
+		if coordinator.hang.kind == stopped || m.gone() || !m.part.Helps() || m.clock() == 0 {
 			continue
 		}
 		offset := c.w.now - m.clock()
 		if _, seen := h.offsets[m]; !seen {
 			h.offsets[m] = offset
 		}
-		longestPause = max(longestPause, offset-h.offsets[m])
+		h.longestPause = max(h.longestPause, offset-h.offsets[m])
 	}
-	return c.w.now - h.since - longestPause
+	return c.w.now - h.since - h.longestPause
 }
 
 // checkHung says that the leader frees the helpers of a hung coordinator, if it hears that coordinator's worker.
@@ -61,8 +62,8 @@ func (s *watch) checkHung(v scheduler.View) {
 			continue
 		}
 		if job, _ := s.Job(d.Running); len(job.Helpers) > 0 {
-			s.hung[m] = cmp.Or(before[m], &hold{w.now, map[*member]time.Duration{}})
-			if held := s.hung[m].length(m.crew); held > m.hangLimit() {
+			s.hung[m] = cmp.Or(before[m], &hold{since: w.now, offsets: map[*member]time.Duration{}})
+			if held := s.hung[m].length(m); held > m.hangLimit() {
 				w.violate("%s: the hung coordinator %s has held %d helpers of job %x for %v", s.t.v.name, d.ID, len(job.Helpers), d.Running[:4], held)
 			}
 		}

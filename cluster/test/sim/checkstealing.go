@@ -131,7 +131,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	if alone < savingMin || sp.blocksOn(at.device) == 0 || len(job.Devices) != 1 || job.Alone || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
 		return 0, 0
 	}
-	most := min(w.config.SplitMax-at.seats, s.spareDevices(v, job.Tenant))
+	most := min(w.config.SplitMax-at.seats, s.spareDevices(v, job.Tenant)-s.keptForGroups(v, job.Tenant))
 	if sp.workersMax > 0 {
 		most = min(most, int(sp.workersMax)-at.witnesses)
 	}
@@ -159,4 +159,18 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 		}
 	}
 	return 0, 0
+}
+
+// keptForGroups bounds the part of a tenant's limit that its running proofs must leave to its jobs that wait for a group.
+func (s *watch) keptForGroups(v scheduler.View, tenant string) (devices int) {
+	if s.deviceLimit(tenant) == 0 {
+		return 0
+	}
+	for _, j := range s.t.v.state.LiveJobs() {
+		sp := s.t.w.spec(j.ID)
+		if job, _ := s.Job(scheduler.JobID(j.ID)); job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, sp) {
+			devices = max(devices, lowest(int(sp.demand.Shape.Blocks), int(sp.workersMax)))
+		}
+	}
+	return devices
 }

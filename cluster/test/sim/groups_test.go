@@ -26,6 +26,8 @@ func TestRareSituations(t *testing.T) {
 		"the voters stop before a helper's coordinator has reconnected": {444, Seams{Groups: true}},
 		"a worker returns after it has declined a job during a drain":   {78, Seams{Mixed: true}},
 		"one tenant's consensus jobs fill a small queue":                {201, Seams{Mixed: true}},
+		"a proof could grow while its tenant waits for a group":         {164, Seams{Groups: true}},
+		"a helper returns after its group has been filled up":           {289, Seams{Groups: true}},
 		"a helper is recalled while it is cut off from the leader":      {549, Seams{Groups: true}},
 		"a helper on the coordinator's own worker takes over":           {735, Seams{Groups: true}},
 		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},

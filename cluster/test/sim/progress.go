@@ -207,7 +207,7 @@ func (w *worker) progressOf(p *workerstate.Part) time.Duration {
 }
 
 // mayRecall reports whether a helper may lose its results: to other work that needs its device or its place within the
-// tenant's limit, or because its coordinator cannot use them.
+// tenant's limit or a full group, or because its coordinator cannot use them.
 func (o *oracle) mayRecall(m *member, reason string) bool {
 	lead := m.crew.lead
 	if lead == nil || m.crew.ended || !m.called || m.lost || lead.slot.troubled || lead.worker.reclaimed || lead.worker.distrusted {
@@ -219,7 +219,8 @@ func (o *oracle) mayRecall(m *member, reason string) bool {
 	}
 	if v := o.w.leading(); v != nil && strings.Contains(reason, "does not need this helper") {
 		s := o.terms[v.term]
-		return s.spareDevices(s.View(), m.crew.job.tenant) <= 0
+		job, _ := s.Job(scheduler.JobID(m.crew.job.id))
+		return s.spareDevices(s.View(), m.crew.job.tenant) <= 0 || 1+len(job.Helpers) >= seatsMost
 	}
 	return makesWay(reason)
 }
