@@ -20,8 +20,7 @@ const (
 	DeadlineMax          = 366 * 24 * time.Hour
 	PriorityMax          = 1000 // and its negative is the lowest priority
 
-	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values. Such a request still
-	// fits the least value of the setting limits.request_bytes.
+	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values.
 	DefinitionBytesMax = 72 << 20
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.

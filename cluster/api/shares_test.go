@@ -82,10 +82,12 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	}
 }
 
-func TestLargestWitnessFitsTheSmallestRoom(t *testing.T) {
-	ticket := takeSlots(newAdmission(80<<20), large, identity.Validator, "one")[0]
-	if err := ticket.arrive(witnessBodyMax); err != nil {
-		t.Error(err)
+func TestLargestRequestsFitTheSmallestRoom(t *testing.T) {
+	for size, room := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
+		ticket := takeSlots(newAdmission(room), large, identity.Validator, "one")[0]
+		if err := ticket.arrive(size); err != nil {
+			t.Error(err)
+		}
 	}
 }
 

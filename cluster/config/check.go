@@ -137,7 +137,7 @@ func (c *Config) checkLimits() error {
 	case l.WaitForWorker != 0 && (l.WaitForWorker < Duration(time.Second) || l.WaitForWorker > Duration(7*24*time.Hour)):
 		return wrong("limits.wait_for_worker", "%s: want 0s, or 1s to 168h", l.WaitForWorker)
 	case l.Bodies < 80<<20:
-		return wrong("limits.request_bytes", "%s: must be at least 80MiB, because one request can have 72MiB", l.Bodies)
+		return wrong("limits.request_bytes", "%s: must be at least 80MiB, so that the largest request fits", l.Bodies)
 	case l.KeyGrace < 0 || l.KeyGrace > Duration(7*24*time.Hour):
 		return wrong("limits.key_grace", "%s: want 0s to 168h", l.KeyGrace)
 	}

@@ -58,7 +58,7 @@ type Limits struct {
 	QueueJobs  int      `toml:"queue_jobs" comment:"Maximum number of waiting or running jobs in the whole cluster."`
 	TenantJobs int      `toml:"tenant_jobs" comment:"Maximum number of waiting or running jobs of one tenant."`
 	QueueWait  Duration `toml:"queue_wait" comment:"If a tenant's own jobs would keep a new job waiting for longer than this, such as 30s, the client is told to retry later. Jobs of users' circuits may wait for any time."`
-	Bodies     Bytes    `toml:"request_bytes" comment:"Maximum total size of the request bodies in memory at one time."`
+	Bodies     Bytes    `toml:"request_bytes" comment:"Maximum total size of the request bodies in memory at one time. A value below 90MiB counts as 90MiB."`
 	KeyGrace   Duration `toml:"key_grace" comment:"How long jobs and leases of the previous key epoch remain valid after 'keys rotate', such as 1h. 0s ends them immediately."`
 	SplitMax   int      `toml:"split_max" comment:"Maximum number of idle devices that may share one proof, from 1 to 16. 1 disables splitting."`
 	SplitCells int      `toml:"split_cells" comment:"Minimum number of trace cells that a proof must have to be split."`

@@ -33,6 +33,10 @@ import (
 	"rpp-node/cluster/transport"
 )
 
+// leastRequestBytes lets a tenant register the largest circuit, although a fifth of the memory for requests is kept for
+// other callers. Earlier releases allowed a lower setting.
+const leastRequestBytes = api.DefinitionBytesMax * 5 / 4
+
 // closePatience is how long requests in progress may take when the node closes.
 const closePatience = 300 * time.Millisecond
 
@@ -79,7 +83,7 @@ func (n *Node) openAPI() error {
 	server, err := api.New(api.Config{
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
 		Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
-		BodyBytes: int64(n.self.Config.Limits.Bodies), Log: n.self.Log, Observer: n.telemetry.Metrics,
+		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, s.profiler},

@@ -90,6 +90,11 @@ func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.Rest
 	kind := artifact.Proof
 	if req.CircuitBlob {
 		kind = artifact.Witness // a circuit is stored as secretly as a witness
+		var refusal *fault.Error
+		blob := fsm.CircuitBlobs{ValuesBytes: uint64(len(req.ProofFile))}
+		if bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.CommandVersion()) }); refusal != nil {
+			return nil, refusal
+		}
 	}
 	err := bs.Replica.Admit(int64(len(req.ProofFile)))
 	if err == nil {
