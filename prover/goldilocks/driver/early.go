@@ -129,7 +129,7 @@ func (e *Early) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, 
 }
 
 func proveEarly[T field.Element](e *Early, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
-	// The proof waits only before its first step, so that it compiles the constraints beside the commitment.
+	// The proof waits only before its first step, so that it can compile the constraints beside the commitment.
 	adopt := sync.OnceFunc(func() {
 		e.await()
 		hidden.Of(e.own).(adopter).Adopt(shardJob(k, w, e.plan))

@@ -36,6 +36,7 @@ type call struct {
 	large bool
 
 	early      custom.Early // nil unless an outline has begun the commitment to the traces
+	foundBytes int64        // the buffers that earlier calls had left mapped when that commitment began
 	holdsEarly bool         // the budget holds memory for that commitment
 }
 

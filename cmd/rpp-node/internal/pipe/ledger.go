@@ -138,7 +138,7 @@ func (l *ledger) rename(c *claim, id keyID) bool {
 }
 
 // holdEarly sets memory aside for an early commitment, if the engine has no other work and memory is plentiful. It never
-// waits, and no call waits for that memory, so the commitment cannot cause a deadlock.
+// waits, and a call that is alone always runs, so the commitment cannot cause a deadlock.
 func (l *ledger) holdEarly(bytes, room int64) bool {
 	if len(l.claims) > 0 || l.early > 0 || l.used()+bytes >= l.capacity(room, 0)/4 {
 		return false

@@ -168,7 +168,11 @@ func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
 	c.large = most+r.keyMemory.Querying > largeBytes
 	wanted := max(keptBytes, most+min(most/3, mostSpareBytes))
 	slim := func(stark.Stage) {}
-	switch left, _ := memory.Mapped(); {
+	left, _ := memory.Mapped()
+	if c.early != nil {
+		left = c.foundBytes
+	}
+	switch {
 	case left > most/2 && c.budget.keep(wanted):
 		announce(most)
 		return slim, nil

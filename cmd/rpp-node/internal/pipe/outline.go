@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
 
@@ -91,6 +92,7 @@ func (c *call) followOutline(h header) error {
 	if c.holdsEarly = c.budget.holdEarly(st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak + mapped + copied); !c.holdsEarly {
 		return nil
 	}
+	c.foundBytes, _ = memory.Mapped()
 	file, unmap, err := c.openTraces()
 	if err != nil {
 		return err

@@ -182,7 +182,7 @@ impl Request<'_> {
 }
 
 pub(super) enum Failure {
-    /// The connection ended before the engine sent anything, so the call may be repeated.
+    /// The connection ended before the engine answered the request, so the call may be repeated.
     Unheard(Error),
     Other(Error),
 }
@@ -236,7 +236,8 @@ pub(super) fn run(
             _ if heard => Failure::Other(engine.explain(&error)),
             _ => Failure::Unheard(engine.explain(&error)),
         })?;
-        heard = true;
+        // The answer to an outline does not show that the engine has read the request.
+        heard |= (kind, &contents[..]) != (STAGE, b"outline");
         match kind {
             NEED_VALUES => {
                 let _span = tracing::info_span!("send preprocessed values").entered();
