@@ -82,7 +82,7 @@ func (w *worker) open() {
 	}
 	w.start()
 	w.grows = w.build != olderBuild
-	c := workerstate.Config{Build: w.build, Shares: true, Grows: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
+	c := workerstate.Config{Build: w.build, Commands: fsm.CommandVersion, Shares: true, Grows: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
 	if w.build == olderBuild {
 		c.Version, c.Commands = "older", fsm.TenantsVersion
 	}
