@@ -75,7 +75,7 @@ var stopping = []patch{
 	// On a slow machine, a family's sample would get shards that are smaller than a block. Several helpers would then extend a lost block.
 	{"scheduler/group.go", "r.open && g.devices[0].run(j)", "r.open && j.AttachedBytes > 0 && g.devices[0].run(j)"},
 	{"scheduler/links.go", "= 4 * time.Second, 10", "= 10 * time.Minute, 10"},
-	{"scheduler/stall.go", "+3*p.s.config.Lease", "+time.Hour"},
+	{"scheduler/stall.go", "+stepLeases*p.s.config.Lease", "+time.Hour"},
 	{"scheduler/report.go", "r.LinkRate", "0"},
 	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},
 }

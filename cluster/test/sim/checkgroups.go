@@ -122,6 +122,10 @@ func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []sched
 		return
 	}
 	for _, j := range s.eagerJobs(v) {
+		id := scheduler.JobID(j.ID)
+		if !s.forms(id) && slices.ContainsFunc(v.Devices, func(d scheduler.DeviceView) bool { return d.HeldFor == id }) {
+			continue // Its former helpers are about to take over.
+		}
 		for _, at := range helpers {
 			if s.spareDevices(v, j.tenant) > 0 && j.MemoryBytes <= uint64(s.slot(at.Device).memory) && !s.savesForGroup(v, j.tenant, j.ID) && j.mayHave(s.device(at.Device)) {
 				s.t.w.violate("%s: %s helps with job %x, although jobs wait for it, such as %x: %s", s.t.v.name, at.Device, g.Job[:4], j.ID[:4], j.decision)

@@ -28,6 +28,7 @@ func TestRareSituations(t *testing.T) {
 		"one tenant's consensus jobs fill a small queue":                {201, Seams{Mixed: true}},
 		"a proof could grow while its tenant waits for a group":         {164, Seams{Groups: true}},
 		"a helper returns after its group has been filled up":           {289, Seams{Groups: true}},
+		"a proof grows while another job waits for its takeover":        {678, Seams{Groups: true}},
 		"a helper is recalled while it is cut off from the leader":      {549, Seams{Groups: true}},
 		"a helper on the coordinator's own worker takes over":           {735, Seams{Groups: true}},
 		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},
