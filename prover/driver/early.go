@@ -93,7 +93,8 @@ func (e *Early) Serves(o stark.Options) bool {
 
 // await returns when the commitment has ended. A panic, such as for a lack of memory, continues on the caller's goroutine.
 func (e *Early) await() {
-	if <-e.done; e.failure != nil {
+	<-e.done
+	if e.failure != nil {
 		panic(e.failure)
 	}
 }
@@ -108,12 +109,14 @@ func (e *Early) Undo() []matrix.Matrix {
 
 // Release waits for the commitment, and gives its buffers and the traces back. It may be called repeatedly.
 func (e *Early) Release() {
-	if <-e.done; e.own == nil {
+	<-e.done
+	if e.own == nil {
 		return
 	}
 	own := hidden.Of(e.own).(adopter)
 	e.own = nil
-	if own.Release(); e.borrows {
+	own.Release()
+	if e.borrows {
 		PutTraces(e.Traces)
 	}
 }
@@ -135,7 +138,8 @@ func proveEarly[T field.Element](e *Early, k *stark.Key, w *stark.Witness, o sta
 	})
 	stop := o.Stop
 	o.Stop = func() error {
-		if adopt(); stop == nil {
+		adopt()
+		if stop == nil {
 			return nil
 		}
 		return stop()

@@ -97,7 +97,8 @@ func (k *Key) Prove(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.
 // ProveEarly is Prove for the traces of an early commitment that fits the key and the statement. It releases the commitment.
 func (k *Key) ProveEarly(st *verifier.Statement, early *driver.Early, o stark.Options) ([]byte, error) {
 	defer early.Release()
-	if o.Consume = true; !early.Serves(o) {
+	if !early.Serves(o) {
+		o.Consume = true
 		return k.Prove(st, early.Undo(), nil, o)
 	}
 	w := driver.NewWitness(k.Sys, st, early.Traces, nil)

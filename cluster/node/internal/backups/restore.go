@@ -92,7 +92,8 @@ func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.Rest
 		kind = artifact.Witness // a circuit is stored as secretly as a witness
 		var refusal *fault.Error
 		blob := fsm.CircuitBlobs{ValuesBytes: uint64(len(req.ProofFile))}
-		if bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.CommandVersion()) }); refusal != nil {
+		bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.CommandVersion()) })
+		if refusal != nil {
 			return nil, refusal
 		}
 	}

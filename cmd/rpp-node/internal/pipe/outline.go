@@ -31,15 +31,16 @@ func decodeOutline(b []byte) (*outline, error) {
 	if len(b) < 8 || binary.LittleEndian.Uint32(b[4:]) > 1 {
 		return nil, malformed
 	}
-	o := &outline{threads: int(min(binary.LittleEndian.Uint32(b), maxThreads)), hasLookups: b[4] == 1}
-	var ok bool
-	if o.body, b, ok = cutBytes(b[8:]); !ok {
+	body, rest, ok := cutBytes(b[8:])
+	if !ok {
 		return nil, malformed
 	}
-	if o.statement, b, ok = cutBytes(b); !ok || len(b) > 0 {
+	statement, rest, ok := cutBytes(rest)
+	if !ok || len(rest) > 0 {
 		return nil, malformed
 	}
-	return o, nil
+	threads := int(min(binary.LittleEndian.Uint32(b), maxThreads))
+	return &outline{threads: threads, hasLookups: b[4] == 1, body: body, statement: statement}, nil
 }
 
 // receive reads the request of a call, and follows an outline that precedes it.
@@ -89,7 +90,9 @@ func (c *call) followOutline(h header) error {
 	}
 	dev := device.NewCPU(cmp.Or(o.threads, runtime.GOMAXPROCS(0)))
 	mapped, copied := traceBytes(s, st)
-	if c.holdsEarly = c.budget.holdEarly(st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak + mapped + copied); !c.holdsEarly {
+	peak := st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak
+	c.holdsEarly = c.budget.holdEarly(peak + mapped + copied)
+	if !c.holdsEarly {
 		return nil
 	}
 	c.foundBytes, _ = memory.Mapped()
@@ -98,10 +101,12 @@ func (c *call) followOutline(h header) error {
 		return err
 	}
 	defer unmap()
-	if c.early, err = st.CommitEarly(file, o.hasLookups, dev); err == nil {
-		c.report(stageOutline)
+	c.early, err = st.CommitEarly(file, o.hasLookups, dev)
+	if err != nil {
+		return err
 	}
-	return err
+	c.report(stageOutline)
+	return nil
 }
 
 // endEarlyHold frees the memory that the budget has held for an early commitment.
