@@ -94,6 +94,21 @@ func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
 	wantGrants(t, f.finish(second), 4, "split over 4")
 }
 
+func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
+	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "b" })
+	busy := f.step(whole(10, State, time.Minute))
+	suspected := f.step(whole(11, State, time.Hour))
+	f.step(heavy(1, "t"))
+	held := f.heldDevices()
+	grants := append(f.step(reportOf(suspected[0], Crashed)), f.step(Tick{})...)
+	for _, g := range grants {
+		if slices.Contains(held, g.Device) {
+			t.Errorf("the suspected job has taken the held device %s", g.Device)
+		}
+	}
+	wantGrants(t, f.finish(busy), 4, "split over 4")
+}
+
 func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {
 	f := newFleet(8, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
 	r := reportOf(f.step(heavy(1, "t"))[0], Crashed)
