@@ -88,10 +88,7 @@ func (s *states) leaves(segments []Segment, from, n int) {
 				left = seg.Width - at
 			}
 			take := min(left, blockWords-gathered)
-			for k := range n {
-				row := seg.Words[base+k*seg.Stride+at:]
-				copy(s.block[k*blockWords+gathered:], row[:take])
-			}
+			gather(s.block[gathered:], seg.Words[base+at:], seg.Stride, take, n)
 			at += take
 			gathered += take
 			if gathered == blockWords {
@@ -102,6 +99,26 @@ func (s *states) leaves(segments []Segment, from, n int) {
 	}
 	if gathered > 0 {
 		s.absorb(s.block[:], blockWords, gathered)
+	}
+}
+
+// gather copies so many words of some rows to consecutive blocks. Narrow rows, such as salts and quotient
+// chunks, are copied in pieces of a fixed size, which is faster than a call of copy for each row.
+func gather(blocks, rows []uint32, stride, words, count int) {
+	const piece = 4
+	if words < piece || words > 3*piece {
+		for k := range count {
+			copy(blocks[k*blockWords:], rows[k*stride:][:words])
+		}
+		return
+	}
+	blocks, rows = blocks[:(count-1)*blockWords+words], rows[:(count-1)*stride+words]
+	for next := 0; next < words; next += piece {
+		at := min(next, words-piece) // The last piece may overlap the piece before it.
+		to, from := unsafe.Pointer(&blocks[at]), unsafe.Pointer(&rows[at])
+		for k := range count {
+			*(*[piece]uint32)(unsafe.Add(to, 4*k*blockWords)) = *(*[piece]uint32)(unsafe.Add(from, 4*k*stride))
+		}
 	}
 }
 

@@ -15,11 +15,12 @@ type twiddle struct {
 	w        uint32
 }
 
-// newTwiddle takes a Montgomery word m. As m is 2^32·w mod p, 2^32·w = quotient·p + m,
-// so that the quotient is -m/p mod 2^32.
+// newTwiddle takes a Montgomery word m. As m is 2^32·w mod p, 2^32·w = quotient·p + m, so the quotient
+// is -m/p mod 2^32. That needs no division: 2^16 divides p - 1, so -1/p is p - 2 modulo 2^32.
 func newTwiddle(f *field.Field, m field.Elem) twiddle {
-	w := f.Uint(m)
-	return twiddle{uint32((uint64(w)<<32 - uint64(m)) / uint64(f.Modulus())), w}
+	prime := f.Modulus()
+	quotient := uint32(m) * (prime - 2)
+	return twiddle{quotient, uint32((uint64(quotient)*uint64(prime) + uint64(m)) >> 32)}
 }
 
 // mul returns a word below 2p that is x·w mod p, for any x.
@@ -62,13 +63,17 @@ func (t *tree) build() {
 	roots := make([]field.Elem, 1<<max(log-1, 0))
 	roots[0] = f.One()
 	for j := range log - 1 {
-		for k := range 1 << j {
-			roots[1<<j+k] = f.Mul(roots[k], root(j+2))
-		}
+		f.ScaleVec(roots[1<<j:2<<j], roots[:1<<j], root(j+2))
 	}
+	var constants [1 << 10]field.Elem
 	for l := log - 1; l >= 0; l-- {
-		for k := range 1 << l {
-			t.nodes[1<<l+k] = newTwiddle(f, f.Mul(shift, roots[k]))
+		n := min(1<<l, len(constants))
+		for at := 0; at < 1<<l; at += n {
+			f.ScaleVec(constants[:n], roots[at:at+n], shift)
+			nodes := t.nodes[1<<l+at:][:n]
+			for k, m := range constants[:n] {
+				nodes[k] = newTwiddle(f, m)
+			}
 		}
 		shift = f.Square(shift)
 	}

@@ -35,7 +35,10 @@ func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
 			return
 		}
 		for i := from; i < to; i++ {
-			copy(dst[i*d:], field.Parts(&values[i])[:d])
+			packed := dst[i*d:][:d]
+			for k, part := range field.Parts(&values[i])[:d] { // A call of copy would cost more than these few words.
+				packed[k] = part
+			}
 		}
 	})
 }
