@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle/tree"
 )
 
@@ -77,6 +78,7 @@ func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	case word != nil:
 	case rounds == 0:
 		word = p.reduce(seen, key.log, shard)
+		memory.Shed() // the buffers of the reduction, before the trees of folding need more
 	default:
 		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
 		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/memory"
 )
 
 // CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
@@ -79,6 +80,7 @@ func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	case word != nil:
 	case rounds == 0:
 		word = p.reduce(seen, key.log, shard)
+		memory.Shed() // the buffers of the reduction, before the trees of folding need more
 	default:
 		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
 		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)

@@ -136,7 +136,9 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
 	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
-	memory.Shed()                        // the transform's buffers, before the trees of folding need more
+	if size >= n { // Smaller shards are extended one coset after another, which share the transform's buffers.
+		memory.Shed()
+	}
 	if p.part.Frugal || j.lacksRows(h) { // its claims are its own, and other rows would cost it a transform
 		return true
 	}
