@@ -25,7 +25,7 @@
 // committed order. The inverse NTT ascends the same tree. Passes of up to four layers (type pass)
 // run depth first, so that all passes except those at the root work in the L2 cache. A coset whose
 // values are already known is copied. With AVX2, the passes also fetch rows of the matrix while
-// they compute (side.go).
+// they compute, and with AVX-512 they fetch the next tile (side.go).
 //
 // The command internal/gen generates the kernels of the passes for AVX-512, AVX2 and NEON, for both
 // fields. Other CPUs use Go code.

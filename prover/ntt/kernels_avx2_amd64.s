@@ -4,7 +4,7 @@
 
 
 // func copy1AVX2
-TEXT ·copy1AVX2(SB), NOSPLIT, $104-8
+TEXT ·copy1AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y1
 	MOVQ 0(AX), SI
@@ -63,7 +63,7 @@ vector_1:
 	RET
 
 // func forward2AVX2
-TEXT ·forward2AVX2(SB), NOSPLIT, $104-8
+TEXT ·forward2AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y2
 	MOVQ 0(AX), SI
@@ -132,7 +132,7 @@ vector_2:
 	RET
 
 // func forwardLast2AVX2
-TEXT ·forwardLast2AVX2(SB), NOSPLIT, $104-8
+TEXT ·forwardLast2AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y2
 	MOVQ 0(AX), SI
@@ -215,7 +215,7 @@ vector_3:
 	RET
 
 // func inverse2AVX2
-TEXT ·inverse2AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverse2AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y2
 	MOVQ 0(AX), SI
@@ -284,7 +284,7 @@ vector_4:
 	RET
 
 // func inverseGather2AVX2
-TEXT ·inverseGather2AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseGather2AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y2
 	MOVQ 0(AX), SI
@@ -321,7 +321,7 @@ TEXT ·inverseGather2AVX2(SB), NOSPLIT, $104-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 176(AX), CX
+	LEAQ 256(AX), CX
 	MOVQ CX, 48(SP)
 block_5:
 	MOVQ 40(SP), AX
@@ -381,7 +381,7 @@ vector_5:
 	RET
 
 // func inverseLast2AVX2
-TEXT ·inverseLast2AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseLast2AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y2
 	MOVQ 0(AX), SI
@@ -466,7 +466,7 @@ vector_6:
 	RET
 
 // func forward4AVX2
-TEXT ·forward4AVX2(SB), NOSPLIT, $104-8
+TEXT ·forward4AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y4
 	MOVQ 0(AX), SI
@@ -590,7 +590,7 @@ vector_7:
 	RET
 
 // func forwardLast4AVX2
-TEXT ·forwardLast4AVX2(SB), NOSPLIT, $104-8
+TEXT ·forwardLast4AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y4
 	MOVQ 0(AX), SI
@@ -735,7 +735,7 @@ vector_8:
 	RET
 
 // func inverse4AVX2
-TEXT ·inverse4AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverse4AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y4
 	MOVQ 0(AX), SI
@@ -859,7 +859,7 @@ vector_9:
 	RET
 
 // func inverseGather4AVX2
-TEXT ·inverseGather4AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseGather4AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y4
 	MOVQ 0(AX), SI
@@ -898,7 +898,7 @@ TEXT ·inverseGather4AVX2(SB), NOSPLIT, $104-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 176(AX), CX
+	LEAQ 256(AX), CX
 	MOVQ CX, 48(SP)
 block_10:
 	MOVQ 40(SP), AX
@@ -1014,7 +1014,7 @@ vector_10:
 	RET
 
 // func inverseLast4AVX2
-TEXT ·inverseLast4AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseLast4AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y4
 	MOVQ 0(AX), SI
@@ -1160,7 +1160,7 @@ vector_11:
 	RET
 
 // func forward8AVX2
-TEXT ·forward8AVX2(SB), NOSPLIT, $104-8
+TEXT ·forward8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -1426,7 +1426,7 @@ vector_12:
 	RET
 
 // func forwardFetch8AVX2
-TEXT ·forwardFetch8AVX2(SB), NOSPLIT, $104-8
+TEXT ·forwardFetch8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -1709,7 +1709,7 @@ vector_13:
 	RET
 
 // func forwardStage8AVX2
-TEXT ·forwardStage8AVX2(SB), NOSPLIT, $104-8
+TEXT ·forwardStage8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -2011,7 +2011,7 @@ vector_14:
 	RET
 
 // func forwardLast8AVX2
-TEXT ·forwardLast8AVX2(SB), NOSPLIT, $104-8
+TEXT ·forwardLast8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -2312,7 +2312,7 @@ vector_15:
 	RET
 
 // func inverse8AVX2
-TEXT ·inverse8AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverse8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -2578,7 +2578,7 @@ vector_16:
 	RET
 
 // func inverseGather8AVX2
-TEXT ·inverseGather8AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseGather8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI
@@ -2621,7 +2621,7 @@ TEXT ·inverseGather8AVX2(SB), NOSPLIT, $104-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 176(AX), CX
+	LEAQ 256(AX), CX
 	MOVQ CX, 48(SP)
 block_17:
 	MOVQ 40(SP), AX
@@ -2880,7 +2880,7 @@ vector_17:
 	RET
 
 // func inverseLast8AVX2
-TEXT ·inverseLast8AVX2(SB), NOSPLIT, $104-8
+TEXT ·inverseLast8AVX2(SB), NOSPLIT, $184-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Y8
 	MOVQ 0(AX), SI

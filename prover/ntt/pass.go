@@ -32,6 +32,7 @@ type pass struct {
 	later            uintptr // forwardFetch, forwardStage: the next row of the matrix, which the kernel moves on
 	laterStep        int
 	staged           uintptr                         // forwardStage: where it goes
+	walks            [2]walk                         // prefetched on the side, by the kernels for AVX-512
 	places           [gatherBlocks + gatherAhead]int // gather: which block of dst, and which node after the first; the last are only prefetched
 }
 

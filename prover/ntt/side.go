@@ -2,6 +2,8 @@
 
 package ntt
 
+import "rpp-node/prover/field"
+
 // Every row of a panel lies on a page of its own, and a pass that reads or writes the matrix would
 // wait for each. So passes that work in the buffers fetch these rows on the side, half of them each.
 
@@ -43,4 +45,38 @@ func (w *worker) onTheSide(i, row, rows int, dst view) kernel {
 		return w.set.forwardFetch
 	}
 	return w.set.forward[w.radices[i]]
+}
+
+// A walk is a rectangle of the matrix that the kernels for AVX-512 prefetch while they compute. For every two vectors
+// that they transform, they prefetch one cache line of each walk. Two passes over a tile thus fetch the next tile.
+// All distances are in bytes.
+type walk struct {
+	row    uintptr // the address of the current row
+	at     int     // the place in that row
+	rows   int     // the rows that are left
+	run    int     // the length of a row
+	stride int
+}
+
+// walkOver returns the walk over so many columns and rows of a view. The cache line in which a row begins is left
+// out unless the row begins with it, because that line also belongs to the columns before.
+func walkOver(v view, columns, rows int) walk {
+	return walk{row: v.address(0) + lineBytes - field.WordBytes, rows: rows, run: columns * field.WordBytes, stride: v.stride * field.WordBytes}
+}
+
+// prefetch has the next passes fetch so many columns of an input and of an output, which may be the same.
+func (w *worker) prefetch(src, dst view, columns int) {
+	w.p.walks = [2]walk{walkOver(src, columns, 1<<w.log)}
+	if dst.address(0) != src.address(0) {
+		w.p.walks[1] = walkOver(dst, columns, 1<<w.log)
+	}
+	w.fetched = true
+}
+
+// ahead returns how far ahead a pass prefetches the rows that it reads or writes itself. The walks make that unnecessary.
+func (w *worker) ahead(words int) int {
+	if w.fetched {
+		return 0
+	}
+	return words
 }

@@ -17,7 +17,8 @@ const (
 	// Its blocks have 2^logTileRows rows, unless that gives more than 2^maxTopLog blocks.
 	logTileRows = 7
 	// A tile has at most tileColumns columns. It has at most tileWords words, unless it would be narrower than a panel.
-	tileColumns, tileWords = 16 * lane, 128 << 10
+	// The width is no power of two, so that the rows of a butterfly lie in different sets of the L1 cache.
+	tileColumns, tileWords = 15 * lane, 128 << 10
 )
 
 // tilesSetting is "on" if all wide matrices are extended in tiles, and "off" if none are. Tiles move about three times
@@ -52,6 +53,7 @@ func extendInTiles(f *field.Field, each For, cosets [][]field.Elem, values []fie
 // newTiled chooses the blocks and tiles for buffers of the given stores.
 func newTiled(f *field.Field, each For, width, log int, stores *tileStores) *blocked {
 	e := &blocked{f: f, each: each, width: width, log: log, top: min(log-logTileRows, maxTopLog), strip: tileColumns, borrow: stores.borrow}
+	e.prefetches = kernels.Active() == kernels.AVX512
 	words := min(tileWords, stores.rows*panelColumns)
 	e.tile = min(max(words>>(log-e.top), panelColumns), tileColumns)
 	return e

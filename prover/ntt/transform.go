@@ -58,7 +58,7 @@ func (w *worker) gather(src view) {
 	p.dst, p.dstStep, p.dstGap = w.coeffs, c<<r, c
 	p.srcStep, p.srcGap = src.stride, src.stride<<rest
 	p.run, p.node, p.nodeStep = c, w.root<<rest, 1
-	p.ahead = gatherAhead * src.stride
+	p.ahead = w.ahead(gatherAhead * src.stride)
 	for at := 0; at < 1<<rest; at += gatherBlocks {
 		p.src = src.matrix[src.at+at*src.stride:]
 		p.blocks = min(gatherBlocks, 1<<rest-at)
@@ -143,6 +143,24 @@ func (w *worker) evaluate(dst view, nodes []twiddle, node int, values []field.El
 	}
 }
 
+// evaluateInPlace replaces the coefficients in some rows by the values below a node of the tree. If the rows are
+// prefetched, the pass at the root reads them where they lie.
+func (w *worker) evaluateInPlace(rows view, nodes []twiddle, node int) {
+	if !w.fetched || !w.whole() || len(w.radices) < 2 {
+		w.load(rows)
+		w.evaluate(rows, nodes, node, w.coeffs)
+		return
+	}
+	p, r, c := &w.p, w.radices[0], w.columns
+	rest := w.log - r
+	p.table, p.node, p.nodeStep = nodes, node, 0
+	p.src, p.srcStep, p.srcGap = rows.matrix[rows.at:], rows.stride, rows.stride<<rest
+	p.dst, p.dstStep, p.dstGap = w.coeffs, c, c<<rest
+	p.run, p.blocks = c, 1<<rest
+	p.do(w.set.forward[r], r)
+	w.splitChildren(0, node, 1, 0, rows, w.coeffs)
+}
+
 // split runs the passes from i on of consecutive blocks, the first of which has the given
 // node and begins at the given row.
 func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) {
@@ -163,13 +181,19 @@ func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) 
 			p.do(w.set.forwardStream[r], r)
 			return
 		}
-		p.ahead = writeAhead * p.dstStep
+		p.ahead = w.ahead(writeAhead * p.dstStep)
 		p.do(w.set.forwardLast[r], r)
 		return
 	}
 	p.dst, p.dstStep, p.dstGap = values[row*c:], p.srcStep, p.srcGap
 	p.do(w.onTheSide(i, row, blocks<<left, dst), r)
-	if blocks<<left*c <= cacheWords {
+	w.splitChildren(i, node, blocks, row, dst, values)
+}
+
+// splitChildren runs the passes after pass i, for blocks on which that pass has run.
+func (w *worker) splitChildren(i, node, blocks, row int, dst view, values []field.Elem) {
+	r, left := w.radices[i], w.left[i]
+	if blocks<<left*w.columns <= cacheWords {
 		w.split(i+1, node<<r, blocks<<r, row, dst, values)
 		return
 	}

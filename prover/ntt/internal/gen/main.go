@@ -92,7 +92,19 @@ const (
 	offLater     = 152
 	offLaterStep = 160
 	offStaged    = 168
-	offPlaces    = 176
+	offWalks     = 176
+	offPlaces    = offWalks + walks*walkBytes
+)
+
+// A pass has so many walks. The offsets are those in the struct walk.
+const (
+	walks      = 2
+	walkRow    = 0
+	walkAt     = 8
+	walkRows   = 16
+	walkRun    = 24
+	walkStride = 32
+	walkBytes  = 40
 )
 
 // Locals on the stack, in bytes where pass counts elements.
@@ -110,7 +122,8 @@ const (
 	locLater     = 80
 	locLaterStep = 88
 	locStaged    = 96
-	frame        = 104
+	locWalks     = 104 // a copy of the pass's walks
+	frame        = locWalks + walks*walkBytes
 )
 
 // The general registers: SI and DI walk through source and destination, BX is the table,
@@ -144,6 +157,11 @@ func (k kernel) emit(f *asm.File, r int) {
 	if k.stage {
 		b.stageLater()
 	}
+	if b.walks() {
+		for i := range walks {
+			b.walk(i)
+		}
+	}
 	b.load()
 	b.layers()
 	b.store()
@@ -171,6 +189,11 @@ func (k kernel) emit(f *asm.File, r int) {
 	}
 	if k.stage {
 		keep(locStaged, offStaged)
+	}
+	for at := 0; b.walks() && at < walks*walkBytes; at += walkBytes {
+		for _, changed := range []int{walkRow, walkAt, walkRows} {
+			keep(locWalks+at+changed, offWalks+at+changed)
+		}
 	}
 	f.Return()
 }
@@ -210,6 +233,10 @@ func (b *butterfly) prologue() {
 	if b.fetch || b.stage {
 		local(offLater, 0, 0, locLater)
 		local(offLaterStep, 0, 2, locLaterStep)
+	}
+	for at := 0; b.walks() && at < walks*walkBytes; at += 8 {
+		b.I("MOVQ %d(AX), CX", offWalks+at)
+		b.I("MOVQ CX, %d(SP)", locWalks+at)
 	}
 	if b.gathered {
 		local(offDstStep, 0, 2, locDstStep)
@@ -288,6 +315,31 @@ func (b *butterfly) prefetch(at string, g [4]string) {
 			b.I("PREFETCHT0 -4%s", element("AX", g, i))
 		}
 	}
+}
+
+// walks reports whether the kernel advances the walks of its pass.
+func (b *butterfly) walks() bool { return b.ISA == asm.AVX512 && b.r > 0 }
+
+// walk prefetches the next cache lines of a walk into the L2 cache: half as many as the butterfly has vectors.
+func (b *butterfly) walk(i int) {
+	at, lines, done := locWalks+i*walkBytes, 1<<b.r/2, fmt.Sprint("walked", i)
+	b.I("CMPQ %d(SP), $0", at+walkRows)
+	b.I("JEQ %s", b.L(done))
+	b.I("MOVQ %d(SP), AX", at+walkRow)
+	b.I("ADDQ %d(SP), AX", at+walkAt)
+	for line := range lines {
+		b.I("PREFETCHT1 %d(AX)", line*lineBytes)
+	}
+	b.I("MOVQ %d(SP), AX", at+walkAt)
+	b.I("ADDQ $%d, AX", lines*lineBytes)
+	b.I("MOVQ AX, %d(SP)", at+walkAt)
+	b.I("CMPQ AX, %d(SP)", at+walkRun)
+	b.I("JLT %s", b.L(done))
+	b.I("MOVQ $0, %d(SP)", at+walkAt)
+	b.I("MOVQ %d(SP), AX", at+walkStride)
+	b.I("ADDQ AX, %d(SP)", at+walkRow)
+	b.I("DECQ %d(SP)", at+walkRows)
+	b.Label(done)
 }
 
 // fetchLater prefetches half as many rows of a panel as a butterfly of vectors covers.
