@@ -237,29 +237,41 @@ func (p *groups) placeOnSmall(j *job) bool {
 	return true
 }
 
-// placeBehind is for a flow whose first job stays queued. It tries the first oversized job that fits the idle devices.
+// placeBehind is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it
+// tries the first oversized job, and then the shortest job whose suitable devices are all busy.
 func (p *groups) placeBehind(f *flow, open []*device) bool {
 	first := f.jobs.first()
-	if f.jobs.len() < 2 || first.owner.spareDevices() < 2 || p.s.Holds(1<<min(f.memoryBits, 63), f.level) {
+	if f.jobs.len() < 2 || first.owner.spareDevices() < 2 {
 		return false
 	}
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.idle(d) || !d.worker.reclaimAt.IsZero() })
-	if len(idle) < 2 {
+	holdsAll := func(d *device) bool { return d.memory >= 1<<min(f.memoryBits, 63) && reaches(d.worker.level, f.level) }
+	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
 		return false
 	}
-	var next *job
-	begins := map[demand]bool{p.s.demand(first): false}
+	type prospect struct{ grouped, oversized bool }
+	prospects := map[demand]prospect{}
+	var next, shortest *job
 	for _, j := range f.jobs.items {
-		can, known := begins[p.s.demand(j)]
+		like := p.s.demand(j)
+		its, known := prospects[like]
 		if !known {
-			can = p.oversized(j) && p.firstWithRoom(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices())) != nil
-			begins[p.s.demand(j)] = can
+			fits := func(d *device) bool { return d.fits(j) }
+			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstWithRoom(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices())) != nil
+			its.oversized = p.oversized(j)
+			prospects[like] = its
 		}
-		if can && (next == nil || j.precedes(next)) {
-			next = j
+		switch {
+		case !its.grouped || j == first:
+		case its.oversized:
+			if like != p.s.demand(first) && (next == nil || j.precedes(next)) {
+				next = j
+			}
+		case p.splittable(j) && (shortest == nil || j.shorterThan(shortest)):
+			shortest = j
 		}
 	}
-	return next != nil && p.s.place(next)
+	return next != nil && p.s.place(next) || shortest != nil && p.s.place(shortest)
 }
 
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.

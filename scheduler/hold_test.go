@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -106,7 +107,37 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 			t.Errorf("the suspected job has taken the held device %s", g.Device)
 		}
 	}
-	wantGrants(t, f.finish(busy), 4, "split over 4")
+	if v, _ := f.Job(JobID{11}); !strings.Contains(v.Decision, "devices are being held") {
+		t.Errorf("the suspected job says: %s", v.Decision)
+	}
+	group := f.finish(busy)
+	wantGrants(t, group, 4, "split over 4")
+	wantGrants(t, f.finish(group), 1, "runs alone")
+}
+
+func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
+	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "b" })
+	f.step(whole(10, State, time.Minute))
+	suspected := f.step(whole(11, Consensus, time.Hour))
+	f.step(heavy(1, "t"))
+	wantGrants(t, f.step(reportOf(suspected[0], Crashed)), 1, "runs alone")
+}
+
+func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {
+	f := newFleet(5, func(c *Config, w *WorkerJoined) {
+		if patient(c, w); w.Worker == "e" {
+			w.Devices[0].MemoryBytes = 1 << 40
+		}
+	})
+	unsplit := func(id byte) JobAccepted {
+		e := heavy(id, "t")
+		e.Job.DevicesMax = 1
+		return e
+	}
+	wantGrants(t, f.step(unsplit(1)), 1, "")
+	f.step(unsplit(2))
+	f.step(unsplit(3))
+	wantGrants(t, f.step(heavy(4, "t")), 4, "every device with the")
 }
 
 func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {

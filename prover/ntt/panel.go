@@ -81,7 +81,7 @@ type worker struct {
 
 	followed bool // by a panel of all columns, for this worker
 	next     view // that panel's input, if it is to be staged
-	fetched  bool // the pass's walks bring the rows of the matrix
+	walking  bool // the worker prefetches with walks
 	staged   bool // values has this panel's input, or is getting the next one's
 }
 

@@ -48,8 +48,8 @@ func (w *worker) onTheSide(i, row, rows int, dst view) kernel {
 }
 
 // A walk is a rectangle of the matrix that the kernels for AVX-512 prefetch while they compute. For every two vectors
-// that they transform, they prefetch one cache line of each walk. Two passes over a tile thus fetch the next tile.
-// All distances are in bytes.
+// that they transform, they prefetch one cache line of each walk. Two passes over a tile thus fetch most of a tile
+// of the same size. All distances are in bytes.
 type walk struct {
 	row    uintptr // the address of the current row
 	at     int     // the place in that row
@@ -70,12 +70,13 @@ func (w *worker) prefetch(src, dst view, columns int) {
 	if dst.address(0) != src.address(0) {
 		w.p.walks[1] = walkOver(dst, columns, 1<<w.log)
 	}
-	w.fetched = true
+	w.walking = true
 }
 
-// ahead returns how far ahead a pass prefetches the rows that it reads or writes itself. The walks make that unnecessary.
+// ahead returns how far ahead a pass prefetches the rows that it reads or writes itself. A worker that uses walks
+// leaves that to them, even for its first tile.
 func (w *worker) ahead(words int) int {
-	if w.fetched {
+	if w.walking {
 		return 0
 	}
 	return words

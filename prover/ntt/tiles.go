@@ -17,7 +17,7 @@ const (
 	// Its blocks have 2^logTileRows rows, unless that gives more than 2^maxTopLog blocks.
 	logTileRows = 7
 	// A tile has at most tileColumns columns. It has at most tileWords words, unless it would be narrower than a panel.
-	// The width is no power of two, so that the rows of a butterfly lie in different sets of the L1 cache.
+	// The full width is no power of two, so that the rows of a butterfly lie in different sets of the L1 cache.
 	tileColumns, tileWords = 15 * lane, 128 << 10
 )
 

@@ -33,7 +33,7 @@ func checkTileBounds(t *testing.T) {
 		in                    Order
 		inPlace               bool
 	}{
-		{257, 10, 1, Natural, true},   // The last tile has one column, and the last strip has half the width.
+		{257, 10, 1, Natural, true},   // The last tile has one column, and the last strip is narrow.
 		{161, 10, 0, Natural, true},   // The buffer is too small for a full tile.
 		{303, 10, 0, Natural, false},  // A narrow tile precedes the last 15 columns.
 		{168, 10, 1, Reversed, false}, // The last tile fills a vector of AVX2.
@@ -45,18 +45,25 @@ func checkTileBounds(t *testing.T) {
 		want := make([]field.Elem, len(values)<<c.logBlowup)
 		ExtendTo(f, each, want, values, c.width, c.log, c.logBlowup, c.in, from, shift)
 
-		all, got := guarded(make([]field.Elem, len(want)))
-		source := guard.Copy(t, guard.Sides[i%len(guard.Sides)], values)
-		if c.inPlace {
-			source = got[:copy(got, values)]
-		}
-		around, store := guarded(make([]field.Elem, buffers(c.logBlowup)*panelColumns<<c.log))
-		stores := &tileStores{rows: len(store) / panelColumns, idle: []matrix.Matrix{{Width: panelColumns, Values: store}}}
-		newTiled(f, each, c.width, c.log, stores).extend(Cosets(got, c.width, c.log, c.logBlowup), source, c.in, from, shift)
-		checkGuards(t, all)
-		checkGuards(t, around)
-		if !slices.Equal(got, want) || !c.inPlace && !slices.Equal(source, values) {
-			t.Errorf("%+v: the rows differ", c)
+		for _, prefetches := range []bool{false, true} {
+			all, got := guarded(make([]field.Elem, len(want)))
+			source := guard.Copy(t, guard.Sides[i%len(guard.Sides)], values)
+			if c.inPlace {
+				source = got[:copy(got, values)]
+			}
+			around, store := guarded(make([]field.Elem, buffers(c.logBlowup)*panelColumns<<c.log))
+			stores := &tileStores{rows: len(store) / panelColumns, idle: []matrix.Matrix{{Width: panelColumns, Values: store}}}
+			e := newTiled(f, each, c.width, c.log, stores)
+			e.prefetches = prefetches
+			if prefetches { // Only a task with several tiles prefetches.
+				e.each = threads(1)
+			}
+			e.extend(Cosets(got, c.width, c.log, c.logBlowup), source, c.in, from, shift)
+			checkGuards(t, all)
+			checkGuards(t, around)
+			if !slices.Equal(got, want) || !c.inPlace && !slices.Equal(source, values) {
+				t.Errorf("%+v, prefetching %v: the rows differ", c, prefetches)
+			}
 		}
 	}
 }

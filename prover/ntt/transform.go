@@ -143,10 +143,10 @@ func (w *worker) evaluate(dst view, nodes []twiddle, node int, values []field.El
 	}
 }
 
-// evaluateInPlace replaces the coefficients in some rows by the values below a node of the tree. If the rows are
-// prefetched, the pass at the root reads them where they lie.
+// evaluateInPlace replaces the coefficients in some rows by the values below a node of the tree. If the worker
+// uses walks, the pass at the root reads the rows where they lie.
 func (w *worker) evaluateInPlace(rows view, nodes []twiddle, node int) {
-	if !w.fetched || !w.whole() || len(w.radices) < 2 {
+	if !w.walking || !w.whole() || len(w.radices) < 2 {
 		w.load(rows)
 		w.evaluate(rows, nodes, node, w.coeffs)
 		return

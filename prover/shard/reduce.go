@@ -134,7 +134,8 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
 	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
-	if size >= n { // Smaller shards are extended one coset after another, which share the transform's buffers.
+	// This frees the transform's buffers. Shards smaller than a coset keep them for the next coset, and codeword frees them.
+	if size >= n {
 		memory.Shed()
 	}
 	if p.part.Frugal || j.lacksRows(h) { // its claims are its own, and other rows would cost it a transform

@@ -31,6 +31,7 @@ func TestRareSituations(t *testing.T) {
 		"a proof grows while another job waits for its takeover":        {678, Seams{Groups: true}},
 		"a helper is recalled while it is cut off from the leader":      {549, Seams{Groups: true}},
 		"a suspected job looks for a device while a group is forming":   {595, Seams{Groups: true}},
+		"a job that may not be split is ahead of a job that may":        {1208, Seams{Groups: true}},
 		"a helper on the coordinator's own worker takes over":           {735, Seams{Groups: true}},
 		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},
 		"the helpers of a hung coordinator are paused in turns":         {932, Seams{Groups: true}},
