@@ -208,6 +208,18 @@ func TestFoundedBeforeOthersJoin(t *testing.T) {
 	})
 }
 
+func TestOperatorConfiguresAClusterThatHasJustStarted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := found(t).open("voter-1")
+		for !n.Leading() {
+			time.Sleep(time.Millisecond)
+		}
+		settings := &rppv1.CircuitSettings{Enabled: true, FloorConjecturedBits: 80}
+		_, err := n.services.circuits.Configure(t.Context(), api.Caller{}, &rppv1.ConfigureCircuitsRequest{Settings: settings})
+		check(t, err)
+	})
+}
+
 // TestFirstOperatorRenews: nobody else could let anybody in when its certificate has ended.
 func TestFirstOperatorRenews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -33,6 +33,14 @@ type Log struct {
 
 // Propose commits a command for a caller and returns what the state machine answered.
 func (l *Log) Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error) {
+	r, err := l.ProposeAs(ctx, Actor(caller), c)
+	if r != nil || !fault.Is(err, fault.CodeNotFinalised) {
+		return r, err
+	}
+	// The founder's operator can call before the new cluster has enabled its first log version.
+	if err := l.Founded(ctx); err != nil {
+		return nil, err
+	}
 	return l.ProposeAs(ctx, Actor(caller), c)
 }
 
