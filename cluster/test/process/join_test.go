@@ -40,7 +40,7 @@ func (h *heavyFleet) awaitProving(id []byte) time.Time {
 }
 
 // TestLateJoinSpeed measures a proof of shape A that begins on the only worker. A second worker becomes ready just before a tenth
-// of the time on one worker has passed. The ratio is the median of PAIRS rounds, in each of which both kinds of run take turns.
+// of the time on one worker has passed. The ratio is the median of PAIRS rounds, which make their runs in alternating orders.
 // The run on one worker may not be split, so it pays nothing for being open to helpers.
 func TestLateJoinSpeed(t *testing.T) {
 	testenv.Gate(t, "compare-shards")
@@ -60,25 +60,38 @@ func TestLateJoinSpeed(t *testing.T) {
 		time.Sleep(3 * time.Second) // The devices give their buffers back, so that each proof starts equally cold.
 		return time.Duration(leases[0].DurationUs) * time.Microsecond
 	}
+	var alone, unhelped, helped time.Duration
+	runs := []func(){
+		func() {
+			h.program = func() *exec.Cmd {
+				cmd := submit()
+				cmd.Args = append(cmd.Args, "--max-workers", "1")
+				return cmd
+			}
+			alone = took(h.prove(nil), "prove")
+		},
+		func() { unhelped = took(h.prove(nil), "prove") },
+		func() {
+			r := h.prove(func(id []byte) {
+				time.Sleep(time.Until(h.awaitProving(id).Add(alone * 9 / 100)))
+				h.drain("worker-2", false)
+			})
+			if !slices.ContainsFunc(named(r.leases, "help"), func(l *rppv1.Span) bool { return l.Outcome == "helped" }) {
+				t.Fatalf("the second worker has not helped: %v", r.leases)
+			}
+			helped = took(r, "conduct")
+		},
+	}
 	var joined, open []float64
 	for range rounds {
-		h.drain("worker-2", true)
-		h.program = func() *exec.Cmd {
-			cmd := submit()
-			cmd.Args = append(cmd.Args, "--max-workers", "1")
-			return cmd
+		for _, run := range runs {
+			h.drain("worker-2", true)
+			h.program = submit
+			run()
 		}
-		alone := took(h.prove(nil), "prove")
-		h.program = submit
-		open = append(open, float64(took(h.prove(nil), "prove"))/float64(alone))
-		r := h.prove(func(id []byte) {
-			time.Sleep(time.Until(h.awaitProving(id).Add(alone * 9 / 100)))
-			h.drain("worker-2", false)
-		})
-		if !slices.ContainsFunc(named(r.leases, "help"), func(l *rppv1.Span) bool { return l.Outcome == "helped" }) {
-			t.Fatalf("the second worker has not helped: %v", r.leases)
-		}
-		joined = append(joined, float64(took(r, "conduct"))/float64(alone))
+		slices.Reverse(runs) // On a virtual machine, the cost of new pages depends on what the run before has freed.
+		open = append(open, float64(unhelped)/float64(alone))
+		joined = append(joined, float64(helped)/float64(alone))
 		t.Logf("one worker: %v; ratios: %.2f without a helper, %.2f with a helper", alone, open[len(open)-1], joined[len(joined)-1])
 	}
 	fmt.Printf("stealing-join late_join=%.2f unjoined=%.2f\n", median(joined), median(open))

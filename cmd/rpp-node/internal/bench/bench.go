@@ -47,7 +47,7 @@ type benchRunCmd struct {
 	Shards  int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
 	Memory  cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
 	Frugal  bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
-	Span    bool         `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 32 and 128 cores. This takes six more proofs, five of them on one thread."`
+	Span    bool         `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 16, 32 and 128 cores. This takes seven more proofs, six of them on one thread."`
 	JSON    bool         `help:"Print the result as JSON."`
 
 	cli.ProfileFlags

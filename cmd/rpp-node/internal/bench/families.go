@@ -36,7 +36,7 @@ type benchFamiliesCmd struct {
 	Profile string   `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
 	Hash    string   `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	Threads int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
-	Span    bool     `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 32 and 128 cores. This takes six more proofs, five of them on one thread."`
+	Span    bool     `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 16, 32 and 128 cores. This takes seven more proofs, six of them on one thread."`
 	JSON    bool     `help:"Print the result as JSON."`
 
 	Participants int `help:"Number of processes that compute each proof together, ideally a power of two. Each process uses --threads threads; without --threads, they share the CPU cores. Default: 1." default:"1"`

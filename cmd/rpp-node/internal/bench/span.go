@@ -15,7 +15,7 @@ import (
 )
 
 // modelledCores are the numbers of cores for which a speed-up is predicted. The span is that of the last.
-var modelledCores = []int{2, 8, 32, 128}
+var modelledCores = []int{2, 8, 16, 32, 128}
 
 const spanModel = "The speed-ups are a model of the CPU prover in a warm process. They come from the CPU time of each task, " +
 	"and ignore memory bandwidth, shared caches and lower clock rates, so a real machine achieves less."
