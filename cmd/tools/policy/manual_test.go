@@ -71,14 +71,12 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		}
 		return m[1:]
 	}
-	large := columnValues(t, page, "Large proofs", "Poseidon2 24", "Poseidon2 16", "Keccak lanes", "Keccak bytes", "SHA-256", "BLAKE3")
+	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
 	latency := row(`latency, \*\*computed\*\* \| (\S+) \| (\S+) \| (\S+) \|`)
 	memory := row(`shape A \| 16 \| (\S+) \| \S+ to (\S+) \|`)
 	for _, want := range []string{
-		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(projects("0.8 default")),
-			slices.Max(projects("0.8 default", "0.8 default, two threads", "0.9 default"))),
-		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(projects("0.8 tuned")),
-			slices.Max(projects("0.8 tuned", "0.8 tuned, two threads", "0.9 tuned", "0.9 tuned, two threads"))),
+		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(projects("default")), slices.Max(projects("default", "default, two threads"))),
+		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(projects("tuned")), slices.Max(projects("tuned", "tuned, two threads"))),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
 		fmt.Sprintf("%s of one worker's time on 16 workers, and %s to %s on four", latency[1], latency[0], latency[2]),
 		fmt.Sprintf("at most %s MiB, where one machine needed %s MiB", memory[1], memory[0]),
