@@ -14,8 +14,9 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// modelledCores are the numbers of cores for which a speed-up is predicted. The span is that of the last.
-var modelledCores = []int{2, 8, 16, 32, 128}
+// modelledCores are the numbers of cores for which a speed-up is predicted. The span is that of the largest.
+// The JSON output has this order, and programs may rely on its positions, so a new number goes at the end.
+var modelledCores = []int{2, 8, 32, 128, 16}
 
 const spanModel = "The speed-ups are a model of the CPU prover in a warm process. They come from the CPU time of each task, " +
 	"and ignore memory bandwidth, shared caches and lower clock rates, so a real machine achieves less."
@@ -94,10 +95,14 @@ func (p wholeProof) measure(dev *device.CPU) (*SpanFigures, error) {
 	f := &SpanFigures{WorkMS: millis(one.Whole().Work()), Model: spanModel}
 	var many *span.Recording
 	for _, cores := range modelledCores {
-		if many, err = p.record(cores); err != nil {
+		recording, err := p.record(cores)
+		if err != nil {
 			return nil, err
 		}
-		f.SpeedUps = append(f.SpeedUps, predictSpeedUp(f.WorkMS, many.Whole(), cores))
+		f.SpeedUps = append(f.SpeedUps, predictSpeedUp(f.WorkMS, recording.Whole(), cores))
+		if cores == slices.Max(modelledCores) {
+			many = recording
+		}
 	}
 	f.SpanMS = millis(many.Whole().Span())
 	f.Parallelism = f.WorkMS / f.SpanMS
@@ -121,7 +126,8 @@ func (f *SpanFigures) print(w io.Writer, name string) error {
 		return err
 	}
 	fmt.Fprintf(w, "work/span %.1f; expected speed-up:", f.Parallelism)
-	for i, s := range f.SpeedUps {
+	byCores := func(a, b speedUp) int { return a.Cores - b.Cores }
+	for i, s := range slices.SortedFunc(slices.Values(f.SpeedUps), byCores) {
 		if i > 0 {
 			fmt.Fprint(w, ",")
 		}
