@@ -186,6 +186,14 @@ func (c *backupCmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
 func (c *backupCmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 	defer cancel()
+	err = acrossElections(ctx, from, c.Timeout, func() (err error) {
+		b, digest, err = receiveBackup(ctx, from, req)
+		return err
+	})
+	return b, digest, err
+}
+
+func receiveBackup(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
 	stream, err := from.Cluster.Backup(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, nil, err
@@ -246,7 +254,11 @@ func (c *restoreCmd) Run(e *cli.Env) error {
 		}
 		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 		defer cancel()
-		resp, err := sendBackup(ctx, to, b, digest[:])
+		var resp *rppv1.RestoreResponse
+		err = acrossElections(ctx, to, c.Timeout, func() (err error) {
+			resp, err = sendBackup(ctx, to, b, digest[:])
+			return err
+		})
 		if err != nil {
 			return err
 		}
