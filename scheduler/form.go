@@ -238,7 +238,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 }
 
 // placeBehind is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it
-// tries the first oversized job, and then the shortest job whose suitable devices are all busy.
+// tries the first job, and then the shortest job whose suitable devices are all busy.
 func (p *groups) placeBehind(f *flow, open []*device) bool {
 	first := f.jobs.first()
 	if f.jobs.len() < 2 || first.owner.spareDevices() < 2 {
@@ -253,6 +253,9 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 	prospects := map[demand]prospect{}
 	var next, shortest *job
 	for _, j := range f.jobs.items {
+		if j == first || j.Shape.Blocks < 2 || j.DevicesMax == 1 {
+			continue
+		}
 		like := p.s.demand(j)
 		its, known := prospects[like]
 		if !known {
@@ -261,17 +264,17 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 			its.oversized = p.oversized(j)
 			prospects[like] = its
 		}
-		switch {
-		case !its.grouped || j == first:
-		case its.oversized:
-			if like != p.s.demand(first) && (next == nil || j.precedes(next)) {
-				next = j
-			}
-		case p.splittable(j) && (shortest == nil || j.shorterThan(shortest)):
+		if !its.grouped || !its.oversized && !p.splittable(j) {
+			continue
+		}
+		if (next == nil || j.precedes(next)) && like != p.s.demand(first) {
+			next = j
+		}
+		if !its.oversized && (shortest == nil || j.shorterThan(shortest)) {
 			shortest = j
 		}
 	}
-	return next != nil && p.s.place(next) || shortest != nil && p.s.place(shortest)
+	return next != nil && p.s.place(next) || shortest != nil && shortest != next && p.s.place(shortest)
 }
 
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.

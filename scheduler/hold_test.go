@@ -107,7 +107,7 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 			t.Errorf("the suspected job has taken the held device %s", g.Device)
 		}
 	}
-	if v, _ := f.Job(JobID{11}); !strings.Contains(v.Decision, "devices are being held") {
+	if v, _ := f.Job(JobID{11}); !strings.Contains(v.Decision, "behind the group") {
 		t.Errorf("the suspected job says: %s", v.Decision)
 	}
 	group := f.finish(busy)
@@ -117,10 +117,19 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 
 func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
 	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "b" })
-	f.step(whole(10, State, time.Minute))
+	first := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, Consensus, time.Hour))
+	for id := range byte(3) {
+		f.step(whole(12+id, State, time.Hour))
+	}
 	f.step(heavy(1, "t"))
-	wantGrants(t, f.step(reportOf(suspected[0], Crashed)), 1, "runs alone")
+	f.step(reportOf(suspected[0], Crashed))
+	f.at = f.at.Add(time.Minute)
+	f.step(Tick{})
+	if v, _ := f.Job(JobID{11}); !strings.Contains(v.Decision, "waiting for a/0 to become idle") {
+		t.Errorf("the suspected job has not reserved the first device: %s", v.Decision)
+	}
+	wantGrants(t, f.finish(first), 1, "runs alone")
 }
 
 func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {

@@ -50,7 +50,7 @@ func timeOn(r *load.Recording, name string, s shape) timing {
 
 func often(seconds float64) []float64 { return slices.Repeat([]float64{seconds}, 25) }
 
-// realTimes are the seconds that proofs took on two machines. The first table is from docs/use/performance.md.
+// realTimes are the seconds that proofs took on two machines.
 var realTimes = []map[string]float64{
 	{"transaction": 0.060, "state": 2.229, "pruning": 0.115, "uptime": 0.087, "consensus": 0.354},
 	{"pruning/block-16": 1.18, "pruning/block-512": 1.67, "pruning/range-4x512": 2.45, "uptime": 1.52, "consensus": 4.73},
