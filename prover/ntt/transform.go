@@ -151,12 +151,20 @@ func (w *worker) evaluateInPlace(rows view, nodes []twiddle, node int) {
 		w.evaluate(rows, nodes, node, w.coeffs)
 		return
 	}
-	p, r, c := &w.p, w.radices[0], w.columns
+	r := w.radices[0]
 	rest := w.log - r
-	p.table, p.node, p.nodeStep = nodes, node, 0
-	p.src, p.srcStep, p.srcGap = rows.matrix[rows.at:], rows.stride, rows.stride<<rest
-	p.dst, p.dstStep, p.dstGap = w.coeffs, c, c<<rest
-	p.run, p.blocks = c, 1<<rest
+	p := &w.p
+	p.table = nodes
+	p.node = node
+	p.nodeStep = 0
+	p.src = rows.matrix[rows.at:]
+	p.srcStep = rows.stride
+	p.srcGap = rows.stride << rest
+	p.dst = w.coeffs
+	p.dstStep = w.columns
+	p.dstGap = w.columns << rest
+	p.run = w.columns
+	p.blocks = 1 << rest
 	p.do(w.set.forward[r], r)
 	w.splitChildren(0, node, 1, 0, rows, w.coeffs)
 }

@@ -322,7 +322,9 @@ func (b *butterfly) walks() bool { return b.ISA == asm.AVX512 && b.r > 0 }
 
 // walk prefetches the next cache lines of a walk into the L2 cache: half as many as the butterfly has vectors.
 func (b *butterfly) walk(i int) {
-	at, lines, done := locWalks+i*walkBytes, 1<<b.r/2, fmt.Sprint("walked", i)
+	at := locWalks + i*walkBytes
+	lines := 1 << b.r / 2
+	done := fmt.Sprint("walked", i)
 	b.I("CMPQ %d(SP), $0", at+walkRows)
 	b.I("JEQ %s", b.L(done))
 	b.I("MOVQ %d(SP), AX", at+walkRow)
