@@ -127,7 +127,7 @@ bin/tools/actionlint: Makefile
 	GOBIN='$(CURDIR)/$(@D)' go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
 # These scripts are older than the rule that shell scripts must pass shellcheck. Add no script to the list.
-unlinted := .ci/differing .ci/fuzz .ci/gates .ci/kernels .ci/kubernetes scripts/build_release.sh
+unlinted := .ci/differing .ci/fuzz .ci/kernels .ci/kubernetes scripts/build_release.sh
 lint: $(web)/node_modules bin/tools/actionlint ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
 	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh'))
 	bin/tools/actionlint
@@ -171,11 +171,11 @@ export SCALE
 gates: ## run every gate at full size, except those that EXCEPT lists
 	@+.ci/gates '$(filter-out $(EXCEPT),$(GATES))'
 
-# These gates check no times at SCALE=10 and leave a core idle, so two of them run in parallel.
-untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier gate-tenants gate-attached
+# These gates check no times at SCALE=10, so they use the cores that the other gates leave idle.
+untimed := gate-gpu gate-memory gate-circuits gate-verifier gate-years gate-attached gate-sim gate-bubble
 # gate-prediction is about times, which only its full size checks.
 gates-small: ## run every gate except gate-prediction at a tenth of its size
-	@+.ci/gates '-j2 $(untimed) SCALE=10' '$(filter-out $(untimed) gate-prediction,$(GATES)) SCALE=10'
+	@+.ci/gates '$(filter-out $(untimed) gate-prediction,$(GATES)) SCALE=10' '$(untimed) SCALE=10'
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate

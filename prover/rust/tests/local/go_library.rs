@@ -16,10 +16,8 @@ use p3_symmetric_08::{PaddingFreeSponge, TruncatedPermutation};
 use p3_uni_stark_08::StarkConfig;
 
 /// A Go test requires that the Go package makes exactly this file.
-const GO_PROOF: &str = concat!(
-    env!("CARGO_MANIFEST_DIR"),
-    "/../p3/testdata/permutation.proof"
-);
+/// Cargo runs tests in the crate's directory.
+const GO_PROOF: &str = "../p3/testdata/permutation.proof";
 
 #[derive(Clone)]
 enum Table {
