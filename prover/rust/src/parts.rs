@@ -2,9 +2,11 @@
 //!
 //! The fields of upstream's Merkle tree are private, and only its `Deserialize` sets them without hashing.
 
+use std::marker::PhantomData;
+
 use serde::de::value::{Error as Malformed, SeqDeserializer};
 use serde::de::{self, DeserializeSeed, Deserializer, IntoDeserializer, SeqAccess, Visitor};
-use serde::forward_to_deserialize_any;
+use serde::{Deserialize, forward_to_deserialize_any};
 
 /// The size of a digest in every supported tree.
 pub(crate) const DIGEST_BYTES: usize = 32;
@@ -103,19 +105,33 @@ struct Items {
     item_bytes: usize,
 }
 
+impl Items {
+    /// Frees the current block and takes the next block. Returns whether there is a next block.
+    #[cold]
+    #[inline(never)]
+    fn advance(&mut self) -> bool {
+        self.block = self.blocks.next().unwrap_or_default();
+        self.position = 0;
+        !self.block.is_empty()
+    }
+}
+
 impl<'de> SeqAccess<'de> for Items {
     type Error = Malformed;
 
-    #[inline]
+    // A call for each element would take longer than the element's decoding.
+    #[inline(always)]
+    fn next_element<T: Deserialize<'de>>(&mut self) -> Result<Option<T>, Malformed> {
+        self.next_element_seed(PhantomData)
+    }
+
+    #[inline(always)]
     fn next_element_seed<T: DeserializeSeed<'de>>(
         &mut self,
         seed: T,
     ) -> Result<Option<T::Value>, Malformed> {
-        if self.position == self.block.len() {
-            let Some(block) = self.blocks.next() else {
-                return Ok(None);
-            };
-            (self.block, self.position) = (block, 0);
+        if self.position == self.block.len() && !self.advance() {
+            return Ok(None);
         }
         let mut item = Item(&self.block[self.position..][..self.item_bytes]);
         self.position += self.item_bytes;
@@ -201,8 +217,6 @@ impl<'de> SeqAccess<'de> for Item<'_> {
 
 #[cfg(test)]
 mod tests {
-    use serde::Deserialize;
-
     use super::*;
 
     fn part(pieces: &[std::ops::Range<usize>]) -> Value {

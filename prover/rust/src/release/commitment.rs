@@ -9,7 +9,7 @@ use std::hash::{BuildHasher, RandomState};
 
 use p3::baby_bear::BabyBear;
 use p3::commit::{Mmcs, Pcs};
-use p3::dft::{Radix2DitParallel, TwoAdicSubgroupDft};
+use p3::dft::{Radix2DFTSmallBatch, TwoAdicSubgroupDft};
 use p3::field::{Field, PackedValue, PrimeCharacteristicRing, TwoAdicField};
 use p3::goldilocks::Goldilocks;
 use p3::koala_bear::KoalaBear;
@@ -93,10 +93,8 @@ impl Layout {
 
     /// Returns the extension of one column, in the order of the committed rows.
     fn extend<F: TwoAdicField + Ord>(self, column: Vec<F>) -> Vec<F> {
-        let (dft, column) = (
-            Radix2DitParallel::default(),
-            RowMajorMatrix::new_col(column),
-        );
+        let dft = Radix2DFTSmallBatch::default();
+        let column = RowMajorMatrix::new_col(column);
         let extension = dft.coset_lde_batch(column, self.log_blowup, F::GENERATOR);
         extension.bit_reverse_rows().to_row_major_matrix().values
     }
@@ -241,6 +239,7 @@ fn combine<F: Field>(matrix: &RowMajorMatrix<F>, weights: &[F]) -> Vec<F> {
 mod tests {
     use p3::challenger::DuplexChallenger;
     use p3::commit::ExtensionMmcs;
+    use p3::dft::Radix2DitParallel;
     use p3::field::extension::BinomialExtensionField;
     use p3::fri::{FriParameters, TwoAdicFriPcs};
     use p3::koala_bear::{KoalaBear as F, default_koalabear_poseidon2_16};
@@ -280,6 +279,22 @@ mod tests {
         let pcs = config.pcs();
         let matrices = values(rows, 0).map(|m| (pcs.natural_domain_for_degree(m.height()), m));
         committed(pcs.commit(matrices)).unwrap().1
+    }
+
+    #[test]
+    #[cfg_attr(miri, ignore = "the transforms are too slow")]
+    fn a_column_of_any_height_is_extended_as_in_a_commitment() {
+        for log_rows in [0, 1, 2, 5, 13, 14, 15] {
+            let column = Vec::from_iter((1..=1 << log_rows).map(|row| F::from_usize(row).cube()));
+            let matrix = RowMajorMatrix::new_col(column.clone());
+            let dft = Radix2DitParallel::default();
+            let expected = dft.coset_lde_batch(matrix, LAYOUT.log_blowup, F::GENERATOR);
+            let expected = expected.bit_reverse_rows().to_row_major_matrix();
+            assert!(
+                LAYOUT.extend(column) == expected.values,
+                "2^{log_rows} rows"
+            );
+        }
     }
 
     #[test]
