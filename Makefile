@@ -172,10 +172,10 @@ gates: ## run every gate at full size, except those that EXCEPT lists
 	@+.ci/gates '$(filter-out $(EXCEPT),$(GATES))'
 
 # These gates check no times at SCALE=10, so they use the cores that the other gates leave idle.
-untimed := gate-gpu gate-memory gate-circuits gate-verifier gate-years gate-attached gate-sim gate-bubble
+untimed := gate-gpu gate-memory gate-circuits gate-verifier gate-attached gate-sim gate-bubble
 # gate-prediction is about times, which only its full size checks.
 gates-small: ## run every gate except gate-prediction at a tenth of its size
-	@+.ci/gates '$(filter-out $(untimed) gate-prediction,$(GATES)) SCALE=10' '$(untimed) SCALE=10'
+	@+SCALE=10 .ci/gates '$(filter-out $(untimed) gate-prediction,$(GATES))' '$(untimed)'
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate

@@ -98,6 +98,17 @@ func (s *sharing) restartOnGPU(p *process, gpu string) {
 	s.must(s.await("a calibrated worker", 5*time.Minute, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
 }
 
+// metricsOf returns a node's metrics. On a busy machine, a single request can time out.
+func (s *sharing) metricsOf(p *process) string {
+	var page []byte
+	s.must(s.await("the node's metrics", time.Minute, func() bool {
+		var err error
+		page, err = p.page("/metrics")
+		return err == nil
+	}))
+	return string(page)
+}
+
 // awaitAside waits until the node, its metrics and the cluster all say that its GPU is set aside, or all say that it is
 // not. The findings must name the GPU.
 func (s *sharing) awaitAside(p *process, aside bool) {
@@ -217,8 +228,8 @@ func TestGPUWorkerGate(t *testing.T) {
 	leases := s.leases(s.prove("pruning", nil))["prove"]
 	// The worker opens a new session when it sets the GPU aside, so the timeline may show the lease once for each session.
 	survived := len(leases) > 0 && len(leases) <= 2 && !strings.HasPrefix(leases[0].Outcome, "crashed") && leases[len(leases)-1].Outcome == "proved"
-	if page, err := card.page("/metrics"); !survived || !strings.Contains(string(page), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
-		t.Errorf("a failure: %v, %+v, %v", err, s.gpuOf(card), leases)
+	if !survived || !strings.Contains(s.metricsOf(card), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
+		t.Errorf("a failure: %+v, %v", s.gpuOf(card), leases)
 	}
 	s.awaitAside(card, true)
 	note("retest")
@@ -257,8 +268,8 @@ func TestGPUWorkerGate(t *testing.T) {
 
 	t.Setenv(health.GPUSwitch, "1")
 	s.restartOnGPU(card, gpu)
-	if page, err := card.page("/metrics"); err != nil || strings.Contains(string(page), "gpu") || !strings.Contains(s.gpuOf(card).Reason, health.GPUSwitch) {
-		t.Errorf("switched off: %v, %+v", err, s.gpuOf(card))
+	if strings.Contains(s.metricsOf(card), "gpu") || !strings.Contains(s.gpuOf(card).Reason, health.GPUSwitch) {
+		t.Errorf("switched off: %+v", s.gpuOf(card))
 	}
 	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d busy_card_cpu_ratio=%.2f joined_tasks=%d\n",
 		s.n.runs, right, jobs, s.n.wrong-before, ratio, joined)

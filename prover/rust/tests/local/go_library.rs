@@ -16,7 +16,7 @@ use p3_symmetric_08::{PaddingFreeSponge, TruncatedPermutation};
 use p3_uni_stark_08::StarkConfig;
 
 /// A Go test requires that the Go package makes exactly this file.
-/// Cargo runs tests in the crate's directory.
+/// The path is relative to the crate's directory, so that a compiled test serves every clone.
 const GO_PROOF: &str = "../p3/testdata/permutation.proof";
 
 #[derive(Clone)]
