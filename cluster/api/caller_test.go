@@ -97,6 +97,24 @@ func TestCallerWithAnExpiredOrEarlyCertificateMayOnlyRenew(t *testing.T) {
 	}
 }
 
+// A connection that was opened with a valid certificate can outlast the renewal period if the clock jumps.
+func TestRenewalPeriodEndsOnAnOpenConnection(t *testing.T) {
+	expiry := time.Unix(1000, 0)
+	s := new(Server)
+	s.Now = func() time.Time { return expiry.Add(identity.ReturnMax + time.Second) }
+	for _, role := range []identity.Role{identity.Operator, identity.Validator, identity.Auditor} {
+		s.Identity = func(context.Context) identity.Identity { return identity.Identity{Role: role, NotAfter: expiry} }
+		for _, action := range []identity.Action{identity.PeerRenew, identity.JobGet} {
+			r := httptest.NewRequest("POST", string(action), nil)
+			err := s.serve(newResponse(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
+			wantFault(t, err, fault.CodeUnauthenticated)
+			if !strings.Contains(err.Error(), "the renewal period of 30 days has passed") {
+				t.Errorf("%s of the %s names the wrong cause: %v", action, role, err)
+			}
+		}
+	}
+}
+
 func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 	certificate := func(padding int) []byte {
 		key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))

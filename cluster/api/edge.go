@@ -44,6 +44,10 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return err
 	}
 	c.caller = caller
+	// The handshake checks the dates too, but the connection may be much older than the request.
+	if err := caller.CheckRenewalPeriod(s.Now()); err != nil {
+		return err
+	}
 	if caller.Premature && rt.action != identity.PeerRenew {
 		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
 			" can only be used for renewal ('rpp-node renew')")

@@ -30,6 +30,16 @@ func (i Identity) Ended(now time.Time) bool {
 	return i.Role != Anonymous && (i.Premature || now.After(i.NotAfter))
 }
 
+// CheckRenewalPeriod returns an error if a user's certificate expired more than ReturnMax ago.
+// The certificate of a node can be renewed for as long as the node is a member.
+func (i Identity) CheckRenewalPeriod(now time.Time) error {
+	if i.Role == Anonymous || i.Role.Node() || now.Sub(i.NotAfter) <= ReturnMax {
+		return nil
+	}
+	return unauthenticated("the certificate of %s %s expired at %s, and the renewal period of %d days has passed",
+		i.Role, i.ID.Short(), i.NotAfter.Format(time.RFC3339), ReturnMax/(24*time.Hour))
+}
+
 func (i Identity) String() string {
 	if i.Role == Anonymous {
 		return i.Role.String()

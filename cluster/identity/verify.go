@@ -88,13 +88,14 @@ func (v *Verifier) Returning(chain []*x509.Certificate) (Identity, error) {
 		}
 		return id, err
 	}
-	end := chain[0].NotAfter
-	id, err := v.verify(chain, x509.ExtKeyUsageClientAuth, end)
-	if err == nil && !id.Role.Node() && now.Sub(end) > ReturnMax {
-		return Identity{}, unauthenticated("the certificate of %s %s expired at %s, and the renewal period of %d days has passed",
-			id.Role, id.ID.Short(), end.Format(time.RFC3339), ReturnMax/(24*time.Hour))
+	id, err := v.verify(chain, x509.ExtKeyUsageClientAuth, chain[0].NotAfter)
+	if err != nil {
+		return Identity{}, err
 	}
-	return id, err
+	if err := id.CheckRenewalPeriod(now); err != nil {
+		return Identity{}, err
+	}
+	return id, nil
 }
 
 func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at time.Time) (Identity, error) {
