@@ -148,6 +148,7 @@ func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 		{name: "a long certificate", chain: []string{encode(certificate(certificateBytesMax))}, refusal: "a certificate is longer"},
 	} {
 		s := new(Server)
+		s.Now = time.Now
 		s.Verify = func([]*x509.Certificate) (identity.Identity, error) {
 			return identity.Identity{Role: identity.Operator}, c.verdict
 		}
@@ -156,7 +157,7 @@ func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 		for _, chain := range c.chain {
 			r.Header.Add(headerChain, chain)
 		}
-		caller, err := s.forwarded(r, identity.Identity{Role: identity.Voter}, &route{action: c.action})
+		caller, err := s.forwarded(r, identity.Identity{Role: identity.Voter, NotAfter: s.Now().Add(time.Hour)}, &route{action: c.action})
 		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) || caller.Role != c.role {
 			t.Errorf("%s: a %s, %v; want a %s, %q", c.name, caller.Role, err, c.role, c.refusal)
 		}

@@ -111,7 +111,15 @@ func (s *Server) caller(r *http.Request, rt *route) (Caller, error) {
 	if isForwarded(r.Header) {
 		return s.forwarded(r, id, rt)
 	}
+	if s.removed(id) {
+		return Caller{}, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
+	}
 	return Caller{Identity: id, Origin: originIn(r.RemoteAddr)}, nil
+}
+
+// removed reports whether the holder of a connection has been removed since the handshake.
+func (s *Server) removed(id identity.Identity) bool {
+	return id.Role != identity.Anonymous && s.Revoked != nil && s.Revoked(id.ID)
 }
 
 // bounded ends a call in its route's time, a stream when the caller's certificate ends.

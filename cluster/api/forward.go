@@ -68,6 +68,13 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 	if err := identity.Allow(via, identity.ActFor, ""); err != nil {
 		return Caller{}, err
 	}
+	// These two errors reach the user, whose own certificate is valid. Their code makes the user's client try again.
+	if s.removed(via) {
+		return Caller{}, fault.New(fault.CodeNoLeader, "voter %s was removed from the cluster and cannot forward calls", via.ID.Short()).After(electionRetry)
+	}
+	if via.Ended(s.Now()) {
+		return Caller{}, fault.New(fault.CodeNoLeader, "voter %s cannot forward calls until it has renewed its certificate", via.ID.Short()).After(electionRetry)
+	}
 	if v := r.Header.Values(headerForwarded); len(v) != 1 || v[0] != forwardedOnce {
 		return Caller{}, fault.New(fault.CodeUnauthenticated, "%s: must be %s", headerForwarded, forwardedOnce)
 	}

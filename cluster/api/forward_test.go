@@ -143,6 +143,47 @@ func TestForgedForwardingIsRefused(t *testing.T) {
 	}
 }
 
+// The handshake admits a voter's certificate of any age, so that the voter can renew it.
+func TestVoterWithAnExpiredCertificateCannotForward(t *testing.T) {
+	w, _ := solo(t)
+	operator := encodeChain([]*x509.Certificate{mustParse(t, w.credential(identity.Operator, "").Certificate().Certificate[0])})
+	n := w.node(identity.Voter, func(c *Config) {
+		c.Leader = func() (string, bool) { return "", true }
+		c.Now = func() time.Time { return time.Now().Add(identity.NodeLifetimeMax + time.Hour) }
+	})
+	_, code, _ := post(t, w.http(identity.Voter, ""), n, string(identity.ClusterListTokens), "{}", headerForwarded, "1", headerChain, operator)
+	if code != string(fault.CodeNoLeader) || n.desk.count() != 0 {
+		t.Errorf("code %q after %d calls of the backend, want %s and no call", code, n.desk.count(), fault.CodeNoLeader)
+	}
+}
+
+// A removal counts from the next request, before the node closes the connection.
+func TestRemovedCallerIsRefusedOnAnOpenConnection(t *testing.T) {
+	w, _ := solo(t)
+	operator := encodeChain([]*x509.Certificate{mustParse(t, w.credential(identity.Operator, "").Certificate().Certificate[0])})
+	var removed atomic.Bool
+	n := w.node(identity.Voter, func(c *Config) {
+		c.Leader = func() (string, bool) { return "", true }
+		c.Revoked = func(identity.NodeID) bool { return removed.Load() }
+	})
+	for _, c := range []struct {
+		role    identity.Role
+		header  []string
+		refusal fault.Code
+	}{
+		{identity.Operator, nil, fault.CodeRevoked},
+		{identity.Voter, []string{headerForwarded, "1", headerChain, operator}, fault.CodeNoLeader},
+	} {
+		client := w.http(c.role, "")
+		for _, want := range []fault.Code{"", c.refusal} {
+			removed.Store(want != "")
+			if _, code, _ := post(t, client, n, string(identity.ClusterListTokens), "{}", c.header...); code != string(want) {
+				t.Errorf("%s: code %q, want %q", c.role, code, want)
+			}
+		}
+	}
+}
+
 // A voter that names a node, whose certificate any handshake shows, is not believed: not for
 // a session, nor for a report, nor for anything else that nodes may do.
 func TestNobodySpeaksForANode(t *testing.T) {

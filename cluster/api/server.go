@@ -25,7 +25,7 @@ type Observer interface {
 	Requested(route, code string, took time.Duration)
 }
 
-// Config is what a Server needs. Everything but Observer is required.
+// Config is what a Server needs. Every field is required, unless it is Observer or its comment allows nil.
 type Config struct {
 	// Role of this node: a worker sends callers to the leader, a voter passes them on.
 	Role identity.Role
@@ -44,6 +44,10 @@ type Config struct {
 	// Verify checks a chain that a voter has passed on as a handshake does: signatures up
 	// to the cluster's roots, times, revocation.
 	Verify func([]*x509.Certificate) (identity.Identity, error)
+
+	// Revoked reports whether the holder of a certificate was removed from the cluster. If it is nil,
+	// a removal has no effect on open connections.
+	Revoked func(identity.NodeID) bool
 
 	// Leader is the API address of the leader, empty if none is known, and whether it is
 	// this node.

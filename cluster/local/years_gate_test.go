@@ -184,15 +184,8 @@ func (l *life) remove(name string) {
 	}
 }
 
-// disaster takes all voters and their disks. What is left is a backup, the root and the other
-// members.
-func (l *life) disaster() {
-	v := l.validator("acme")
-	defer v.Close()
-	before, err := v.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
-	if err != nil {
-		l.t.Fatal(err)
-	}
+// backup returns a backup of the cluster.
+func (l *life) backup() *bytes.Buffer {
 	var saved bytes.Buffer
 	l.asOperator("making a backup", func(ctx context.Context, o *caller.Caller) error {
 		saved.Reset()
@@ -206,6 +199,19 @@ func (l *life) disaster() {
 		}
 		return stream.Err()
 	})
+	return &saved
+}
+
+// disaster takes all voters and their disks. What is left is a backup, the root and the other
+// members.
+func (l *life) disaster() {
+	v := l.validator("acme")
+	defer v.Close()
+	before, err := v.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	saved := l.backup()
 	lost := l.voters()
 	for _, name := range lost {
 		l.haunt(name, l.data(name), true)
@@ -226,7 +232,7 @@ func (l *life) disaster() {
 	if err := l.keepPorts(name, &k); err != nil {
 		l.t.Fatal(err)
 	}
-	file, err := backup.Open(&saved)
+	file, err := backup.Open(saved)
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -267,7 +273,7 @@ func (l *life) tend() {
 			l.t.Fatal(err)
 		}
 	}
-	if replace || l.issuer(l.leading().Name()).Top().NotAfter.Sub(l.now()) < 365*day {
+	if replace || l.issuer(l.awaitLeader()).Top().NotAfter.Sub(l.now()) < 365*day {
 		l.sign()
 	}
 }
@@ -289,7 +295,7 @@ func (l *life) sign() {
 // issuer is a voter's.
 func (l *life) issuer(name string) *identity.CA {
 	l.t.Helper()
-	ca, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).LoadIssuer("test", l.now, nil)
+	ca, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).LoadIssuer("test", l.now, rand.Reader)
 	if err != nil {
 		l.t.Fatal(err)
 	}

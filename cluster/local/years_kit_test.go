@@ -25,6 +25,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -277,6 +278,20 @@ func (l *life) leading() *node.Node {
 	return nil
 }
 
+// awaitLeader returns the name of the leader among the current members. The expiry of certificates can cause an election.
+func (l *life) awaitLeader() (name string) {
+	l.t.Helper()
+	poll.Until(l.ctx, l.t, "a node leads", 40*time.Second, func() error {
+		n := l.leading()
+		if n == nil {
+			return errors.New("there is no leader")
+		}
+		name = n.Name()
+		return nil
+	})
+	return name
+}
+
 func (l *life) missing(ctx context.Context) error {
 	n := l.leading()
 	if n == nil {
@@ -299,12 +314,9 @@ func (l *life) missing(ctx context.Context) error {
 		case name[0] == 'w' && len(s.Members[i].Devices) == 0:
 			return fmt.Errorf("%s has no session", name)
 		}
-		c, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).Load("test")
-		if err != nil {
-			return err
-		}
-		if c.Identity().Ended(l.now()) {
-			return fmt.Errorf("%s has a certificate that ended at %s", name, c.Identity().NotAfter)
+		// A node saves a new certificate before it uses that certificate, so the file is not enough.
+		if id := l.Node(name).Identity(); id.Ended(l.now()) {
+			return fmt.Errorf("%s has a certificate that ended at %s", name, id.NotAfter)
 		}
 	}
 	return nil

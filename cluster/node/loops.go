@@ -23,7 +23,7 @@ func (n *Node) openLoops() error {
 		loops = append(loops,
 			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
 			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop, s.fetches.Run,
-			n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
+			n.peers.WatchRemovals, n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
 		)
 	}
 	for _, loop := range append(loops, n.devices.Run) {

@@ -82,7 +82,7 @@ func (n *Node) openAPI() error {
 	artifacts := &replica.Server{Replica: n.replica, Leader: n.leader, Recorder: n.recorder}
 	server, err := api.New(api.Config{
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
-		Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
+		Revoked: n.view.Revoked, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},

@@ -64,7 +64,7 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	s, keeper := n.services, n.identity.Keeper
 	s.authority = &pki.Authority{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Keeper: keeper,
-		Commit: n.commit, Identity: n.identity, Peers: n.peers, Recorder: n.recorder, View: n.view,
+		Commit: n.commit, Identity: n.identity, Peers: n.peers, Recorder: n.recorder, View: n.view, Replayed: n.recorder.Replayed,
 	}
 	s.access = &access.Control{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, Recorder: n.recorder, View: n.view,

@@ -12,7 +12,6 @@ func (n *Node) upkeep(ctx context.Context) {
 	var expired, anchored time.Time
 	for {
 		now := n.self.Now()
-		n.peers.CloseRevoked()
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
 			n.configure(ctx)

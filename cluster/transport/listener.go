@@ -108,6 +108,21 @@ func (l *Listener) Disconnect(id identity.NodeID) int {
 	return len(list)
 }
 
+// VerifyAgain verifies the certificates of the selected peers again, and closes the connections whose
+// certificates are no longer accepted. It returns the number of those connections.
+func (l *Listener) VerifyAgain(selected func(identity.Identity) bool) (closed int) {
+	for _, c := range l.peers.identified() {
+		if !selected(c.identity) {
+			continue
+		}
+		if _, err := l.cfg.Verifier.Returning(c.chain); err != nil {
+			c.Close()
+			closed++
+		}
+	}
+	return closed
+}
+
 // CloseEnded closes the connections whose peers' certificates have ended, and says how many
 // there were: TLS has looked at them once, when the connection was opened.
 func (l *Listener) CloseEnded() int {
@@ -222,6 +237,7 @@ func (l *Listener) configFor(c *conn) *tls.Config {
 			return fmt.Errorf("this connection may only use the protocol %s", c.only)
 		}
 		c.identity, err = l.verify(s)
+		c.chain = s.PeerCertificates
 		c.brief = c.identity.Role == identity.Anonymous || c.identity.Ended(l.cfg.Now())
 		return err
 	}

@@ -106,6 +106,20 @@ func (p *peers) of(id identity.NodeID) (list []*conn) {
 	return list
 }
 
+// identified lists the connections whose peers have presented a certificate.
+func (p *peers) identified() (list []*conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, conns := range p.open {
+		for c := range conns {
+			if c.identity.Role != identity.Anonymous {
+				list = append(list, c)
+			}
+		}
+	}
+	return list
+}
+
 // ended lists the connections whose certificates have ended since they were opened.
 func (p *peers) ended(now time.Time) (list []*conn) {
 	p.mu.Lock()

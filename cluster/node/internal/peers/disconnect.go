@@ -22,6 +22,7 @@ func (pl *Pool) CloseRevoked() {
 	} else if t := pl.View.Told(); t != nil {
 		removed = slices.Collect(maps.Keys(t.Revoked))
 	}
+	anyRevoked := len(removed) > 0
 	for _, id := range pl.Listener.Connected(identity.Worker) {
 		if !pl.View.OnRoster(id) {
 			removed = append(removed, fsm.NodeID(id))
@@ -32,6 +33,31 @@ func (pl *Pool) CloseRevoked() {
 			pl.Self.Log.Info("closed the connections of a removed node", "id", id, "count", count)
 		}
 		pl.forget(id)
+	}
+	if anyRevoked {
+		pl.closeUnderRemovedIssuers()
+	}
+}
+
+// closeUnderRemovedIssuers closes the connections whose certificates were made with the issuer of a removed voter,
+// unless they belong to members. CloseRevoked has already closed those of workers that are not members.
+func (pl *Pool) closeUnderRemovedIssuers() {
+	unknown := func(id identity.Identity) bool { return id.Role != identity.Worker && !pl.View.IsMember(id) }
+	if count := pl.Listener.VerifyAgain(unknown); count > 0 {
+		pl.Self.Log.Info("closed connections whose certificates are no longer accepted", "count", count)
+	}
+}
+
+// WatchRemovals calls CloseRevoked on a voter until ctx is done. It has its own loop, so that it never
+// waits for a Raft commit.
+func (pl *Pool) WatchRemovals(ctx context.Context) {
+	for {
+		pl.CloseRevoked()
+		select {
+		case <-ctx.Done():
+			return
+		case <-pl.Tasks.Next(removalsPause):
+		}
 	}
 }
 

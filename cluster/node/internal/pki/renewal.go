@@ -35,6 +35,9 @@ type Authority struct {
 	Peers    *peers.Pool
 	Recorder self.Recorder
 	View     *view.View
+
+	// Replayed reports whether this voter has executed all entries that its log held at the start.
+	Replayed func() bool
 }
 
 // Renewer returns the source of this node's certificates.
@@ -134,9 +137,9 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 	return &internalv1.RenewResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
 }
 
-// mayRenew returns an error unless the identity is a member. A voter that has just started knows no members until
-// there is a leader, and no leader can be elected while the other voters lack valid certificates. In that case,
-// the latest Raft configuration decides which nodes are voters.
+// mayRenew returns an error unless the identity is a member. A voter that has just started knows only the members of
+// its last snapshot until there is a leader, and no leader can be elected while the other voters lack valid
+// certificates. In that case, the latest Raft configuration decides which nodes are voters.
 func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error {
 	member := func() (known bool) {
 		auth.Machine.View(func(s *fsm.State) {
@@ -145,14 +148,14 @@ func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error
 		})
 		return known
 	}
-	if member() {
+	if auth.Replayed() && member() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, newsPatience)
 	defer cancel()
 	upToDate := auth.Commit.CatchUp(ctx) == nil
 	switch {
-	case member():
+	case (upToDate || auth.Replayed()) && member():
 		return nil
 	case upToDate:
 		return fault.New(fault.CodeRevoked, "no member has this certificate's key")
