@@ -57,7 +57,7 @@ func TestHeavySplitSpeed(t *testing.T) {
 		if len(two) != 1 {
 			t.Fatalf("two workers have not shared the proof: %v", two)
 		}
-		time.Sleep(3 * time.Second) // the devices give their buffers back, so that the next proof starts as cold as a new process
+		time.Sleep(3 * time.Second) // Idle devices free buffers of this size, so the next proof starts as cold as a new process.
 		add("two", a.latency(a.run(2)), time.Duration(two[0].DurationUs)*time.Microsecond)
 	}
 

@@ -57,7 +57,7 @@ func TestLateJoinSpeed(t *testing.T) {
 		if len(leases) != 1 {
 			t.Fatalf("want one lease to %s, got %v", role, r.leases)
 		}
-		time.Sleep(3 * time.Second) // The devices give their buffers back, so that each proof starts equally cold.
+		time.Sleep(3 * time.Second) // Idle devices free buffers of this size, so each proof starts equally cold.
 		return time.Duration(leases[0].DurationUs) * time.Microsecond
 	}
 	var alone, unhelped, helped time.Duration

@@ -48,6 +48,48 @@ func TestIdleGPUIsWipedAtOnceAndFreedAfterMinutes(t *testing.T) {
 	})
 }
 
+func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
+	defer memory.Trim()
+	for _, c := range []struct {
+		words int
+		limit int64
+		kept  bool
+	}{
+		{stainedWords, 0, true},
+		{stainedWords, 1 << 30, true},
+		{stainedWords, memory.Size(stainedWords), false},
+		{cpuKeptBytes/4 + 1, 0, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			memory.Trim()
+			before, _ := memory.Mapped()
+			holdsAfter := func(d time.Duration) bool {
+				time.Sleep(d)
+				synctest.Wait()
+				mapped, _ := memory.Mapped()
+				return mapped > before
+			}
+			buffer := memory.Get(c.words)
+			buffer[0] = 7
+			memory.Put(buffer)
+			serve(t, Options{MemoryLimit: c.limit})
+			if got := holdsAfter(idleAfter + cpuKept - time.Second); got != c.kept {
+				t.Fatalf("%+v: the idle device keeps its buffer: %v", c, got)
+			}
+			if c.kept {
+				again := memory.Get(c.words)
+				if &again[0] != &buffer[0] || again[0] != 0 {
+					t.Errorf("the next task gets another buffer, or finds the value %d in it", again[0])
+				}
+				memory.Put(again)
+			}
+			if holdsAfter(time.Second) {
+				t.Errorf("%+v: the device keeps its buffer for more than %v", c, cpuKept)
+			}
+		})
+	}
+}
+
 // spoiled is a key whose proofs the GPU gets wrong.
 type spoiled struct{ staining }
 

@@ -15,7 +15,6 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -41,14 +40,6 @@ type Options struct {
 
 // DefaultPulse is the Options.Pulse of a worker's device. It is well below the shortest useful lease period.
 const DefaultPulse = 250 * time.Millisecond
-
-// idleAfter is how long a device waits for another task before it gives its buffers back:
-// fresh pages cost as much as a small proof, and one task often follows another.
-const idleAfter = 2 * time.Second
-
-// gpuKept is how much longer a GPU device keeps its buffers, which it only overwrites after idleAfter. To
-// allocate them again would take about as long as a proof.
-const gpuKept = 5 * time.Minute
 
 // stageEvery is the least time between two stages that are told: each wakes the worker,
 // which costs a small proof more than it is worth, and heartbeats, which pass them on, are
@@ -98,33 +89,17 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		case <-idle.C:
 			s.leave()
 			s.wipe()
-			switch {
-			case s.gpu == nil:
-				memory.Trim()
-			case wiped:
-				s.gpu.Trim()
-				memory.Trim()
-			default:
-				s.gpu.Wipe()
-				memory.Wipe()
+			if kept := s.buffersKept(); kept > 0 && !wiped {
+				s.wipeBuffers()
 				wiped = true
-				idle.Reset(gpuKept)
+				idle.Reset(kept)
+			} else {
+				s.freeBuffers()
 			}
 			runtime.GC() // Pooled buffers survive one collection.
 			debug.FreeOSMemory()
 		}
 	}
-}
-
-// patience is how long the device waits for another message before it gives its seat and its buffers back.
-func (s *server) patience() time.Duration {
-	switch {
-	case s.custody.taken() != nil:
-		return witnessKept
-	case s.seatOf != (spec.ID{}):
-		return seatKept
-	}
-	return idleAfter
 }
 
 type server struct {

@@ -1,0 +1,60 @@
+package device
+
+import (
+	"time"
+
+	"rpp-node/prover/memory"
+	"rpp-node/prover/spec"
+)
+
+// idleAfter is how long a device waits for another task before it overwrites or frees its buffers.
+const idleAfter = 2 * time.Second
+
+// gpuKept is how long a GPU device keeps its overwritten buffers. To allocate them again would take about as
+// long as a proof.
+const gpuKept = 5 * time.Minute
+
+// A CPU device keeps its overwritten buffers for cpuKept, because page faults can cost a sixth of a proof's time.
+// It frees them at once if they exceed cpuKeptBytes, because other programs on the machine may need that memory.
+// It also does so if they exceed half of its memory limit, because the next task's witness arrives beside them.
+const (
+	cpuKept      = time.Minute
+	cpuKeptBytes = 1 << 30
+)
+
+// patience is how long the device waits for another message before it gives up its seat and becomes idle.
+func (s *server) patience() time.Duration {
+	switch {
+	case s.custody.taken() != nil:
+		return witnessKept
+	case s.seatOf != (spec.ID{}):
+		return seatKept
+	}
+	return idleAfter
+}
+
+// buffersKept is how long a device that has become idle keeps its buffers.
+func (s *server) buffersKept() time.Duration {
+	if s.gpu != nil {
+		return gpuKept
+	}
+	mapped, _ := memory.Mapped()
+	if mapped > cpuKeptBytes || s.o.MemoryLimit > 0 && mapped > s.o.MemoryLimit/2 {
+		return 0
+	}
+	return cpuKept
+}
+
+func (s *server) wipeBuffers() {
+	if s.gpu != nil {
+		s.gpu.Wipe()
+	}
+	memory.Wipe()
+}
+
+func (s *server) freeBuffers() {
+	if s.gpu != nil {
+		s.gpu.Trim()
+	}
+	memory.Trim()
+}
