@@ -111,7 +111,8 @@ func (l *Listener) Disconnect(id identity.NodeID) int {
 // VerifyAgain verifies the certificates of the selected peers again, and closes the connections whose
 // certificates are no longer accepted. It returns the number of those connections.
 func (l *Listener) VerifyAgain(selected func(identity.Identity) bool) (closed int) {
-	for _, c := range l.peers.identified() {
+	identified := func(c *conn) bool { return c.identity.Role != identity.Anonymous }
+	for _, c := range l.peers.matching(identified) {
 		if !selected(c.identity) {
 			continue
 		}
@@ -126,7 +127,8 @@ func (l *Listener) VerifyAgain(selected func(identity.Identity) bool) (closed in
 // CloseEnded closes the connections whose peers' certificates have ended, and says how many
 // there were: TLS has looked at them once, when the connection was opened.
 func (l *Listener) CloseEnded() int {
-	list := l.peers.ended(l.cfg.Now())
+	now := l.cfg.Now()
+	list := l.peers.matching(func(c *conn) bool { return !c.brief && c.identity.Ended(now) })
 	for _, c := range list {
 		c.Close()
 	}

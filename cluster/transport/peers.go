@@ -3,7 +3,6 @@ package transport
 import (
 	"fmt"
 	"sync"
-	"time"
 
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/share"
@@ -106,27 +105,13 @@ func (p *peers) of(id identity.NodeID) (list []*conn) {
 	return list
 }
 
-// identified lists the connections whose peers have presented a certificate.
-func (p *peers) identified() (list []*conn) {
+// matching lists the connections that meet a condition. The condition runs under the lock, so it must not block.
+func (p *peers) matching(condition func(*conn) bool) (list []*conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, conns := range p.open {
 		for c := range conns {
-			if c.identity.Role != identity.Anonymous {
-				list = append(list, c)
-			}
-		}
-	}
-	return list
-}
-
-// ended lists the connections whose certificates have ended since they were opened.
-func (p *peers) ended(now time.Time) (list []*conn) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, conns := range p.open {
-		for c := range conns {
-			if !c.brief && c.identity.Ended(now) {
+			if condition(c) {
 				list = append(list, c)
 			}
 		}
