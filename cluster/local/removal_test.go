@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -18,7 +19,14 @@ import (
 	"rpp-node/cluster/test/poll"
 )
 
-// An operator's certificate that was made with a stolen issuer belongs to no member.
+// forgeOperator makes an operator's certificate with a voter's issuer. The certificate belongs to no member.
+func (l *life) forgeOperator(voter string) *identity.Credential {
+	key := must(identity.NewKey(rand.Reader))(l.t)
+	csr := must(identity.NewCSR(key))(l.t)
+	chain := must(l.issuer(voter).Issue(csr, identity.Grant{Role: identity.Operator}))(l.t)
+	return must(identity.NewCredential("test", key, chain, l.roots()))(l.t)
+}
+
 func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -28,23 +36,7 @@ func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 	const stolen = "voter-3"
 	l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, stolen) })
 	l.settled()
-	key, err := identity.NewKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	csr, err := identity.NewCSR(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	chain, err := l.issuer(stolen).Issue(csr, identity.Grant{Role: identity.Operator})
-	if err != nil {
-		t.Fatal(err)
-	}
-	forged, err := identity.NewCredential("test", key, chain, l.roots())
-	if err != nil {
-		t.Fatal(err)
-	}
-	thief, done := l.clientOf(forged)
+	thief, done := l.clientOf(l.forgeOperator(stolen))
 	defer done()
 	list := func() error {
 		_, err := thief.Cluster.Members(l.ctx, connect.NewRequest(&rppv1.MembersRequest{}))
@@ -59,6 +51,48 @@ func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// Every certificate of a new cluster has the founder's issuer in its chain.
+func TestWorkersAcceptMembersAfterTheFounderIsRemoved(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a cluster")
+	}
+	l := newLife(t, func(o *Options) { o.Workers = 2 })
+	l.configureCircuits(l.ctx, t, &rppv1.CircuitSettings{Enabled: true})
+	acme := l.world.validator(l.ctx, t, "acme")
+	callWorker := func(worker string, as *identity.Credential) error {
+		client, done := l.clientAt(l.Node(worker), as)
+		defer done()
+		_, err := client.Cluster.Status(l.ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		return err
+	}
+	forged := l.forgeOperator("voter-1")
+	poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, func() error { return callWorker("worker-2", forged) })
+
+	l.remove("voter-1")
+	for _, worker := range []string{"worker-1", "worker-2"} {
+		poll.Until(l.ctx, t, worker+" refuses the forged certificate", 40*time.Second, func() error {
+			if callWorker(worker, forged) == nil {
+				return errors.New("it can still read the status")
+			}
+			return nil
+		})
+	}
+	for member, dir := range map[string]string{"another worker": l.data("worker-1"), "an operator": l.operatorDir()} {
+		credential := must(identity.OpenDir(identity.OS, filepath.Join(dir, "identity")).Load("test"))(t)
+		poll.Until(l.ctx, t, "a worker accepts "+member, 40*time.Second, func() error { return callWorker("worker-2", credential) })
+	}
+
+	l.settled()
+	g := squares(t, 6, 1, 8)
+	g.Delivery = caller.Attached
+	ctx, cancel := context.WithTimeout(l.ctx, 3*time.Minute)
+	defer cancel()
+	if job := awaitCircuit(ctx, t, acme, g.CircuitRequest); job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		t.Errorf("the attached job is %s: %s %s", job.State, job.Code, job.Reason)
+	}
 }
 
 // Without a leader, a restarted voter has only the members of its last snapshot.

@@ -48,16 +48,15 @@ type life struct {
 	failures                              []string
 }
 
-func newLife(t *testing.T) *life {
+func newLife(t *testing.T, change ...func(*Options)) *life {
 	l := &life{t: t, tenants: map[string]string{}}
 	t.Cleanup(func() { // The log of the nodes is long, so the failures are repeated after it.
 		for _, failure := range l.failures {
 			t.Log(failure)
 		}
 	})
-	_, l.world = start(t, 3, 1, func(o *Options) {
-		o.Now = l.now
-	})
+	useClock := func(o *Options) { o.Now = l.now }
+	_, l.world = start(t, 3, 1, append(change, useClock)...)
 	var cancel context.CancelFunc
 	l.ctx, cancel = context.WithTimeout(t.Context(), 25*time.Minute) // a life is long
 	t.Cleanup(cancel)
@@ -347,9 +346,14 @@ func (l *life) haunt(name, dir string, removed bool) *ghost {
 	return g
 }
 
-// clientOf calls the leader with a credential. It believes every certificate of the cluster,
-// and stays on the connection that it has.
+// clientOf calls the leader with a credential.
 func (l *life) clientOf(c *identity.Credential) (*api.Client, func()) {
+	return l.clientAt(l.leading(), c)
+}
+
+// clientAt calls a node with a credential. It believes every certificate of the cluster,
+// and stays on the connection that it has.
+func (l *life) clientAt(n *node.Node, c *identity.Credential) (*api.Client, func()) {
 	still := l.now()
 	d := transport.NewDialer(transport.DialerConfig{
 		Base: transport.TCP, Credentials: frozen{c}, Now: func() time.Time { return still },
@@ -357,7 +361,7 @@ func (l *life) clientOf(c *identity.Credential) (*api.Client, func()) {
 	})
 	h := d.HTTPClient(nil)
 	var addresses []string
-	if n := l.leading(); n != nil {
+	if n != nil {
 		addresses = []string{n.APIAddress()}
 	}
 	return api.NewClient(api.ClientConfig{HTTP: h, Addresses: addresses, Rand: mathrand.New(mathrand.NewSource(1)), Once: true}), h.CloseIdleConnections

@@ -56,7 +56,7 @@ func (own *Identity) refreshView() (ok, shared bool) {
 }
 
 // isMember reports whether the holder of a certificate has joined in the role that the certificate
-// names. A worker can confirm only voters.
+// names. A worker does not refresh its view for this check, because a refresh verifies open connections again.
 func (own *Identity) isMember(id identity.Identity) bool {
 	if own.Self.Role != identity.Voter {
 		return own.View.IsMember(id)

@@ -68,6 +68,10 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 			resp.Assessment = rs.assessmentFor(m)
 		}
 	})
+	issuerMayBeRemoved := len(resp.Revoked) > 0 || resp.RecoveredMs != 0
+	if caller.Role == identity.Worker && len(req.UsersDigest) > 0 && issuerMayBeRemoved {
+		rs.View.AddUsers(req.UsersDigest, resp)
+	}
 	rs.Keyring.AddKey(req.GossipKeys, resp)
 	if !req.Leaving {
 		rs.Manager.AddSessions(caller.Identity, resp)

@@ -88,17 +88,29 @@ func (vw *View) OnRoster(id identity.NodeID) (member bool) {
 	return member
 }
 
-// IsMember reports whether an identity is a member in that role and of that tenant. A worker knows
-// only the voters.
+// IsMember reports whether an identity is a member in that role and of that tenant.
 func (vw *View) IsMember(id identity.Identity) (known bool) {
 	if vw.Machine == nil {
-		return id.Role == identity.Voter && vw.Told().hasVoter(id.ID)
+		return vw.leaderHasNamed(id)
 	}
 	vw.Machine.View(func(s *fsm.State) {
 		m, ok := s.Member(fsm.NodeID(id.ID))
 		known = ok && m.Role == fsm.Role(id.Role) && m.Tenant == id.Tenant
 	})
 	return known
+}
+
+// leaderHasNamed is IsMember on a worker.
+func (vw *View) leaderHasNamed(id identity.Identity) bool {
+	switch id.Role {
+	case identity.Voter:
+		return vw.Told().hasVoter(id.ID)
+	case identity.Worker:
+		known := vw.roster.Load()
+		return known != nil && known.workers[fsm.NodeID(id.ID)]
+	}
+	known := vw.users.Load()
+	return known != nil && known.entries[string(userEntry(fsm.NodeID(id.ID), fsm.Role(id.Role), id.Tenant))]
 }
 
 // hasVoter reports whether the leader has named that voter. t may be nil.

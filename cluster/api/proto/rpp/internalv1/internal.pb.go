@@ -1696,7 +1696,9 @@ type ReportRequest struct {
 	// A worker's description of itself, as it also gossips it: an encoded rpp.v1.Member.
 	Status []byte `protobuf:"bytes,22,opt,name=status,proto3" json:"status,omitempty"`
 	// Absent from an older node. It is empty on a node without devices.
-	Devices       *DevicesReport `protobuf:"bytes,23,opt,name=devices,proto3" json:"devices,omitempty"`
+	Devices *DevicesReport `protobuf:"bytes,23,opt,name=devices,proto3" json:"devices,omitempty"`
+	// The digest of the list of users that a worker has. Absent from an older worker.
+	UsersDigest   []byte `protobuf:"bytes,24,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1850,6 +1852,13 @@ func (x *ReportRequest) GetDevices() *DevicesReport {
 	return nil
 }
 
+func (x *ReportRequest) GetUsersDigest() []byte {
+	if x != nil {
+		return x.UsersDigest
+	}
+	return nil
+}
+
 // DevicesReport describes the devices of a node.
 type DevicesReport struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1997,8 +2006,13 @@ type ReportResponse struct {
 	Sessions [][]byte `protobuf:"bytes,24,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	// When preloading was last requested for each family. Empty from an older leader, whose requests are for all families.
 	PreloadedFamiliesMs map[string]int64 `protobuf:"bytes,25,rep,name=preloaded_families_ms,json=preloadedFamiliesMs,proto3" json:"preloaded_families_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// For a worker that named a digest of users, once a member has been removed or the cluster has been recovered:
+	// the digest of the list of users, and the list itself if the request named another digest.
+	UsersDigest []byte `protobuf:"bytes,26,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
+	// Each entry is a digest of one user's ID, role and tenant.
+	Users         [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportResponse) Reset() {
@@ -2132,6 +2146,20 @@ func (x *ReportResponse) GetSessions() [][]byte {
 func (x *ReportResponse) GetPreloadedFamiliesMs() map[string]int64 {
 	if x != nil {
 		return x.PreloadedFamiliesMs
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetUsersDigest() []byte {
+	if x != nil {
+		return x.UsersDigest
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetUsers() [][]byte {
+	if x != nil {
+		return x.Users
 	}
 	return nil
 }
@@ -4817,7 +4845,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adigests\x18\x01 \x03(\tR\adigests\"(\n" +
 	"\x12NoteFetchedRequest\x12\x12\n" +
 	"\x04jobs\x18\x01 \x03(\fR\x04jobs\"\x15\n" +
-	"\x13NoteFetchedResponse\"\xd1\x04\n" +
+	"\x13NoteFetchedResponse\"\xf4\x04\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -4839,14 +4867,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
 	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\x12\x16\n" +
 	"\x06status\x18\x16 \x01(\fR\x06status\x128\n" +
-	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\"\x93\x01\n" +
+	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\x12!\n" +
+	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\"\x93\x01\n" +
 	"\rDevicesReport\x12!\n" +
 	"\fpreloaded_ms\x18\x01 \x01(\x03R\vpreloadedMs\x121\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1d.rpp.internal.v1.KeyInDevicesR\x04keys\x12,\n" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xf6\x05\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xaf\x06\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -4867,7 +4896,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aworkers\x18\x15 \x03(\fR\aworkers\x12!\n" +
 	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\x12\x1a\n" +
 	"\bsessions\x18\x18 \x03(\fR\bsessions\x12l\n" +
-	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x1aF\n" +
+	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x12!\n" +
+	"\fusers_digest\x18\x1a \x01(\fR\vusersDigest\x12\x14\n" +
+	"\x05users\x18\x1b \x03(\fR\x05users\x1aF\n" +
 	"\x18PreloadedFamiliesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"?\n" +
