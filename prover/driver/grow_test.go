@@ -12,6 +12,11 @@ import (
 	"time"
 
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
@@ -185,5 +190,43 @@ func TestLateJoinerSharesTheProofsOfWork(t *testing.T) {
 	})
 	if work := m.members[1].Part.Made(); err != nil || m.resultsBy(1, "grind") < 8 || work.RowsExtended > 0 {
 		t.Errorf("the helper has %d proofs of work, and has made %+v (%v)", m.resultsBy(1, "grind"), work, err)
+	}
+}
+
+// slowDevice counts the calls of Extend, with which a participant of a split extends rows beyond the committed domain.
+// Its trees take virtual time, so that the coordinator requests the quotient in parts.
+type slowDevice struct {
+	device.Device
+	extensions int
+}
+
+func (d *slowDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
+	time.Sleep(time.Second)
+	return d.Device.Tree(s, base, mats, stop)
+}
+
+func (d *slowDevice) Extend(f *field.Field, list []device.Extension) {
+	d.extensions += len(list)
+	d.Device.Extend(f, list)
+}
+
+func TestShardsOfABlockShareTheFurtherCosetsOfTheQuotient(t *testing.T) {
+	const blowup, chunks = 2, 8
+	m := newTeam(t, shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 1, LogArity: 1, Queries: 4,
+		Tables: []shapetest.Table{{LogRows: 8, Free: 4, Derived: 4, Terms: 1, Degree: 7}},
+	}, 1)
+	dev, plan := &slowDevice{Device: device.NewCPU(1)}, shard.Plan{LogShards: 5, LogCrown: 3, LogGather: 3, Even: true}
+	var proof []byte
+	var err error
+	synctest.Test(t, func(*testing.T) {
+		m.members[0].Listener = &Listener{Joins: make(chan Joiner)}
+		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: dev, Plan: plan})
+	})
+	if err != nil || !bytes.Equal(proof, m.whole(t)) {
+		t.Fatalf("the proof differs from the whole proof (%v)", err)
+	}
+	if dev.extensions != chunks-blowup {
+		t.Errorf("%d cosets were extended for the quotient, want %d", dev.extensions, chunks-blowup)
 	}
 }

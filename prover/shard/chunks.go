@@ -58,11 +58,11 @@ func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 // restoreChunks evaluates the chunks again that an accelerator had kept when it failed.
 func (p *participant[T]) restoreChunks() {
 	p.keptAway = false
-	results := make([]ResultOf[T], p.job.Shards())
-	for shard := range results {
-		results[shard] = p.evaluate(shard)
+	shards := make([]int, p.job.Shards())
+	for shard := range shards {
+		shards[shard] = shard
 	}
-	for i, chunk := range chunksOf(p.job, p.dev.For, results) {
+	for i, chunk := range chunksOf(p.job, p.dev.For, p.evaluate(shards)) {
 		if len(p.chunks[i].Values) == 0 {
 			p.chunks[i] = chunk
 		}

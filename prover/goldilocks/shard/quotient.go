@@ -9,35 +9,80 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// evaluate computes the shard's values of the quotient of each table that is cut.
-func (p *participant[T]) evaluate(shard int) ResultOf[T] {
+// evaluate computes the shards' values of the quotient of each table that is cut.
+func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	j := p.job
-	out := ResultOf[T]{Values: map[int][]T{}}
-	for i := range j.Sys.Circuit.Tables {
-		for k, rows := range j.evaluates(i, shard) {
-			if values := p.Quotient(i, rows.from, rows.to); k == 0 {
-				out.Values[i] = values
-			} else {
-				out.Values[i] = append(out.Values[i], values...)
-			}
+	out := make([]ResultOf[T], len(shards))
+	var block []shardValues[T]
+	order := p.heldFirst(shards)
+	for k, i := range order {
+		out[i].Values = map[int][]T{}
+		block = append(block, shardValues[T]{shards[i], out[i].Values})
+		if k+1 < len(order) && j.blockOf(shards[order[k+1]]) == j.blockOf(shards[i]) {
+			continue
 		}
-		if j.samplesQuotient(i) {
-			p.interpolateSample(i, shard, out.Values[i])
+		for table := range j.Sys.Circuit.Tables {
+			p.evaluateBlock(table, block)
 		}
+		block = nil
 	}
 	return out
+}
+
+// shardValues receives one shard's values of the quotients, by table.
+type shardValues[T field.Element] struct {
+	shard   int
+	byTable map[int][]T
+}
+
+// evaluateBlock computes a table's quotient for some shards of one block. If the quotient domain exceeds the committed
+// domain, the shards need the same further cosets, each of which is extended only once.
+func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
+	j := p.job
+	var parts []span // each covers all shards' rows in one part of the quotient domain
+	for _, s := range block {
+		for k, rows := range j.evaluates(table, s.shard) {
+			if k == len(parts) {
+				parts = append(parts, rows)
+			}
+			parts[k] = span{min(parts[k].from, rows.from), max(parts[k].to, rows.to)}
+		}
+	}
+	for k, part := range parts {
+		q := p.newQuotient(table, part)
+		for _, s := range block {
+			switch rows := j.evaluates(table, s.shard); {
+			case len(rows) == 0:
+			case k == 0:
+				s.byTable[table] = q.evaluate(rows[k].from, rows[k].to)
+			default:
+				s.byTable[table] = append(s.byTable[table], q.evaluate(rows[k].from, rows[k].to)...)
+			}
+		}
+		q.close()
+	}
+	if j.samplesQuotient(table) {
+		for _, s := range block {
+			p.interpolateSample(table, s.shard, s.byTable[table])
+		}
+	}
 }
 
 func (p *participant[T]) Quotient(table, from, to int) []T {
 	q := p.newQuotient(table, span{from, to})
 	defer q.close()
+	return q.evaluate(from, to)
+}
+
+// evaluate returns the quotient on rows [from, to), which lie within the rows that newQuotient was given.
+func (q *quotientJob[T]) evaluate(from, to int) []T {
 	q.prefetch(from, to)
 	out := make([]T, to-from)
 	workers := spare[*quotientWorker[T]]{make: q.newWorker}
 	one := workers.take()
 	size := min(one.size, to-from)
 	workers.put(one)
-	p.dev.For((to-from)/size, func(first, last int) {
+	q.p.dev.For((to-from)/size, func(first, last int) {
 		w := workers.take()
 		for b := first; b < last; b++ {
 			w.packet(from+b*size, out[b*size:(b+1)*size])

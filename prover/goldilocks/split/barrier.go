@@ -182,7 +182,11 @@ func (b *barrier) nextRequest(r *call) (expected []int) {
 		expected = b.worthExtending(r.shards)
 		r.shards = r.shards[:1]
 	case b.heavy && b.open() && m.perShard*time.Duration(len(r.shards)) > longStep && b.fits(m, r.shards[0], 1):
-		r.shards = r.shards[:(len(r.shards)+requestParts-1)/requestParts]
+		n := (len(r.shards) + requestParts - 1) / requestParts
+		for b.widens && n < len(r.shards) && b.blockOf(r.shards[n]) == b.blockOf(r.shards[n-1]) {
+			n++
+		}
+		r.shards = r.shards[:n]
 	}
 	for _, i := range r.shards {
 		b.assigned[i] = m

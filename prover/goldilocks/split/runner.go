@@ -43,6 +43,7 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 		tree:      s.Tree,
 		grinds:    s.Kind == shard.Grind,
 		heavy:     s.Kind == shard.Evaluate,
+		widens:    s.Kind == shard.Evaluate && exceedsBlowup(j.Sys),
 		pins:      s.Kind == shard.Reduce,
 		hasChunks: s.Seen.Chunks != nil,
 	}
@@ -63,6 +64,16 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	return results, err
 }
 
+// exceedsBlowup reports whether the quotient domain of some table is larger than its committed domain.
+func exceedsBlowup(s *system.System) bool {
+	for table := range s.Circuit.Tables {
+		if s.LogExtension(table) > s.LogCosets() {
+			return true
+		}
+	}
+	return false
+}
+
 // step describes a shard.StepOf independently of its element type, and records its results.
 type step struct {
 	label     string
@@ -72,7 +83,8 @@ type step struct {
 	queries   bool // it opens a Merkle tree
 	tree      shard.TreeID
 	grinds    bool // it is a proof of work, which needs no rows
-	heavy     bool // it may be a large part of the proof, and its shards share no work, so they can be requested in parts
+	heavy     bool // it may be a large part of the proof, so its shards can be requested in parts
+	widens    bool // it extends further cosets for each block in a request, so a request should have whole blocks
 	pins      bool // from this step on, a shard's owner has results that another member would have to compute again
 	hasChunks bool
 	task      interface {
