@@ -56,7 +56,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		}
 	}
 	rs.Reports.Put(fsm.NodeID(caller.ID), rep)
-	resp := rs.clusterFacts()
+	resp, members := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
 		rs.addRoster(req.WorkersDigest, resp)
@@ -70,7 +70,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	})
 	issuerMayBeRemoved := len(resp.Revoked) > 0 || resp.RecoveredMs != 0
 	if caller.Role == identity.Worker && len(req.UsersDigest) > 0 && issuerMayBeRemoved {
-		rs.View.AddUsers(req.UsersDigest, resp)
+		view.AddUsers(members, req.UsersDigest, resp)
 	}
 	rs.Keyring.AddKey(req.GossipKeys, resp)
 	if !req.Leaving {
@@ -88,8 +88,8 @@ func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
 	return &internalv1.Assessment{Findings: health.Messages(h.Findings)}
 }
 
-// clusterFacts returns the parts of the replicated state that a node without a state machine needs.
-func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
+// clusterFacts returns the parts of the replicated state that a node without a state machine needs, and the members in that state.
+func (rs *Responder) clusterFacts() (*internalv1.ReportResponse, []*fsm.Member) {
 	preloads, _ := rs.View.Preloads() // They are read before the keys, so the response lists every key that a request is for.
 	resp := &internalv1.ReportResponse{PreloadedMs: preloads.Latest(), PreloadedFamiliesMs: preloads}
 	var members []*fsm.Member
@@ -117,7 +117,7 @@ func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
 			resp.Voters = append(resp.Voters, peer)
 		}
 	}
-	return resp
+	return resp, members
 }
 
 // addRoster adds the list of workers to the response, unless has is the digest of the current list.

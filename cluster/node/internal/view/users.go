@@ -27,9 +27,7 @@ func digestOfUsers(entries [][]byte) []byte {
 }
 
 // AddUsers adds the list of users to the leader's answer to a report, unless has is the digest of the current list.
-func (vw *View) AddUsers(has []byte, resp *internalv1.ReportResponse) {
-	var members []*fsm.Member
-	vw.Machine.View(func(s *fsm.State) { members = s.Members() })
+func AddUsers(members []*fsm.Member, has []byte, resp *internalv1.ReportResponse) {
 	var entries [][]byte
 	for _, m := range members {
 		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker {
