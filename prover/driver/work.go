@@ -110,15 +110,6 @@ func tableCost(s *system.System, table, logHeight int) float64 {
 	return math.Ldexp(traceRow, logHeight) + math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
 }
 
-// wideningCost is the cost of extending a matrix to a quotient domain that exceeds the committed domain.
-func wideningCost(s *system.System, logHeights []int, k system.RoundKind, m *system.Mat) float64 {
-	log := s.LogExtension(m.Table)
-	if log <= s.LogCosets() || k == system.Quotient || k == system.Random {
-		return 0
-	}
-	return math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
-}
-
 // commitmentsCost is the cost of extending and hashing all matrices. It includes the preprocessed columns, which the
 // first job of a circuit on a device commits to.
 func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
@@ -127,7 +118,9 @@ func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost floa
 		for _, m := range r.Mats {
 			logRows := m.LogHeight + s.FRI.LogBlowup
 			cost += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
-			cost += wideningCost(s, logHeights, r.Kind, &m)
+			if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
+				cost += math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
+			}
 			if s.Hides() {
 				cost += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
 			}

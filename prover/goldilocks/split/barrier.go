@@ -10,7 +10,8 @@ import (
 
 const (
 	// longStep is the time from which a member of an open group gets the shards of a heavy step in several requests,
-	// so that the later shards can still move. Each request has 1/requestParts of the shards that are left.
+	// so that the later shards can still move. Each request has 1/requestParts of the shards that are left,
+	// rounded up to whole blocks if the step widens.
 	longStep     = 2 * time.Second
 	requestParts = 4
 	// relayMembers is the size of the smallest open group that passes its quotient on through the relay.
