@@ -243,6 +243,8 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	switch s.Kind {
 	case Commit, CommitFold:
 		r.Digests = slices.Clone(p.subtree(seen, s.Tree, shard).Top()) // the tree may go before the result
+	case Evaluate:
+		r = p.evaluate([]int{shard})[0]
 	case Open:
 		r = p.open(s, shard)
 	case Reduce:
