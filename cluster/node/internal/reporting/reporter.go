@@ -145,8 +145,8 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	}
 	own := rp.Local.Health()
 	req.Health, req.Findings, req.Status = own.Level.String(), own.Report(), rp.Local.Describe(own)
-	req.Leaving, req.WorkersDigest = rp.leaving.Load(), rp.View.RosterDigest()
-	req.UsersDigest = rp.View.UsersDigest()
+	req.Leaving = rp.leaving.Load()
+	rp.View.AddRosterDigests(req)
 	head := rp.Recorder.VerifiedHead()
 	for _, d := range rp.Gossip.Keyring().Digests() {
 		req.GossipKeys = append(req.GossipKeys, d[:])
@@ -167,8 +167,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 		return false
 	}
 	if rp.Self.Role == identity.Worker {
-		rp.View.LearnRoster(resp.Msg)
-		rp.View.LearnUsers(resp.Msg)
+		rp.View.LearnRosters(resp.Msg)
 		rp.learn(resp.Msg)
 	}
 	if len(resp.Msg.AuditHead) == 32 {

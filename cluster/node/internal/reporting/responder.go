@@ -1,7 +1,6 @@
 package reporting
 
 import (
-	"bytes"
 	"context"
 
 	"rpp-node/cluster/api"
@@ -59,7 +58,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	resp, members := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
-		rs.addRoster(req.WorkersDigest, resp)
+		view.AddWorkers(members, req, resp)
 	}
 	rs.Machine.View(func(s *fsm.State) {
 		resp.RecoveredMs = s.RecoveredMS()
@@ -69,8 +68,8 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		}
 	})
 	issuerMayBeRemoved := len(resp.Revoked) > 0 || resp.RecoveredMs != 0
-	if caller.Role == identity.Worker && len(req.UsersDigest) > 0 && issuerMayBeRemoved {
-		view.AddUsers(members, req.UsersDigest, resp)
+	if caller.Role == identity.Worker && issuerMayBeRemoved {
+		view.AddUsers(members, req, resp)
 	}
 	rs.Keyring.AddKey(req.GossipKeys, resp)
 	if !req.Leaving {
@@ -118,16 +117,4 @@ func (rs *Responder) clusterFacts() (*internalv1.ReportResponse, []*fsm.Member) 
 		}
 	}
 	return resp, members
-}
-
-// addRoster adds the list of workers to the response, unless has is the digest of the current list.
-func (rs *Responder) addRoster(has []byte, resp *internalv1.ReportResponse) {
-	var ids [][]byte
-	for _, m := range rs.View.Workers() {
-		ids = append(ids, m.ID[:])
-	}
-	digest := fsm.DigestOf(bytes.Join(ids, nil))
-	if resp.WorkersDigest = digest[:]; !bytes.Equal(has, digest[:]) {
-		resp.Workers = ids
-	}
 }

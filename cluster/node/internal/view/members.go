@@ -78,8 +78,8 @@ func (vw *View) Revoked(id identity.NodeID) (gone bool) {
 // OnRoster reports whether a worker is a member, as far as this node knows now.
 func (vw *View) OnRoster(id identity.NodeID) (member bool) {
 	if vw.Machine == nil {
-		known := vw.roster.Load()
-		return known == nil || known.workers[fsm.NodeID(id)]
+		known := vw.workers.Load()
+		return known == nil || known.has(id[:])
 	}
 	vw.Machine.View(func(s *fsm.State) {
 		m, ok := s.Member(fsm.NodeID(id))
@@ -106,11 +106,9 @@ func (vw *View) leaderHasNamed(id identity.Identity) bool {
 	case identity.Voter:
 		return vw.Told().hasVoter(id.ID)
 	case identity.Worker:
-		known := vw.roster.Load()
-		return known != nil && known.workers[fsm.NodeID(id.ID)]
+		return vw.workers.Load().has(id.ID[:])
 	}
-	known := vw.users.Load()
-	return known != nil && known.entries[string(userEntry(fsm.NodeID(id.ID), fsm.Role(id.Role), id.Tenant))]
+	return vw.users.Load().has(userEntry(fsm.NodeID(id.ID), fsm.Role(id.Role), id.Tenant))
 }
 
 // hasVoter reports whether the leader has named that voter. t may be nil.

@@ -2,41 +2,104 @@ package view
 
 import (
 	"bytes"
+	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 )
 
-// A roster is the set of workers that are members. A worker's certificate is valid only while the
-// worker is a member. Voters look that up in the replicated state. Workers, which also call each
-// other, get the roster from the leader.
+// A roster is a worker's copy of a list of members. Voters look members up in the replicated state, and workers get
+// two rosters from the leader:
+//   - The workers. Workers call each other, and a worker's certificate is valid only while the worker is a member.
+//   - The users. A certificate with a removed voter's issuer in its chain is valid only for a member, so a worker
+//     needs this roster to accept attached traces and requests for metrics.
+//
+// A report carries the digest of each roster, and the answer carries the entries only if they have changed.
 type roster struct {
 	digest  []byte
-	workers map[fsm.NodeID]bool
+	entries map[string]bool
 }
 
-// RosterDigest returns the digest of the roster that this worker has, or nil.
-func (vw *View) RosterDigest() []byte {
-	if known := vw.roster.Load(); known != nil {
-		return known.digest
+// rosterOf returns the roster in the leader's answer, or nil if the answer does not have all of its entries.
+func rosterOf(digest []byte, entries [][]byte) *roster {
+	if !bytes.Equal(digest, digestOfEntries(entries)) {
+		return nil
 	}
-	return nil
+	r := &roster{digest: digest, entries: map[string]bool{}}
+	for _, entry := range entries {
+		r.entries[string(entry)] = true
+	}
+	return r
 }
 
-// LearnRoster stores the roster from the leader's answer to a report.
-func (vw *View) LearnRoster(resp *internalv1.ReportResponse) {
-	switch known := vw.roster.Load(); {
-	case len(resp.WorkersDigest) == 0:
-		vw.roster.Store(nil)
-	case known == nil || !bytes.Equal(known.digest, resp.WorkersDigest):
-		next := &roster{digest: resp.WorkersDigest, workers: map[fsm.NodeID]bool{}}
-		for _, id := range resp.Workers {
-			if len(id) == len(fsm.NodeID{}) {
-				next.workers[fsm.NodeID(id)] = true
-			}
+// has reports whether an entry is on the roster. r may be nil.
+func (r *roster) has(entry []byte) bool { return r != nil && r.entries[string(entry)] }
+
+func digestOfEntries(entries [][]byte) []byte {
+	digest := fsm.DigestOf(bytes.Join(entries, nil))
+	return digest[:]
+}
+
+// unlessKnown returns the digest of the entries. It also returns the entries, unless known is that digest.
+func unlessKnown(entries [][]byte, known []byte) (digest []byte, changed [][]byte) {
+	digest = digestOfEntries(entries)
+	if bytes.Equal(known, digest) {
+		return digest, nil
+	}
+	return digest, entries
+}
+
+// userEntry stands for a user on the roster. It is a digest, so the roster does not reveal the cluster's tenants.
+func userEntry(id fsm.NodeID, role fsm.Role, tenant string) []byte {
+	digest := fsm.DigestOf(slices.Concat(id[:], []byte{byte(role)}, []byte(tenant)))
+	return digest[:]
+}
+
+// AddWorkers adds the roster of workers to the leader's answer to a report.
+func AddWorkers(members []*fsm.Member, req *internalv1.ReportRequest, resp *internalv1.ReportResponse) {
+	var entries [][]byte
+	for _, m := range members {
+		if m.Role == fsm.RoleWorker {
+			entries = append(entries, m.ID[:])
 		}
-		if len(next.workers) > 0 { // a valid roster contains at least this worker
-			vw.roster.Store(next)
+	}
+	resp.WorkersDigest, resp.Workers = unlessKnown(entries, req.WorkersDigest)
+}
+
+// AddUsers adds the roster of users to the leader's answer to a report, if the worker's release asks for it.
+func AddUsers(members []*fsm.Member, req *internalv1.ReportRequest, resp *internalv1.ReportResponse) {
+	if len(req.UsersDigest) == 0 {
+		return
+	}
+	var entries [][]byte
+	for _, m := range members {
+		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker {
+			entries = append(entries, userEntry(m.ID, m.Role, m.Tenant))
 		}
+	}
+	resp.UsersDigest, resp.Users = unlessKnown(entries, req.UsersDigest)
+}
+
+// AddRosterDigests adds the digests of this node's rosters to its report. The roster of users is empty at first.
+func (vw *View) AddRosterDigests(req *internalv1.ReportRequest) {
+	if known := vw.workers.Load(); known != nil {
+		req.WorkersDigest = known.digest
+	}
+	req.UsersDigest = digestOfEntries(nil)
+	if known := vw.users.Load(); known != nil {
+		req.UsersDigest = known.digest
+	}
+}
+
+// LearnRosters stores the rosters from the leader's answer to a report.
+func (vw *View) LearnRosters(resp *internalv1.ReportResponse) {
+	switch workers := rosterOf(resp.WorkersDigest, resp.Workers); {
+	case len(resp.WorkersDigest) == 0: // The leader runs a release without rosters.
+		vw.workers.Store(nil)
+	case workers != nil && len(workers.entries) > 0: // A valid roster contains at least this worker.
+		vw.workers.Store(workers)
+	}
+	if users := rosterOf(resp.UsersDigest, resp.Users); users != nil {
+		vw.users.Store(users)
 	}
 }

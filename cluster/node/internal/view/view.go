@@ -18,9 +18,9 @@ type View struct {
 	raft   atomic.Pointer[raft.Node]
 	leader atomic.Pointer[leader.Leader]
 
-	told   atomic.Pointer[Told]     // nil on a voter, and before a worker's first report
-	roster atomic.Pointer[roster]   // nil until a leader sends a roster, which earlier versions never do
-	users  atomic.Pointer[userList] // nil until a leader sends a list of users
+	told    atomic.Pointer[Told]   // nil on a voter, and before a worker's first report
+	workers atomic.Pointer[roster] // nil until a leader sends this roster, which earlier versions never do
+	users   atomic.Pointer[roster] // nil until a leader sends this roster
 
 	preloads preloadRequests
 }
