@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
@@ -71,6 +72,15 @@ const devCluster = "dev"
 // devTenant is whose jobs the validator of 'rpp-node dev' submits.
 const devTenant = "dev"
 
+// devElection is the election timeout of 'rpp-node dev'. Its voters share one process and cannot fail alone, so a
+// short timeout would only cause elections when the devices keep the machine busy.
+const devElection = time.Second
+
+func adaptToDev(_ string, k *config.Config) {
+	k.Limits.SplitMbit = LoopbackMbit
+	k.Advanced.Election = config.Duration(devElection)
+}
+
 func (c *DevCmd) Run(e *cli.Env) error {
 	if c.Voters < 1 || c.Voters > 9 || c.Workers < 0 || c.Workers > 16 {
 		return exit.UsageError(fmt.Errorf("--voters must be 1 to 9 (got %d), and --workers must be 0 to 16 (got %d)", c.Voters, c.Workers))
@@ -96,7 +106,7 @@ func (c *DevCmd) Run(e *cli.Env) error {
 	var level slog.LevelVar
 	level.Set(slog.LevelError)
 	o.Log = c.log(e, &level)
-	o.Adapt = func(_ string, k *config.Config) { k.Limits.SplitMbit = LoopbackMbit }
+	o.Adapt = adaptToDev
 	cluster, err := local.Start(ctx, o)
 	if err != nil {
 		return exit.StartUpError(err)
