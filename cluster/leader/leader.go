@@ -143,3 +143,12 @@ func (l *Leader) While(ctx context.Context) (context.Context, context.CancelFunc
 
 // Leading says whether this node acts as the leader.
 func (l *Leader) Leading() bool { return l.current.Load() != nil }
+
+// Began returns the time at which this node began to act as the leader. It returns false if the node does not lead.
+func (l *Leader) Began() (time.Time, bool) {
+	t := l.current.Load()
+	if t == nil {
+		return time.Time{}, false
+	}
+	return t.began, true
+}

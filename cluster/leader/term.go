@@ -18,6 +18,7 @@ type term struct {
 	usage   *usage.Recorder
 
 	cfg      *Config
+	began    time.Time
 	ctx      context.Context // ends with the term; for its goroutines
 	cancel   context.CancelFunc
 	calls    chan func(*term) // functions for the loop
@@ -28,7 +29,7 @@ type term struct {
 
 func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	c := &l.cfg
-	t := &term{cfg: c, calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*leaderstate.Session]*session{}}
+	t := &term{cfg: c, began: c.Now(), calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*leaderstate.Session]*session{}}
 	t.ctx, t.cancel = context.WithCancel(ctx)
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: c.Name, Version: c.Version, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,

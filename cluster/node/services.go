@@ -87,7 +87,7 @@ func (n *Node) wireJobs() {
 	s := n.services
 	s.keys = &keyservice.Service{
 		Self: n.self, Machine: n.machine, Keys: n.keys, Reports: s.reports, Gossip: n.gossip,
-		Access: s.access, Commit: n.commit, Devices: n.devices, Manager: s.members, Recorder: n.recorder, View: n.view,
+		Access: s.access, Commit: n.commit, Devices: n.devices, Leader: n.leader, Manager: s.members, Recorder: n.recorder, View: n.view,
 	}
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
