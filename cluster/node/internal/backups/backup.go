@@ -48,6 +48,10 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.Bac
 	if len(req.CircuitBlob) != 0 {
 		return bs.backupCircuitBlob(ctx, caller, req.CircuitBlob, send)
 	}
+	// A leader that was deposed and does not know it yet lacks the jobs that its successor has accepted.
+	if err := bs.Commit.Linearize(ctx); err != nil {
+		return err
+	}
 	bs.Authority.RecordRoots(ctx)
 	sum := blake3.New()
 	w := &sender{send: func(b []byte) error {
