@@ -1,8 +1,6 @@
 package keyservice
 
 import (
-	"time"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 )
@@ -15,9 +13,4 @@ type Devices interface {
 // Members is the part of members.Manager that this package uses.
 type Members interface {
 	Gone(m *fsm.Member) bool
-}
-
-// Leader is the part of leader.Leader that this package uses.
-type Leader interface {
-	Began() (time.Time, bool)
 }

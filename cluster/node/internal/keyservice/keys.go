@@ -27,7 +27,7 @@ type Service struct {
 	Access   self.Approver
 	Commit   self.Committer
 	Devices  Devices
-	Leader   Leader
+	Leader   reporting.Leader
 	Manager  Members
 	Recorder self.Recorder
 	View     *view.View
@@ -148,7 +148,9 @@ func (ks *Service) Preload(ctx context.Context, caller api.Caller, req *rppv1.Pr
 	if resp.Derived > 0 {
 		ks.Recorder.Record(caller, "key.preload", ks.Self.Cluster)
 	}
-	ks.awaitFirstReports(ctx)
+	if err := ks.awaitFirstReports(ctx); err != nil {
+		return nil, err
+	}
 	for {
 		resp.Keys = ks.KeyCoverage()
 		if !req.Wait || covered(resp.Keys, wanted) && (!loading(resp.Keys, families) || almostOver(ctx)) {
@@ -187,8 +189,7 @@ func covered(list []*rppv1.KeyCoverage, wanted []fsm.VariantID) bool {
 
 // Coverage returns which nodes hold which keys, and the key epoch of each family.
 func (ks *Service) Coverage(ctx context.Context, _ api.Caller, _ *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
-	ks.awaitFirstReports(ctx)
-	if err := ks.Commit.Linearize(ctx); err != nil {
+	if err := ks.awaitFirstReports(ctx); err != nil {
 		return nil, err
 	}
 	preloads, _ := ks.View.Preloads()

@@ -1,10 +1,6 @@
 package keyservice
 
-import (
-	"time"
-
-	"rpp-node/cluster/node/internal/reporting"
-)
+import "time"
 
 const (
 	// keyPullTimeout is how long the leader asks other nodes for a key before it derives the key. It
@@ -12,8 +8,6 @@ const (
 	keyPullTimeout = 700 * time.Millisecond
 	// answerMargin is how long before a call's deadline the wait for devices ends, so that the answer still arrives.
 	answerMargin = 2 * time.Second
-	// firstReportsMax is how long after its election a leader waits for reports before it lists a node's keys as unknown.
-	firstReportsMax = 3 * reporting.Interval
 	// watchPause is the time between two checks of a state that a caller waits for.
 	watchPause = 250 * time.Millisecond
 )

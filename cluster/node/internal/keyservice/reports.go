@@ -7,36 +7,23 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/node/internal/reporting"
 )
 
 // awaitFirstReports waits until the running nodes have reported to a new leader, which would otherwise list their
-// keys as unknown. The wait ends at firstReportsMax after the election, or in time for the deadline of the call.
-func (ks *Service) awaitFirstReports(ctx context.Context) {
-	began, leading := ks.Leader.Began()
-	remaining := firstReportsMax - ks.Self.Now().Sub(began)
-	if !leading || remaining <= 0 {
-		return
-	}
-	end := time.After(min(remaining, firstReportsMax))
-	for ks.reportIsDue() && !almostOver(ctx) {
-		select {
-		case <-ctx.Done():
-			return
-		case <-end:
-			return
-		case <-time.After(watchPause):
-		}
-	}
+// keys as unknown. It returns an error if this node is no longer the leader after that.
+func (ks *Service) awaitFirstReports(ctx context.Context) error {
+	reporting.AwaitAfterElection(ctx, ks.Leader, ks.Self.Now(), ks.allReportedSince)
+	return ks.Commit.Linearize(ctx)
 }
 
-// reportIsDue reports whether another node seems to be running, but has not reported to this leader recently.
-func (ks *Service) reportIsDue() bool {
+// allReportedSince reports whether every other node that seems to be running has reported since that time.
+func (ks *Service) allReportedSince(since time.Time) bool {
 	var members []*fsm.Member
 	ks.Machine.View(func(s *fsm.State) { members = s.Members() })
-	reports := ks.Reports.Fresh(ks.Self.Now())
-	return slices.ContainsFunc(members, func(m *fsm.Member) bool {
-		_, reported := reports[m.ID]
-		return !reported && m.ID != ks.Self.ID && ks.seemsToRun(m)
+	return !slices.ContainsFunc(members, func(m *fsm.Member) bool {
+		at, _ := ks.Reports.Last(m.ID)
+		return at.Before(since) && m.ID != ks.Self.ID && ks.seemsToRun(m)
 	})
 }
 

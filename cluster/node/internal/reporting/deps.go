@@ -1,6 +1,8 @@
 package reporting
 
 import (
+	"time"
+
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
@@ -30,4 +32,9 @@ type Members interface {
 	AddSessions(caller identity.Identity, resp *internalv1.ReportResponse)
 	HeardWorker(id fsm.NodeID, leaving bool)
 	LearnSessions(resp *internalv1.ReportResponse)
+}
+
+// Leader is the part of leader.Leader that this package uses.
+type Leader interface {
+	Began() (time.Time, bool)
 }

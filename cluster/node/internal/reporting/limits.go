@@ -13,6 +13,10 @@ const (
 	farewellTimeout = time.Second
 	// reportedKeys limits the keys that a node may list in a report.
 	reportedKeys = 4096
+	// arrivalMax is how long after its election a leader waits for a node before it calls the node's state unknown.
+	arrivalMax = 3 * Interval
+	// arrivalPause is the time between two checks during that wait.
+	arrivalPause = 100 * time.Millisecond
 	// Interval is the time between two reports of a node to the leader.
 	Interval = 2 * time.Second
 )
