@@ -19,13 +19,21 @@ type electionTimer struct {
 	mu      sync.Mutex
 	timeout time.Duration // zero while the configured timeout applies
 	unrest  time.Time     // when a vote was last answered, or no leader was known
+	led     time.Time     // when a leader was last known
 }
 
-// answered takes the time that a voter needed to answer a request for its vote.
-func (e *electionTimer) answered(r *hraft.Raft, took time.Duration) {
+// answered records that a voter has answered a request for its vote, which was sent at the time asked.
+//
+// If there has been a leader since, the election did not need the answer. Such an answer often comes from the
+// previous leader when a partition ends, and a timeout that followed it would delay the next failover.
+func (e *electionTimer) answered(r *hraft.Raft, asked time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if e.led.After(asked) {
+		return
+	}
 	e.unrest = time.Now()
+	took := e.unrest.Sub(asked)
 	if want := min(voteTimeFactor*took, electionGrowthMax*e.configured); r != nil && want > max(e.timeout, e.configured) {
 		e.timeout = want
 		setElectionTimeout(r, want)
@@ -36,10 +44,12 @@ func (e *electionTimer) answered(r *hraft.Raft, took time.Duration) {
 func (e *electionTimer) settle(r *hraft.Raft, led bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	switch {
-	case !led:
+	if !led {
 		e.unrest = time.Now()
-	case e.timeout != 0 && time.Since(e.unrest) > 2*e.timeout:
+		return
+	}
+	e.led = time.Now()
+	if e.timeout != 0 && time.Since(e.unrest) > 2*e.timeout {
 		e.timeout = 0
 		setElectionTimeout(r, e.configured)
 	}
@@ -59,7 +69,7 @@ func (c *contacts) RequestVote(id hraft.ServerID, to hraft.ServerAddress, req *h
 	began := time.Now()
 	err := c.Transport.RequestVote(id, to, req, resp)
 	if err == nil {
-		c.election.answered(c.raft.Load(), time.Since(began))
+		c.election.answered(c.raft.Load(), began)
 	}
 	return err
 }
