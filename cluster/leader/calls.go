@@ -70,3 +70,10 @@ func (l *Leader) try(ctx context.Context, f func(*term) error) (refused error) {
 	}
 	return refused
 }
+
+// Connected reports whether a worker has a session with this leader.
+func (l *Leader) Connected(ctx context.Context, worker string) bool {
+	v, err := l.View(ctx)
+	_, ok := v.Workers[worker]
+	return err == nil && ok
+}

@@ -54,7 +54,7 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 		return nil, err
 	}
 	if m.Role == fsm.RoleWorker && !departed(m) {
-		reporting.AwaitAfterElection(ctx, mgr.Leader, mgr.Self.Now(), func(time.Time) bool { return mgr.connected(ctx, m.Name) })
+		reporting.AwaitAfterElection(ctx, mgr.Leader, mgr.Self.Now(), func(time.Time) bool { return mgr.Leader.Connected(ctx, m.Name) })
 	}
 	before, viewErr := mgr.Leader.View(ctx)
 	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.Drain{NodeID: m.ID, Draining: !req.Undo}); err != nil {
@@ -76,13 +76,6 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 		}
 	}
 	return resp, nil
-}
-
-// connected reports whether a worker has a session with this leader.
-func (mgr *Manager) connected(ctx context.Context, worker string) bool {
-	v, err := mgr.Leader.View(ctx)
-	_, ok := v.Workers[worker]
-	return err == nil && ok
 }
 
 // Remove removes a member and revokes the tokens that it created. Under dual control, removing a voter needs
