@@ -49,6 +49,8 @@ pub const GOLDILOCKS: Test = Test {
 const TALL_EVERY: usize = 23;
 const MAX_DRAWS: usize = 100;
 const MAX_FAILURES: usize = 20;
+/// A run reports its progress each time it has checked this many cases.
+const PROGRESS_EVERY: usize = 50;
 
 pub const FILES: &str = "--circuit case.circuit --statement case.statement --security-floor 0";
 pub const RESULTS: &str = "Results";
@@ -111,6 +113,10 @@ pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
             }
         }
         run.workspace.clear()?;
+        let checked = index - first + 1;
+        if checked.is_multiple_of(PROGRESS_EVERY) {
+            eprintln!("Checked {checked} of {cases} cases.");
+        }
     }
 
     run.counts.print();
