@@ -3,7 +3,9 @@ package api
 import (
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -11,6 +13,8 @@ import (
 	"time"
 
 	"connectrpc.com/connect"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -247,9 +251,11 @@ func FuzzJSON(f *testing.F) {
 			unary = append(unary, path)
 		}
 	}
-	f.Add(uint8(0), `{}`)
-	for i := range unary {
-		f.Add(uint8(i), `{"id":"AA==","tenant":"one","family":"pruning","limit":1,"node":"w1","role":"voter","kind":"spec","subject":"x","families":["pruning"]}`)
+	for i, path := range unary {
+		f.Add(uint8(i), `{}`)
+		if path != string(identity.HealthCheck) { // The health library registers its types under other names.
+			f.Add(uint8(i), sampleRequest(f, path))
+		}
 	}
 	f.Fuzz(func(t *testing.T, which uint8, body string) {
 		path := unary[int(which)%len(unary)]
@@ -264,6 +270,26 @@ func FuzzJSON(f *testing.F) {
 			t.Fatalf("%s %q: status %d: %s", path, body, w.status, w.text.String())
 		}
 	})
+}
+
+// sampleRequest returns JSON that has only fields of the route's request, because the decoder refuses any other field.
+func sampleRequest(t testing.TB, path string) string {
+	samples := map[string]any{
+		"id": digest(1), "tenant": "one", "family": "pruning", "limit": 1, "node": "w1", "role": "voter",
+		"kind": "spec", "subject": "x", "families": []string{"pruning"},
+	}
+	name := protoreflect.FullName(strings.ReplaceAll(strings.TrimPrefix(path, "/"), "/", "."))
+	method, err := protoregistry.GlobalFiles.FindDescriptorByName(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fields := method.(protoreflect.MethodDescriptor).Input().Fields()
+	maps.DeleteFunc(samples, func(field string, _ any) bool { return fields.ByJSONName(field) == nil })
+	body, err := json.Marshal(samples)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(body)
 }
 
 // recorder is a response that keeps what was written.

@@ -100,7 +100,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 			}
 			return w.leader.address, w.leader == n
 		},
-		Jobs: n.desk, Cluster: n.desk, Keys: n.desk, Circuits: circuitDesk{n.desk}, Aggregates: aggregateDesk{n.desk}, Tenants: tenantDesk{}, Incidents: n.desk, Control: n.desk, Audit: n.desk, Capacity: n.desk, Joiner: n.desk, Peer: n.desk, Workers: n.desk, Shards: n.desk,
+		Jobs: n.desk, Cluster: n.desk, Keys: n.desk, Circuits: circuitDesk{n.desk}, Aggregates: aggregateDesk{n.desk}, Tenants: tenantDesk{n.desk}, Incidents: n.desk, Control: n.desk, Audit: n.desk, Capacity: n.desk, Joiner: n.desk, Peer: n.desk, Workers: n.desk, Shards: n.desk,
 		Health: grpchealth.NewStaticChecker(), Log: quiet, Observer: n.observed,
 	}
 	for _, c := range change {
