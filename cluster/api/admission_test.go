@@ -253,7 +253,7 @@ func FuzzJSON(f *testing.F) {
 	}
 	for i, path := range unary {
 		f.Add(uint8(i), `{}`)
-		if path != string(identity.HealthCheck) { // The health library registers its types under other names.
+		if path != string(identity.HealthCheck) { // sampleRequest cannot find the types of the health library.
 			f.Add(uint8(i), sampleRequest(f, path))
 		}
 	}
@@ -276,7 +276,7 @@ func FuzzJSON(f *testing.F) {
 func sampleRequest(t testing.TB, path string) string {
 	samples := map[string]any{
 		"id": digest(1), "tenant": "one", "family": "pruning", "limit": 1, "node": "w1", "role": "voter",
-		"kind": "spec", "subject": "x", "families": []string{"pruning"},
+		"kind": "spec", "subject": "x", "families": []string{"pruning"}, "weight": 1, "reason": "x", "fetched": true,
 	}
 	name := protoreflect.FullName(strings.ReplaceAll(strings.TrimPrefix(path, "/"), "/", "."))
 	method, err := protoregistry.GlobalFiles.FindDescriptorByName(name)
@@ -285,6 +285,9 @@ func sampleRequest(t testing.TB, path string) string {
 	}
 	fields := method.(protoreflect.MethodDescriptor).Input().Fields()
 	maps.DeleteFunc(samples, func(field string, _ any) bool { return fields.ByJSONName(field) == nil })
+	if id := fields.ByJSONName("id"); id != nil && id.Kind() == protoreflect.Uint64Kind {
+		samples["id"] = 1
+	}
 	body, err := json.Marshal(samples)
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
@@ -220,8 +222,13 @@ func isRejection(err error) bool {
 func FuzzDecode(f *testing.F) {
 	f.Add((&File{Program: "join", Record: Record{Count: 2, Chains: [MaxChains]Chain{1: {Count: 1}}}, Proof: []byte{1}}).Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if file, err := Decode(b); err == nil && !bytes.Equal(file.Encode(), b) {
-			t.Error("the file has a second encoding")
+		// Without a new checksum, every changed file would be refused.
+		content := b[:max(0, len(b)-32)]
+		sum := blake3.Sum256(content)
+		for _, b := range [][]byte{b, slices.Concat(content, sum[:])} {
+			if file, err := Decode(b); err == nil && !bytes.Equal(file.Encode(), b) {
+				t.Error("the file has a second encoding")
+			}
 		}
 	})
 }

@@ -337,8 +337,18 @@ func FuzzRequest(f *testing.F) {
 	plain := newJob(1, 2, 0).request(actionCheck)
 	f.Add(plain)
 	f.Add(withSeed(plain, seedA))
+	// Each version appends its fields, if it has new fields, and all of them may be zero.
+	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8}
+	seed := plain
+	for version := byte(version1); version <= version9; version++ {
+		seed = slices.Concat(seed, make([]byte, addedBytes[version]))
+		if _, err := decodeRequest(seed, version); err != nil {
+			f.Fatalf("the seed of version %d: %v", version, err)
+		}
+		f.Add(seed)
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for _, version := range []byte{version1, version2} {
+		for version := byte(version1); version <= version9; version++ {
 			q, err := decodeRequest(b, version)
 			if err != nil {
 				continue
@@ -346,11 +356,16 @@ func FuzzRequest(f *testing.F) {
 			again := appendString(appendString(nil, string(q.body)), string(q.statement))
 			if q.seed != nil {
 				again = withSeed(again, string(q.seed[:]))
-			} else if version == version2 {
+			} else if version >= version2 {
 				again = withSeed(again, "")
 			}
-			if !slices.Equal(b[8:], again) {
-				t.Error("an accepted request is written back differently")
+			if !bytes.HasPrefix(b[8:], again) || version <= version2 && len(b[8:]) != len(again) {
+				t.Errorf("an accepted request of version %d is written back differently", version)
+			}
+			for _, resized := range [][]byte{b[:len(b)-1], slices.Concat(b, []byte{0})} {
+				if _, err := decodeRequest(resized, version); err == nil {
+					t.Errorf("a request of version %d is accepted with %d and with %d bytes", version, len(b), len(resized))
+				}
 			}
 		}
 	})
