@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,7 +15,6 @@ import (
 
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -251,12 +251,14 @@ func FuzzJSON(f *testing.F) {
 			unary = append(unary, path)
 		}
 	}
-	for i, path := range unary {
+	for i := range unary {
 		f.Add(uint8(i), `{}`)
-		if path != string(identity.HealthCheck) { // sampleRequest cannot find the types of the health library.
-			f.Add(uint8(i), sampleRequest(f, path))
-		}
 	}
+	procedures(func(path string, m protoreflect.MethodDescriptor) {
+		if i := slices.Index(unary, path); i >= 0 {
+			f.Add(uint8(i), sampleRequest(f, m.Input().Fields()))
+		}
+	})
 	f.Fuzz(func(t *testing.T, which uint8, body string) {
 		path := unary[int(which)%len(unary)]
 		r, err := http.NewRequest("POST", path, strings.NewReader(body))
@@ -272,18 +274,12 @@ func FuzzJSON(f *testing.F) {
 	})
 }
 
-// sampleRequest returns JSON that has only fields of the route's request, because the decoder refuses any other field.
-func sampleRequest(t testing.TB, path string) string {
+// sampleRequest returns JSON that has only the given fields of a request, because the decoder refuses any other field.
+func sampleRequest(t testing.TB, fields protoreflect.FieldDescriptors) string {
 	samples := map[string]any{
 		"id": digest(1), "tenant": "one", "family": "pruning", "limit": 1, "node": "w1", "role": "voter",
 		"kind": "spec", "subject": "x", "families": []string{"pruning"}, "weight": 1, "reason": "x", "fetched": true,
 	}
-	name := protoreflect.FullName(strings.ReplaceAll(strings.TrimPrefix(path, "/"), "/", "."))
-	method, err := protoregistry.GlobalFiles.FindDescriptorByName(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	fields := method.(protoreflect.MethodDescriptor).Input().Fields()
 	maps.DeleteFunc(samples, func(field string, _ any) bool { return fields.ByJSONName(field) == nil })
 	if id := fields.ByJSONName("id"); id != nil && id.Kind() == protoreflect.Uint64Kind {
 		samples["id"] = 1

@@ -219,13 +219,17 @@ func isRejection(err error) bool {
 	return ok
 }
 
+// withChecksum returns a copy of a file's content that ends with its checksum.
+func withChecksum(content []byte) []byte {
+	sum := blake3.Sum256(content)
+	return slices.Concat(content, sum[:])
+}
+
 func FuzzDecode(f *testing.F) {
 	f.Add((&File{Program: "join", Record: Record{Count: 2, Chains: [MaxChains]Chain{1: {Count: 1}}}, Proof: []byte{1}}).Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		// Without a new checksum, every changed file would be refused.
-		content := b[:max(0, len(b)-32)]
-		sum := blake3.Sum256(content)
-		for _, b := range [][]byte{b, slices.Concat(content, sum[:])} {
+		for _, b := range [][]byte{b, withChecksum(b[:max(0, len(b)-32)])} {
 			if file, err := Decode(b); err == nil && !bytes.Equal(file.Encode(), b) {
 				t.Error("the file has a second encoding")
 			}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zeebo/blake3"
-
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/testenv"
 )
@@ -157,8 +155,7 @@ func TestEveryByteBeforeTheProofIsBound(t *testing.T) {
 		for _, mask := range []byte{1, 0x80} {
 			changed := slices.Clone(file[:body])
 			changed[at] ^= mask
-			sum := blake3.Sum256(changed)
-			if _, err := SetOf(testChain).VerifyNode(append(changed, sum[:]...)); err == nil {
+			if _, err := SetOf(testChain).VerifyNode(withChecksum(changed)); err == nil {
 				t.Errorf("byte %d is not bound", at)
 			}
 		}
