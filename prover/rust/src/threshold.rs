@@ -46,6 +46,8 @@ const VERIFY_HASHES: f64 = 6.5;
 const START: f64 = 20_000_000.0;
 /// Compiling the constraints of a column, at the engine's first proof of a circuit.
 const COMPILE_COLUMN: f64 = 3000.0;
+/// Sending the engine one byte of the preprocessed values, which takes one thread.
+const VALUE_BYTE: f64 = 1.2;
 /// A proof that takes less time is never worth a second process.
 const LEAST_WORK: f64 = 10_000_000.0;
 /// A proof that takes one thread more time is large, even if upstream is the faster prover.
@@ -113,6 +115,10 @@ fn gpu_supports(parameters: &Parameters) -> bool {
         && !parameters.has_sha256_or_blake3()
 }
 
+fn useful_threads(threads: usize) -> f64 {
+    threads.clamp(1, USEFUL_THREADS) as f64
+}
+
 /// The size of a proof, in units that depend on no instruction set.
 #[derive(Default)]
 struct Work {
@@ -122,6 +128,8 @@ struct Work {
     node_hashes: f64,
     /// The extended cells of the preprocessed columns, which the engine commits to at its first proof.
     preprocessed_cells: f64,
+    /// The leaves of the Merkle tree over the preprocessed columns.
+    preprocessed_rows: f64,
     attempts: f64,
     columns: f64,
     levels: f64,
@@ -146,7 +154,10 @@ impl Work {
             work.row_arithmetic += rows * ROW;
             work.hashed_cells += rows * width;
             work.node_hashes += rows * (ROW_HASHES + mask_hashes + lookup_hashes);
-            work.preprocessed_cells += rows * shape.preprocessed_width as f64;
+            if shape.preprocessed_width > 0 {
+                work.preprocessed_cells += rows * shape.preprocessed_width as f64;
+                work.preprocessed_rows = work.preprocessed_rows.max(rows);
+            }
             work.columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
             work.levels = work.levels.max(log_rows.into());
         }
@@ -170,6 +181,33 @@ impl Work {
             + self.hashed_cells / leaves.rate(parameters.prime) * hash(leaves)
             + self.node_hashes * hash(nodes)
     }
+
+    /// Returns the time that one thread needs to commit to the preprocessed columns.
+    fn commitment_time(
+        &self,
+        parameters: &Parameters,
+        arithmetic: &Arithmetic,
+        hash: impl Fn(Hash) -> f64,
+    ) -> f64 {
+        let (leaves, nodes) = Hash::of_tree(parameters.suite);
+        let cell = EXTENDED_CELL * arithmetic.cells + hash(leaves) / leaves.rate(parameters.prime);
+        self.preprocessed_cells * cell + self.preprocessed_rows * hash(nodes)
+    }
+
+    /// Returns the size of the extended preprocessed columns.
+    fn preprocessed_bytes(&self, prime: Prime) -> f64 {
+        self.preprocessed_cells * (prime.words() * size_of::<u32>()) as f64
+    }
+
+    /// Returns the time in which the engine receives the preprocessed values and commits to them.
+    fn key_time(&self, parameters: &Parameters, build: &Build) -> f64 {
+        let blowup = f64::from(parameters.log_blowup).exp2();
+        let value_bytes = self.preprocessed_bytes(parameters.prime) / blowup;
+        let arithmetic = Arithmetic::engine(build.engine, parameters.prime);
+        let commitment =
+            self.commitment_time(parameters, &arithmetic, |hash| hash.engine(build.engine));
+        VALUE_BYTE * value_bytes + commitment / useful_threads(build.engine_threads)
+    }
 }
 
 /// What a call through the engine is expected to save.
@@ -186,7 +224,6 @@ impl Estimate {
         let (parameters, work) = (&outline.parameters, Work::of(outline));
         let (prime, transcript) = (parameters.prime, Hash::of_transcript(parameters.challenger));
         let rust = build.rust_slowdown();
-        let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
 
         let hash = |hash| build.upstream_hash(parameters, hash);
         let upstream = work.time(
@@ -195,7 +232,7 @@ impl Estimate {
             hash,
         ) + work.attempts * transcript.upstream(build.upstream);
         let large = upstream > LARGE_WORK;
-        let upstream = upstream * rust / threads(build.upstream_threads);
+        let upstream = upstream * rust / useful_threads(build.upstream_threads);
 
         let hash = |hash: Hash| hash.engine(build.engine);
         let engine = work.time(parameters, &Arithmetic::engine(build.engine, prime), hash)
@@ -205,7 +242,8 @@ impl Estimate {
             + work.levels * VERIFY_HASHES * nodes.single();
         let checks = EXPORT_COLUMN * work.columns + f64::from(parameters.queries) * query;
         let requests = if build.converts { 2.0 } else { 1.0 };
-        let ours = requests * (ROUND_TRIP + checks * rust) + engine / threads(build.engine_threads);
+        let ours =
+            requests * (ROUND_TRIP + checks * rust) + engine / useful_threads(build.engine_threads);
 
         let saving = if large && (build.limited || (build.gpu && gpu_supports(parameters))) {
             f64::INFINITY
@@ -214,9 +252,7 @@ impl Estimate {
         } else {
             0.0
         };
-        let commitment =
-            work.preprocessed_cells * (EXTENDED_CELL + hash(leaves) / leaves.rate(prime));
-        let start = START + COMPILE_COLUMN * work.columns + commitment;
+        let start = START + COMPILE_COLUMN * work.columns + work.key_time(parameters, build);
         // The conversions saturate, so a negative saving becomes 0.
         Self {
             saving: saving as u64,
@@ -289,6 +325,23 @@ mod tests {
             debug: false,
             upstream_threads: 1,
             engine_threads: 1,
+        }
+    }
+
+    /// Returns three tables of a recursion circuit. In the speed program, the tallest table has 2^17 rows.
+    pub(super) fn recursion(log_height: u32) -> Outline<'static> {
+        let tables = [(0, 80, 60, 8), (2, 64, 24, 8), (3, 32, 4, 2)];
+        let shapes = tables.map(|(halvings, width, preprocessed_width, messages)| Shape {
+            log_height: log_height - halvings,
+            width,
+            preprocessed_width,
+            messages,
+            rows: &[],
+            public_values: Vec::new(),
+        });
+        Outline {
+            parameters: parameters(Suite::Poseidon2Width16, 3),
+            shapes: shapes.into(),
         }
     }
 
@@ -433,6 +486,22 @@ mod tests {
         assert!(
             estimate(&tuned, parameters(Suite::Keccak, 1), 3, 2).prefers_upstream(Some(u64::MAX))
         );
+    }
+
+    #[test]
+    fn a_first_proof_goes_to_the_engine_if_it_saves_more_than_the_commitment_costs() {
+        for threads in [1, 2, 4] {
+            let tuned = Build {
+                upstream_threads: threads,
+                engine_threads: threads,
+                ..build(Avx512, Avx512)
+            };
+            let stays = |outline: &_| Estimate::new(outline, &tuned).prefers_upstream(Some(0));
+            let mut outline = recursion(17);
+            assert!(!stays(&outline), "{threads} threads");
+            outline.shapes[0].preprocessed_width = 200;
+            assert!(stays(&outline), "{threads} threads");
+        }
     }
 
     #[test]

@@ -1,42 +1,32 @@
 //! Estimates whether the engine should commit to the preprocessed columns of a circuit.
 
-use super::{Build, EXPORT_COLUMN, EXTENDED_CELL, Estimate, LEAST_WORK, START, Work};
+use super::{Build, EXPORT_COLUMN, Estimate, LEAST_WORK, START, Work};
 use crate::format::definition::Outline;
-use crate::kernels::{Arithmetic, Hash};
+use crate::kernels::Arithmetic;
 use crate::parts::DIGEST_BYTES;
 
-/// Receiving, decoding and checking one byte of a commitment, most of which takes one thread.
-const COMMITMENT_BYTE: f64 = 1.75;
+/// Decoding one byte of a commitment, which takes one thread.
+const DECODE_BYTE: f64 = 0.6;
+/// Sending, receiving and checking one byte of a commitment.
+const TRANSFER_BYTE: f64 = 0.9;
+/// The transfer of a commitment has one sending thread and one receiving thread.
+const TRANSFER_THREADS: usize = 2;
 
 /// Reports whether a set-up through the engine saves time, together with the first proof.
 /// `proof` is the estimate of that proof, unless a cluster will make it.
 pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&Estimate>) -> bool {
     let (parameters, work) = (&outline.parameters, Work::of(outline));
-    let (prime, cells) = (parameters.prime, work.preprocessed_cells);
-    let tallest = outline
-        .preprocessed_shapes()
-        .map(|(_, shape)| shape.log_height);
-    let log_rows = f64::from(tallest.max().unwrap_or(0)) + f64::from(parameters.log_blowup);
-    let (rows, (leaves, nodes)) = (log_rows.exp2(), Hash::of_tree(parameters.suite));
+    let arithmetic = Arithmetic::upstream(build.upstream, parameters.prime);
+    let hash = |hash| build.upstream_hash(parameters, hash);
     // A commitment is large enough to use all threads.
-    let commitment = |arithmetic: Arithmetic, hash: &dyn Fn(Hash) -> f64, threads: usize| {
-        let cell = EXTENDED_CELL * arithmetic.cells + hash(leaves) / leaves.rate(prime);
-        (cells * cell + rows * hash(nodes)) / threads.max(1) as f64
-    };
-    let upstream = commitment(
-        Arithmetic::upstream(build.upstream, prime),
-        &|hash| build.upstream_hash(parameters, hash),
-        build.upstream_threads,
-    );
-    let engine = commitment(
-        Arithmetic::engine(build.engine, prime),
-        &|hash| hash.engine(build.engine),
-        build.engine_threads,
-    );
-    let bytes =
-        cells * (prime.words() * size_of::<u32>()) as f64 + rows * 2.0 * DIGEST_BYTES as f64;
-    let saved =
-        (upstream - COMMITMENT_BYTE * bytes - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
+    let upstream_threads = build.upstream_threads.max(1) as f64;
+    let upstream = work.commitment_time(parameters, &arithmetic, hash) / upstream_threads;
+    let engine = work.key_time(parameters, build);
+    let tree_bytes = 2.0 * work.preprocessed_rows * DIGEST_BYTES as f64;
+    let bytes = work.preprocessed_bytes(parameters.prime) + tree_bytes;
+    let transfer_threads = build.engine_threads.clamp(1, TRANSFER_THREADS) as f64;
+    let copy = bytes * (DECODE_BYTE + TRANSFER_BYTE / transfer_threads);
+    let saved = (upstream - copy - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
     let further_cost = match proof {
         // The engine would commit for its proof anyway.
         Some(proof) if !proof.upstream_is_faster() => 0.0,
@@ -49,24 +39,16 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{build, parameters};
+    use super::super::tests::{build, recursion};
     use super::*;
-    use crate::format::definition::Shape;
-    use crate::format::scheme::Suite;
     use crate::kernels::Set::{Avx2, Avx512};
 
-    /// Decides for the largest table of a recursion circuit.
+    /// Decides for a recursion circuit. A set-up decides before it knows the lookups.
     fn pays(build: &Build, log_height: u32, proves_here: bool) -> bool {
-        let shapes = vec![Shape {
-            log_height,
-            width: 80,
-            preprocessed_width: 60,
-            messages: 0,
-            rows: &[],
-            public_values: Vec::new(),
-        }];
-        let parameters = parameters(Suite::Poseidon2Width16, 3);
-        let outline = Outline { parameters, shapes };
+        let mut outline = recursion(log_height);
+        for shape in &mut outline.shapes {
+            shape.messages = 0;
+        }
         let proof = proves_here.then(|| Estimate::new(&outline, build));
         set_up_pays(&outline, build, proof.as_ref())
     }
@@ -82,6 +64,19 @@ mod tests {
         };
         assert!(pays(&with(1), 17, true) && pays(&with(2), 17, true));
         assert!(!pays(&with(64), 17, true) && !pays(&with(1), 6, true));
+    }
+
+    #[test]
+    fn a_set_up_pays_on_two_threads_without_a_memory_limit() {
+        for set in [Avx2, Avx512] {
+            let with = |threads| Build {
+                upstream_threads: threads,
+                engine_threads: threads,
+                ..build(set, set)
+            };
+            assert!(pays(&with(2), 17, true));
+            assert!(!pays(&with(16), 17, true));
+        }
     }
 
     #[test]
