@@ -81,4 +81,6 @@ pub(crate) fn check_file_size(_: u64) -> std::io::Result<()> {
 
 pub(crate) fn disable_core_dumps() {}
 
+pub(crate) fn return_free_memory() {}
+
 pub(crate) fn unpin_thread() {}

@@ -23,6 +23,17 @@ pub(crate) fn disable_core_dumps() {
     let _ = rustix::process::set_dumpable_behavior(rustix::process::DumpableBehavior::NotDumpable);
 }
 
+/// Returns the allocator's free pages to the system, so that the engine can use them.
+///
+/// The allocator of glibc keeps freed buffers of up to 32 MiB that lie between live buffers.
+pub(crate) fn return_free_memory() {
+    #[cfg(all(target_os = "linux", target_env = "gnu", not(miri)))]
+    // SAFETY: The function has no preconditions, and leaves all live allocations in place.
+    unsafe {
+        libc::malloc_trim(0);
+    }
+}
+
 /// Lets the current thread run on every core that some thread of this program may use.
 ///
 /// On Linux, a new thread or process inherits the CPU affinity of the thread that creates it.

@@ -22,7 +22,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
 pub(crate) use cluster::{collect, convert, prove_in_cluster, submit};
 use exchange::{Action, Failure, Request};
-pub(crate) use host::{check_file_size, disable_core_dumps, unpin_thread};
+pub(crate) use host::{check_file_size, disable_core_dumps, return_free_memory, unpin_thread};
 pub(crate) use supervisor::{running, stop};
 use transfer::{Memory, Transfer};
 

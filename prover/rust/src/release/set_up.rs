@@ -208,6 +208,8 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
         let result = (layout.parts(&values))
             .and_then(|parts| engine::commit(&encoded, self.threads, &rows, parts))
             .and_then(|parts| (self.restore)(self.config, layout, &values, parts));
+        drop(values);
+        engine::return_free_memory();
         match &result {
             Ok(_) => record_set_up(),
             Err(error) => set_up::fall_back(error),
