@@ -3,6 +3,7 @@ package raft_test
 import (
 	"errors"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -213,6 +214,36 @@ func TestWaitApplied(t *testing.T) {
 			if err := m.node.WaitApplied(within(time.Second), index+1); err == nil {
 				t.Errorf("%s: waited for what does not exist", m.id)
 			}
+		}
+	})
+}
+
+// After a restart of all members, a leader reports the commit index 0 until its first commit.
+func TestCatchUpWithALeaderThatHasNotCommittedYet(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, nil)
+		defer c.close()
+		first := c.apply(c.leader(), "one")
+		c.snapshot(c.leader())
+		c.apply(c.leader(), "two")
+		c.agree()
+		for _, reported := range []uint64{0, first} {
+			for _, m := range c.members {
+				m.node.Close()
+			}
+			for _, m := range c.members {
+				c.open(m, nil)
+			}
+			var reads sync.WaitGroup
+			for _, m := range c.members {
+				reads.Go(func() {
+					err := m.node.CatchUp(within(time.Minute), reported)
+					if got := m.machine.all(); err != nil || len(got) != 2 {
+						t.Errorf("%s has %v after catching up with index %d: %v", m.id, got, reported, err)
+					}
+				})
+			}
+			reads.Wait()
 		}
 	})
 }

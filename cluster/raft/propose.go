@@ -71,6 +71,30 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	return n.WaitApplied(ctx, index)
 }
 
+// CatchUp is a follower's ReadBarrier, for a commit index that the leader has just reported. A new leader reports too
+// low an index until its first commit, so CatchUp also waits for an entry of the current term.
+func (n *Node) CatchUp(ctx context.Context, reported uint64) error {
+	term := n.raft.CurrentTerm()
+	t := time.NewTicker(pollInterval)
+	defer t.Stop()
+	for {
+		if index := max(reported, n.raft.CommitIndex()); index > 0 {
+			if err := n.WaitApplied(ctx, index); err != nil {
+				return err
+			}
+			var l hraft.Log
+			if n.conf.Logs.GetLog(index, &l) != nil || l.Term >= term { // A snapshot may have replaced the entry.
+				return nil
+			}
+		}
+		select {
+		case <-t.C:
+		case <-ctx.Done():
+			return n.waitError(ctx)
+		}
+	}
+}
+
 // WaitApplied waits until the Machine has executed every command up to index, which another
 // member may have committed.
 func (n *Node) WaitApplied(ctx context.Context, index uint64) error {

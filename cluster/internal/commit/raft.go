@@ -18,7 +18,7 @@ type Raft interface {
 	Apply(ctx context.Context, command []byte) (index uint64, result any, err error)
 	Barrier(ctx context.Context) error
 	ReadBarrier(ctx context.Context) error
-	WaitApplied(ctx context.Context, index uint64) error
+	CatchUp(ctx context.Context, reported uint64) error
 	Term() uint64
 	Leadership() <-chan bool
 	Servers() []raft.Server

@@ -29,5 +29,5 @@ func (l *Log) CatchUp(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
-	return l.Raft.WaitApplied(ctx, s.CommitIndex)
+	return l.Raft.CatchUp(ctx, s.CommitIndex)
 }
