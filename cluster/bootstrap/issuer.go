@@ -1,7 +1,6 @@
 package bootstrap
 
 import (
-	"errors"
 	"io"
 	"time"
 
@@ -58,6 +57,5 @@ func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() t
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
-	// Save the roots first, because the issuer's chain cannot be verified without them.
-	return caller.SignedIssuer{Node: m.Name, NotAfter: ca.NotAfter().UTC()}, errors.Join(dir.Save(next), dir.SaveIssuer(ca))
+	return caller.SignedIssuer{Node: m.Name, NotAfter: ca.NotAfter().UTC()}, dir.SaveWithIssuer(next, ca)
 }

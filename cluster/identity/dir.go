@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/fault"
@@ -65,14 +66,27 @@ func (d *Dir) keyOrNew(file string, rand io.Reader) (ed25519.PrivateKey, error) 
 }
 
 // Save makes a credential durable. The key is written too if the directory has another.
-func (d *Dir) Save(c *Credential) error {
+func (d *Dir) Save(c *Credential) error { return d.save(c, true) }
+
+// SaveRenewed is like Save, but it leaves the stored roots alone if they include the credential's roots.
+// Another process may have added a root that the running node has not loaded yet. An expired root
+// therefore stays in the file until a new root arrives.
+func (d *Dir) SaveRenewed(c *Credential) error {
+	stored, err := d.Roots()
+	isNew := func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }
+	return d.save(c, err != nil || slices.ContainsFunc(c.roots, isNew))
+}
+
+func (d *Dir) save(c *Credential, withRoots bool) error {
 	if key, err := d.key(fileKey); err != nil || !key.Equal(c.key) {
 		if err := d.write(fileKey, encodeKey(c.key), privatePerm); err != nil {
 			return err
 		}
 	}
-	if err := d.write(fileRoots, encodeCertificates(c.roots), publicPerm); err != nil {
-		return err
+	if withRoots {
+		if err := d.write(fileRoots, encodeCertificates(c.roots), publicPerm); err != nil {
+			return err
+		}
 	}
 	return d.write(fileChain, encodeCertificates(c.chain), publicPerm)
 }
@@ -106,6 +120,15 @@ func (d *Dir) SaveIssuer(ca *CA) error {
 		}
 	}
 	return d.write(fileIssuerCert, encodeCertificates(ca.chain[:len(ca.chain)-1]), publicPerm)
+}
+
+// SaveWithIssuer makes a voter's credential and its issuer durable. The credential comes first, because the
+// issuer's chain cannot be verified without the credential's roots.
+func (d *Dir) SaveWithIssuer(c *Credential, ca *CA) error {
+	if err := d.SaveRenewed(c); err != nil {
+		return err
+	}
+	return d.SaveIssuer(ca)
 }
 
 // LoadIssuer reads a voter's issuer. A node that has none gets an error that wraps

@@ -47,6 +47,7 @@ type KeeperConfig struct {
 // connections that stand are not touched. Safe for concurrent use.
 type Keeper struct {
 	cfg     KeeperConfig
+	changes sync.Mutex // held during Update
 	current atomic.Pointer[Credential]
 	failure atomic.Pointer[error]
 	stop    context.CancelFunc // nil until Start
@@ -90,14 +91,29 @@ func (k *Keeper) GetClientCertificate(*tls.CertificateRequestInfo) (*tls.Certifi
 	return k.Certificate(), nil
 }
 
-// Replace takes up a credential that came by another way, such as from the disk. It must
-// be of the same holder.
-func (k *Keeper) Replace(c *Credential) error {
+// Update calls change with the credential in use, and then uses the result, which must be of the same holder.
+// Updates and renewals take turns, so a slow renewal cannot overwrite a newer credential. change must
+// not call Update or Renew.
+func (k *Keeper) Update(change func(old *Credential) (*Credential, error)) error {
+	k.changes.Lock()
+	defer k.changes.Unlock()
+	c, err := change(k.Current())
+	if err != nil {
+		return err
+	}
+	if err := k.checkHolder(c); err != nil {
+		return err
+	}
+	k.current.Store(c)
+	return nil
+}
+
+// checkHolder refuses a credential of another holder than the credential in use.
+func (k *Keeper) checkHolder(c *Credential) error {
 	old, id := k.Identity(), c.identity
 	if id.Cluster != old.Cluster || id.ID != old.ID || id.Role != old.Role || id.Tenant != old.Tenant {
 		return unauthenticated("a certificate of %s cannot replace the certificate of %s", id, old)
 	}
-	k.current.Store(c)
 	return nil
 }
 
@@ -180,20 +196,22 @@ func (k *Keeper) renew(ctx context.Context, r Renewer) error {
 	if err != nil {
 		return err
 	}
-	c, err := k.Answered(chain, roots)
-	if err != nil {
-		return err
-	}
-	if k.cfg.Save != nil {
-		if err := k.cfg.Save(c); err != nil {
-			return errors.Join(errors.New("could not store the new certificate"), err)
+	return k.Update(func(held *Credential) (*Credential, error) {
+		if held != old { // An update has overtaken this renewal.
+			return held, nil
 		}
-	}
-	if err := k.Replace(c); err != nil {
-		return err
-	}
-	k.cfg.Log.Info("certificate renewed", "expires", c.identity.NotAfter, "serial", c.identity.Serial)
-	return nil
+		c, err := k.Answered(chain, roots)
+		if err != nil {
+			return nil, err
+		}
+		if k.cfg.Save != nil {
+			if err := k.cfg.Save(c); err != nil {
+				return nil, errors.Join(errors.New("could not store the new certificate"), err)
+			}
+		}
+		k.cfg.Log.Info("certificate renewed", "expires", c.identity.NotAfter, "serial", c.identity.Serial)
+		return c, nil
+	})
 }
 
 // Answered is the credential that a voter's answer makes, or why it makes none that is better
@@ -202,6 +220,9 @@ func (k *Keeper) Answered(chain, roots []*x509.Certificate) (*Credential, error)
 	old := k.Current()
 	c, err := NewCredential(old.identity.Cluster, old.key, chain, FollowRoots(old.roots, roots, chain, k.cfg.Now()))
 	if err != nil {
+		return nil, err
+	}
+	if err := k.checkHolder(c); err != nil {
 		return nil, err
 	}
 	if now := k.cfg.Now(); old.Premature(now) {

@@ -132,7 +132,10 @@ func TestKeeperRefusesWrongCertificates(t *testing.T) {
 			},
 			"nothing": func(*renewer, []byte) ([]*x509.Certificate, error) { return nil, nil },
 		} {
-			k, r := keeperOf(t, 24*time.Hour, nil)
+			k, r := keeperOf(t, 24*time.Hour, func(*identity.Credential) error {
+				t.Errorf("%s: the certificate was stored", name)
+				return nil
+			})
 			r.answer = func(csr []byte) ([]*x509.Certificate, error) { return answer(r, csr) }
 			before := k.Identity()
 			k.Start(r)
@@ -176,7 +179,7 @@ func TestKeeperDoesNotSpinOnShortLives(t *testing.T) {
 	})
 }
 
-func TestReplaceTakesTheSameHolderOnly(t *testing.T) {
+func TestUpdateTakesTheSameHolderOnly(t *testing.T) {
 	ca := newRoot(t, "alpha", 1)
 	roots := []*x509.Certificate{ca.Root()}
 	credential := func(key ed25519.PrivateKey, g identity.Grant) *identity.Credential {
@@ -188,14 +191,17 @@ func TestReplaceTakesTheSameHolderOnly(t *testing.T) {
 	worker := identity.Grant{Role: identity.Worker}
 	k := identity.NewKeeper(identity.KeeperConfig{Credential: credential(key, worker)})
 	defer k.Close() // never started
+	replace := func(c *identity.Credential) error {
+		return k.Update(func(*identity.Credential) (*identity.Credential, error) { return c, nil })
+	}
 	next := credential(key, worker)
-	if err := k.Replace(next); err != nil || k.Current() != next {
+	if err := replace(next); err != nil || k.Current() != next {
 		t.Errorf("its own: %v", err)
 	}
-	if err := k.Replace(credential(other, worker)); !fault.Is(err, fault.CodeUnauthenticated) {
+	if err := replace(credential(other, worker)); !fault.Is(err, fault.CodeUnauthenticated) {
 		t.Errorf("another's: %v", err)
 	}
-	if err := k.Replace(credential(key, identity.Grant{Role: identity.Voter})); !fault.Is(err, fault.CodeUnauthenticated) {
+	if err := replace(credential(key, identity.Grant{Role: identity.Voter})); !fault.Is(err, fault.CodeUnauthenticated) {
 		t.Errorf("another role: %v", err)
 	}
 }

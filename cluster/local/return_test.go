@@ -1,6 +1,7 @@
 package local
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 )
 
 // After a hundred days without power every certificate has ended. The nodes come back by
@@ -69,4 +71,27 @@ func TestBackAfterAHundredDays(t *testing.T) {
 	if _, err := caller.Readmit(l.ctx, away, l.calling("")); !fault.Is(err, fault.CodeRevoked) {
 		t.Errorf("an operator who was removed: %v", err)
 	}
+}
+
+// A voter starts with the members of its last snapshot, which here has no other voter.
+func TestRestartedVoterRenewsItsIssuerFromVotersThatItsSnapshotLacks(t *testing.T) {
+	t.Parallel()
+	l := newLife(t, func(o *Options) { o.Voters, o.Workers = 1, 0 })
+	const founder = "voter-1"
+	l.backup() // A backup takes a snapshot.
+	for range 2 {
+		l.newcomer("voter")
+		l.settled()
+	}
+	l.jump(400 * day) // A voter accepts a longer chain only in the last year of its issuer.
+	l.settled()
+	l.Stop(founder)
+	var signed caller.SignedIssuer
+	l.asOperator("signing the leader's issuer", func(ctx context.Context, o *caller.Caller) (err error) {
+		signed, err = caller.SignIssuer(ctx, o, l.root)
+		return err
+	})
+
+	l.start(founder)
+	poll.True(l.t, "the founder has renewed its issuer", func() bool { return l.issuer(founder).NotAfter().Equal(signed.NotAfter) })
 }

@@ -24,7 +24,6 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
 )
 
@@ -209,7 +208,7 @@ func (l *life) disaster() {
 	defer v.Close()
 	before, err := v.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
 	if err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	saved := l.backup()
 	lost := l.voters()
@@ -221,20 +220,20 @@ func (l *life) disaster() {
 	name := fmt.Sprintf("voter-%d", 10+l.joins)
 	// It has the address of one of the lost: the others know no other.
 	if err := os.Rename(l.data(lost[0])+".ports", l.data(name)+".ports"); err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	for _, name := range lost {
 		if err := os.RemoveAll(l.data(name)); err != nil {
-			l.t.Fatal(err)
+			l.fatal(err)
 		}
 	}
 	k := l.config(name)
 	if err := l.keepPorts(name, &k); err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	file, err := backup.Open(saved)
 	if err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	if _, err := bootstrap.Recover(bootstrap.Recovery{
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: l.now, Rand: rand.Reader},
@@ -270,7 +269,7 @@ func (l *life) tend() {
 	if replace {
 		var err error
 		if l.root, err = l.root.Succeed(); err != nil {
-			l.t.Fatal(err)
+			l.fatal(err)
 		}
 	}
 	if replace || l.issuer(l.awaitLeader()).Top().NotAfter.Sub(l.now()) < 365*day {
@@ -297,7 +296,7 @@ func (l *life) issuer(name string) *identity.CA {
 	l.t.Helper()
 	ca, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).LoadIssuer("test", l.now, rand.Reader)
 	if err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	return ca
 }
@@ -306,7 +305,7 @@ func (l *life) issuer(name string) *identity.CA {
 // that lasts much longer. Voters see to that once a day: they have months between two jumps.
 func (l *life) followed() {
 	l.t.Helper()
-	poll.Until(l.ctx, l.t, "the issuers of all voters follow the best", 40*time.Second, func() error {
+	l.until("the issuers of all voters follow the best", func() error {
 		var best time.Time
 		for _, name := range l.voters() {
 			if end := l.issuer(name).NotAfter(); end.After(best) {

@@ -80,7 +80,7 @@ func newLife(t *testing.T, change ...func(*Options)) *life {
 func (l *life) roots() []*x509.Certificate {
 	list, err := identity.OpenDir(identity.OS, filepath.Join(l.data(l.voters()[0]), "identity")).Roots()
 	if err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	return list
 }
@@ -93,6 +93,21 @@ func (l *life) fail(format string, args ...any) {
 	failure := l.now().Format(time.DateOnly) + ": " + fmt.Sprintf(format, args...)
 	l.failures = append(l.failures, failure)
 	l.t.Error(failure)
+}
+
+// fatal is like fail, but ends the test.
+func (l *life) fatal(err error) {
+	l.t.Helper()
+	l.fail("%v", err)
+	l.t.FailNow()
+}
+
+// until ends the test unless try succeeds within the time that a few elections take.
+func (l *life) until(what string, try func() error) {
+	l.t.Helper()
+	if err := poll.Retry(l.ctx, 40*time.Second, try); err != nil {
+		l.fatal(fmt.Errorf("waiting for %q: %w", what, err))
+	}
 }
 
 // lockedOut counts somebody honest who does not get back in by the documented way.
@@ -195,7 +210,7 @@ func (l *life) joinAs(role, tenant, name, dir string) {
 	if name != "" {
 		k := config.Config{}
 		if err := l.keepPorts(name, &k); err != nil {
-			l.t.Fatal(err)
+			l.fatal(err)
 		}
 		j.APIAddress, j.GossipAddress = k.Listen.API, k.Listen.Gossip
 	}
@@ -280,7 +295,7 @@ func (l *life) leading() *node.Node {
 // awaitLeader returns the name of the leader among the current members. The expiry of certificates can cause an election.
 func (l *life) awaitLeader() (name string) {
 	l.t.Helper()
-	poll.Until(l.ctx, l.t, "a node leads", 40*time.Second, func() error {
+	l.until("a node leads", func() error {
 		n := l.leading()
 		if n == nil {
 			return errors.New("there is no leader")
@@ -337,7 +352,7 @@ type frozen struct{ *identity.Credential }
 func (l *life) haunt(name, dir string, removed bool) *ghost {
 	c, err := identity.OpenDir(identity.OS, filepath.Join(dir, "identity")).Load("test")
 	if err != nil {
-		l.t.Fatal(err)
+		l.fatal(err)
 	}
 	g := &ghost{name: name, c: c, removed: removed}
 	g.open, g.close = l.clientOf(c)
@@ -419,7 +434,7 @@ func (l *life) attempts(g *ghost, c *api.Client) map[string]error {
 	if g.removed || !id.Role.Node() && l.now().Sub(id.NotAfter) > identity.ReturnMax {
 		csr, err := identity.NewCSR(g.c.Key())
 		if err != nil {
-			l.t.Fatal(err)
+			l.fatal(err)
 		}
 		_, tries["renew"] = c.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
 	}

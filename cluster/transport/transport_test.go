@@ -100,12 +100,8 @@ func TestNewCertificateWithoutDroppedStreams(t *testing.T) {
 	}
 
 	before := shown()
-	if err := p.keeper.Replace(renewed(t, p.root, p.keeper)); err != nil {
-		t.Fatal(err)
-	}
-	if err := client.Replace(renewed(t, p.root, client)); err != nil {
-		t.Fatal(err)
-	}
+	renew(t, p.root, p.keeper)
+	renew(t, p.root, client)
 	if after := shown(); after == before || after != p.keeper.Identity().Serial {
 		t.Errorf("a new connection shows serial %s, before it was %s", after, before)
 	}
@@ -122,12 +118,17 @@ func TestNewCertificateWithoutDroppedStreams(t *testing.T) {
 	}
 }
 
-// renewed is a later certificate of the same holder: the CA's serial numbers go on.
-func renewed(t *testing.T, ca *identity.CA, k *identity.Keeper) *identity.Credential {
+// renew gives a keeper a later certificate of the same holder: the CA's serial numbers go on.
+func renew(t *testing.T, ca *identity.CA, k *identity.Keeper) {
 	t.Helper()
 	key := k.Current().Key()
 	chain := must(ca.Issue(must(identity.NewCSR(key))(t), identity.Grant{Role: k.Identity().Role}))(t)
-	return must(identity.NewCredential("alpha", key, chain, k.Current().Roots()))(t)
+	err := k.Update(func(old *identity.Credential) (*identity.Credential, error) {
+		return identity.NewCredential("alpha", key, chain, old.Roots())
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // A client that would resume its session has no ticket to do it with: every connection

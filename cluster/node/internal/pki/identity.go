@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -30,8 +29,7 @@ type Identity struct {
 	Keeper *identity.Keeper
 	Trust  *identity.Verifier
 
-	mu      sync.Mutex // held while the identity directory changes
-	issuer  atomic.Pointer[identity.CA]
+	issuer  atomic.Pointer[identity.CA] // changes only within Keeper.Update
 	refresh atomic.Pointer[func(context.Context) bool]
 
 	refreshing atomic.Pointer[refreshCall] // nil unless a refresh is running
@@ -70,9 +68,7 @@ func (own *Identity) Open() error {
 }
 
 func (own *Identity) save(c *identity.Credential) error {
-	own.mu.Lock()
-	defer own.mu.Unlock()
-	err := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity()).Save(c)
+	err := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity()).SaveRenewed(c)
 	if err == nil {
 		own.Trust.SetRoots(c.Roots())
 	}
@@ -93,51 +89,62 @@ func (own *Identity) Renew(_ context.Context, csr []byte) (chain, roots []*x509.
 }
 
 // issuerFromDisk starts to use the issuer in the identity directory, if it differs from the current issuer.
-func (own *Identity) issuerFromDisk() error {
+func (own *Identity) issuerFromDisk() error { return own.Keeper.Update(own.loadIssuer) }
+
+// loadIssuer does the work of issuerFromDisk. It must run within Keeper.Update.
+func (own *Identity) loadIssuer(old *identity.Credential) (*identity.Credential, error) {
 	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
 	stored, err := dir.LoadIssuer(own.Self.Cluster, own.Self.Now, own.Self.Rand)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return old, nil
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if used := own.Issuer(); used != nil && stored.Chain()[0].Equal(used.Chain()[0]) {
-		return nil
+		return old, nil
 	}
 	roots, err := dir.Roots()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return own.useIssuer(stored, roots)
+	return own.useIssuer(old, stored, roots)
 }
 
-// useIssuer switches this voter to a new issuer, and uses that issuer to renew the voter's own certificate.
-func (own *Identity) useIssuer(ca *identity.CA, roots []*x509.Certificate) error {
-	own.mu.Lock()
-	defer own.mu.Unlock()
-	old := own.Keeper.Current()
+// replaceIssuer switches from the issuer held to a better issuer. It fails if the root has signed another issuer in
+// the meantime, because that issuer may be better still.
+func (own *Identity) replaceIssuer(held, better *identity.CA, roots []*x509.Certificate) error {
+	_ = own.issuerFromDisk() // If the stored issuer is invalid, the new issuer repairs it.
+	return own.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
+		if own.Issuer() != held {
+			return nil, fault.New(fault.CodeIssuer, "the issuer certificate has changed while the other voters were asked")
+		}
+		return own.useIssuer(old, better, identity.FollowRoots(old.Roots(), roots, better.Chain(), own.Self.Now()))
+	})
+}
+
+// useIssuer switches this voter to a new issuer, and returns the credential that the new issuer gives the voter.
+// It must run within Keeper.Update.
+func (own *Identity) useIssuer(old *identity.Credential, ca *identity.CA, roots []*x509.Certificate) (*identity.Credential, error) {
 	csr, err := identity.NewCSR(old.Key())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	chain, err := ca.Issue(csr, identity.Grant{Role: identity.Voter})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c, err := identity.NewCredential(own.Self.Cluster, old.Key(), chain, roots)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	// Save the roots first, because the issuer's chain cannot be verified without them.
-	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
-	if err := errors.Join(dir.Save(c), dir.SaveIssuer(ca)); err != nil {
-		return err
+	if err := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity()).SaveWithIssuer(c, ca); err != nil {
+		return nil, err
 	}
 	own.issuer.Store(ca)
 	own.Trust.SetRoots(roots)
 	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter(), "issuers_above", ca.Depth()-1)
-	return own.Keeper.Replace(c)
+	return c, nil
 }
 
 // IssuerFindings gives early warning about the certificates that only the holder of the root key can renew.

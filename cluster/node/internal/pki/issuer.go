@@ -3,6 +3,7 @@ package pki
 import (
 	"context"
 	"crypto/x509"
+	"slices"
 	"time"
 
 	"connectrpc.com/connect"
@@ -21,6 +22,7 @@ import (
 // has signed there is loaded within seconds, and the other voters then renew from this voter.
 func (auth *Authority) KeepIssuer(ctx context.Context) {
 	var asked time.Time
+	var complete bool // the result of the last call of askForIssuer
 	type seen struct {
 		files [32]byte
 		inUse *identity.CA
@@ -35,14 +37,12 @@ func (auth *Authority) KeepIssuer(ctx context.Context) {
 			}
 		}
 		pause := issuerPause
-		if ca := auth.Identity.Issuer(); ca != nil && ca.Under(auth.View.Revoked) {
+		if ca := auth.Identity.Issuer(); !complete || ca != nil && ca.Under(auth.View.Revoked) {
 			pause = issuerAgain
 		}
 		if now := auth.Self.Now(); now.Sub(asked) >= pause || now.Before(asked) {
 			asked = now
-			if !auth.askForIssuer(ctx) {
-				asked = now.Add(issuerAgain - issuerPause)
-			}
+			complete = auth.askForIssuer(ctx)
 		}
 		select {
 		case <-ctx.Done():
@@ -52,41 +52,59 @@ func (auth *Authority) KeepIssuer(ctx context.Context) {
 	}
 }
 
-// askForIssuer asks every other voter to sign this voter's issuer, and reports whether all have answered.
+// askForIssuer asks every other voter to sign this voter's issuer, and switches to the best offer. It returns false
+// if that must be repeated soon, because a better offer may exist.
 func (auth *Authority) askForIssuer(ctx context.Context) bool {
 	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
 	if err != nil {
 		auth.Self.Log.Warn("cannot renew the issuer certificate", "error", err)
-		return true
+		return false
 	}
 	csr, err := identity.NewCSR(key)
 	if err != nil {
-		return true
+		return false
 	}
-	var members []*fsm.Member
-	auth.Machine.View(func(s *fsm.State) { members = s.Members() })
-	best, roots, answers, others := auth.Identity.Issuer(), []*x509.Certificate(nil), 0, 0
-	for _, m := range members {
-		if m.Role != fsm.RoleVoter || m.ID == auth.Self.ID {
-			continue
-		}
-		others++
+	held, voters := auth.Identity.Issuer(), auth.otherVoters()
+	best, roots, complete := held, []*x509.Certificate(nil), true
+	for _, m := range voters {
 		ca, offered, err := auth.offeredIssuer(ctx, m.ID, csr)
 		if err != nil {
 			auth.Self.Log.Debug("issuer", "voter", m.Name, "error", err)
+			complete = false
 			continue
 		}
-		answers++
 		if ca.Better(best, auth.View.Revoked) {
 			best, roots = ca, offered
 		}
 	}
-	if roots != nil {
-		if err := auth.Identity.useIssuer(best, roots); err != nil {
+	if best != held {
+		if err := auth.Identity.replaceIssuer(held, best, roots); err != nil {
 			auth.Self.Log.Warn("cannot renew the issuer certificate", "error", err)
+			return false
 		}
 	}
-	return answers == others && len(members) > 0
+	return complete && auth.areAllOtherVoters(ctx, voters)
+}
+
+// otherVoters returns the other voters that this voter knows of.
+func (auth *Authority) otherVoters() (voters []*fsm.Member) {
+	auth.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			if m.Role == fsm.RoleVoter && m.ID != auth.Self.ID {
+				voters = append(voters, m)
+			}
+		}
+	})
+	return voters
+}
+
+// areAllOtherVoters reports whether the leader confirms a list from otherVoters. A voter that has just started knows
+// only the members of its last snapshot.
+func (auth *Authority) areAllOtherVoters(ctx context.Context, voters []*fsm.Member) bool {
+	ctx, cancel := context.WithTimeout(ctx, newsPatience)
+	defer cancel()
+	sameID := func(a, b *fsm.Member) bool { return a.ID == b.ID }
+	return auth.Commit.CatchUp(ctx) == nil && slices.EqualFunc(voters, auth.otherVoters(), sameID)
 }
 
 // offeredIssuer asks a voter to sign this voter's issuer. It returns the new issuer and the roots to pin with it.
@@ -155,11 +173,9 @@ func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte)
 	if !fault.Is(err, fault.CodeIssuer) {
 		return nil, err
 	}
-	var members []*fsm.Member
-	auth.Machine.View(func(s *fsm.State) { members = s.Members() })
-	for _, m := range members {
+	for _, m := range auth.otherVoters() {
 		c, ok := auth.Peers.Of(m.ID)
-		if m.Role != fsm.RoleVoter || m.ID == auth.Self.ID || m.ID == id || !ok {
+		if m.ID == id || !ok {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, issuerPatience)

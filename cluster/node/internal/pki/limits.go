@@ -8,7 +8,8 @@ const (
 	// issuerPause is the time between two requests to the other voters for a better issuer
 	// certificate.
 	issuerPause = 24 * time.Hour
-	// issuerAgain is the pause before that request is retried if a voter has not answered.
+	// issuerAgain is the pause before that request is retried if a voter has not answered, or if the
+	// leader has not confirmed the list of voters.
 	issuerAgain = 10 * time.Second
 	// issuerLook is the time between two checks for a new issuer certificate in the identity
 	// directory.

@@ -44,11 +44,15 @@ func (auth *Authority) TakeIssuer(_ context.Context, caller api.Caller, req *rpp
 	if err != nil {
 		return nil, err
 	}
-	ca, roots, err := certs.SignedIssuer(auth.Self.Cluster, key, chain, auth.Keeper.Current().Roots(), roots, auth.Self.Now, auth.Self.Rand)
+	var ca *identity.CA
+	err = auth.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
+		ca, roots, err = certs.SignedIssuer(auth.Self.Cluster, key, chain, old.Roots(), roots, auth.Self.Now, auth.Self.Rand)
+		if err != nil {
+			return nil, err
+		}
+		return auth.Identity.useIssuer(old, ca, roots)
+	})
 	if err != nil {
-		return nil, err
-	}
-	if err := auth.Identity.useIssuer(ca, roots); err != nil {
 		return nil, err
 	}
 	auth.Recorder.Record(caller, "issuer.take", auth.Self.Name, "until", ca.NotAfter().UTC().Format(time.RFC3339))
