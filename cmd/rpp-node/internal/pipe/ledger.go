@@ -63,6 +63,7 @@ type keyID struct {
 // entry is a key in the cache.
 type entry struct {
 	id            keyID
+	firstID       keyID     // the ID before any call of rename
 	value         cachedKey // nil while a call builds the key
 	bytes, mapped int64     // all its memory, and the part outside the Go heap
 	lastUse       time.Time
@@ -227,7 +228,8 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 	alone := !slices.ContainsFunc(l.claims, func(c *claim) bool { return c.state == running })
 	switch {
 	case alone:
-		spare = append(spare, without(awaited, key)...)
+		awaited = without(awaited, key)
+		spare = append(spare, awaited...)
 	case r.room != 0 && r.now.Sub(c.arrived) < settleTime && l.used()-totalBytes(spare)+work+newKey > r.room/3:
 		return false
 	default:
@@ -239,12 +241,18 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 	}
 	// A running call may not yet hold all that it has reserved, so an earlier measurement can show more garbage.
 	l.garbage = max(l.garbage, r.held-(l.used()-baseBytes))
+	// A repeated set-up builds the key of the earlier set-up again, and would otherwise hold both keys.
+	if i := slices.IndexFunc(spare, func(e *entry) bool { return e.firstID == c.id && !slices.Contains(awaited, e) }); i >= 0 {
+		excess -= spare[i].bytes
+		l.evict(spare[i], d)
+		spare = slices.Delete(spare, i, i+1)
+	}
 	for ; excess > 0 && len(spare) > 0; spare = spare[1:] {
 		excess -= spare[0].bytes
 		l.evict(spare[0], d)
 	}
 	if key == nil {
-		key = &entry{id: c.id, bytes: c.key, mapped: c.keyMapped, lifetime: idleLifetime}
+		key = &entry{id: c.id, firstID: c.id, bytes: c.key, mapped: c.keyMapped, lifetime: idleLifetime}
 		if lastUse, ok := l.expired[c.id]; ok && r.now.Sub(lastUse) < maxLifetime {
 			key.lifetime = 2 * r.now.Sub(lastUse)
 		}

@@ -110,6 +110,32 @@ func TestCallsAreAdmittedInOrder(t *testing.T) {
 	}
 }
 
+func TestRepeatedSetUpReplacesTheUnusedKey(t *testing.T) {
+	const bare, committed, other = 1, 2, 3
+	r := newLedgerRig(1000)
+	r.end(r.start(other, 20, 0))
+	setUp := func() (held int64) {
+		c := r.arrive(bare, 100, 0)
+		r.step(c)
+		held = totalBytes(r.keys) / mib
+		if r.rename(c, keyID{digest: [32]byte{committed}}) {
+			r.step(c)
+		}
+		r.end(c)
+		return held
+	}
+	if first, second := setUp(), setUp(); first != 120 || second != 120 {
+		t.Errorf("the keys take %d and %d MiB during the set-ups, want 120", first, second)
+	}
+	proof := r.start(committed, 100, 10)
+	if r.builds != 3 {
+		t.Errorf("%d keys were built, but the proof should use the key of the second set-up", r.builds)
+	}
+	if setUp(); *r.grants[proof].key.(*countedKey) != 0 {
+		t.Error("a set-up has evicted the key of a running proof")
+	}
+}
+
 func TestAdmissionFollowsTheMachine(t *testing.T) {
 	r := newLedgerRig(1000)
 	r.room = 50 * mib
