@@ -6,13 +6,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::Error;
 use crate::format::definition::{Circuit, Encoded, Outline, Table, encode};
 use crate::format::scheme::Hashing;
 use crate::masking::Masking;
 use crate::prepared::Export;
 use crate::reading::{Accuracy, Reading};
 use crate::weakness::LookupWidths;
+use crate::{Error, engine};
 
 /// The arguments of a call. The driver uses them as a trait object, so it is compiled only once.
 pub(crate) trait Call {
@@ -107,6 +107,7 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
         let evaluate = || {
             let tables = outline.preprocessed_shapes().map(|(table, _)| table);
             let checksums = Vec::from_iter(tables.map(|table| call.preprocessed_checksum(table)));
+            return_freed_columns(outline);
             Ok(Export {
                 tables: call.tables()?,
                 values_checksum: checksum(&checksums),
@@ -124,6 +125,19 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
         ))
     })
     .map_err(|panic| Error::invalid(format!("evaluating the AIR panicked: {panic}")))?
+}
+
+/// Returns freed copies of the preprocessed columns to the system, so that the engine can use the memory.
+///
+/// The allocator walks the caller's whole heap for this, so small columns stay with the allocator.
+pub(crate) fn return_freed_columns(outline: &Outline<'_>) {
+    const LARGE_BYTES: u64 = 16 << 20;
+    let element_bytes = (outline.parameters.prime.words() * size_of::<u32>()) as u64;
+    let cells = (outline.preprocessed_shapes())
+        .map(|(_, shape)| (shape.preprocessed_width as u64) << shape.log_height);
+    if cells.sum::<u64>() * element_bytes >= LARGE_BYTES {
+        engine::return_free_memory();
+    }
 }
 
 /// Returns a number that tells values apart within this process, unless an adversary chose them.

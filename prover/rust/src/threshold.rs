@@ -328,6 +328,15 @@ mod tests {
         }
     }
 
+    /// Returns the build with the same number of threads for both provers.
+    pub(super) fn with_threads(threads: usize, build: Build) -> Build {
+        Build {
+            upstream_threads: threads,
+            engine_threads: threads,
+            ..build
+        }
+    }
+
     /// Returns three tables of a recursion circuit. In the speed program, the tallest table has 2^17 rows.
     pub(super) fn recursion(log_height: u32) -> Outline<'static> {
         let tables = [(0, 80, 60, 8), (2, 64, 24, 8), (3, 32, 4, 2)];
@@ -491,11 +500,7 @@ mod tests {
     #[test]
     fn a_first_proof_goes_to_the_engine_if_it_saves_more_than_the_commitment_costs() {
         for threads in [1, 2, 4] {
-            let tuned = Build {
-                upstream_threads: threads,
-                engine_threads: threads,
-                ..build(Avx512, Avx512)
-            };
+            let tuned = with_threads(threads, build(Avx512, Avx512));
             let stays = |outline: &_| Estimate::new(outline, &tuned).prefers_upstream(Some(0));
             let mut outline = recursion(17);
             assert!(!stays(&outline), "{threads} threads");

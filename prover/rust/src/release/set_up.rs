@@ -18,7 +18,7 @@ use super::fields::words;
 use super::symbolic::{IS_06, Periodic};
 use super::table::{Arguments, Trace, matrix_checksum};
 use super::{batch, config, p3, uni};
-use crate::call::{checksum, guarded};
+use crate::call::{checksum, guarded, return_freed_columns};
 use crate::format::definition::{Circuit, Outline, Table, encode};
 use crate::format::scheme::{Kind, Parameters};
 use crate::reading::{Accuracy, Reading};
@@ -209,7 +209,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
             .and_then(|parts| engine::commit(&encoded, self.threads, &rows, parts))
             .and_then(|parts| (self.restore)(self.config, layout, &values, parts));
         drop(values);
-        engine::return_free_memory();
+        return_freed_columns(&outline);
         match &result {
             Ok(_) => record_set_up(),
             Err(error) => set_up::fall_back(error),

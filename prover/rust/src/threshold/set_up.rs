@@ -39,7 +39,7 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{build, recursion};
+    use super::super::tests::{build, recursion, with_threads};
     use super::*;
     use crate::kernels::Set::{Avx2, Avx512};
 
@@ -57,10 +57,8 @@ mod tests {
     fn a_set_up_pays_for_large_columns_unless_upstream_has_many_threads() {
         // With a memory limit, the engine makes every large proof.
         let with = |threads| Build {
-            upstream_threads: threads,
-            engine_threads: threads,
             limited: true,
-            ..build(Avx2, Avx2)
+            ..with_threads(threads, build(Avx2, Avx2))
         };
         assert!(pays(&with(1), 17, true) && pays(&with(2), 17, true));
         assert!(!pays(&with(64), 17, true) && !pays(&with(1), 6, true));
@@ -69,11 +67,7 @@ mod tests {
     #[test]
     fn a_set_up_pays_on_two_threads_without_a_memory_limit() {
         for set in [Avx2, Avx512] {
-            let with = |threads| Build {
-                upstream_threads: threads,
-                engine_threads: threads,
-                ..build(set, set)
-            };
+            let with = |threads| with_threads(threads, build(set, set));
             assert!(pays(&with(2), 17, true));
             assert!(!pays(&with(16), 17, true));
         }
