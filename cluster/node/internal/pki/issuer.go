@@ -64,8 +64,11 @@ func (auth *Authority) askForIssuer(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	held, voters := auth.Identity.Issuer(), auth.otherVoters()
-	best, roots, complete := held, []*x509.Certificate(nil), true
+	held := auth.Identity.Issuer()
+	voters := auth.otherVoters()
+	best := held
+	var roots []*x509.Certificate // to pin with best
+	complete := true
 	for _, m := range voters {
 		ca, offered, err := auth.offeredIssuer(ctx, m.ID, csr)
 		if err != nil {
