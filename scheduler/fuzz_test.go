@@ -10,6 +10,7 @@ import (
 // FuzzStep reads events out of bytes, of few jobs, workers and fences, so that they often
 // meet. No sequence panics or breaks an invariant, and a second run gives the same actions.
 func FuzzStep(f *testing.F) {
+	long(f)
 	f.Add([]byte{0, 1, 2, 3, 4, 5})
 	f.Add([]byte("accept join beat report rejected reference lost tick"))
 	seed := make([]byte, 512)

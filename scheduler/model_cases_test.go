@@ -78,6 +78,7 @@ func TestSlowedMidway(t *testing.T) {
 
 // TestThroughput: devices never idle while jobs wait.
 func TestThroughput(t *testing.T) {
+	long(t)
 	w := newWorld(DefaultConfig())
 	w.latency = 20 * time.Millisecond
 	for i := range 8 {

@@ -93,6 +93,7 @@ func TestOneTenantCannotFillTheQueue(t *testing.T) {
 
 // The tenants differ in weight, class and size of job, and the devices in speed.
 func TestWeightedShares(t *testing.T) {
+	long(t)
 	w := worldOf(500, 1000, 1200)
 	weights := map[string]TenantLimits{"a": {Weight: 1}, "b": {Weight: 2}, "c": {Weight: 3}}
 	w.step(TenantsChanged{Own: weights})
@@ -200,6 +201,7 @@ func TestJobAvoidsADeviceThatWouldReachTheTimeLimit(t *testing.T) {
 }
 
 func TestConsensusFloodGetsOnlyItsShare(t *testing.T) {
+	long(t)
 	w := worldOf(1000, 1000)
 	w.queue(400, "other", 5*time.Second)
 	for range 600 {

@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
 // Bodies in memory are bounded: the one too many is refused, and there is room again when
@@ -134,9 +135,7 @@ func TestBodiesThatAreTooLong(t *testing.T) {
 }
 
 func TestWitnessOfTheGreatestSizePasses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("moves 64 MiB")
-	}
+	testenv.FullOnly(t, "moves 64 MiB")
 	w, n := solo(t)
 	client := w.client(identity.Validator, "one", n)
 	for size, code := range map[int]fault.Code{WitnessBytesMax: "", WitnessBytesMax + 1: fault.CodeTooBig} {

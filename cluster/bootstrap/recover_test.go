@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/raftlog"
 )
@@ -83,6 +84,7 @@ func recovery(t *testing.T, data string, disk identity.FS) Recovery {
 // A recovery can stop at any point and be run again. The recovered state has the old jobs and members, but none of
 // the lost voters.
 func TestRecoverIsRepeatable(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	steps := 0
 	for done := false; !done; steps++ {
@@ -171,6 +173,7 @@ func spent(list []fsm.Token) (out []fsm.Token) {
 
 // Inconsistent inputs are refused before any file is created.
 func TestRecoverRefuses(t *testing.T) {
+	testenv.Long(t)
 	other, err := identity.NewRoot("other", afterLoss, rand.Reader)
 	if err != nil {
 		t.Fatal(err)

@@ -2,7 +2,6 @@ package client_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -27,16 +26,11 @@ func init() {
 const deviceEnv = "RPP_TEST_DEVICE"
 
 func TestMain(m *testing.M) {
-	flag.Parse()
 	var err error
-	switch {
-	case os.Getenv(deviceEnv) != "":
+	if os.Getenv(deviceEnv) != "" {
 		in, out := device.Standard()
 		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, Pulse: device.DefaultPulse, File: device.StandardFile})
-	case testing.Short(): // an example cannot skip itself
-		err = flag.Set("test.skip", "^Example")
-		m.Run()
-	default:
+	} else {
 		err = withCluster(m)
 	}
 	if err != nil {

@@ -72,7 +72,7 @@ func browserEnv(t *testing.T, shots string) []string {
 
 // run runs a command with additional environment variables, and returns its output.
 func run(t *testing.T, env []string, name string, args ...string) string {
-	c := exec.Command(name, args...)
+	c := testenv.Command(t, name, args...)
 	c.Env = append(os.Environ(), env...)
 	said, err := c.CombinedOutput()
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/testenv"
 )
 
 var nodeVariant = VariantID{Family: AggregateFamily, Variant: "join", Profile: AggregateFamily, Hash: "poseidon2"}
@@ -308,6 +309,7 @@ func TestFrozenFamilyHoldsItsAggregations(t *testing.T) {
 }
 
 func TestAggregationsAreBounded(t *testing.T) {
+	testenv.Long(t)
 	l := newLab()
 	l.leaves(t, "a", 0)
 	l.leaves(t, "b", 0)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/testenv"
 )
 
 // circuitLab is newLab with registered circuits enabled.
@@ -253,6 +254,7 @@ func TestQuotaOfTheCluster(t *testing.T) {
 }
 
 func TestCircuitsUsedOnceStayBounded(t *testing.T) {
+	testenv.Long(t)
 	l := circuitLab()
 	const count = 10_000
 	l.accept(t, putCircuit("a", 1), submitCircuit(1, "a", 1), release(1, d(9), 0, 1))

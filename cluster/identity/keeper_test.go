@@ -14,6 +14,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/testenv"
 )
 
 // renewer signs with a CA, as often as it is not told to fail.
@@ -57,6 +58,7 @@ func keeperOf(t *testing.T, lifetime time.Duration, save func(*identity.Credenti
 }
 
 func TestKeeperRenewsAtTwoThirds(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		var saved atomic.Int32
 		k, r := keeperOf(t, 24*time.Hour, func(*identity.Credential) error { saved.Add(1); return nil })
@@ -116,6 +118,7 @@ func TestKeeperTriesAgain(t *testing.T) {
 
 // Whatever a renewer returns, the Keeper goes on with a certificate of its own.
 func TestKeeperRefusesWrongCertificates(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		for name, answer := range map[string]func(r *renewer, csr []byte) ([]*x509.Certificate, error){
 			"another role": func(r *renewer, csr []byte) ([]*x509.Certificate, error) {

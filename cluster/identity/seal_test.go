@@ -33,6 +33,7 @@ func testRoot(t testing.TB) *CA {
 }
 
 func TestSealedRootOpensAndSigns(t *testing.T) {
+	testenv.Long(t)
 	root := testRoot(t)
 	sealed, err := root.Seal(passphrase)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/key/forged"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 	"rpp-node/store/keycache"
@@ -88,6 +89,7 @@ func (m member) register(t *testing.T, id fsm.VariantID, vk *key.Verifying) fsm.
 // A leader that registers a key of his own, different from the built-in circuit's in any one
 // part, finds no voter that takes it: of every variant, pulled or in the voter's own store.
 func TestVoterTakesNoForgedKey(t *testing.T) {
+	testenv.Long(t)
 	dev, profile := device.NewCPU(1), soundness.Profiles()[0]
 	for _, f := range circuit.Families() {
 		leader, voter, old := newMember(t), newMember(t), newMember(t)

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
@@ -174,4 +175,32 @@ func TestAttachedTraces(t *testing.T) {
 			t.Error("two hiding proofs are equal")
 		}
 	})
+}
+
+// Every certificate of a new cluster has the founder's issuer in its chain, and a worker must still accept the caller.
+func TestAttachedJobAfterTheFounderIsRemoved(t *testing.T) {
+	t.Parallel()
+	const founder = "voter-1"
+	ctx, w := start(t, 3, 2)
+	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
+	acme := w.validator(ctx, t, "acme")
+	callWorker := func(worker string) error {
+		c := w.callAt(t, filepath.Join(w.opt.Dir, founder), w.Node(worker).APIAddress())
+		_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		return err
+	}
+	poll.Until(ctx, t, "a worker accepts the founder", poll.DefaultLimit, func() error { return callWorker("worker-1") })
+
+	w.Stop(founder)
+	w.leaderName(ctx, t)
+	w.remove(ctx, t, founder)
+	for _, worker := range []string{"worker-1", "worker-2"} {
+		poll.True(t, worker+" knows of the removal", func() bool { return callWorker(worker) != nil })
+	}
+
+	g := squares(t, 6, 1, 8)
+	g.Delivery = caller.Attached
+	if job := awaitCircuit(ctx, t, acme, g.CircuitRequest); job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		t.Errorf("the attached job is %s: %s %s", job.State, job.Code, job.Reason)
+	}
 }

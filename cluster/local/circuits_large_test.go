@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 	"rpp-node/store/artifact"
 )
@@ -56,9 +57,7 @@ func TestLargeCircuitFitsTheDefaultLimits(t *testing.T) {
 	if api.DefinitionBytesMax > min(artifact.MaxWitnessBytes, backup.MaxProofBytes) {
 		t.Fatal("the largest definition does not fit the store or a backup")
 	}
-	if testing.Short() {
-		t.Skip("moves 68 MiB between four nodes")
-	}
+	testenv.FullOnly(t, "moves 68 MiB between four nodes")
 	ctx, w := start(t, 3, 1)
 	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
 	if job := awaitCircuit(ctx, t, w.validator(ctx, t, "acme"), largeCircuit(t)); job.State != rppv1.JobState_JOB_STATE_RELEASED {

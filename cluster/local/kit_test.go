@@ -177,9 +177,7 @@ func (w *world) end() {
 // start makes a world of a test's own.
 func start(t *testing.T, voters, workers int, change ...func(*Options)) (context.Context, *world) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	t.Cleanup(cancel)
 	w, err := newWorld(ctx, t.TempDir(), voters, workers, change...)
@@ -206,9 +204,7 @@ var common struct {
 // shared returns the common cluster: three voters, two workers.
 func shared(t *testing.T) (context.Context, *world) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	common.once.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()

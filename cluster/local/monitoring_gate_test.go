@@ -6,17 +6,20 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/monitoring"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/testenv"
@@ -28,7 +31,11 @@ const pace = monitoring.Pace(30)
 
 // watched is a cluster that a real Prometheus scrapes.
 type watched struct {
-	*life
+	*world
+	ctx        context.Context
+	t          *testing.T
+	ahead      atomic.Int64 // how far the cluster's clock is ahead of the machine's clock
+	root       *identity.CA
 	prometheus *prometheus
 	caller     *caller.Caller
 	full       bool // the worker's disk has little head-room
@@ -60,7 +67,7 @@ func TestMonitoringGate(t *testing.T) {
 // newWatched makes a cluster whose issuers have a month left, and whose nodes' certificates
 // have three hours: it was founded long ago, and its clock is behind that of Prometheus.
 func newWatched(t *testing.T) *watched {
-	w := &watched{life: &life{t: t, tenants: map[string]string{}, names: []string{"voter-1"}}, full: true}
+	w := &watched{t: t, full: true}
 	var cancel context.CancelFunc
 	w.ctx, cancel = context.WithTimeout(t.Context(), 8*time.Minute)
 	t.Cleanup(cancel)
@@ -72,7 +79,7 @@ func newWatched(t *testing.T) *watched {
 		}
 	}
 	const behind = 21 * time.Hour
-	w.jump(-(2*365*day - 30*day))
+	w.ahead.Store(-int64((2*365 - 30) * 24 * time.Hour))
 	begin(1, 0)
 	sealed, err := identity.ParseSealedRoot(w.sealed)
 	if err != nil {
@@ -82,10 +89,10 @@ func newWatched(t *testing.T) *watched {
 		t.Fatal(err)
 	}
 	w.ahead.Store(-int64(behind))
-	w.settled()
-	// The voter shows its new certificate a moment after that is on disk.
-	poll.Until(w.ctx, t, "the operator is let in again", 20*time.Second, func() error {
-		_, err := caller.Readmit(w.ctx, w.data("voter-1"), w.calling(""))
+	poll.Until(w.ctx, t, "the operator is let in again", time.Minute, func() error {
+		_, err := caller.Readmit(w.ctx, filepath.Join(dir, "voter-1"), caller.Options{
+			Addresses: w.Addresses(), Disk: identity.OS, Now: w.now, Rand: rand.Reader, Dial: transport.TCP,
+		})
 		return err
 	})
 	w.end()
@@ -97,8 +104,10 @@ func newWatched(t *testing.T) *watched {
 		}
 		w.end()
 	})
-	w.names = slices.Clone(w.world.names)
-	w.joinAs("auditor", "", "", filepath.Join(dir, "prometheus"))
+	must(bootstrap.Join(w.ctx, bootstrap.Joining{
+		Token: must(w.token(w.ctx, identity.Auditor, ""))(t), Data: filepath.Join(dir, "prometheus"),
+		Version: "test", Disk: identity.OS, Now: w.now, Rand: rand.Reader, Dial: transport.TCP,
+	}))(t)
 	w.caller = w.world.validator(w.ctx, t, "acme")
 	if _, err := w.op.Keys.Preload(w.ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"consensus"}})); err != nil {
 		t.Fatal(err)
@@ -260,7 +269,7 @@ func (w *watched) workerIsGone() {
 	w.prometheus.fires(w.ctx, w.t, "RppJobsWait", "RppNodeUnreachable")
 	w.prometheus.fires(w.ctx, w.t, "RppClusterUnhealthy", "RppClusterDegraded", "RppTooFewWorkers")
 	w.full = false
-	w.life.start("worker-1")
+	w.restart("worker-1")
 	w.finish(job)
 }
 
@@ -273,12 +282,31 @@ func (w *watched) votersAreGone() {
 		return err
 	})
 	leader := w.leaderName(w.ctx, w.t)
-	others := slices.DeleteFunc(w.voters(), func(name string) bool { return name == leader })
+	others := slices.DeleteFunc(slices.Clone(w.names[:w.opt.Voters]), func(name string) bool { return name == leader })
 	w.Kill(others[0])
 	w.prometheus.fires(w.ctx, w.t, "RppQuorumAtRisk", "RppKeysMissing") // A worker that is gone does not count for keys; a voter does.
 	w.Kill(others[1])
 	w.prometheus.fires(w.ctx, w.t, "RppNoLeader")
 	w.prometheus.fires(w.ctx, w.t, "RppNodeUnhealthy")
-	w.life.start(others...)
-	w.settled()
+	w.restart(others...)
+	if err := w.AwaitAll(w.ctx); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *watched) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+
+func (w *watched) restart(names ...string) {
+	w.t.Helper()
+	for _, name := range names {
+		if err := w.Restart(w.ctx, name); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+}
+
+// asOperator makes a call that must succeed within the time of a few elections.
+func (w *watched) asOperator(what string, call func(context.Context, *caller.Caller) error) {
+	w.t.Helper()
+	poll.Until(w.ctx, w.t, what, 40*time.Second, func() error { return call(w.ctx, w.op) })
 }

@@ -73,7 +73,7 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 	address := l.Addr().String()
 	l.Close()
 	var log strings.Builder
-	cmd := exec.Command(findPrometheus(t), "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address, "--log.level=warn")
+	cmd := testenv.Command(t, findPrometheus(t), "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address, "--log.level=warn")
 	cmd.Stdout, cmd.Stderr = &log, &log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
+	"rpp-node/prover/testenv"
 )
 
 // TestAllVotersMove: every voter comes back at another address. One of them that the others are
@@ -27,9 +28,7 @@ import (
 // directory finds the others when that one is down.
 func TestAllVotersMove(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 0))

@@ -74,7 +74,7 @@ func (w *world) underLoad(ctx context.Context, t *testing.T, do func()) {
 // brings a new epoch to every node, and a restart derives nothing.
 func TestPreloadAndRotate(t *testing.T) {
 	_, w := shared(t)
-	// The test proves every variant on a device of low priority, which gets little CPU time beside other tests.
+	// In the gate, the test proves every variant on a device of low priority.
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
 	preload := func() *rppv1.PreloadResponse {

@@ -14,10 +14,11 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/testenv"
 )
 
 // firstJobsLoadNoKey checks the effect of a preload that has returned the given coverage: every worker has every key
-// in memory, and a job of each variant makes no device load a key.
+// in memory, and the first jobs make no device load a key.
 func (w *world) firstJobsLoadNoKey(ctx context.Context, t *testing.T, coverage []*rppv1.KeyCoverage) {
 	t.Helper()
 	for _, k := range coverage {
@@ -57,6 +58,7 @@ func (w *world) firstJobsLoadNoKey(ctx context.Context, t *testing.T, coverage [
 			waiting[0].seed++
 		}
 	}
+	fmt.Printf("preload keys=%d jobs=%d\n", len(coverage), len(firstJobs()))
 }
 
 // restartsMax bounds how often an overloaded machine may interrupt a job. An election or a time limit ends the device's
@@ -71,9 +73,15 @@ type firstJob struct {
 	seed    uint64
 }
 
+// firstJobs has every variant in gate-cluster, and otherwise the smallest variant of each family.
 func firstJobs() (jobs []firstJob) {
 	for _, f := range circuit.Families() {
-		for _, variant := range f.Variants {
+		variants := slices.Clone(f.Variants)
+		if !testenv.InGate() {
+			slices.SortFunc(variants, func(a, b circuit.Variant) int { return a.Capacity - b.Capacity })
+			variants = variants[:1]
+		}
+		for _, variant := range variants {
 			jobs = append(jobs, firstJob{family: f, variant: variant.Name, size: min(f.DefaultSize, variant.Capacity)})
 		}
 	}

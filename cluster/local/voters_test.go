@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/testenv"
 )
 
 // prove has a job proved and released.
@@ -56,9 +57,7 @@ func callAt(dir string, addresses ...string) (*caller.Caller, error) {
 // was released meanwhile, and the cluster outlives the voter that founded it, whose issuer let all the others in.
 func TestVotersComeAndGo(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 1))
@@ -130,9 +129,7 @@ func TestVotersComeAndGo(t *testing.T) {
 // it had, and with one worker more if that is asked for.
 func TestStartedAgain(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	o := testOptions(t, 3, 1)

@@ -47,7 +47,11 @@ type world struct {
 	hosts map[string]*host
 	op    *caller.Caller
 	seed  uint64 // of the latest witness
+
+	sealedRoot []byte
 }
+
+const passphrase = "of a test's cluster"
 
 // host is the machine of a node.
 type host struct {
@@ -86,8 +90,9 @@ func found(t *testing.T, adapt ...func(*config.Config)) *world {
 		}
 		time.Sleep(time.Hour) // A bubble must not end before its last timeouts have expired.
 	})
-	_, err := bootstrap.Found(bootstrap.Founding{
-		Config: w.config("voter-1"), Cluster: "test", Passphrase: []byte("of a test's cluster"), Disk: identity.OS, Now: w.now, Rand: rand.Reader,
+	var err error
+	w.sealedRoot, err = bootstrap.Found(bootstrap.Founding{
+		Config: w.config("voter-1"), Cluster: "test", Passphrase: []byte(passphrase), Disk: identity.OS, Now: w.now, Rand: rand.Reader,
 	})
 	check(t, err)
 	return w
@@ -96,9 +101,6 @@ func found(t *testing.T, adapt ...func(*config.Config)) *world {
 // start returns when every voter has a vote and every worker has a session with the leader.
 func start(t *testing.T, voters, workers int, adapt ...func(*config.Config)) (context.Context, *world) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	t.Cleanup(cancel)
 	w := found(t, adapt...)
@@ -200,6 +202,19 @@ func (w *world) status() *rppv1.StatusResponse {
 	s, err := w.leader().ClusterStatus(w.t.Context())
 	check(w.t, err)
 	return s
+}
+
+// audited counts the records of an action in a node's audit log.
+func (w *world) audited(n *Node, action string) (count int) {
+	w.t.Helper()
+	records, err := n.Audit().Scan(1, int(n.Audit().Head().Sequence))
+	check(w.t, err)
+	for _, r := range records {
+		if r.Action == action {
+			count++
+		}
+	}
+	return count
 }
 
 func (w *world) newToken(req *rppv1.CreateTokenRequest) (k identity.Token, id string) {

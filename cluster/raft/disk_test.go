@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/raft"
+	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/raftlog"
 )
@@ -19,9 +20,7 @@ import (
 // On the stores that a node uses: restarts, a restored backup, a member that lost its disk,
 // and one whose disk rotted.
 func TestOnDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds of real time")
-	}
+	testenv.FullOnly(t, "takes seconds of real time")
 	defer goleak.VerifyNone(t)
 	dirs, dbs := map[string]string{}, map[string]*store.DB{}
 	for _, id := range []string{"a", "b", "c"} {

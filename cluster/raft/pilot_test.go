@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/raft"
+	"rpp-node/prover/testenv"
 )
 
 // hints is a Liveness that says what it is told.
@@ -71,6 +72,7 @@ func TestPilotPromotes(t *testing.T) {
 // A dead voter is removed while enough others answer, never below three voters, and not
 // while it answers, whatever the hints say.
 func TestPilotRemoves(t *testing.T) {
+	testenv.Long(t)
 	bubble(t, func(t *testing.T) {
 		h := &hints{dead: map[string]time.Time{}}
 		c := newCluster(t, 5, withPilot(h))

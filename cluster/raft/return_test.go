@@ -8,11 +8,13 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"rpp-node/cluster/raft"
+	"rpp-node/prover/testenv"
 )
 
 // A follower that was away for long, and is there when another one goes, is as good as one
 // that was never away: the majority that sees each other commits within a fail-over.
 func TestReturn(t *testing.T) {
+	testenv.Long(t)
 	for _, away := range []time.Duration{time.Second, 7 * time.Second, time.Minute, 5 * time.Minute} {
 		t.Run(away.String(), func(t *testing.T) {
 			bubble(t, func(t *testing.T) {

@@ -17,9 +17,7 @@ func TestContainerEntryPoint(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		testenv.SkipMissing(t, "needs Linux")
 	}
-	if testing.Short() {
-		t.Skip("starts a cluster with a worker")
-	}
+	testenv.FullOnly(t, "starts a cluster with a worker")
 	entry, err := filepath.Abs(filepath.Join(deployDir, "container", "rpp-container"))
 	if err != nil {
 		t.Fatal(err)

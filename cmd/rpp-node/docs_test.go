@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/prover/testenv"
 )
 
 // shellBlocks are the blocks of a document that a reader may paste into a shell.
@@ -114,9 +115,7 @@ const awaitThreeVoters = `until [ "$(rpp-node cluster members --data a 2>/dev/nu
 // Only the ports are others, and the program is this test.
 func TestReadmeMakesACluster(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	blocks := shellBlocks(t, "README.md")
 	first := slices.IndexFunc(blocks, func(block string) bool { return strings.HasPrefix(block, "rpp-node init ") })
 	if first < 0 || first+1 == len(blocks) {
@@ -153,12 +152,13 @@ func paste(t *testing.T, script string) (string, error) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", "set -e\n"+script)
 	cmd.Dir = dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	group := testenv.ProcessGroup(t)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: group}
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	cmd.WaitDelay = 100 * time.Millisecond // nodes hold the pipe
 	err := cmd.Run()
-	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+	syscall.Kill(-group, syscall.SIGKILL)
 	if err == exec.ErrWaitDelay {
 		err = nil
 	}

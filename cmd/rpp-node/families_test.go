@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/testenv"
 )
 
 // familyScript is what a stranger does with any family: from the exported circuit, the bare
@@ -33,6 +34,7 @@ stderr 'rejected'
 
 // TestFamilies runs familyScript for every family of the registry.
 func TestFamilies(t *testing.T) {
+	testenv.Long(t)
 	scripts, witnesses := t.TempDir(), t.TempDir()
 	for _, f := range circuit.Families() {
 		samples := small.Samples(f.Name)

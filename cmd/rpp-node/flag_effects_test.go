@@ -9,6 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/prover/testenv"
 )
 
 // The empty value of every text flag is refused or gets a warning. An empty output file is always refused.
@@ -38,6 +39,7 @@ func TestNoEmptyFlagIsSilent(t *testing.T) {
 }
 
 func TestFlagsWithoutEffectGetAWarning(t *testing.T) {
+	testenv.Long(t)
 	for line, want := range map[string]string{
 		"validator proofs submit --witness w --bare":         "--bare has no effect without --out",
 		"validator proofs submit --witness w --bare -o p":    "",

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/testenv"
 )
 
 func TestDefaultDataDirectory(t *testing.T) {
@@ -46,6 +47,7 @@ func TestDefaultDataDirectory(t *testing.T) {
 }
 
 func TestMisplacedCommandsAreSuggested(t *testing.T) {
+	testenv.Long(t)
 	want := map[string]string{
 		"members":                "try 'rpp-node cluster members'",
 		"cluster health":         "try 'rpp-node validator health'",

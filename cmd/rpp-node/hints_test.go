@@ -7,10 +7,12 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/prover/testenv"
 )
 
 // The generated pages contain all help texts and the remedies of all error codes.
 func TestHintsNameTheShortCommands(t *testing.T) {
+	testenv.Long(t)
 	parser, err := newParser(new(commands), &cli.Env{}, func(int) {})
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // section is a part of a document, from its heading to the next one.
@@ -28,9 +30,7 @@ func section(t *testing.T, file, heading string) string {
 // and proves what was lost. After the loss, the script waits only where the document does.
 func TestRunbookRecovers(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	backup := regexp.MustCompile(`(?m)^rpp-node cluster backup .*\n`).FindString(section(t, "docs/operate/operating.md", "Backups"))
 	var recovery []string
 	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(section(t, "docs/operate/operating.md", "After the loss of every voter"), -1) {

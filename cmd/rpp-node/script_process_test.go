@@ -33,6 +33,22 @@ type processesKey struct{}
 
 func processesOf(ts *testscript.TestScript) processes { return ts.Value(processesKey{}).(processes) }
 
+// groupVariable holds the ID of a script's testenv.ProcessGroup.
+const groupVariable = "RPP_TEST_PROCESS_GROUP"
+
+// joinScriptGroup makes this program end with the script that has started it. The program joins the group itself,
+// because testscript has no option for that.
+func joinScriptGroup() {
+	group, err := strconv.Atoi(os.Getenv(groupVariable))
+	if err != nil {
+		return
+	}
+	os.Unsetenv(groupVariable) // A node gives each device a group of its own.
+	if err := syscall.Setpgid(0, group); err != nil {
+		panic("the script has ended: " + err.Error())
+	}
+}
+
 // scriptRun starts a command and waits until its output, which goes to NAME.out and
 // NAME.err, matches a pattern.
 func scriptRun(ts *testscript.TestScript, neg bool, args []string) {
@@ -80,7 +96,7 @@ func scriptRun(ts *testscript.TestScript, neg bool, args []string) {
 // scriptEnv is the script's environment, as far as commands read it.
 func scriptEnv(ts *testscript.TestScript) []string {
 	env := []string{"TMPDIR=" + ts.Getenv("WORK")}
-	for _, name := range []string{"PATH", "HOME", "RPP_IDENTITY", "RPP_API", "RPP_DATA", "RPP_HTTP", "RPP_AS", "RPP_REMEMBER"} {
+	for _, name := range []string{"PATH", "HOME", "RPP_IDENTITY", "RPP_API", "RPP_DATA", "RPP_HTTP", "RPP_AS", "RPP_REMEMBER", groupVariable} {
 		if v := ts.Getenv(name); v != "" {
 			env = append(env, name+"="+v)
 		}

@@ -18,7 +18,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"rpp-node": main})
+	testscript.Main(m, map[string]func(){"rpp-node": func() {
+		joinScriptGroup()
+		main()
+	}})
 }
 
 // scriptPatience ends a script that hangs.
@@ -42,6 +45,8 @@ const scriptPatience = 12 * time.Minute
 //	hiding NAME [KEY=NUMBER]...  write NAME.circuit, NAME.statement and NAME.traces of a hiding circuit
 //	weaken FILE OUT [lookup]     copy a definition, and remove one round from its Poseidon2, or add an unsound lookup
 //	pprof FILE TYPE [FUNCTION]   FILE is a profile with that sample type and function, and without the secret of 'hiding'
+//	long                         skip the script as testenv.Long does
+//	fullonly REASON              skip the script as testenv.FullOnly does
 //
 // The condition [portable] holds on macOS, and with the build tag of that name.
 func TestScripts(t *testing.T) {
@@ -92,13 +97,16 @@ func scriptParams() testscript.Params {
 			env.Setenv("DOCS", filepath.Join(root, "docs"))
 			env.Setenv("GOGC", os.Getenv("GOGC")) // as the child processes of other tests inherit it
 			env.Setenv(testenv.RecordVariable, os.Getenv(testenv.RecordVariable))
+			t := env.T().(startedTest).T
+			env.Setenv(groupVariable, strconv.Itoa(testenv.ProcessGroup(t)))
+			env.Values[testKey{}] = t
 			env.Values[processesKey{}] = processes{}
 			return err
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exit": scriptExit, "json": scriptJSON, "edit": scriptEdit, "flip": scriptFlip, "unwrap": scriptUnwrap,
 			"run": scriptRun, "until": scriptUntil, "signal": scriptSignal, "outlive": scriptOutlive, "ports": scriptPorts, "setenv": scriptToEnv, "mode": scriptMode,
-			"hiding": scriptHiding, "weaken": scriptWeaken, "pprof": scriptPprof,
+			"hiding": scriptHiding, "weaken": scriptWeaken, "pprof": scriptPprof, "long": scriptLong, "fullonly": scriptFullOnly,
 		},
 	}
 }
@@ -107,6 +115,19 @@ func synopsis(ts *testscript.TestScript, ok bool, text string) {
 	if !ok {
 		ts.Fatalf("usage: %s", text)
 	}
+}
+
+// testKey finds the test of a script among the script's values.
+type testKey struct{}
+
+func scriptLong(ts *testscript.TestScript, neg bool, args []string) {
+	synopsis(ts, !neg && len(args) == 0, "long")
+	testenv.Long(ts.Value(testKey{}).(*testing.T))
+}
+
+func scriptFullOnly(ts *testscript.TestScript, neg bool, args []string) {
+	synopsis(ts, !neg && len(args) == 1, "fullonly REASON")
+	testenv.FullOnly(ts.Value(testKey{}).(*testing.T), args[0])
 }
 
 func scriptExit(ts *testscript.TestScript, neg bool, args []string) {

@@ -2,10 +2,12 @@ package main
 
 import (
 	"os"
+	"time"
 
 	"rpp-node/cluster/identity/identitytest"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/prover/testenv"
 )
 
@@ -13,6 +15,8 @@ func init() {
 	// These tests create many clusters and proofs. None of them is about the cost of a passphrase or of grinding.
 	identitytest.SealCheaply()
 	testenv.UseRecordedNonces()
+	// With the default timeout, a busy machine causes elections that no script expects.
+	serve.MinElectionTimeout = time.Second
 	// Operators run the tests on their nodes, where a command without --data would act on the real cluster.
 	remote.InstalledDataDir = "/dev/null/rpp"
 	// Scripts start this program with their own environment. A script that tests the remembered identity names a folder.

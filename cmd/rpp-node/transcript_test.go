@@ -21,18 +21,14 @@ var updateTranscripts = flag.Bool("update-transcripts", false, "rewrite the outp
 // The tutorial's commands print the output that the tutorial shows.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	checkTranscript(t, "use/tutorial.md", "export RPP_REMEMBER=$PWD/remembered\n")
 }
 
 // The guide's commands have a cluster prove a user's circuit.
 func TestClusterCircuitsGuide(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	checkTranscript(t, "use/cluster-jobs.md", "export RPP_REMEMBER=$PWD/remembered\n")
 }
 

@@ -209,9 +209,7 @@ func testAnalyzeOperation(t *testing.T, analyze analyzer) {
 
 // A small scenario on a cluster in this process: proofs, forgeries, summary and table.
 func TestRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "small.ron")
 	text := `{"name": "small", "cluster": {"voters": 1, "threads": 1}, "resources": {"cpus": 4096},
@@ -255,9 +253,7 @@ func TestRun(t *testing.T) {
 // A leader is cut off under load: the others go on, and nothing is lost. How long that takes
 // is the machine's matter, and the gates'.
 func TestOperation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "cut.yaml")
 	text := "name: cut\noperation: {kind: partition, times: 1}\ncluster: {threads: 1}\nconsensus: {runs: 3, validators: 8, witness_commitments: 8}\n"

@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -66,6 +67,7 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 
 // An adopt keeps the items of its child, so they may have keys that only an earlier set lists.
 func TestItemsOfAnEarlierSet(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	withoutLifts := edition{slices.DeleteFunc(slices.Clone(w.set.programs), func(l listing) bool { return l.Leaf != nil })}
 	later, adopted := newSet(w.set.scheme, []edition{{w.set.programs}, withoutLifts}, testChain), *w.lifts[0]
@@ -76,6 +78,7 @@ func TestItemsOfAnEarlierSet(t *testing.T) {
 }
 
 func TestPlanWithoutNodesVerifiesItsInput(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	whole := w.stating(Record{Set: w.set.Root(), Count: 1})
 	plan, bad := must(w.set.Plan([]Input{{Aggregate: whole}})), *whole
@@ -89,6 +92,7 @@ func TestPlanWithoutNodesVerifiesItsInput(t *testing.T) {
 
 // A node has the same bytes with another prover, another device and another plan of shards.
 func TestNodeIsAFunctionOfItsChildren(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	children := [][]byte{w.lifts[0].Encode(), w.lifts[1].Encode()}
 	other, o := NewProver(w.set), options
@@ -100,6 +104,7 @@ func TestNodeIsAFunctionOfItsChildren(t *testing.T) {
 }
 
 func TestHistoryOutlivesItsSet(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	old := w.earlier()
 	if v, err := w.set.VerifyNode(old.Encode()); err != nil || !v.Earlier {
@@ -121,6 +126,7 @@ func TestHistoryOutlivesItsSet(t *testing.T) {
 }
 
 func TestRefusalsNameTheInput(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	for want, change := range map[string]func(*container.File){
 		`the hash "keccak"`:             func(f *container.File) { f.Hash = "keccak" },
@@ -154,6 +160,7 @@ func TestRefusalsNameTheInput(t *testing.T) {
 
 // A plan accepts exactly the lists that make a bundle.
 func TestPlanAgreesWithBundles(t *testing.T) {
+	testenv.Long(t)
 	w, rng, accepted := smallWorld(), rand.New(rand.NewPCG(5, 6)), 0
 	for range 300 {
 		var files []*container.File

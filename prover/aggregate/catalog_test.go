@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 var update = goflag.Bool("update", false, "rewrite the last edition of catalog.json")
@@ -50,9 +51,7 @@ func programsFor(matches func(*circuit.Variant) bool) []listing {
 // TestCatalog compiles every program of the release, from its system alone, and compares the commitments
 // with the catalog. Each program must leave some room in every unit.
 func TestCatalog(t *testing.T) {
-	if testing.Short() {
-		t.Skip("commits to every program")
-	}
+	testenv.FullOnly(t, "commits to every program")
 	const mostPercent = 97
 	var now edition
 	for _, l := range programsFor(func(*circuit.Variant) bool { return true }) {

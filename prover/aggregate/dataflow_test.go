@@ -118,6 +118,7 @@ func unbound(code *machine.Code) (chosen, free int) {
 // The traps use programs with two queries. This test reads the programs of the release, and needs no proof.
 // Outside a gate, it reads one program of each kind.
 func TestReleasedProgramsHashAllAdvice(t *testing.T) {
+	testenv.Long(t)
 	total, programs := 0, NewSet(testChain).programs
 	if !testenv.InGate() {
 		quick := []string{Join.String(), Adopt.String(), "seal/poseidon2", "lift/pruning/block-16"}
@@ -148,6 +149,7 @@ func TestReleasedProgramsHashAllAdvice(t *testing.T) {
 }
 
 func TestEveryByteBeforeTheProofIsBound(t *testing.T) {
+	testenv.Long(t)
 	file := must(os.ReadFile("testdata/sample.v1.aggregate"))
 	body := len(file) - 32
 	head := body - len(must(SetOf(testChain).Verify(file)).Proof)

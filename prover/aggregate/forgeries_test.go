@@ -19,6 +19,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -187,6 +188,7 @@ func (y *toy) refuse(t *testing.T, what, section string, p *codec.Proof) {
 
 // A program that left a message out of its transcript would accept the prover that does the same.
 func TestTrapValueMissingFromTheTranscript(t *testing.T) {
+	testenv.Long(t)
 	y := threeTables(t)
 	for _, label := range []string{
 		"seed", "log-height", "main", "public", "preprocessed", "permutation", "terminal", "quotient", "opened", "fri-commit", "final-poly", "log-arity",
@@ -202,6 +204,7 @@ func TestTrapValueMissingFromTheTranscript(t *testing.T) {
 }
 
 func TestTrapCheckOfTheNativeVerifierOnly(t *testing.T) {
+	testenv.Long(t)
 	y := threeTables(t)
 	for table := range y.statement.LogHeights {
 		for what, column := range map[string]int{"a broken constraint": toyBit, "an unbalanced bus": toyCount} {
@@ -261,6 +264,7 @@ func TestTrapFolds(t *testing.T) {
 
 // With as many queries as the release has, the paths end at four nodes that the prover supplies.
 func TestTrapSharedTopOfATree(t *testing.T) {
+	testenv.Long(t)
 	queries := released.leafProfile.NumQueries
 	y := newToy(t, queries, 1)
 	p := y.prove(forger{})

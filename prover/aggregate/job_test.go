@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
 )
 
 var jobOptions = proving.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}
@@ -52,6 +53,7 @@ func (w *world) runJobs(plan *JobPlan, files ...[]byte) []byte {
 }
 
 func TestJobsMakeTheSameBytes(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	plan := must(w.set.PlanJobs(leafJobs(w.segments...), "keccak"))
 	got := w.runJobs(plan, w.segments[0].Encode(), w.segments[1].Encode(), w.segments[2].Encode())
@@ -81,6 +83,7 @@ func TestSetOf(t *testing.T) {
 }
 
 func TestPlanJobs(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	block := must(w.set.PlanJobs(leafJobs(w.segments...), ""))
 	root := JobInput{Spec: block.Jobs[len(block.Jobs)-1].Spec}
@@ -122,6 +125,7 @@ func TestPlanJobs(t *testing.T) {
 }
 
 func TestVerifyJobRejectsOtherFiles(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	sp := must(w.set.PlanJobs(leafJobs(w.segments...), "")).Jobs[0].Spec
 	changed := func(change func(*File)) []byte {
@@ -149,6 +153,7 @@ func TestVerifyJobRejectsOtherFiles(t *testing.T) {
 }
 
 func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	join, k := must(w.set.PlanJobs(leafJobs(w.segments...), "")).Jobs[2].Spec, w.key(Join.String())
 	spoiled := *w.lifts[1]
@@ -175,6 +180,7 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 }
 
 func TestImportOfAnEarlierSetIsAdopted(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	earlier := NewProver(w.set.earlier[0])
 	defer earlier.Release()
@@ -210,6 +216,7 @@ func (g faultyGPU) Do(*shard.Step, int) (shard.Result, error)          { return 
 func (faultyGPU) Release()                                             {}
 
 func TestFaultyGPUSpoilsNoNode(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	lift, leaf := must(w.set.PlanJobs(leafJobs(w.segments...), "")).Jobs[0].Spec, [][]byte{w.segments[0].Encode()}
 	o := jobOptions

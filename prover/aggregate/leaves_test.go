@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv"
 )
 
 // These tests plan aggregates with the released set. Items depend only on records, so nothing is proved.
@@ -42,6 +43,7 @@ func (h *history) append(inputs ...Input) {
 }
 
 func TestLeavesOfALongHistory(t *testing.T) {
+	testenv.Long(t)
 	const appends = 2000
 	rng, blocks := rand.New(rand.NewPCG(1, 2)), unproved("pruning", "block-16", 5)
 	var h history

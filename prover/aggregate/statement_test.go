@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 // rulesProgram is a lift without the verifier. It states a hash of the two joints.
@@ -37,6 +38,7 @@ func samplePublics(f *circuit.Family, v *circuit.Variant) [][]field.Elem {
 // The rules, compiled, accept exactly the values that the family's decoder accepts, and give its joints.
 // The test tries the edges of every range, and then walks through statements that differ in a few values.
 func TestRulesAgreeWithTheDecoders(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(7, 8))
 	for _, f := range circuit.Families() {
 		for _, v := range f.Variants {

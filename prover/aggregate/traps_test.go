@@ -104,6 +104,7 @@ func nth(n, element int, found *bool) cheat {
 
 // No advice is free: a change makes an assertion fail, unless it concerns an element that the program drops.
 func TestTrapUnconstrainedAdvice(t *testing.T) {
+	testenv.Long(t)
 	w, stride := smallWorld(), 199
 	if testenv.InGate() {
 		stride = 1
@@ -155,6 +156,7 @@ func TestTrapBitWithAHigherCoefficient(t *testing.T) {
 }
 
 func TestTrapProgramOutsideTheSet(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	earlier := w.set.earlier[0] // which does not list the program that checks nothing
 	record := w.lifts[0].Record
@@ -191,6 +193,7 @@ func TestTrapProgramOutsideTheSet(t *testing.T) {
 func second[T any](_ T, err error) error { return err }
 
 func TestTrapIncompleteBlock(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	refuse(t, "a dropped middle segment", inLinks, w.program(Join.String()), w.nodeInput(w.lifts[0], w.lifts[2]), nil)
 	records := alone(t, recordsProgram())
@@ -220,6 +223,7 @@ func TestTrapIncompleteBlock(t *testing.T) {
 }
 
 func TestTrapUnconstrainedPublicValues(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	l := w.program(segmentLift)
 	r := must(l.Run(w.liftInput(w.segments[0])))
@@ -234,6 +238,7 @@ func TestTrapUnconstrainedPublicValues(t *testing.T) {
 // A program is compiled without a proof, so a proof cannot choose a shape. A proof of another shape
 // does not even yield a run, and a run with its values in the program's shape is refused.
 func TestTrapShapeFromTheProof(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	l := w.program(segmentLift)
 	for what, change := range map[string]func(*codec.Proof){
@@ -277,6 +282,7 @@ func TestTrapDivisionByZero(t *testing.T) {
 }
 
 func TestTrapChecksOutsideTheProof(t *testing.T) {
+	testenv.Long(t)
 	w := smallWorld()
 	// This is a valid proof with the seed of one chain, whose statement names another chain.
 	foreign := proveLeaf(w.set, "state", samples("state", "segment-4", testChain+1, 1)[0], nil)
@@ -308,6 +314,7 @@ func TestTrapChecksOutsideTheProof(t *testing.T) {
 }
 
 func TestTrapCountThatWrapsAround(t *testing.T) {
+	testenv.Long(t)
 	if 2*MaxLeaves >= base.Modulus() {
 		t.Error("the sum of two counts can wrap around")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/prover/internal/guard"
 	"rpp-node/prover/kernels"
+	"rpp-node/prover/testenv"
 )
 
 var hashNames = [...]string{Keccak256: "keccak-256", SHA256: "sha256", BLAKE3: "blake3"}
@@ -90,6 +91,7 @@ func TestKnownDigests(t *testing.T) {
 
 // The rows and the digests begin, or end, where memory does, so no kernel may touch anything beside them.
 func TestRowsOfEveryLength(t *testing.T) {
+	testenv.Long(t)
 	testEachKernel(t, func(t *testing.T, h Hash, rng *rand.Rand) {
 		for _, width := range lengths() {
 			for _, side := range guard.Sides {
@@ -104,6 +106,7 @@ func TestRowsOfEveryLength(t *testing.T) {
 }
 
 func TestSeveralSegments(t *testing.T) {
+	testenv.Long(t)
 	testEachKernel(t, func(t *testing.T, h Hash, rng *rand.Rand) {
 		all := lengths()
 		for range 300 {

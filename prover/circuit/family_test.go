@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/testenv"
 )
 
 // Names go into key files and paths.
@@ -94,6 +95,7 @@ func TestUnknown(t *testing.T) {
 // A family's default sample is a witness of its default variant, in both forms, with
 // traces of heights that the variant allows and that its circuit accepts.
 func TestSample(t *testing.T) {
+	testenv.Long(t)
 	for _, f := range Families() {
 		w, err := fullSample(&f, 11)
 		if err != nil {

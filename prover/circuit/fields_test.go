@@ -18,11 +18,13 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/testenv"
 )
 
 // A witness with any one field changed is refused, or its traces do not prove what the
 // verifier asks for: the statement of the witness as it was.
 func TestEveryFieldIsBound(t *testing.T) {
+	testenv.Long(t)
 	for _, f := range Families() {
 		t.Run(f.Name, func(t *testing.T) {
 			free := map[string]bool{}

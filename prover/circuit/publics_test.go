@@ -3,10 +3,13 @@ package circuit
 import (
 	"reflect"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // Public values made without a trace are those that the trace has.
 func TestPublicsAreTheTraces(t *testing.T) {
+	testenv.Long(t)
 	for _, f := range Families() {
 		for seed := range uint64(3) {
 			w, err := fullSample(&f, 10+seed)

@@ -7,11 +7,13 @@ import (
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/testenv"
 )
 
 // Rows that kernels make from records, many at a time, are those that one makes alone from its
 // first cells: in every family, and whatever is proved.
 func FuzzRecipes(f *testing.F) {
+	testenv.Long(f)
 	for i := range Families() {
 		f.Add(uint8(i), uint64(3+i))
 	}

@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/testenv/tape"
 )
 
@@ -88,6 +89,7 @@ func TestUsedMemory(t *testing.T) {
 
 // TestFRIRoundTrip does the same with the low-degree test's part alone, for every suite.
 func TestFRIRoundTrip(t *testing.T) {
+	testenv.Long(t)
 	tested := 0
 	for _, file := range []string{"pcs.json", "batch2/misc/pcs.json"} {
 		var list []struct {

@@ -3,6 +3,7 @@ package decode_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -26,6 +27,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // randomFiles returns a small random circuit over any field, which may hide.
@@ -141,9 +143,10 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 }
 
 func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
-	seeds := 300
-	if testing.Short() {
-		seeds = 30
+	testenv.Long(t)
+	seeds := 30
+	if testenv.InGate() { // gate-shards
+		seeds = 300
 	}
 	helped := map[[2]bool]int{} // by whether the proof is over Goldilocks, and whether it hides
 	joinedAt := map[string]bool{}
@@ -177,7 +180,8 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 			t.Errorf("no helper has contributed to a proof with Goldilocks and hiding %v", kind)
 		}
 	}
-	if len(helped) < 4 || !testing.Short() && !(joinedAt["commit-trace"] && joinedAt["evaluate"] && joinedAt["open"] && joinedAt["grind"]) {
+	if len(helped) < 4 || testenv.InGate() && !(joinedAt["commit-trace"] && joinedAt["evaluate"] && joinedAt["open"] && joinedAt["grind"]) {
 		t.Errorf("the helpers by kind of proof are %v, and their first results were of the steps %v", helped, joinedAt)
 	}
+	fmt.Printf("random-joins seeds=%d\n", seeds)
 }

@@ -11,9 +11,11 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 func TestCompactKeysMakeTheSameProofs(t *testing.T) {
+	testenv.Long(t)
 	for seed, checked := uint64(0), 0; checked < 30; seed++ {
 		f := drawAmong(t, seed, 8, checked%2 == 1, field.KoalaBear4, field.KoalaBear5, field.BabyBear4)
 		if checkCompactKey(t, f, seed) {

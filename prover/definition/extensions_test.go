@@ -15,6 +15,7 @@ import (
 func init() { testenv.UseRecordedNonces() }
 
 func TestRandomCircuitsOverLargerExtensions(t *testing.T) {
+	testenv.Long(t)
 	for seed := range uint64(30) {
 		x := []*field.Ext{field.KoalaBear8, field.BabyBear8, field.BabyBear5}[seed%3]
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkEveryPlan(t, drawAmong(t, seed, 7+int(seed%5), seed%2 == 0, x), seed) })
@@ -23,6 +24,7 @@ func TestRandomCircuitsOverLargerExtensions(t *testing.T) {
 
 // The seeds cover every extension with both hashes, both plain and hiding.
 func TestRandomCircuitsWithSHA256AndBLAKE3(t *testing.T) {
+	testenv.Long(t)
 	extensions := []*field.Ext{field.KoalaBear4, field.BabyBear4, field.KoalaBear5, field.BabyBear5, field.KoalaBear8, field.BabyBear8}
 	for i := range uint64(60) {
 		seed := otherByteHashes + i

@@ -19,6 +19,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -51,6 +52,7 @@ func readAll(tb testing.TB, f files) error {
 // Random circuits survive the files, have one proof however it is cut, and that proof holds only
 // for its own statement.
 func TestRandomCircuits(t *testing.T) {
+	testenv.Long(t)
 	seeds := uint64(150)
 	if testing.Short() {
 		seeds = 40
@@ -90,6 +92,7 @@ func TestRandomCircuits(t *testing.T) {
 // Every truncation is refused. Any other damage is refused or gives another valid file, and no
 // reader panics or allocates out of proportion.
 func TestDamagedFiles(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	for seed := range uint64(12) {
 		f := draw(t, seed, 3)

@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 	"rpp-node/prover/verifier/verifiertest"
 )
@@ -54,12 +55,14 @@ func checkEveryPlan(t *testing.T, f files, seed uint64) {
 }
 
 func TestRandomHidingCircuits(t *testing.T) {
+	testenv.Long(t)
 	for seed := range uint64(30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkEveryPlan(t, drawHiding(t, seed, 7+int(seed%6)), seed) })
 	}
 }
 
 func TestEverySaltAndFormat(t *testing.T) {
+	testenv.Long(t)
 	for i := range uint64(32) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) { checkEveryPlan(t, drawHiding(t, everySalt+i, 7+int(i%3)), i) })
 	}
@@ -67,6 +70,7 @@ func TestEverySaltAndFormat(t *testing.T) {
 
 // Tall trees do not keep their lowest levels, so the salts are derived again for the queries.
 func TestTallHidingCircuits(t *testing.T) {
+	testenv.Long(t)
 	tall := 0
 	for seed := uint64(0); tall < 3; seed++ {
 		f := drawHiding(t, seed+uint64(tall/2)*(everySalt+16), 14) // the last circuit has an unusual salt
@@ -178,6 +182,7 @@ func neededMasks(s *system.System, logHeights []int) map[mask.Stream]int {
 // A verifier accepts a proof whose masks are missing, so this test looks at the masks themselves. Every
 // needed stream must be read to its end, and any one of its elements must enter its commitment.
 func TestEveryMaskEntersItsCommitment(t *testing.T) {
+	testenv.Long(t)
 	place := map[uint8]int{uint8(system.Main): 0, uint8(system.Permutation): 1, uint8(system.Quotient): 2, uint8(system.Random): 3, mask.Folding: 4}
 	covered := map[mask.Stream]bool{}
 	for seed := range uint64(8) {
@@ -207,6 +212,7 @@ func TestEveryMaskEntersItsCommitment(t *testing.T) {
 }
 
 func TestMutatedHidingProofsAreRefused(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(5, 6))
 	for seed := range uint64(6) {
 		f := drawHiding(t, seed, 6)

@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -44,8 +45,8 @@ func reproduce(t *testing.T, v vector) {
 			Device: device.NewCPU(1), Plan: shard.Plan{LogShards: 1},
 			Runner: func(_ *shard.Job, own *shard.Participant) shard.Runner { return shard.LocalOf(own) },
 		}
-	} else if testing.Short() {
-		t.Skip("the vector grinds 20 bits")
+	} else {
+		testenv.FullOnly(t, "the vector grinds 20 bits")
 	}
 	for way, o := range ways {
 		if got, err := f.prove(t, o); err != nil || !bytes.Equal(got, want) {
@@ -131,8 +132,8 @@ func TestFamiliesInFormat08(t *testing.T) {
 	for _, line := range lines {
 		want, name, _ := strings.Cut(line, "  ")
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && !strings.HasPrefix(name, "pruning") {
-				t.Skip("one family is enough for a short run")
+			if !strings.HasPrefix(name, "pruning") {
+				testenv.FullOnly(t, "one family is enough for a short run")
 			}
 			parts := strings.Split(name, "_")
 			hash, _ := merkle.KindByName(parts[2])

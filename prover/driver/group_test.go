@@ -22,6 +22,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // smallDesign returns a random circuit and scheme whose proof takes milliseconds.
@@ -171,9 +172,9 @@ func (m *team) split(t *testing.T, first int, stop func() error) (proof []byte, 
 
 // Each seed has its own circuit, scheme, number of participants, memory limits and delays, and loses one participant.
 func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
-	seeds := 300
-	if testing.Short() {
-		seeds = 30
+	seeds := 30
+	if testenv.InGate() { // gate-shards
+		seeds = 300
 	}
 	moves := map[split.Move]int{}
 	for seed := range seeds {
@@ -216,6 +217,7 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 	if moves[split.Stolen] == 0 || moves[split.Hedged] == 0 || moves[split.Inherited] == 0 {
 		t.Errorf("shards have not moved in every way: %v", moves)
 	}
+	fmt.Printf("random-splits seeds=%d stolen=%d hedged=%d inherited=%d\n", seeds, moves[split.Stolen], moves[split.Hedged], moves[split.Inherited])
 }
 
 var hidingDesign = shapetest.Design{

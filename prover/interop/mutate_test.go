@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/interop"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -56,6 +57,7 @@ func mutateJSON(v any, put func(any), visit func(what string)) {
 // TestMutatedFiles changes circuits and instances place by place: each is refused with a
 // reason or accepted, and an accepted one can be verified against, never with a panic.
 func TestMutatedFiles(t *testing.T) {
+	testenv.Long(t)
 	names := []string{"fib3_p2_d4_small", "local4_p2_d4_small", "range_kk_d5_small", "mixed_p2_d5_seeded"}
 	if testing.Short() {
 		names = names[:2]

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"rpp-node/prover/kernels"
+	"rpp-node/prover/testenv"
 )
 
 // An operation is a hot path of the prover, and the kernels that it must run with every vector set.
@@ -62,6 +63,7 @@ func (o operation) expect(s kernels.Set) expectation {
 // All sets compute the same bytes, so no other test notices an operation that falls back to a narrower
 // set. This test finds the functions that really run in a CPU profile.
 func TestEveryOperationRunsTheActiveSet(t *testing.T) {
+	testenv.Long(t)
 	defer kernels.Use(kernels.Active())
 	vectorSets := kernels.Supported()[1:]
 	for _, set := range vectorSets {

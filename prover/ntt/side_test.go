@@ -7,11 +7,13 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/guard"
+	"rpp-node/prover/testenv"
 )
 
 // TestStaged: a worker that has panels in a row gives what workers of one panel each give, which
 // stage nothing. It reads nothing behind the matrix.
 func TestStaged(t *testing.T) {
+	testenv.Long(t)
 	everySet(t, func(t *testing.T) {
 		if active().forwardStage == nil {
 			return // this kernel set has no staged form

@@ -17,12 +17,14 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
 // TestManyThreads proves a circuit of each kind with 64 threads, in every mode of one process, and
 // compares the bytes with those of one thread. The script .ci/race runs it on 64 processors.
 func TestManyThreads(t *testing.T) {
+	testenv.Long(t)
 	const threads, logRows = 64, 10 // the fewest rows that are extended in blocks
 	family := fix(t)
 	benchmark, err := circuit.BenchmarkByName("p2-lookups")

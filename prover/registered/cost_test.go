@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -29,6 +30,7 @@ func (w *watchedCPU) Extend(f *field.Field, list []device.Extension) {
 }
 
 func TestMemoryStaysWithinPrediction(t *testing.T) {
+	testenv.Long(t)
 	const logRows, width = 14, 24
 	defer debug.SetGCPercent(debug.SetGCPercent(100))
 	defer memory.Trim()

@@ -22,6 +22,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -161,6 +162,7 @@ func TestHelpersShare(t *testing.T) {
 
 // Every frame in turn is cut short or has a bit flipped: that helper is dropped, and no other.
 func TestHelperLost(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	plan := shard.Plan{LogShards: 2}
 	for _, v := range both(t) {

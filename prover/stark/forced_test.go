@@ -18,12 +18,14 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
 // TestForcedPruning tries to prove what pruning must never prove: the constraint check
 // must refuse each case, and so must the verifier, when the prover is made to go on.
 func TestForcedPruning(t *testing.T) {
+	testenv.Long(t)
 	keys := map[string]*stark.Key{}
 	for _, c := range pruningtest.NegativeCases() {
 		t.Run(c.Name, func(t *testing.T) {

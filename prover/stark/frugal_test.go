@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // proveDesign proves the same witness of a design in every call.
@@ -44,6 +45,7 @@ func (d *watchedDevice) Extend(f *field.Field, list []device.Extension) {
 }
 
 func TestFrugalQueries(t *testing.T) {
+	testenv.Long(t)
 	table := func(logRows, width int) shapetest.Table {
 		return shapetest.Table{LogRows: logRows, Free: width - 1, Derived: 1, Terms: 1, Degree: 3}
 	}

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -69,9 +70,7 @@ func sameForAnyCut(t *testing.T, k *stark.Key, w *stark.Witness) {
 }
 
 func TestShardsLargePoseidon2(t *testing.T) {
-	if testing.Short() {
-		t.Skip("2^14 rows, twelve proofs")
-	}
+	testenv.FullOnly(t, "2^14 rows, twelve proofs")
 	b, err := circuit.BenchmarkByName("poseidon2")
 	if err != nil {
 		t.Fatal(err)
@@ -93,9 +92,7 @@ func TestShardsLargePoseidon2(t *testing.T) {
 }
 
 func TestShardsPruning(t *testing.T) {
-	if testing.Short() {
-		t.Skip("twelve proofs of 512 transactions with 20 bits of grinding")
-	}
+	testenv.FullOnly(t, "twelve proofs of 512 transactions with 20 bits of grinding")
 	f, err := circuit.ByName("pruning")
 	if err != nil {
 		t.Fatal(err)

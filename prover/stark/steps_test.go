@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 type runnerFunc func(*shard.Step) ([]shard.Result, error)
@@ -26,6 +27,7 @@ func (f runnerFunc) RunStep(s *shard.Step) ([]shard.Result, error) { return f(s)
 // Every task goes to any of three participants, twice, in any order of shards; between them
 // earlier steps come again, and participants are replaced by new ones. The proof is upstream's.
 func TestStepsRepeatAnywhere(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	kinds := map[shard.Kind]bool{}
 	for _, v := range batchVectors(t) {

@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -80,8 +81,8 @@ func TestUpstreamBytes(t *testing.T) {
 			if err := verifier.VerifyBytes(v.key.Sys, st, v.bin, codec.MaxProofBytes); err != nil {
 				t.Fatalf("upstream's proof: %v", err)
 			}
-			if testing.Short() && v.key.Sys.FRI.QueryPoWBits > 16 {
-				t.Skip("20 bits of grinding")
+			if v.key.Sys.FRI.QueryPoWBits > 16 {
+				testenv.FullOnly(t, "20 bits of grinding")
 			}
 			got := prove(t, &v, stark.Options{Device: device.NewCPU(2), Plan: shard.DefaultPlan()})
 			if !bytes.Equal(got, v.bin) {

@@ -8,7 +8,7 @@
 // There are three reasons to skip a test, and cmd/tools/testreport lists each of them separately:
 //
 //   - [SkipMissing]: the machine lacks a program or a privilege. This fails continuous integration.
-//   - [SkipToStep]: another command runs the test.
+//   - [SkipToStep]: another command runs the test. [Long], [FullOnly] and [Gate] are of this kind.
 //   - [SkipHardware]: the test needs a different CPU or GPU.
 //
 // A plain t.Skip counts as the first kind, so no skipped test goes unnoticed.

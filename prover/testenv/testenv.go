@@ -1,6 +1,7 @@
 package testenv
 
 import (
+	"fmt"
 	"os"
 	"strconv"
 	"testing"
@@ -14,6 +15,31 @@ const (
 
 // SkipsVariable names the file in which the scripts collect skipped checks. Each run has a new file.
 const SkipsVariable = "RPP_SKIPS"
+
+// LongVariable makes the [Long] tests run despite -short, at their short sizes. The checks that use the race
+// detector or an emulator set it.
+const LongVariable = "RPP_TEST_LONG"
+
+// fullTier is the command that runs the tests without -short.
+const fullTier = "make test-full"
+
+// Long keeps a test that takes more than about one CPU second out of 'make test'.
+func Long(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() && os.Getenv(LongVariable) == "" {
+		SkipToStep(tb, fullTier)
+	}
+}
+
+// FullOnly keeps a test out of every run with -short. It is for tests that are too slow for the race detector or an
+// emulator, such as those of clusters in real time.
+func FullOnly(tb testing.TB, reason string) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Log(reason)
+		SkipToStep(tb, fullTier)
+	}
+}
 
 // InGate reports whether a gate target runs the test, which sets the variable GATE.
 func InGate() bool { return os.Getenv("GATE") != "" }
@@ -58,7 +84,7 @@ func SkipMissing(tb testing.TB, format string, args ...any) {
 	// Go's test cache does not notice that a program was installed or that the user is now root.
 	// It does notice the variables that a test reads, and this one changes with every run.
 	os.Getenv(SkipsVariable)
-	tb.Skipf(format, args...)
+	skip(tb, fmt.Sprintf(format, args...))
 }
 
 // NeedLinux skips a test of a feature that only Linux has.
@@ -72,11 +98,29 @@ func NeedLinux(tb testing.TB, feature string) {
 // SkipToStep skips a test that the given command runs instead.
 func SkipToStep(tb testing.TB, command string) {
 	tb.Helper()
-	tb.Skip(StepPrefix + command)
+	skip(tb, StepPrefix+command)
 }
 
 // SkipHardware skips a test that needs the given hardware.
 func SkipHardware(tb testing.TB, hardware string) {
 	tb.Helper()
-	tb.Skip(HardwarePrefix + hardware)
+	skip(tb, HardwarePrefix+hardware)
+}
+
+// skip fails a test that is inside a synctest bubble, where Go would report a skipped test as passed.
+func skip(tb testing.TB, message string) {
+	tb.Helper()
+	if inBubble(tb) {
+		tb.Fatalf("skip the test before it calls synctest.Test (%s)", message)
+	}
+	tb.Skip(message)
+}
+
+// inBubble relies on T.Deadline, which panics inside a bubble.
+func inBubble(tb testing.TB) (inside bool) {
+	defer func() { inside = recover() != nil }()
+	if t, ok := tb.(*testing.T); ok {
+		t.Deadline()
+	}
+	return false
 }

@@ -286,6 +286,7 @@ func operation(t *rapid.T) (name string, run func(subject) string) {
 // The same operations get the same answers from the model and from stores that stay open,
 // are opened again, or lose their power after any of them.
 func TestMetamorphic(t *testing.T) {
+	long(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(rt, "seed"), 0))
 		const quota = 4 * ChunkBytes

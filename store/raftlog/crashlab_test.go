@@ -449,7 +449,7 @@ func (l noSync) StoreLogs(entries []*raft.Log) error {
 // follower whose log has been lost beyond one.
 func TestCrashLabCatchesNoSync(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes some seeds")
+		t.Skip("run by: make test-full") // as testenv.FullOnly does, which store may not import
 	}
 	var o outcome
 	for seed := 0; seed < 20 && o.lost == 0; seed++ {

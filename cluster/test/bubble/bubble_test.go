@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -17,7 +18,7 @@ import (
 )
 
 var (
-	seedCount = flag.Int("seeds", 12, "how many seeds TestBubble runs")
+	seedCount = flag.Int("seeds", 0, "how many seeds TestBubble runs (default: 2, and 12 in gate-bubble)")
 	firstSeed = flag.Uint64("seed", 0, "the first of them")
 	logFile   = flag.String("log", "", "a file for what the nodes log; of one seed")
 )
@@ -129,8 +130,12 @@ func (s *sum) run(t *testing.T, first uint64, count, crashes, rounds int) {
 
 // Whatever fails, nothing that was acknowledged is lost, and in the end everything is done.
 func TestBubble(t *testing.T) {
+	testenv.Long(t)
 	var s sum
-	count, crashes := *seedCount, 20
+	count, crashes := cmp.Or(*seedCount, 2), 20
+	if testenv.InGate() {
+		count = cmp.Or(*seedCount, 12)
+	}
 	if testing.Short() {
 		count, crashes = min(count, 2), 6
 	}

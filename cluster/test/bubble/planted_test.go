@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/release"
 	"rpp-node/cluster/test/fakenet"
+	"rpp-node/prover/testenv"
 	"rpp-node/store/raftlog"
 )
 
@@ -35,9 +36,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 		{"a leader that releases without a quorum", jobsConfig, Plant{Voters: func(c *Cluster, v leader.Voters) leader.Voters { return forger{c, v} }}, []string{"a receipt that voter"}, 3},
 	} {
 		t.Run(bug.name, func(t *testing.T) {
-			if testing.Short() {
-				t.Skip("takes seconds")
-			}
+			testenv.FullOnly(t, "takes seconds")
 			for seed := range bug.seeds {
 				conf := bug.conf(seed)
 				conf.Plant = bug.plant

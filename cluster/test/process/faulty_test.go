@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"testing"
 )
 
 // patch is a change of a source file.
@@ -22,12 +23,22 @@ var faults = []patch{
 	{"prover/proving/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
-// faultyProgram builds a release with patches. The sources stay as they are.
-func faultyProgram(dir string, patches []patch) (string, error) {
-	root, err := filepath.Abs(filepath.Join("..", "..", ".."))
-	if err != nil {
-		return "", err
+// Only gates build patched programs, so this test notices a change that makes a patch stale.
+func TestPatchesApply(t *testing.T) {
+	for _, patches := range [][]patch{faults, failing, waiting} {
+		if _, err := applyPatches(sourceRoot, patches); err != nil {
+			t.Error(err)
+		}
 	}
+	if _, err := applyPatches(sourceRoot, []patch{{"go.mod", "absent text", ""}}); err == nil {
+		t.Error("a stale patch is accepted")
+	}
+}
+
+const sourceRoot = "../../.."
+
+// applyPatches returns the new text of each patched file, by its path.
+func applyPatches(root string, patches []patch) (map[string]string, error) {
 	changed := map[string]string{}
 	for _, f := range patches {
 		path := filepath.Join(root, f.file)
@@ -35,14 +46,27 @@ func faultyProgram(dir string, patches []patch) (string, error) {
 		if !ok {
 			b, err := os.ReadFile(path)
 			if err != nil {
-				return "", err
+				return nil, err
 			}
 			text = string(b)
 		}
-		if strings.Count(text, f.from) != 1 {
-			return "", fmt.Errorf("%s: %q is there %d times", f.file, f.from, strings.Count(text, f.from))
+		if count := strings.Count(text, f.from); count != 1 {
+			return nil, fmt.Errorf("a patch needs %q once in %s, but it occurs %d times", f.from, f.file, count)
 		}
 		changed[path] = strings.Replace(text, f.from, f.to, 1)
+	}
+	return changed, nil
+}
+
+// faultyProgram builds a release with patches. The sources stay as they are.
+func faultyProgram(dir string, patches []patch) (string, error) {
+	root, err := filepath.Abs(sourceRoot)
+	if err != nil {
+		return "", err
+	}
+	changed, err := applyPatches(root, patches)
+	if err != nil {
+		return "", err
 	}
 	overlay := map[string]map[string]string{"Replace": {}}
 	for path, text := range changed {

@@ -25,9 +25,7 @@ var unavailable string
 // needSandbox skips a test unless it runs in the sandbox.
 func needSandbox(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
+	testenv.FullOnly(t, "starts processes")
 	if unavailable != "" {
 		testenv.SkipMissing(t, "%s", unavailable)
 	}

@@ -73,7 +73,7 @@ func seed(t *testing.T) uint64 {
 // TestSmoke kills one leader.
 func TestSmoke(t *testing.T) {
 	if testenv.InGate() {
-		testenv.SkipToStep(t, "make test")
+		testenv.SkipToStep(t, "make test-full")
 	}
 	play(t, scenario{name: "smoke", run: func(r *rig) {
 		r.start(4)

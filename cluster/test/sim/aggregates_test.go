@@ -5,14 +5,16 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
 )
 
 // TestAggregateSeeds is TestSeeds with tenants who aggregate their jobs and keep histories.
 func TestAggregateSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, 40), Seams{Aggregates: true}, "-sim.aggregates", seenAggregationReleased, seenPause)
+	runMode(t, modeSeeds(t, 10), Seams{Aggregates: true}, "-sim.aggregates", seenAggregationReleased, seenPause)
 }
 
 func TestPlantedBugsOfAggregationsAreCaught(t *testing.T) {
+	testenv.Long(t)
 	// instead replaces a command by what change returns, unless that is nil.
 	instead := func(change func(*fsm.State, fsm.Command) fsm.Command) Seams {
 		return Seams{Apply: func(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {

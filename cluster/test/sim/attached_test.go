@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -12,7 +11,7 @@ import (
 
 // TestAttachedSeeds is TestCircuitSeeds with attached jobs.
 func TestAttachedSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, 30), Seams{Circuits: true, Attached: true}, "-sim.attached", seenAttachedReleased, seenAggregationReleased)
+	runMode(t, modeSeeds(t, 10), Seams{Circuits: true, Attached: true}, "-sim.attached", seenAttachedReleased, seenAggregationReleased)
 }
 
 // TestOracleNoticesBugsOfAttachedJobs removes one mechanism at a time.

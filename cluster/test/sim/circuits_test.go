@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
 )
 
 // TestCircuitSeeds is TestSeeds with tenants who register circuits.
 func TestCircuitSeeds(t *testing.T) {
+	testenv.Long(t)
 	runMode(t, cmp.Or(*countFlag, 40), Seams{Circuits: true}, "-sim.circuits", seenRegistration, seenAttachedReleased)
 }
 

@@ -1,23 +1,28 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 	"time"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
 // TestGroupSeeds runs large proving groups, and jobs that fit no single device. A few seeds do not meet the rare paths.
 func TestGroupSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, 10), Seams{Groups: true}, "-sim.groups", seenLargeGroup, seenOversizedTakeOver)
+	required := seenOversizedTakeOver
+	if testenv.InGate() {
+		required = hitsCount
+	}
+	runMode(t, modeSeeds(t, 20), Seams{Groups: true}, "-sim.groups", seenLargeGroup, required)
 }
 
 // These runs meet rare situations, which the first seeds of their modes miss.
 func TestRareSituations(t *testing.T) {
+	testenv.Long(t)
 	for name, c := range map[string]struct {
 		seed  uint64
 		seams Seams
@@ -45,6 +50,7 @@ func TestRareSituations(t *testing.T) {
 
 // TestOracleNoticesBugsOfGroups plants one bug at a time.
 func TestOracleNoticesBugsOfGroups(t *testing.T) {
+	testenv.Long(t)
 	shapeless := misread(func(j *scheduler.Job) { j.Shape = scheduler.Shape{} })
 	for _, c := range []struct {
 		name  string

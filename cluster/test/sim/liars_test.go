@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
@@ -13,6 +14,7 @@ import (
 // choice for every job, and cheat. Honest workers must do every job all the same, and not much
 // later than without it.
 func TestLiarsCostLittle(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		name       string
 		faults     deviceFaults

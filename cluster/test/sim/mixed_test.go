@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"testing"
@@ -14,7 +13,7 @@ import (
 
 // TestMixedSeeds runs long and short jobs of greedy tenants on workers of different sizes.
 func TestMixedSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, max(gateSeeds(t)/25, 12)), Seams{Mixed: true}, "-sim.mixed", seenPause, seenLargeGroup)
+	runMode(t, modeSeeds(t, 20), Seams{Mixed: true}, "-sim.mixed", seenPause, seenLargeGroup)
 }
 
 // A tenant cancels jobs that it has paid for in advance, and keeps a queue of short jobs. A tenant without a backlog

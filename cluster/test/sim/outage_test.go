@@ -3,10 +3,13 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 // A proof of three minutes is started exactly once, whatever happens to the voters while it runs.
 func TestLongProofSurvivesOutages(t *testing.T) {
+	testenv.Long(t)
 	restart := func(w *world, v *voter, after time.Duration) {
 		v.crash(true)
 		w.client.after(after, v.open)

@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/release"
+	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
@@ -19,6 +20,7 @@ const plantedSeeds = 300
 // TestPlantedBugsAreCaught plants one bug at a time. The simulator must see each, by what
 // the bug breaks.
 func TestPlantedBugsAreCaught(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		name  string
 		from  uint64 // where to begin, so that it does not take long

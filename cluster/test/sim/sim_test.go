@@ -48,6 +48,7 @@ func TestSeed(t *testing.T) {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
+	testenv.Long(t)
 	for seed := range uint64(7) {
 		var a, b bytes.Buffer
 		seams := Seams{Aggregates: seed%2 == 1, Mixed: seed == 4, Groups: seed == 6}
@@ -143,10 +144,19 @@ func gateSeeds(t *testing.T) uint64 {
 		return *countFlag
 	case testenv.InGate():
 		return uint64(testenv.Scaled(t, seedsFull))
-	case testing.Short():
-		return 25
 	}
-	return 300
+	return 25
+}
+
+// modeSeeds returns the number of seeds of a mode, which gets one seed for each share seeds of TestSeeds. It skips
+// the test unless the gate or -sim.count asks for seeds.
+func modeSeeds(t *testing.T, share uint64) uint64 {
+	t.Helper()
+	if *countFlag != 0 {
+		return *countFlag
+	}
+	testenv.Gate(t, "gate-sim")
+	return gateSeeds(t) / share
 }
 
 // TestSeeds runs clusters from seeds: nothing is lost, released twice or without having been
@@ -165,12 +175,6 @@ func TestSeeds(t *testing.T) {
 		if times == 0 && n >= seedsFull/10 { // fewer are too few to meet each
 			t.Errorf("%s: none in %d seeds", hit(h), n)
 		}
-	}
-	if testenv.InGate() {
-		runMode(t, n/10, Seams{Circuits: true, Attached: true}, "-sim.attached", 0, 0)
-		runMode(t, n/10, Seams{Aggregates: true}, "-sim.aggregates", 0, 0)
-		runMode(t, n/20, Seams{Mixed: true}, "-sim.mixed", seenPause, seenLargeGroup)
-		runMode(t, n/20, Seams{Groups: true}, "-sim.groups", seenLargeGroup, hitsCount)
 	}
 	t.Logf("%d seeds met: %s", n, met(s.total.Hits))
 	fmt.Printf("sim seeds=%d faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d\n",

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/testenv"
 )
 
 // during has something happen while the device works on a task.
@@ -25,6 +26,7 @@ func (r *rig) during(t *testing.T, task *worker.Task, happens func()) []byte {
 
 // A task that was told of before is proved once, whatever became of the word meanwhile.
 func TestNext(t *testing.T) {
+	testenv.Long(t)
 	j := small(t)
 	for name, then := range map[string]func(r *rig, next *worker.Task){
 		"as told":    func(*rig, *worker.Task) {},

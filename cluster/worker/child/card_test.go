@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // gpuArgument gives the test's device process a plantedGPU.
@@ -83,6 +84,7 @@ func (r *rig) provesOnGPU(t *testing.T) bool {
 }
 
 func TestFailingGPUIsSetAsideUntilItPassesATest(t *testing.T) {
+	testenv.Long(t)
 	const sample = "pruning/block-16"
 	c := newTestedCard()
 	first, second := c.slot(t), c.slot(t)

@@ -210,9 +210,7 @@ func TestWrongWitnesses(t *testing.T) {
 
 // Whatever happens to the process costs one attempt, and the next task works.
 func TestProcessEnds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a process for each row")
-	}
+	testenv.FullOnly(t, "starts a process for each row")
 	j := small(t)
 	for how, c := range map[string]struct {
 		want   device.Outcome

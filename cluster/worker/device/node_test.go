@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
 )
 
 func must[T any](v T, err error) T {
@@ -46,9 +47,7 @@ func loadOf(sp *spec.Spec) *Load {
 }
 
 func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("proves a node of an aggregate")
-	}
+	testenv.FullOnly(t, "proves a node of an aggregate")
 	defer debug.SetMemoryLimit(math.MaxInt64)
 	leaf, file := productionLeaf(t)
 	set := aggregate.SetOf(3)

@@ -283,9 +283,7 @@ func TestMeanGrind(t *testing.T) {
 }
 
 func TestServeCalibrates(t *testing.T) {
-	if testing.Short() {
-		t.Skip("derives a key and proves twice")
-	}
+	testenv.FullOnly(t, "derives a key and proves twice")
 	p := serve(t, Options{})
 	m, ok := p.ask(t, &Calibrate{Family: pruning.Family}).(*Measured)
 	if !ok || m.Usage.Cells == 0 || m.Usage.Wall <= 0 {

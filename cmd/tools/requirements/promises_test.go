@@ -122,7 +122,7 @@ var promises = map[string][]string{
 		"cluster/transport",
 		"cluster/api",
 	},
-	"Certificate expiry never locks a member out permanently": {"make gate-years", "cluster/local.TestBackAfterAHundredDays"},
+	"Certificate expiry never locks a member out permanently": {"make gate-years", "cluster/node.TestBackAfterAHundredDays"},
 	"Stored witnesses are encrypted":                          {"cluster/local.TestWitnessWithoutLease", "store/artifact"},
 	"Restoring a backup does not undo a revocation": {
 		"cluster/fsm.TestWhatOutlivesARestore",
@@ -131,7 +131,7 @@ var promises = map[string][]string{
 	},
 	"No leaf of a voting key signs twice": {"cmd/rpp-node/internal/votekey.TestNoLeafSignsTwiceInAnyHistory"},
 	"Clocks": {
-		"cluster/local.TestClocksWereAhead",
+		"cluster/node.TestClocksWereAhead",
 		"cluster/node.TestLeaderLies",
 		"cluster/fsm.TestLiarTellsTheTime",
 		"cluster/fsm.TestClockAfterYears",

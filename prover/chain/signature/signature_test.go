@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 func message(i int) gadget.Digest {
@@ -77,9 +78,7 @@ func TestGenerateRefuses(t *testing.T) {
 
 // A whole key takes a second or two.
 func TestWholeKey(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes 2^16 leaves")
-	}
+	testenv.FullOnly(t, "makes 2^16 leaves")
 	k := generate(t, Leaves, Whole)
 	for _, place := range []uint32{0, 1, 12345, Leaves - 1} {
 		if err := Verify(k.Public(), message(2), sign(t, k, Leaves+place, message(2))); err != nil {

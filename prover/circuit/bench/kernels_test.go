@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/testenv"
 )
 
 var bothFields = []*field.Field{field.KoalaBear, field.BabyBear}
@@ -21,6 +22,7 @@ func withSet(s kernels.Set, body func()) {
 
 // TestTracesOfEverySet: the vectors' traces, from every set.
 func TestTracesOfEverySet(t *testing.T) {
+	testenv.Long(t)
 	for _, s := range kernels.Supported() {
 		withSet(s, func() {
 			t.Run(s.String(), func(t *testing.T) {

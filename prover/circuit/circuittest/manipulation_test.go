@@ -24,6 +24,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier/verifiertest"
 )
 
@@ -341,6 +342,7 @@ func (y *tally) mutants(t *testing.T, v *proving.Verifier, p *finished, rng *ran
 // TestManipulation tries to have finished proofs accepted for what they do not prove.
 // `make test-manipulation` shows each attempt and why it failed.
 func TestManipulation(t *testing.T) {
+	testenv.Long(t)
 	y := manipulate(t, gateScale(t), testing.Verbose())
 	fmt.Printf("manipulation families=%d tamper=%d tamper_accepted=%d\n", len(circuit.Families()), y.tried, y.accepted)
 }

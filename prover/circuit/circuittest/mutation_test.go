@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/circuittest"
+	"rpp-node/prover/testenv"
 )
 
 // truths are the shared tables that answer by themselves what is true. Other shared tables
@@ -115,8 +116,6 @@ func (y *mutation) report(t *testing.T) {
 
 // Whatever is left out of a circuit, some lie goes through.
 func TestMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a test of the tests, which 'make test' runs")
-	}
+	testenv.FullOnly(t, "tests the other tests")
 	mutate(t, gateScale(t)).report(t)
 }

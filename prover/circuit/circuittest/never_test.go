@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -100,4 +101,7 @@ func proveAnyway(tb testing.TB, k *stark.Key, traces []matrix.Matrix, publics []
 }
 
 // Nothing that a family must never prove can be proven, checked or not.
-func TestNeverProvable(t *testing.T) { force(t, gateScale(t)) }
+func TestNeverProvable(t *testing.T) {
+	testenv.Long(t)
+	force(t, gateScale(t))
+}

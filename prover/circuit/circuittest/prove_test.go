@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/testenv"
 )
 
 // must returns a function that fails the test if there was an error, and otherwise returns the value.
@@ -44,6 +45,7 @@ var onCPU = proving.Options{Device: cpu, Plan: shard.DefaultPlan()}
 
 // A proof stays within its size, and is accepted for the statement of its witness and for no other statement.
 func TestProve(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		job
 		maxKiB int

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/pruning"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 // The tools are tried on one family, against air.Check.
@@ -33,6 +34,7 @@ func without(c *air.Circuit, m circuittest.Mutant) *air.Circuit {
 
 // A cell is loose exactly if the whole check notices neither change, of one or to zero.
 func TestLoose(t *testing.T) {
+	testenv.Long(t)
 	_, in := prunings(t)
 	loose := map[circuittest.Cell]bool{}
 	for table := range in.traces {
@@ -65,6 +67,7 @@ func TestLoose(t *testing.T) {
 
 // What a case or a forgery is said to go through, it goes through.
 func TestKills(t *testing.T) {
+	testenv.Long(t)
 	f, in := prunings(t)
 	constraints := 0
 	check := func(name string, c *air.Circuit, x *circuittest.Forgery, m circuittest.Mutant) {

@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // prove lets the prover judge the witness itself.
@@ -23,6 +24,7 @@ func prove(k *stark.Key, traces []matrix.Matrix, publics [][]field.Elem) error {
 // Nobody has made these traces fit, so they meet the prover with what it never sees
 // otherwise: flags that are none, counts and messages of any size.
 func TestVerdicts(t *testing.T) {
+	testenv.Long(t)
 	f := field.KoalaBear
 	damages := []struct {
 		name string

@@ -9,10 +9,12 @@ import (
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 // Every public value is bound.
 func TestEveryPublicValue(t *testing.T) {
+	testenv.Long(t)
 	v := suite.Variant(t, "validators-8")
 	suite.BindsPublics(t, v, suite.Sample(t, v, 7, 5), 1000)
 }
@@ -70,6 +72,7 @@ func TestDecodePublicsRefuses(t *testing.T) {
 
 // Samples are of the size that is asked for, and follow the seed.
 func TestSample(t *testing.T) {
+	testenv.Long(t)
 	for _, size := range []int{1, 8, 9, 96, 128} {
 		w, err := Sample(size, 3)
 		if err != nil {

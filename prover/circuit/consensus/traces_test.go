@@ -8,9 +8,11 @@ import (
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 func TestHonest(t *testing.T) {
+	testenv.Long(t)
 	for _, v := range Variants() {
 		sizes := []int{1, v.Validators - 1, v.Validators}
 		if v.Validators == 8 {

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -38,6 +39,7 @@ func variant(t testing.TB, f *ledger.Family, name string) ledger.Variant {
 }
 
 func TestHonest(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		v     ledger.Variant
 		sizes []int

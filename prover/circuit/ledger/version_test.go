@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/testenv"
 )
 
 // Witnesses of releases that know version 1 of the circuits only: they open an account, and
@@ -109,6 +110,7 @@ func TestTakeFormer(t *testing.T) {
 
 // Samples have the form that both versions take.
 func TestSamplesSuitAll(t *testing.T) {
+	testenv.Long(t)
 	opened := 0
 	for _, f := range []*ledger.Family{transaction.Family, state.Family} {
 		for seed := range uint64(12) {

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 // mark sets which transactions of all blocks are removed.
@@ -20,6 +21,7 @@ func (w *Witness) mark(removed func(i int) bool) {
 }
 
 func TestHonest(t *testing.T) {
+	testenv.Long(t)
 	patterns := map[string]func(i int) bool{
 		"none": func(int) bool { return false },
 		"all":  func(int) bool { return true },

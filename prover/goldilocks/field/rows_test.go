@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/kernels"
+	"rpp-node/prover/testenv"
 )
 
 // eachSet runs a test with every set of kernels that this processor has.
@@ -76,6 +77,7 @@ func sumRows[T Element](x Arithmetic[T], rows []Elem, width, stride int, weights
 }
 
 func TestRowSum(t *testing.T) {
+	testenv.Long(t)
 	eachSet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(2, 3))
 		for _, x := range narrow {

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/kernels"
+	"rpp-node/prover/testenv"
 )
 
 // each runs its ranges one after the other; parallel, all at once.
@@ -177,6 +178,7 @@ func testMatrix(t *testing.T, rng *rand.Rand, f *field.Field, width, log, logBlo
 
 // TestMatrices compares the transforms of matrices with those of columns.
 func TestMatrices(t *testing.T) {
+	testenv.Long(t)
 	everySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(7, 10))
 		for _, f := range fields {

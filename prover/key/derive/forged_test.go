@@ -12,11 +12,13 @@ import (
 	"rpp-node/prover/key/forged"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/testenv"
 )
 
 // A key is one of this release's or none: of every variant, under both trees, whatever part
 // of it differs.
 func TestSystemRefusesForgedKeys(t *testing.T) {
+	testenv.Long(t)
 	dev, profile := device.NewCPU(2), soundness.Profiles()[0]
 	for _, f := range circuit.Families() {
 		all := slices.Concat(f.Variants, f.Former)

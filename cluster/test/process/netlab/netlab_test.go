@@ -16,9 +16,7 @@ import (
 
 // open makes a lab of three hosts, or skips the test.
 func open(t *testing.T) *Lab {
-	if testing.Short() {
-		t.Skip("makes network namespaces")
-	}
+	testenv.FullOnly(t, "makes network namespaces")
 	l, err := New(1, "a", "b", "c")
 	if err != nil {
 		testenv.SkipMissing(t, "no network namespaces or TAP devices: %v", err)

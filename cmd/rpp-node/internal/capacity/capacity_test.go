@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
@@ -146,6 +147,7 @@ func TestSplits(t *testing.T) {
 
 // A plan is what trying every fleet finds.
 func TestPlan(t *testing.T) {
+	testenv.Long(t)
 	q := question(must(Generate("pruning=3/s", 20*time.Second, 1)), typedKind("slow", "1s", "price = 0.3; max = 3")+typedKind("fast", "300ms", "price = 1; max = 2"))
 	s := must(newSearch(t.Context(), q, Target{Class: "pruning"}))
 	for _, s.P95 = range []float64{200, 1000, 1700, 30_000} {

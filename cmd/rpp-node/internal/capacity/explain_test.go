@@ -4,10 +4,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 // The curves of a plan carry the intervals that decided it, so no point looks better than the plan found it.
 func TestCurvesAgreeWithThePlan(t *testing.T) {
+	testenv.Long(t)
 	q := question(must(Generate("pruning=3/s", 20*time.Second, 1)), typedKind("x", "1s", "price = 1; max = 12"))
 	s := must(newSearch(t.Context(), q, Target{Class: "all"}))
 	four := s.forecast([]int{4}).All.P95

@@ -20,12 +20,14 @@ import (
 	"rpp-node/prover/key/forged"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/testenv"
 	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
 )
 
 // Whoever sends a proof may send the key that fits it: 'verify --vk' refuses every key that
 // is not the built-in circuit's, of every variant, before it looks at the proof.
 func TestVerifyRefusesForgedKeys(t *testing.T) {
+	testenv.Long(t)
 	dir := t.TempDir()
 	e := &cli.Env{Out: io.Discard, Err: io.Discard, Log: slog.New(slog.DiscardHandler)}
 	for _, f := range circuit.Families() {

@@ -13,12 +13,14 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // startCluster runs a voter and a worker that accept any circuit, and returns the directory of a validator's identity.
 func startCluster(t *testing.T, bin string) string {
 	data := filepath.Join(t.TempDir(), "dev")
-	dev := exec.Command(bin, "dev", "--voters", "1", "--workers", "1", "--data", data)
+	dev := testenv.Command(t, bin, "dev", "--voters", "1", "--workers", "1", "--data", data)
 	lines := bufio.NewScanner(must(dev.StdoutPipe()))
 	must(0, dev.Start())
 	t.Cleanup(func() {
@@ -56,9 +58,7 @@ func (c *client) submit(j *job, maxWorkers uint32) string {
 }
 
 func TestJobHasTheLowerLimitOnWorkers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	bin := filepath.Join(t.TempDir(), "rpp-node")
 	if out, err := exec.Command("go", "build", "-o", bin, "../..").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

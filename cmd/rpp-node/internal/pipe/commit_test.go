@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 func (a *answer) addPiece(frame []byte) {
@@ -66,6 +67,7 @@ func checkParts(t *testing.T, a answer, want [][]byte) {
 }
 
 func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
+	testenv.Long(t)
 	for name, c := range map[string]struct {
 		job     *job
 		limit   int64

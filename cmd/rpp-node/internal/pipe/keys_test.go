@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // startSerial starts an engine that has so little memory that it runs one call at a time.
@@ -93,6 +94,7 @@ func TestNestedCallsDoNotDeadlock(t *testing.T) {
 
 // The subtrees of this key are tall enough to omit their lowest levels.
 func TestCompactKey(t *testing.T) {
+	testenv.Long(t)
 	j := newJobWithKey(15, 2, 70, 0, 2, system.Hiding{})
 	roomy, tight := start(t), startWith(t, 100*mib, 0)
 	if driver.PlanKey(j.sys, roomy.server.compactFrom()).Compact != nil || driver.PlanKey(j.sys, tight.server.compactFrom()).Compact == nil {

@@ -16,6 +16,7 @@ import (
 
 	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // inOwnProcess runs the test again in a new process, because all engines of a process share their buffers.
@@ -49,6 +50,7 @@ func (c *client) leftBy(j *job, request []byte) (proof []byte, mapped int64) {
 }
 
 func TestBuffersStayOnlyWhereMemoryIsPlentiful(t *testing.T) {
+	testenv.Long(t)
 	if !inOwnProcess(t) {
 		return
 	}
@@ -66,6 +68,7 @@ func TestBuffersStayOnlyWhereMemoryIsPlentiful(t *testing.T) {
 }
 
 func TestKeptBuffersHoldNothingOfAHidingProof(t *testing.T) {
+	testenv.Long(t)
 	if !inOwnProcess(t) {
 		return
 	}
@@ -80,6 +83,7 @@ func TestKeptBuffersHoldNothingOfAHidingProof(t *testing.T) {
 }
 
 func TestSharedMemoryIsReturnedOnlyWhereItMayStay(t *testing.T) {
+	testenv.Long(t)
 	if !inOwnProcess(t) {
 		return
 	}

@@ -25,6 +25,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -246,6 +247,7 @@ func TestValuesAreAskedForOnce(t *testing.T) {
 
 // More circuits than the cache holds are proved at once, some of them from mapped traces.
 func TestConcurrentCalls(t *testing.T) {
+	testenv.Long(t)
 	c := serveWith(t, &Server{MemoryBytes: 64 << 30, Available: func() int64 { return 0 }})
 	var calls sync.WaitGroup
 	for i := range maxCached + 8 {

@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 const (
@@ -58,6 +59,7 @@ func TestHidingCallsAreRefused(t *testing.T) {
 }
 
 func TestFrugalModeIsChosenAndAnnounced(t *testing.T) {
+	testenv.Long(t)
 	j := newJobWith(11, 600, 0, 4, system.Hiding{})
 	normal, frugal := proving.CustomFootprint(j.sys, j.st, 2, false).Peak, proving.CustomFootprint(j.sys, j.st, 2, true).Peak
 	request := withSeed(j.request(actionProve), "")

@@ -206,6 +206,7 @@ func (h *history) recover() {
 }
 
 func TestNoLeafSignsTwiceInAnyHistory(t *testing.T) {
+	testenv.Long(t)
 	testenv.NeedLinux(t, "signing")
 	signatures := 0
 	for seed := range int64(24) {

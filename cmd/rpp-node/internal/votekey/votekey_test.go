@@ -53,6 +53,7 @@ func must(t *testing.T, err error) {
 // A key is on disk before it is known, and comes back; the bytes of version 1 never change.
 // Nobody signs twice under one leaf, not even with a copy of the folder.
 func TestKey(t *testing.T) {
+	testenv.Long(t)
 	testenv.NeedLinux(t, "signing")
 	ctx := t.Context()
 	d := Dir{Path: filepath.Join(t.TempDir(), "validator"), Disk: identity.OS}
@@ -128,6 +129,7 @@ func TestKey(t *testing.T) {
 }
 
 func TestDamagedKeys(t *testing.T) {
+	testenv.Long(t)
 	good, err := os.ReadFile("testdata/key-1.validator")
 	must(t, err)
 	for name, b := range map[string][]byte{

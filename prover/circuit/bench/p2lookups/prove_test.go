@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -45,8 +46,8 @@ func TestProof(t *testing.T) {
 	for _, profile := range []string{"bench", "fast", "production"} {
 		for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
 			t.Run(fmt.Sprintf("%s/%s", profile, hash), func(t *testing.T) {
-				if testing.Short() && profile == "production" {
-					t.Skip("20 bits of grinding")
+				if profile == "production" {
+					testenv.FullOnly(t, "20 bits of grinding")
 				}
 				if err := prove(t, profile, hash, logRowsMin+1, func([]matrix.Matrix) {}); err != nil {
 					t.Error(err)

@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/circuit/ledger/internal/tables"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
+	"rpp-node/prover/testenv"
 )
 
 var families = []*ledger.Family{transaction.Family, state.Family}
@@ -29,6 +30,7 @@ func variants() (all []versioned) {
 
 // Every lie is caught by the check, where its recipe says.
 func TestEveryLieIsCaught(t *testing.T) {
+	testenv.Long(t)
 	for _, v := range variants() {
 		t.Run(fmt.Sprintf("%s/version %d", v.f.Name, v.Version), func(t *testing.T) {
 			circuittest.CheckCases(t, CasesOf(v.f, v.Variant), func(string) (*air.Circuit, [][]int) { return v.Circuit(), v.LogHeights() })

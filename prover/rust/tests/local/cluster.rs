@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader};
+use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
@@ -20,7 +21,11 @@ pub fn rpp_node() -> Command {
 }
 
 /// A running cluster, which stops when this value is dropped.
-pub struct Dev(Child);
+pub struct Dev {
+    cluster: Child,
+    /// Kills the cluster's process group when its input ends, also if the test is killed.
+    group_leader: Child,
+}
 
 impl Dev {
     pub fn start(data: &Path) -> Self {
@@ -30,8 +35,18 @@ impl Dev {
     pub fn with_workers(data: &Path, workers: usize) -> Self {
         let (mut command, workers) = (rpp_node(), workers.to_string());
         command.args(["dev", "--voters", "1", "--workers", &workers, "--data"]);
-        let mut dev = Self(command.arg(data).stdout(Stdio::piped()).spawn().unwrap());
-        let mut lines = BufReader::new(dev.0.stdout.as_mut().unwrap()).lines();
+        let group_leader = Command::new("/bin/sh")
+            .args(["-c", "read -r _; kill -s KILL 0"])
+            .stdin(Stdio::piped())
+            .process_group(0)
+            .spawn()
+            .unwrap();
+        command.process_group(group_leader.id().try_into().unwrap());
+        let mut dev = Self {
+            cluster: command.arg(data).stdout(Stdio::piped()).spawn().unwrap(),
+            group_leader,
+        };
+        let mut lines = BufReader::new(dev.cluster.stdout.as_mut().unwrap()).lines();
         assert!(lines.any(|line| line.unwrap().contains("the cluster is running")));
         dev
     }
@@ -39,8 +54,9 @@ impl Dev {
 
 impl Drop for Dev {
     fn drop(&mut self) {
-        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
-        let _ = self.0.wait();
+        let _ = kill_process(Pid::from_child(&self.cluster), Signal::TERM);
+        let _ = self.cluster.wait();
+        let _ = self.group_leader.wait(); // This closes its input first.
     }
 }
 

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/witness"
+	"rpp-node/prover/testenv"
 )
 
 // The free cells of vote are exactly those that Free lists, and P2 has none. The packages of the
@@ -21,8 +22,8 @@ func TestEveryCell(t *testing.T) {
 	circuit := tables.Circuit("tampered", shape)
 	for _, c := range []struct{ validators, votes, witnesses, reputation int }{{1, 1, 0, 0}, {6, 5, 3, 4}, {8, 8, 8, 1}} {
 		t.Run(fmt.Sprintf("%d of %d voted", c.votes, c.validators), func(t *testing.T) {
-			if testing.Short() && c.validators != 6 {
-				t.Skip("empty and full lists are left to the long tests")
+			if c.validators != 6 {
+				testenv.FullOnly(t, "empty and full lists are left to the long tests")
 			}
 			t.Parallel()
 			stream := witness.NewStream("tables", "", c.validators, 1)

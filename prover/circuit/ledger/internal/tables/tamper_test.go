@@ -9,11 +9,13 @@ import (
 	"rpp-node/prover/circuit/ledger/internal/tables"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
+	"rpp-node/prover/testenv"
 )
 
 // The free cells of access are exactly those that Free lists, and P2 and Range8 have none. The packages of the
 // other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
+	testenv.Long(t)
 	opened := 0
 	for _, c := range []struct {
 		f       *ledger.Family

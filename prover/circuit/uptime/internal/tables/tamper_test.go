@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/uptime/internal/tables"
 	"rpp-node/prover/circuit/witness"
+	"rpp-node/prover/testenv"
 )
 
 // The free cells of beat are exactly those that Free lists, and P2 and Range8 have none. The packages of the
@@ -23,8 +24,8 @@ func TestEveryCell(t *testing.T) {
 		balance             uint32
 	}{{single, 1, 3, 10}, {single, 1, 1, timetoke.Cap - 1}, {single, 1, 2, timetoke.Cap}, {batch, 2, 2, 0}, {batch, 1, 3, 0}} {
 		t.Run(fmt.Sprintf("%d of %d windows, %d heartbeats", c.windows, c.shape.Windows, c.heartbeats), func(t *testing.T) {
-			if testing.Short() && c.heartbeats != 2 {
-				t.Skip("full rows are left to the long tests")
+			if c.heartbeats != 2 {
+				testenv.FullOnly(t, "full rows are left to the long tests")
 			}
 			t.Parallel()
 			plan := &scene.Plan{Chain: 7, Epoch: 3000, Slot: 700}

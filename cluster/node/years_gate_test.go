@@ -1,4 +1,4 @@
-package local
+package node
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"connectrpc.com/connect"
@@ -38,32 +39,34 @@ const forgottenFor = 765 * day
 // certificates count no more try all that they could do once.
 func TestYearsGate(t *testing.T) {
 	testenv.Gate(t, "gate-years")
-	l := newLife(t)
-	founded := l.now()
-	chapters := []func(time.Duration){l.awake, l.workerSleeps, l.rolling, l.off, l.voterSleeps, l.memberLeaves}
-	l.forgotten()
-	steps := max(2*len(chapters), testenv.Scaled(t, 8*len(chapters)))
-	began := l.now()
-	span := founded.Add(lifeYears * 366 * day).Sub(began)
-	for i := range steps {
-		until := began.Add(span / time.Duration(steps) * time.Duration(i+1))
-		chapters[i%len(chapters)](until.Sub(l.now()))
-		l.tend()
-		if i == steps*2/3 {
-			l.disaster()
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 3, 1)
+		founded := l.now()
+		chapters := []func(time.Duration){l.awake, l.workerSleeps, l.rolling, l.off, l.voterSleeps, l.memberLeaves}
+		l.forgotten()
+		steps := max(2*len(chapters), testenv.Scaled(t, 8*len(chapters)))
+		began := l.now()
+		span := founded.Add(lifeYears * 366 * day).Sub(began)
+		for i := range steps {
+			until := began.Add(span / time.Duration(steps) * time.Duration(i+1))
+			chapters[i%len(chapters)](until.Sub(l.now()))
+			l.tend()
+			if i == steps*2/3 {
+				l.disaster()
+			}
+			l.probe()
+			if i%4 == 0 {
+				l.work()
+			}
+			t.Logf("%s: step %d of %d, voters %v, lockouts=%d expired_accepted=%d revoked_accepted=%d",
+				l.now().Format(time.DateOnly), i+1, steps, l.voters(), l.lockouts, l.expired, l.revoked)
 		}
-		l.probe()
-		if i%4 == 0 {
-			l.work()
+		years := int(l.now().Sub(founded) / (365 * day))
+		if l.recovered == 0 {
+			t.Error("the cluster did not come back from the loss of its voters")
 		}
-		t.Logf("%s: step %d of %d, voters %v, lockouts=%d expired_accepted=%d revoked_accepted=%d",
-			l.now().Format(time.DateOnly), i+1, steps, l.voters(), l.lockouts, l.expired, l.revoked)
-	}
-	years := int(l.now().Sub(founded) / (365 * day))
-	if l.recovered == 0 {
-		t.Error("the cluster did not come back from the loss of its voters")
-	}
-	fmt.Printf("years years=%d lockouts=%d expired_accepted=%d revoked_accepted=%d recovered=%d\n", years, l.lockouts, l.expired, l.revoked, l.recovered)
+		fmt.Printf("years years=%d lockouts=%d expired_accepted=%d revoked_accepted=%d recovered=%d\n", years, l.lockouts, l.expired, l.revoked, l.recovered)
+	})
 }
 
 func (l *life) jump(d time.Duration) { l.ahead.Add(int64(d)) }
@@ -73,8 +76,8 @@ func (l *life) jump(d time.Duration) { l.ahead.Add(int64(d)) }
 func (l *life) awake(d time.Duration) {
 	l.operator().Close()
 	l.haunt("the operator", datadir.OperatorDir(l.data(l.voters()[0])), false)
-	l.haunt(l.names[0], l.data(l.names[0]), false)
-	l.haunt(l.names[len(l.names)-1], l.data(l.names[len(l.names)-1]), false)
+	l.haunt(l.members[0], l.data(l.members[0]), false)
+	l.haunt(l.members[len(l.members)-1], l.data(l.members[len(l.members)-1]), false)
 	if dir := l.tenants["acme"]; dir != "" {
 		l.haunt("a validator", dir, false)
 	}
@@ -82,47 +85,47 @@ func (l *life) awake(d time.Duration) {
 }
 
 func (l *life) sleeps(name string, d time.Duration) {
-	l.Stop(name)
+	l.stop(name)
 	l.jump(d)
 	l.settled()
 	l.start(name)
 }
 
-func (l *life) workerSleeps(d time.Duration) { l.sleeps(l.names[len(l.names)-1], d) }
+func (l *life) workerSleeps(d time.Duration) { l.sleeps(l.members[len(l.members)-1], d) }
 
 func (l *life) voterSleeps(d time.Duration) { l.sleeps(l.voters()[1], d) }
 
 // rolling restarts every node, one by one.
 func (l *life) rolling(d time.Duration) {
 	l.jump(d)
-	for _, name := range l.names {
+	for _, name := range l.members {
 		l.settled()
-		l.Stop(name)
+		l.stop(name)
 		l.start(name)
 	}
 }
 
 // off is a time in which no node runs.
 func (l *life) off(d time.Duration) {
-	for _, name := range l.names {
-		l.Kill(name)
+	for _, name := range l.members {
+		l.kill(name)
 	}
 	l.jump(d)
-	l.start(l.names...)
+	l.start(l.members...)
 }
 
 // forgotten is a time without power that outlasts every certificate but the root's. Its holder
 // signs the issuer of one voter in its data directory, and all others come back by that.
 func (l *life) forgotten() {
-	for _, name := range l.names {
-		l.Kill(name)
+	for _, name := range l.members {
+		l.kill(name)
 	}
 	l.jump(forgottenFor)
 	if _, err := bootstrap.SignIssuerIn(l.data(l.voters()[0]), l.root, identity.OS, l.now, rand.Reader); err != nil {
 		l.lockedOut("everybody", err)
 		l.t.FailNow()
 	}
-	l.start(l.names...)
+	l.start(l.members...)
 	l.settled()
 	l.followed()
 }
@@ -134,7 +137,7 @@ func (l *life) memberLeaves(d time.Duration) {
 	voters := l.voters()
 	leaves := voters[len(voters)-1] // who has been there longest: the founder first
 	if l.joins%3 == 2 {
-		leaves = l.names[len(l.names)-1]
+		leaves = l.members[len(l.members)-1]
 	}
 	if leaves[0] == 'v' {
 		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, leaves) })
@@ -157,7 +160,7 @@ func (l *life) unseat(ctx context.Context, o *caller.Caller, name string) error 
 	return err
 }
 
-// remove takes a node out. On a busy machine, the node may win an election or an answer may be lost in between.
+// remove takes a node out. The node may win an election or an answer may be lost in between.
 func (l *life) remove(name string) {
 	maybeRemoved := false
 	l.asOperator("removing "+name, func(ctx context.Context, o *caller.Caller) error {
@@ -174,10 +177,10 @@ func (l *life) remove(name string) {
 		}
 		return err
 	})
-	l.Kill(name)
-	for i, n := range l.names {
+	l.kill(name)
+	for i, n := range l.members {
 		if n == name {
-			l.names = append(l.names[:i:i], l.names[i+1:]...)
+			l.members = append(l.members[:i:i], l.members[i+1:]...)
 			break
 		}
 	}
@@ -214,23 +217,19 @@ func (l *life) disaster() {
 	lost := l.voters()
 	for _, name := range lost {
 		l.haunt(name, l.data(name), true)
-		l.Kill(name)
+		l.kill(name)
 	}
 	l.joins++
 	name := fmt.Sprintf("voter-%d", 10+l.joins)
 	// It has the address of one of the lost: the others know no other.
-	if err := os.Rename(l.data(lost[0])+".ports", l.data(name)+".ports"); err != nil {
-		l.fatal(err)
-	}
+	l.hosts[name] = &host{api: l.hosts[lost[0]].api, gossip: l.hosts[lost[0]].gossip}
+	l.names = append(l.names, name)
 	for _, name := range lost {
 		if err := os.RemoveAll(l.data(name)); err != nil {
 			l.fatal(err)
 		}
 	}
 	k := l.config(name)
-	if err := l.keepPorts(name, &k); err != nil {
-		l.fatal(err)
-	}
 	file, err := backup.Open(saved)
 	if err != nil {
 		l.fatal(err)
@@ -243,7 +242,7 @@ func (l *life) disaster() {
 		l.lockedOut("everybody", err)
 		l.t.FailNow()
 	}
-	l.names = append([]string{name}, l.names[len(lost):]...)
+	l.members = append([]string{name}, l.members[len(lost):]...)
 	l.start(name)
 	l.settled()
 	for range len(lost) - 1 {
@@ -327,14 +326,7 @@ func (l *life) work() {
 	defer v.Close()
 	ctx, cancel := context.WithTimeout(l.ctx, time.Minute)
 	defer cancel()
-	_, _, err := proofOf(ctx, v, l.witness(l.t))
-	for fault.Is(err, fault.CodeNoDevice) && ctx.Err() == nil { // the worker has just come back
-		time.Sleep(100 * time.Millisecond)
-		_, _, err = proofOf(ctx, v, l.witness(l.t))
-	}
-	if err != nil {
-		l.lockedOut("the validator of acme", err)
-	}
+	l.release(ctx, v, l.witness())
 }
 
 // kindOf is the role in a node's name.

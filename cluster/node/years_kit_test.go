@@ -1,4 +1,4 @@
-package local
+package node
 
 import (
 	"context"
@@ -6,27 +6,20 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	mathrand "math/rand"
-	"net"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/transport"
 )
 
 const day = 24 * time.Hour
@@ -34,12 +27,10 @@ const day = 24 * time.Hour
 // life is a cluster whose clock jumps, with those who come back to it and those who must not.
 type life struct {
 	*world
-	ctx   context.Context
-	t     *testing.T
-	ahead atomic.Int64 // of the machine's clock
-	root  *identity.CA
-	names []string // nodes that are members, voters first
-	joins int
+	ctx     context.Context
+	root    *identity.CA
+	members []string // the nodes that are members, voters first
+	joins   int
 
 	tenants map[string]string // directories of validators
 	ghosts  []*ghost
@@ -48,31 +39,22 @@ type life struct {
 	failures                              []string
 }
 
-func newLife(t *testing.T, change ...func(*Options)) *life {
-	l := &life{t: t, tenants: map[string]string{}}
+func newLife(t *testing.T, voters, workers int) *life {
+	l := &life{tenants: map[string]string{}}
 	t.Cleanup(func() { // The log of the nodes is long, so the failures are repeated after it.
 		for _, failure := range l.failures {
 			t.Log(failure)
 		}
 	})
-	useClock := func(o *Options) { o.Now = l.now }
-	_, l.world = start(t, 3, 1, append(change, useClock)...)
+	_, l.world = start(t, voters, workers)
 	var cancel context.CancelFunc
-	l.ctx, cancel = context.WithTimeout(t.Context(), 25*time.Minute) // a life is long
+	l.ctx, cancel = context.WithTimeout(t.Context(), time.Hour)
 	t.Cleanup(cancel)
-	l.names = slices.Clone(l.world.names)
-	t.Cleanup(func() { // the world knows those that it began with
-		for _, name := range l.names {
-			l.Kill(name)
-		}
-	})
-	s, err := identity.ParseSealedRoot(l.sealed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if l.root, err = s.Open(passphrase, l.now, rand.Reader); err != nil {
-		t.Fatal(err)
-	}
+	l.members = slices.Clone(l.names)
+	sealed, err := identity.ParseSealedRoot(l.sealedRoot)
+	check(t, err)
+	l.root, err = sealed.Open([]byte(passphrase), l.now, rand.Reader)
+	check(t, err)
 	return l
 }
 
@@ -84,8 +66,6 @@ func (l *life) roots() []*x509.Certificate {
 	}
 	return list
 }
-
-func (l *life) now() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
 
 // fail reports a failure with the cluster's date.
 func (l *life) fail(format string, args ...any) {
@@ -116,10 +96,8 @@ func (l *life) lockedOut(who string, err error) {
 	l.fail("%s is locked out: %v", who, err)
 }
 
-func (l *life) data(name string) string { return filepath.Join(l.opt.Dir, name) }
-
 func (l *life) voters() (list []string) {
-	for _, name := range l.names {
+	for _, name := range l.members {
 		if name[0] == 'v' {
 			list = append(list, name)
 		}
@@ -130,11 +108,11 @@ func (l *life) voters() (list []string) {
 func (l *life) calling(dir string) caller.Options {
 	var addresses []string
 	for _, name := range l.voters() {
-		if n := l.Node(name); n != nil {
+		if n := l.node(name); n != nil {
 			addresses = append(addresses, n.APIAddress())
 		}
 	}
-	return caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: transport.TCP}
+	return caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: l.dialer()}
 }
 
 // person calls as whoever is in a directory, as the commands do: a certificate that has ended
@@ -205,13 +183,10 @@ func (l *life) token(role, tenant string) (k identity.Token) {
 func (l *life) joinAs(role, tenant, name, dir string) {
 	l.t.Helper()
 	j := bootstrap.Joining{
-		Token: l.token(role, tenant), Data: dir, Name: name, Version: "test", Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: transport.TCP,
+		Token: l.token(role, tenant), Data: dir, Name: name, Version: "test", Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: l.dialer(),
 	}
 	if name != "" {
-		k := config.Config{}
-		if err := l.keepPorts(name, &k); err != nil {
-			l.fatal(err)
-		}
+		k := l.config(name)
 		j.APIAddress, j.GossipAddress = k.Listen.API, k.Listen.Gossip
 	}
 	if _, err := bootstrap.Join(l.ctx, j); err != nil {
@@ -226,16 +201,16 @@ func (l *life) newcomer(role string) string {
 	l.joinAs(role, "", name, l.data(name))
 	l.start(name)
 	if role == "voter" {
-		l.names = append([]string{name}, l.names...)
+		l.members = append([]string{name}, l.members...)
 	} else {
-		l.names = append(l.names, name)
+		l.members = append(l.members, name)
 	}
 	return name
 }
 
 func (l *life) start(names ...string) {
 	for _, name := range names {
-		if err := l.Restart(l.ctx, name); err != nil {
+		if err := l.tryOpen(name); err != nil {
 			l.lockedOut(name, err)
 		}
 	}
@@ -251,7 +226,7 @@ func (l *life) validator(tenant string) *caller.Caller {
 		}
 	}
 	l.joins++
-	dir := filepath.Join(l.opt.Dir, fmt.Sprintf("%s-%d", tenant, l.joins))
+	dir := filepath.Join(l.dir, fmt.Sprintf("%s-%d", tenant, l.joins))
 	l.joinAs("validator", tenant, "", dir)
 	l.tenants[tenant] = dir
 	c, err := l.person(dir)
@@ -283,9 +258,9 @@ func (l *life) settled() {
 }
 
 // leading is the node that leads, among those that are members today.
-func (l *life) leading() *node.Node {
-	for _, name := range l.names {
-		if n := l.Node(name); n != nil && n.Leading() {
+func (l *life) leading() *Node {
+	for _, name := range l.members {
+		if n := l.node(name); n != nil && n.Leading() {
 			return n
 		}
 	}
@@ -315,8 +290,8 @@ func (l *life) missing(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range l.names {
-		if l.Node(name) == nil {
+	for _, name := range l.members {
+		if l.node(name) == nil {
 			continue
 		}
 		i := slices.IndexFunc(s.Members, func(m *rppv1.Member) bool { return m.Name == name })
@@ -329,140 +304,9 @@ func (l *life) missing(ctx context.Context) error {
 			return fmt.Errorf("%s has no session", name)
 		}
 		// A node saves a new certificate before it uses that certificate, so the file is not enough.
-		if id := l.Node(name).Identity(); id.Ended(l.now()) {
+		if id := l.node(name).Identity(); id.Ended(l.now()) {
 			return fmt.Errorf("%s has a certificate that ended at %s", name, id.NotAfter)
 		}
 	}
 	return nil
-}
-
-// ghost is somebody whose certificate counts no more. It has a connection that it opened when
-// it did, and makes new ones.
-type ghost struct {
-	name    string
-	c       *identity.Credential
-	removed bool
-	open    *api.Client
-	close   func()
-}
-
-type frozen struct{ *identity.Credential }
-
-// haunt keeps what a member has today, to try it when it should not count any more.
-func (l *life) haunt(name, dir string, removed bool) *ghost {
-	c, err := identity.OpenDir(identity.OS, filepath.Join(dir, "identity")).Load("test")
-	if err != nil {
-		l.fatal(err)
-	}
-	g := &ghost{name: name, c: c, removed: removed}
-	g.open, g.close = l.clientOf(c)
-	_, _ = g.open.Cluster.Members(l.ctx, connect.NewRequest(&rppv1.MembersRequest{})) // opens the connection
-	l.ghosts = append(l.ghosts, g)
-	return g
-}
-
-// clientOf calls the leader with a credential.
-func (l *life) clientOf(c *identity.Credential) (*api.Client, func()) {
-	return l.clientAt(l.leading(), c)
-}
-
-// clientAt calls a node with a credential. It believes every certificate of the cluster,
-// and stays on the connection that it has.
-func (l *life) clientAt(n *node.Node, c *identity.Credential) (*api.Client, func()) {
-	still := l.now()
-	d := transport.NewDialer(transport.DialerConfig{
-		Base: transport.TCP, Credentials: frozen{c}, Now: func() time.Time { return still },
-		Verifier: identity.NewVerifier(identity.Trust{Cluster: "test", Roots: l.roots(), Now: l.now}),
-	})
-	h := d.HTTPClient(nil)
-	var addresses []string
-	if n != nil {
-		addresses = []string{n.APIAddress()}
-	}
-	return api.NewClient(api.ClientConfig{HTTP: h, Addresses: addresses, Rand: mathrand.New(mathrand.NewSource(1)), Once: true}), h.CloseIdleConnections
-}
-
-// probe has every ghost try what it could do once, over its old connection and a new one.
-func (l *life) probe() {
-	l.t.Helper()
-	kept := l.ghosts[:0]
-	for _, g := range l.ghosts {
-		if !g.removed && !g.c.Identity().Ended(l.now()) {
-			kept = append(kept, g)
-			continue // it counts
-		}
-		fresh, done := l.clientOf(g.c)
-		for how, c := range map[string]*api.Client{"its old connection": g.open, "a new connection": fresh} {
-			for what, err := range l.attempts(g, c) {
-				if err != nil {
-					continue
-				}
-				if g.removed {
-					l.revoked++
-				} else {
-					l.expired++
-				}
-				l.fail("%s, whose certificate ended at %s (removed: %v), may %s over %s", g.name, g.c.Identity().NotAfter.Format(time.DateOnly), g.removed, what, how)
-			}
-		}
-		done()
-		if g.removed && len(kept) < 12 {
-			kept = append(kept, g) // for good
-		} else {
-			g.close()
-		}
-	}
-	l.ghosts = kept
-}
-
-// attempts are calls of all kinds that the role had a right to, and a renewal where that must
-// fail too.
-func (l *life) attempts(g *ghost, c *api.Client) map[string]error {
-	ctx, cancel := context.WithTimeout(l.ctx, 10*time.Second)
-	defer cancel()
-	tries := map[string]error{}
-	_, tries["list members"] = c.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
-	id := g.c.Identity()
-	switch id.Role {
-	case identity.Operator:
-		_, tries["make a token"] = c.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "operator"}))
-	case identity.Validator:
-		_, tries["list jobs"] = c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
-	default:
-		_, tries["report"] = c.Peer.Report(ctx, connect.NewRequest(&internalv1.ReportRequest{}))
-	}
-	if g.removed || !id.Role.Node() && l.now().Sub(id.NotAfter) > identity.ReturnMax {
-		csr, err := identity.NewCSR(g.c.Key())
-		if err != nil {
-			l.fatal(err)
-		}
-		_, tries["renew"] = c.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
-	}
-	if id.Role == identity.Voter {
-		tries["speak Raft"] = l.raftAs(ctx, g.c)
-	}
-	return tries
-}
-
-// raftAs opens a connection for Raft, which the other side closes if it does not believe.
-func (l *life) raftAs(ctx context.Context, c *identity.Credential) error {
-	n := l.leading()
-	if n == nil {
-		return errors.New("nobody leads")
-	}
-	d := transport.NewDialer(transport.DialerConfig{
-		Base: transport.TCP, Credentials: frozen{c},
-		Verifier: identity.NewVerifier(identity.Trust{Cluster: "test", Roots: l.roots(), Now: l.now}),
-	})
-	conn, err := d.Dial(ctx, n.APIAddress(), transport.ProtocolRaft, nil)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	conn.SetReadDeadline(time.Now().Add(5 * time.Second)) // A busy machine needs time to refuse the connection.
-	_, err = conn.Read(make([]byte, 1))
-	if late := net.Error(nil); errors.As(err, &late) && late.Timeout() {
-		return nil // it is kept
-	}
-	return err
 }

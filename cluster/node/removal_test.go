@@ -1,0 +1,120 @@
+package node
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
+)
+
+// forgeOperator makes an operator's certificate with a voter's issuer. The certificate belongs to no member.
+func (l *life) forgeOperator(voter string) *identity.Credential {
+	key, err := identity.NewKey(rand.Reader)
+	check(l.t, err)
+	csr, err := identity.NewCSR(key)
+	check(l.t, err)
+	chain, err := l.issuer(voter).Issue(csr, identity.Grant{Role: identity.Operator})
+	check(l.t, err)
+	forged, err := identity.NewCredential("test", key, chain, l.roots())
+	check(l.t, err)
+	return forged
+}
+
+func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 3, 1)
+		const stolen = "voter-3"
+		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, stolen) })
+		l.settled()
+		thief, done := l.clientOf(l.forgeOperator(stolen))
+		defer done()
+		list := func() error {
+			_, err := thief.Cluster.Members(l.ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+			return err
+		}
+		poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, list)
+
+		l.remove(stolen)
+		poll.Until(l.ctx, t, "the forged certificate is refused", 40*time.Second, func() error {
+			if list() == nil {
+				return errors.New("it can still list the members")
+			}
+			return nil
+		})
+	})
+}
+
+// Every certificate of a new cluster has the founder's issuer in its chain.
+func TestWorkersAcceptMembersAfterTheFounderIsRemoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 3, 2)
+		callWorker := func(worker string, as *identity.Credential) error {
+			client, done := l.clientAt(l.node(worker), as)
+			defer done()
+			_, err := client.Cluster.Status(l.ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+			return err
+		}
+		forged := l.forgeOperator("voter-1")
+		poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, func() error { return callWorker("worker-2", forged) })
+
+		l.remove("voter-1")
+		for _, worker := range []string{"worker-1", "worker-2"} {
+			poll.Until(l.ctx, t, worker+" refuses the forged certificate", 40*time.Second, func() error {
+				if callWorker(worker, forged) == nil {
+					return errors.New("it can still read the status")
+				}
+				return nil
+			})
+		}
+		for member, dir := range map[string]string{"another worker": l.data("worker-1"), "an operator": l.operatorDir()} {
+			credential, err := identity.OpenDir(identity.OS, filepath.Join(dir, "identity")).Load("test")
+			check(t, err)
+			poll.Until(l.ctx, t, "a worker accepts "+member, 40*time.Second, func() error { return callWorker("worker-2", credential) })
+		}
+	})
+}
+
+// Without a leader, a restarted voter has only the members of its last snapshot.
+func TestRestartedVoterDoesNotRenewARemovedMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 3, 1)
+		l.settled()
+		voter := l.awaitLeader()
+		removed := l.haunt("worker-1", l.data("worker-1"), true)
+		defer removed.close()
+		l.backup() // A backup takes a snapshot.
+		l.remove("worker-1")
+		for _, name := range l.members {
+			l.kill(name)
+		}
+		l.start(voter)
+
+		csr, err := identity.NewCSR(removed.c.Key())
+		if err != nil {
+			t.Fatal(err)
+		}
+		poll.Until(l.ctx, t, "the voter answers", 40*time.Second, func() error {
+			_, err := removed.open.Peer.Renew(l.ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+			switch {
+			case err == nil:
+				t.Error("the voter renewed the certificate of a removed worker")
+			case !fault.Is(api.FromError(err), fault.CodeNoLeader):
+				return err
+			}
+			return nil
+		})
+	})
+}
