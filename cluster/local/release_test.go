@@ -46,6 +46,7 @@ var released = map[string]struct {
 	"37d3f8c":  {time.Date(2026, 12, 26, 9, 40, 16, 0, time.UTC), 3},
 	"21cc05e":  {time.Date(2026, 12, 28, 8, 35, 57, 0, time.UTC), 5},
 	"eebaf464": {time.Date(2026, 12, 30, 8, 18, 30, 0, time.UTC), 6},
+	"d81e3573": {time.Date(2027, 1, 1, 19, 38, 50, 0, time.UTC), 7},
 }
 
 // unpack writes an archive's files below a directory.
@@ -110,9 +111,7 @@ func claimSavedPorts(t *testing.T, dir string) {
 // are who they were; and the cluster goes on, before and after its log is finalised.
 func TestDataOfReleasesOpen(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testenv.FullOnly(t, "starts a cluster")
 	for name, release := range released {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

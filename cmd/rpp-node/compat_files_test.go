@@ -23,6 +23,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/votekey"
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/testenv"
 )
 
 // filesOfRelease copies the files that a release wrote for its users from its data fixture to a
@@ -63,8 +64,13 @@ func filesOfRelease(t *testing.T, release string) (dir string) {
 
 // This program reads the files that users keep outside a cluster, as a release wrote them.
 func TestCompatFiles(t *testing.T) {
+	testenv.Long(t)
 	readFiles(t, filesOfRelease(t, "37d3f8c"))
-	for release, floors := range map[string]map[string]string{"21cc05e": {"mine": "100"}, "eebaf464": {"mine": "100", "gold": "3"}} {
+	for release, floors := range map[string]map[string]string{
+		"21cc05e":  {"mine": "100"},
+		"eebaf464": {"mine": "100", "gold": "3"},
+		"d81e3573": {"mine": "100", "gold": "3"},
+	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)
 		err := verifyFile(filepath.Join(dir, "main.aggregate"))

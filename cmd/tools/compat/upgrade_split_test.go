@@ -25,7 +25,7 @@ const splitsSince = "eebaf464"
 func TestUpgradeDuringSplitsGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade-splits")
 	old, today := build(t, splitsSince), build(t, "")
-	r := &roll{t: t, dir: t.TempDir(), nodes: map[string]*exec.Cmd{}}
+	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	r.run(old, "cluster", "circuits", "enable", "--data", "a")
 	for _, name := range []string{"x", "y"} {

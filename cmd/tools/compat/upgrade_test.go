@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -22,7 +23,7 @@ import (
 )
 
 // logVersions has the version of the log with which each release founds a cluster.
-var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "eebaf464": 6}
+var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "eebaf464": 6, "d81e3573": 7}
 
 // circuitsSince is the log version that introduced registered circuits.
 const circuitsSince = 5
@@ -74,7 +75,7 @@ func TestUpgradeGate(t *testing.T) {
 // upgrade takes a cluster of a release to today's program.
 func upgrade(t *testing.T, release, today string) {
 	old, former := build(t, release), logVersions[release]
-	r := &roll{t: t, dir: t.TempDir(), nodes: map[string]*exec.Cmd{}}
+	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	ctx, stop := context.WithCancel(t.Context())
 	var load sync.WaitGroup
@@ -182,6 +183,7 @@ func build(t *testing.T, commit string) string {
 type roll struct {
 	t     *testing.T
 	dir   string
+	group int // the process group of all commands
 	nodes map[string]*exec.Cmd
 
 	mu           sync.Mutex
@@ -192,6 +194,7 @@ func hostOf(name string) string { return "127.62.0." + fmt.Sprint(1+strings.Inde
 
 func (r *roll) command(program string, args ...string) *exec.Cmd {
 	c := exec.Command(program, args...)
+	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: r.group}
 	c.Dir = r.dir
 	return c
 }
@@ -245,9 +248,25 @@ func (r *roll) token(program, role string, more ...string) string {
 	return strings.TrimSpace(string(r.run(program, append([]string{"cluster", "token", "create", role, "--data", "a"}, more...)...)))
 }
 
+var electionSetting = regexp.MustCompile(`(?m)^(# *)?raft_election_timeout = .*$`)
+
+// slowElections edits a node's configuration, so that a busy machine causes no unplanned election.
+func (r *roll) slowElections(name string) {
+	r.t.Helper()
+	file := filepath.Join(r.dir, name, "config.toml")
+	text, err := os.ReadFile(file)
+	if !electionSetting.Match(text) {
+		r.t.Fatalf("%s has no election timeout: %v", file, err)
+	}
+	if err := os.WriteFile(file, electionSetting.ReplaceAll(text, []byte("raft_election_timeout = '1s'")), 0o600); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
 // start starts a node and waits until it serves.
 func (r *roll) start(program, name string) {
 	r.t.Helper()
+	r.slowElections(name)
 	verb := "start"
 	args := []string{"--data", name, "--name", name, "--listen", hostOf(name) + ":7400"}
 	if name >= "w" {

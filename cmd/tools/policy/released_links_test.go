@@ -21,9 +21,14 @@ var releasedLinks = []string{
 	"docs/dashboards/consensus_proof_validation.json",
 	"docs/formats/definition.md",
 	"docs/formats/pipe.md",
+	"docs/formats/pipe.md#memory",
 	"docs/formats/simnet-summary.md",
 	"docs/installing.md",
 	"docs/keys-manifest.json",
+	"docs/operate/capacity.md",
+	"docs/operate/install.md",
+	"docs/operate/kubernetes.md",
+	"docs/operate/operating.md",
 	"docs/operating.md",
 	"docs/plonky3.md",
 	"docs/protocol-0.8.md", // named in the source of a GPU kernel, whose digest is in the compiled kernels
@@ -31,6 +36,7 @@ var releasedLinks = []string{
 	"docs/runbook.md#a-device-is-quarantined",
 	"docs/runbook.md#a-disk-fills",
 	"docs/runbook.md#a-gpu-is-failing",
+	"docs/runbook.md#a-job-needs-more-workers",
 	"docs/runbook.md#a-node-is-unreachable",
 	"docs/runbook.md#jobs-wait",
 	"docs/runbook.md#keys-are-missing",
@@ -42,6 +48,14 @@ var releasedLinks = []string{
 	"docs/runbook.md#the-verifiers-disagree",
 	"docs/runbook.md#voters-are-missing",
 	"docs/simnet.md",
+	"docs/use/cluster-jobs.md#from-a-rust-program",
+	"docs/use/rust.md#how-local-mode-works",
+	"docs/use/rust.md#preprocessed-columns",
+	"docs/use/rust.md#setting-up",
+	"docs/use/rust.md#what-falls-back",
+	"docs/use/rust.md#what-is-supported",
+	"docs/use/rust.md#your-own-types",
+	"docs/use/zero-knowledge.md",
 }
 
 var (
