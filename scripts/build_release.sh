@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a release of the commit that is checked out:
-#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3]
+#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3] [--scan no] [--go installed]
 # For each target, it writes an archive, a Debian package and a software bill of materials
 # (CycloneDX). SHA256SUMS lists all these files. With --sign-key, ssh-keygen also writes the
 # signature SHA256SUMS.sig. KEY is a private key, or a public key whose private key is held by an
@@ -10,17 +10,21 @@
 # features prod and backend-plonky3. --features accepts these two, and nogpu, which means --gpu no.
 #
 # The build is reproducible: the same commit always gives the same bytes. The script builds a fresh
-# copy of the commit with the compiler version in go.mod, which Go downloads if necessary.
+# copy of the commit with the compiler version in .ci/go-version, which Go downloads if necessary.
+#
+# The script first scans for vulnerabilities. It refuses an old database and an outdated Go; VULNDB names an
+# offline database. Use --scan no to reproduce an earlier release. For tests of the packaging, --go installed
+# builds with the installed Go, and does not scan.
 set -euo pipefail
 
 targets=linux/amd64,linux/arm64 out=dist key= tags=prod,backend_plonky3
-gpu=yes
+gpu=yes scan=yes go=pinned
 synopsis() { sed -n '3p' "$0" | cut -c5-; }
 usage() { echo "build_release: $1" >&2; synopsis >&2; exit 2; }
 while [ $# -gt 0 ]; do
   case $1 in
-    --target=* | --out=* | --sign-key=* | --gpu=* | --features=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
-    --target | --out | --sign-key | --gpu | --features) ;;
+    --target=* | --out=* | --sign-key=* | --gpu=* | --features=* | --scan=* | --go=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+    --target | --out | --sign-key | --gpu | --features | --scan | --go) ;;
     -h | --help) synopsis; exit ;;
     *) usage "$1 is not an option" ;;
   esac
@@ -30,6 +34,8 @@ while [ $# -gt 0 ]; do
     --out) out=$2 ;;
     --sign-key) key=$(realpath -- "$2") ;;
     --gpu) case $2 in no | yes) gpu=$2 ;; *) usage "--gpu $2: the values are yes and no" ;; esac ;;
+    --scan) case $2 in no | yes) scan=$2 ;; *) usage "--scan $2: the values are yes and no" ;; esac ;;
+    --go) case $2 in installed | pinned) go=$2 ;; *) usage "--go $2: the values are pinned and installed" ;; esac ;;
     --features)
       IFS=', ' read -ra features <<< "$2"
       for feature in "${features[@]}"; do
@@ -60,6 +66,7 @@ if [ -n "$(ls -A "$out")" ]; then
   exit 2
 fi
 
+database=${VULNDB:+$(realpath -m -- "$VULNDB")}
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse HEAD)
 [ -z "$(git status --porcelain)" ] || echo "build_release: uncommitted changes are not included in the release" >&2
@@ -79,7 +86,15 @@ version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%
 unset GOEXPERIMENT GODEBUG GOOS GOARCH
 . .ci/env
 export GOTOOLCHAIN GOFLAGS=$build_flags GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
-GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
+if [ $go = installed ]; then
+  echo "build_release: this is a test build with $(go env GOVERSION) and without a vulnerability scan: do not publish it" >&2
+elif [ $scan = no ]; then
+  echo 'build_release: this build has no vulnerability scan' >&2
+elif ! .ci/vuln --release "$database"; then
+  echo 'build_release: the vulnerability check has failed; to reproduce an earlier release, add --scan no' >&2
+  exit 1
+fi
+[ $go = installed ] || GOTOOLCHAIN=go$(cat .ci/go-version)
 program() { go build -buildvcs=true -tags "$tags" -o "$1" ./cmd/rpp-node; }
 
 program bin/rpp-node # built for this machine, because it must run to write the manual pages

@@ -25,7 +25,7 @@ fail() { echo "consumer_test: $*" >&2; exit 1; }
 
 archive=${1:-}
 if [ -z "$archive" ]; then
-  "$root/scripts/build_release.sh" --target "linux/$(go env GOHOSTARCH)" --out "$work/dist"
+  "$root/scripts/build_release.sh" --go installed --target "linux/$(go env GOHOSTARCH)" --out "$work/dist"
   archive=$(echo "$work"/dist/*.tar.gz)
 fi
 mkdir "$work/release"
