@@ -10,7 +10,7 @@ export CGO_ENABLED := 0
 unexport $(shell cat prover/testenv/cluster_variables.txt)
 
 # These targets run analysers and tests, which are faster if they collect garbage less often.
-check lint kernels licence-check vuln generate: export GOGC = 400
+check lint cross-types compat-api kernels licence-check vuln generate: export GOGC = 400
 
 # How long each fuzz target runs.
 FUZZTIME ?= 5s
@@ -25,7 +25,7 @@ CELLS    ?=
 
 .PHONY: help
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 ##### Use
 
@@ -70,33 +70,62 @@ compare-shards: ## time state/block-512 on one worker, split and as a bundle; me
 
 ##### Check
 
-.PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
-test: ## run all Go tests, and list the slowest, failed and skipped tests
+# .ci/checks.txt lists the checks, and says when each check runs.
+checks := $(shell .ci/checks all)
+.PHONY: $(checks) check check-changed
+
+test: ## run the short tests of every package, and list the slowest and the failed tests
+	scripts/test.sh --short
+
+test-full: ## run all Go tests, including clusters of real processes
 	scripts/test.sh --unit --integration
 
-test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3
+check: ## run vet and the short tests; use it before every commit
+	go vet ./...
+	scripts/test.sh --short
+
+SINCE ?= HEAD
+check-changed: ## run the checks outside CI's core whose folders have changed since the commit SINCE (default: HEAD)
+	@+.ci/run --since '$(SINCE)'
+
+build-rust: ## lint the Rust crate, and compile its tests
+	.ci/rust build
+
+test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3 in 60 cases
 	.ci/rust
+
+conformance: build ## compare the prover with released Plonky3 in 300 cases, and have Plonky3 verify every family (needs cargo)
+	.ci/rust conformance
 
 test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tests, and a sample user project
 	.ci/rust full
 
-check: ## run vet and the short tests; use it before every commit
-	go vet ./...
-	go test -vet=off -short ./...
+test-rust-arm64: build ## test the Rust crate for arm64 under qemu-user
+	.ci/rust arm64
 
-race: ## run the short tests of concurrent packages under the race detector; ALL=1 adds sequential and slow packages
-	.ci/race
+race: ## run the tests of assembled nodes, of Raft and of the worker under the race detector
+	.ci/race cluster
 
-.PHONY: release release-check
+race-others: ## run the other concurrent packages under the race detector; ALL=1 adds sequential and slow packages
+	.ci/race others
+
+demo-aggregate: build ## run the demo with an aggregate
+	bin/rpp-node demo --aggregate
+
+demo-portable: ## run the demo with the code for macOS
+	go run -tags portable ./cmd/rpp-node demo --aggregate
+
+.PHONY: release
 release: ## build a release of the commit into dist/ (see scripts/build_release.sh for options)
 	scripts/build_release.sh
 
 release-check: ## check that a release is reproducible, signed and installable, and that mock builds are refused
 	.ci/release
 
-.PHONY: compat
-compat: build ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
+compat-api: ## compare the Go API and the JSON output with those of each release
 	go run ./cmd/tools/compat
+
+compat: build compat-api ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
 	go test -vet=off -run '^TestCompat' ./cmd/rpp-node
 	GATE=1 go test -vet=off -run '^TestDataOfReleasesOpen$$' ./cluster/local
 	.ci/rust compat
@@ -106,15 +135,20 @@ test-manipulation: ## forge quorums and manipulate proofs of every family, and s
 	@out=$$(GATE=1 SCALE=20 go test -count=1 -v -run '^(TestManipulation|TestForgedClaims)$$' ./prover/circuit/circuittest 2>&1); failed=$$?; \
 	echo "$$out" | grep -v '^ *\(===\|--- PASS\|PASS$$\|ok \)'; exit $$failed
 
-.PHONY: kernels cross arm64
 kernels: ## run the kernel tests with this CPU's other kernel sets; ALL=1 runs all tests of the prover
 	.ci/kernels
+
+cross-types: ## type-check all packages and tests for macOS on arm64
+	go run ./cmd/tools/crosstypes
 
 cross: ## vet all packages and tests, and link rpp-node, for macOS on arm64; ALL=1 adds Linux on arm64 and macOS on amd64
 	.ci/cross
 
 arm64: ## compile for arm64, and run the short kernel tests under qemu-user
 	.ci/arm64
+
+avx512: ## run the short kernel tests in an emulator, unless this CPU has AVX-512
+	grep -qw avx512vl /proc/cpuinfo || .ci/avx512
 
 fuzz: ## run every fuzz target for FUZZTIME (default: 5s)
 	.ci/fuzz $(FUZZTIME)
@@ -129,7 +163,7 @@ bin/tools/actionlint: Makefile
 # These scripts are older than the rule that shell scripts must pass shellcheck. Add no script to the list.
 unlinted := .ci/differing .ci/fuzz .ci/kernels .ci/kubernetes scripts/build_release.sh
 lint: $(web)/node_modules bin/tools/actionlint ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
-	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh'))
+	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh' ':!.ci/checks.txt' ':!.ci/go-version'))
 	bin/tools/actionlint
 	npm run --silent --prefix $(web) lint
 	go vet -C $(web) .
@@ -146,7 +180,7 @@ vuln: ## scan for known vulnerabilities; VULNDB names an offline database (defau
 
 ##### Generate
 
-.PHONY: generate generate-check nonces
+.PHONY: generate nonces
 generate: ## run all generators (needs clang-15 and npm)
 	go generate ./...
 
@@ -160,28 +194,23 @@ nonces: ## run the tests, and record the proof-of-work nonces that they use
 ##### Gates
 #
 # A gate is an acceptance test that prints a line of figures and fails if a limit is exceeded.
-# Each gate is a target gate-NAME in the list GATES. It divides its work by SCALE, which is 1 for
+# Each gate is a target gate-NAME in .ci/checks.txt. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-tenants gate-attached gate-aggregate-cluster gate-prediction
+gates := $(filter-out $(EXCEPT),$(filter gate-%,$(checks)))
 SCALE ?= 1
 export SCALE
 
-.PHONY: gates gates-small $(GATES)
+.PHONY: gates gates-small
 gates: ## run every gate at full size, except those that EXCEPT lists
-	@+.ci/gates '$(filter-out $(EXCEPT),$(GATES))'
+	@+.ci/steps $(gates)
 
-# These gates check no times at SCALE=10, so they use the cores that the other gates leave idle.
-untimed := gate-gpu gate-memory gate-circuits gate-verifier gate-attached gate-sim gate-bubble
-# gate-prediction is about times, which only its full size checks.
-gates-small: ## run every gate except gate-prediction at a tenth of its size
-	@+SCALE=10 .ci/gates '$(filter-out $(untimed) gate-prediction,$(GATES))' '$(untimed)'
+gates-small: ## run the same gates at a tenth of their size, if they have a small size
+	@+SCALE=10 .ci/steps $(gates)
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate
 
-# This gate is not in GATES: it has no small size, so only scripts/nightly.sh runs it.
-.PHONY: gate-upgrade-splits
 gate-upgrade-splits: ## upgrade a cluster node by node while it splits proofs, and downgrade it
 	@.ci/gate $@ upgrade-splits ./cmd/tools/compat TestUpgradeDuringSplitsGate
 
@@ -191,10 +220,10 @@ gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicte
 		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate
 
 gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, work must progress, and voters must agree
-	@.ci/gate $@ sim ./cluster/test/sim TestSeeds
+	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group)Seeds'
 
 gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time
-	@.ci/gate $@ bubble ./cluster/test/bubble TestBubbleGate
+	@.ci/gate $@ bubble ./cluster/test/bubble 'TestBubble(|Gate)'
 
 gate-process: ## run real processes with kills, pauses, partitions, full disks and flipped bits (needs root)
 	@.ci/gate $@ process ./cluster/test/process TestProcessGate
@@ -202,7 +231,9 @@ gate-process: ## run real processes with kills, pauses, partitions, full disks a
 gate-shards: ## share proofs among workers while shards move, rows are corrupted and each role is killed (needs root)
 	@.ci/gate $@ shards ./cluster/test/process TestShardsGate \
 		heavy-faults ./cluster/test/process TestHeavyFaultsGate \
-		join ./cluster/test/process TestJoinGate
+		join ./cluster/test/process TestJoinGate \
+		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
+		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console
 	@.ci/gate $@ console ./cluster/console TestConsoleGate
@@ -226,8 +257,9 @@ gate-circuits: ## check that false statements, manipulated proofs and circuits w
 		machine ./prover/aggregate/internal/machine TestMachineGate \
 		data-flow ./prover/aggregate TestReleasedProgramsHashAllAdvice
 
-gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients
-	@.ci/gate $@ cluster ./cluster/local TestClusterGate
+gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients; preload and prove every variant
+	@.ci/gate $@ cluster ./cluster/local TestClusterGate \
+		preload ./cluster/local TestPreloadAndRotate
 
 gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
 	@.ci/gate $@ fleet ./cluster/test/process TestFleetGate
@@ -246,7 +278,7 @@ gate-tenants: ## prove 10,000 circuits once each within bounded space, and relea
 		outage ./cluster/test/process TestOutageGate
 
 gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery
-	@.ci/gate $@ years ./cluster/local TestYearsGate
+	@.ci/gate $@ years ./cluster/node TestYearsGate
 
 gate-runbook: ## follow docs/runbook.md on a new cluster, causing and resolving each incident (needs root)
 	@.ci/gate $@ runbook ./cluster/test/process TestRunbookGate
@@ -267,23 +299,16 @@ gate-monitoring: ## check with a real Prometheus that every panel has data, and 
 gate-slow: ## make one of four workers ten times slower; the jobs may take at most 1.5 times as long
 	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
 
-# This gate is not in GATES: it downloads a control plane, so only scripts/nightly.sh runs it.
-.PHONY: gate-kubernetes
 gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
 	@.ci/kubernetes
 
-# This gate is not in GATES: Oclgrind needs minutes even for the smallest proof, so only scripts/nightly.sh runs it.
-.PHONY: gate-gpu-races
 gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)
 	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu TestRacesGate
 
-# This gate is not in GATES either: it has no small size, so only scripts/nightly.sh runs it.
-.PHONY: gate-aggregate
 gate-aggregate: ## aggregate 1 to 64 proofs, refuse a bad child in every place, and time each kind of node
 	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)' \
 		aggregate-speed ./prover/aggregate TestSpeedGate
 
-# This gate is not in GATES for the same reason. With SCALE above 1, it leaves out the part that needs two idle cores.
-.PHONY: gate-span
+# With SCALE above 1, this gate leaves out the part that needs two idle cores.
 gate-span: ## check the work/span of two large proofs, and that the model predicts the speed-up on two threads
 	@.ci/gate $@ span ./cmd/rpp-node/internal/bench TestSpanGate

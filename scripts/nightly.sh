@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Runs the checks that take too long for every change, keeps their logs, and reports the results:
+# Runs every check of .ci/checks.txt at full size, keeps the logs, and reports the results:
 #   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
 #   scripts/nightly.sh collect FOLDER...
-#   scripts/nightly.sh list | report
-# '.ci/prepare nightly' installs the programs that the steps need.
-# A run of steps that are chosen by NAME is kept in the folder partial, and does not count as a night.
-# 'collect' makes a night of such folders from several machines. It fails unless they have every step that
-# 'list' prints, at this commit. Only the step 'attached', which needs 20 GiB of memory, may be absent.
+#   scripts/nightly.sh resume | list | report
+# .ci/prepare installs the programs that the steps need.
+# A run of chosen steps is kept in the folder partial, and does not count as a night.
+# 'resume' continues the latest run after an interruption, with the same sources. A failed step is not repeated.
+# 'collect' makes a night of partial runs from several machines. It fails unless they have every step that
+# 'list' prints, at this commit. Only the checks of the tier "large" may be absent.
 # Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
 # log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of
 # its checks. 'report' shows the last three nights. It exits with 0 only if all three ran and
@@ -14,55 +15,75 @@
 #   0 2 * * * cd /path/to/checkout && git pull -q && scripts/nightly.sh run
 set -euo pipefail
 
-steps=(
-  'test=scripts/test.sh --backend plonky3 --unit --integration'
-  'rust=make test-rust-full'
-  'race=ALL=1 make race'
-  'cross=ALL=1 make cross'
-  'kernels=ALL=1 make kernels'
-  'arm64=ALL=1 make arm64'
-  'rust-arm64=make build && .ci/rust arm64'
-  'avx512=grep -qw avx512vl /proc/cpuinfo || .ci/avx512'
-  'fuzz=make fuzz FUZZTIME=30s'
-  'gates=make gates EXCEPT=gate-attached'
-  'attached=make gate-attached'
-  'gpu-races=make gate-gpu-races'
-  'aggregate=make gate-aggregate'
-  'span=make gate-span'
-  'upgrade-splits=make gate-upgrade-splits'
-  'demo=make demo DEMO_FLAGS=--aggregate'
-  'portable=. .ci/env && go run -tags portable ./cmd/rpp-node demo --aggregate'
-  'kubernetes=make gate-kubernetes'
-  'release=make release-check'
-)
-optional=attached
 keep=30
 cd "$(dirname "$0")/.."
 . .ci/skips
 nights=${NIGHTLY:-nightly}
 today=$(date -u -d "${NIGHT:-today}" +%F) # NIGHT sets the date, to repeat a missed run
+mapfile -t steps < <(.ci/checks all)
+optional=$(.ci/checks tier large)
+
+fail() {
+  echo "nightly: $*" >&2
+  exit 2
+}
+
+# sources identifies the commit and the changes to its files.
+sources() { { git rev-parse HEAD && git diff HEAD; } | git hash-object --stdin; }
 
 run() {
-  [ $# -gt 0 ] || set -- "${steps[@]}"
-  local night=$nights/$today failed=0 step name start verdict known chosen=()
+  local night=$nights/partial step plan=()
+  if [ $# = 0 ]; then
+    night=$nights/$today
+    set -- "${steps[@]}"
+  fi
   for step; do
-    for known in "${steps[@]}"; do [ "${known%%=*}" != "$step" ] || step=$known night=$nights/partial; done
-    [[ $step == *=* ]] || { echo "nightly: there is no step '$step'; the steps are: ${steps[*]%%=*}" >&2; exit 2; }
-    chosen+=("$step")
+    if [[ $step != *=* ]]; then
+      [[ " ${steps[*]} " == *" $step "* ]] || fail "there is no step '$step'; the steps are: ${steps[*]}"
+      step="$step=SCALE=1 ALL=1 FUZZTIME=30s make $step"
+    fi
+    plan+=("$step")
   done
-  collect_skips
   rm -rf "$night"
   mkdir -p "$night"
   git rev-parse HEAD > "$night/commit"
-  for step in "${chosen[@]}"; do
-    name=${step%%=*} start=$SECONDS verdict=ok
-    : > "$RPP_SKIPS"
-    bash -c "${step#*=}" > "$night/$name.log" 2>&1 < /dev/null || verdict=FAILED failed=1
-    nothing_missing || { verdict=FAILED failed=1; skip_summary >> "$night/$name.log"; }
-    echo "$name $verdict $((SECONDS - start))s" | tee -a "$night/steps"
+  sources > "$night/sources"
+  : > "$night/steps"
+  printf '%s\0' "${plan[@]}" > "$night/plan"
+  follow_plan "$night"
+}
+
+resume() {
+  local plan night=
+  for plan in "$nights"/*/plan; do
+    [ ! -e "$plan" ] || [ -e "${plan%/plan}/complete" ] || [ "$plan" -ot "$night/plan" ] || night=${plan%/plan}
   done
+  [ -n "$night" ] || fail "no run was interrupted; start a run with 'scripts/nightly.sh run'"
+  [ "$(sources)" = "$(cat "$night/sources")" ] ||
+    fail "the sources have changed since the run in $night began at commit $(cut -c1-8 "$night/commit"); restore them, or start a new run"
+  cat "$night/steps"
+  follow_plan "$night"
+}
+
+# follow_plan NIGHT runs the steps that have no result yet. It fails if any step of the night has failed.
+follow_plan() {
+  local night=$1 step name start verdict
+  collect_skips
+  trap 'exit 130' INT TERM HUP # An interrupted step gets no result.
+  while IFS= read -r -d '' step; do
+    name=${step%%=*} start=$SECONDS verdict=ok
+    ! grep -q "^$name " "$night/steps" || continue
+    echo "running $name; its log is $night/$name.log" >&2
+    : > "$RPP_SKIPS"
+    bash -c "${step#*=}" > "$night/$name.log" 2>&1 < /dev/null || verdict=FAILED
+    if ! nothing_missing; then
+      verdict=FAILED
+      skip_summary >> "$night/$name.log"
+    fi
+    echo "$name $verdict $((SECONDS - start))s" | tee -a "$night/steps"
+  done < "$night/plan"
   finish "$night"
-  return "$failed"
+  ! grep -q FAILED "$night/steps"
 }
 
 # finish NIGHT marks a night's folder as complete, and removes the oldest nights.
@@ -76,7 +97,7 @@ collect() {
   rm -rf "$night"
   mkdir -p "$night"
   git rev-parse HEAD > "$night/commit"
-  for name in "${steps[@]%%=*}"; do
+  for name in "${steps[@]}"; do
     result=
     for part; do
       [ -e "$part/$name.log" ] || continue
@@ -89,7 +110,7 @@ collect() {
     if [ -z "$result" ]; then
       echo 'This step has not run.' > "$night/$name.log"
       result="$name FAILED absent"
-      [ "$name" != $optional ] || result="$name not run"
+      ! grep -qx "$name" <<< "$optional" || result="$name not run"
     fi
     echo "$result" | tee -a "$night/steps"
   done
@@ -119,8 +140,9 @@ report() {
 
 case ${1:-} in
   run) shift; run "$@" ;;
+  resume) resume ;;
   collect) shift; collect "$@" ;;
-  list) printf '%s\n' "${steps[@]%%=*}" ;;
+  list) printf '%s\n' "${steps[@]}" ;;
   report) report ;;
-  *) sed -n '3,5p' "$0" | cut -c5- >&2; exit 2 ;;
+  *) sed -n '3,5p' scripts/nightly.sh | cut -c5- >&2; exit 2 ;;
 esac

@@ -6,23 +6,44 @@ on:
 permissions: {contents: read}
 
 jobs:
+  # The core is one job, and each other check whose paths have changed is another job. A tag has no earlier commit to
+  # compare with; the nightly workflow checks a release.
+  plan:
+    runs-on: ubuntu-24.04
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v6
+        with: {fetch-depth: 0}
+      - id: list
+        shell: bash
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          git cat-file -e "$BASE" || BASE=HEAD
+          steps=$(.ci/checks changed "$BASE" | jq -cnR '["", inputs]')
+          echo "steps=$steps" >> "$GITHUB_OUTPUT"
+
   ci:
+    needs: plan
+    name: ${{ matrix.steps || 'core' }} on ${{ matrix.runner }}
     strategy:
       fail-fast: false
       matrix:
         runner: [ubuntu-24.04]
-        steps: [test, gates-small, race kernels, compat test-rust, lint licence-check vuln cross generate-check]
+        steps: ${{ fromJSON(needs.plan.outputs.steps) }}
         include:
-          - {runner: ubuntu-24.04-arm, steps: kernels test-rust}
+          - {runner: ubuntu-24.04-arm, steps: kernels test-rust conformance}
     runs-on: ${{ matrix.runner }}
     # The tests need Debian's packages, and the privilege to create namespaces and TAP devices. In the host's
     # cgroup namespace, they can create a cgroup with a CPU limit. Rust is pinned, so that a new lint fails no change.
     container: {image: 'rust:1.95-bookworm', options: --privileged --init --cgroupns=host}
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.steps && 240 || 90 }}
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0} # The earlier releases are built from the history.
       - uses: ./.github/actions/tools
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run ${{ matrix.steps }}
 
   # This job does what a newcomer does, with only Go, git and make, and without root. See also macos.yml.
@@ -37,5 +58,5 @@ jobs:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v6
-        with: {go-version-file: go.mod}
-      - run: make demo test DEMO_FLAGS=--aggregate
+        with: {go-version-file: .ci/go-version}
+      - run: make demo test test-full DEMO_FLAGS=--aggregate

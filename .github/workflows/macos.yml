@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v6
-        with: {go-version-file: go.mod}
-      - run: make demo test DEMO_FLAGS=--aggregate
-      - run: make test-rust
+        with: {go-version-file: .ci/go-version}
+      - run: make demo test test-full DEMO_FLAGS=--aggregate
+      - run: make test-rust conformance
         if: ${{ !cancelled() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}

@@ -7,11 +7,12 @@ permissions: {contents: read}
 concurrency: nightly # Each night adds to the results of the night before.
 
 jobs:
-  # Every step of scripts/nightly.sh gets a job. The optional step 'attached' needs 20 GiB of memory, so it runs only
+  # Every step of scripts/nightly.sh gets a job. A check of the tier "large" needs 20 GiB of memory, so it runs only
   # if the repository's variable NIGHTLY_RUNNER names a large runner.
   plan:
     runs-on: ubuntu-24.04
     outputs:
+      large: ${{ steps.list.outputs.large }}
       steps: ${{ steps.list.outputs.steps }}
     steps:
       - uses: actions/checkout@v6
@@ -19,7 +20,9 @@ jobs:
         env:
           LARGE_RUNNER: ${{ vars.NIGHTLY_RUNNER }}
         run: |
-          steps=$(scripts/nightly.sh list | jq -cnR '[inputs | select(. != "attached" or env.LARGE_RUNNER != "")]')
+          large=$(.ci/checks tier large | jq -cnR '[inputs]')
+          steps=$(scripts/nightly.sh list | jq -cnR --argjson large "$large" '[inputs] - if env.LARGE_RUNNER == "" then $large else [] end')
+          echo "large=$large" >> "$GITHUB_OUTPUT"
           echo "steps=$steps" >> "$GITHUB_OUTPUT"
 
   step:
@@ -28,14 +31,14 @@ jobs:
       fail-fast: false
       matrix:
         step: ${{ fromJSON(needs.plan.outputs.steps) }}
-    runs-on: ${{ matrix.step == 'attached' && vars.NIGHTLY_RUNNER || 'ubuntu-24.04' }}
+    runs-on: ${{ contains(fromJSON(needs.plan.outputs.large), matrix.step) && vars.NIGHTLY_RUNNER || 'ubuntu-24.04' }}
     container: {image: 'rust:1.95-bookworm', options: --privileged --init --cgroupns=host} # as in changes.yml
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}
       - uses: ./.github/actions/tools
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/prepare nightly
+      - run: .ci/prepare ${{ matrix.step }}
       - run: scripts/nightly.sh run ${{ matrix.step }}
       - uses: actions/upload-artifact@v7
         if: always()

@@ -14,7 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
-        with: {go-version-file: go.mod, cache: false}
+        with: {go-version-file: .ci/go-version, cache: false}
       - run: scripts/build_release.sh
       - uses: actions/upload-artifact@v7
         with: {name: dist, path: dist}

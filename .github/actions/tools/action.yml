@@ -7,6 +7,6 @@ runs:
     - run: git config --global --add safe.directory '*'
       shell: bash
     - uses: actions/setup-go@v6
-      with: {go-version-file: go.mod}
+      with: {go-version-file: .ci/go-version}
     - uses: actions/setup-node@v6
       with: {node-version: 20}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"rpp-node/cmd/tools/internal/typecheck"
 )
 
 func parse(t *testing.T, source string) *packages.Package {
@@ -80,7 +82,7 @@ func TestMovedTypesAreCompared(t *testing.T) {
 	const released = "type T struct{ A int }; func (T) M() {}"
 	// Package q uses the type of package p, which may have moved to the package "moved".
 	build := func(moved, p string) map[string]*types.Package {
-		checked := imports{}
+		checked := typecheck.Imports{}
 		for _, s := range [][2]string{{"moved", moved}, {"p", p}, {"q", `import "rpp-node/p"; func F(p.T) {}`}} {
 			files := token.NewFileSet()
 			f, err := parser.ParseFile(files, "", "package "+s[0]+"\n"+s[1], 0)

@@ -5,8 +5,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"io"
@@ -18,6 +16,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/packages"
+
+	"rpp-node/cmd/tools/internal/typecheck"
 )
 
 // module is the path that every package begins with.
@@ -40,11 +40,7 @@ func load(dir string, names []string) (*tree, error) {
 			patterns = append(patterns, "./"+n)
 		}
 	}
-	list, err := packages.Load(&packages.Config{
-		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps,
-		Dir:  dir,
-		Env:  append(os.Environ(), "CGO_ENABLED=0"),
-	}, patterns...)
+	list, err := packages.Load(&packages.Config{Mode: typecheck.LoadMode, Dir: dir, Env: append(os.Environ(), "CGO_ENABLED=0")}, patterns...)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +49,7 @@ func load(dir string, names []string) (*tree, error) {
 	for p := range packages.Postorder(list) {
 		name := strings.TrimPrefix(p.PkgPath, module)
 		isCommand := strings.HasPrefix(name+"/", program+"/")
-		if err := typeCheck(files, p, isCommand); err != nil {
+		if err := typecheck.Package(files, p, isCommand); err != nil {
 			return nil, fmt.Errorf("%s: %w", p.PkgPath, err)
 		}
 		if isCommand {
@@ -65,36 +61,6 @@ func load(dir string, names []string) (*tree, error) {
 	}
 	return t, nil
 }
-
-// typeCheck parses and checks a package whose imports have been checked. If packages.Load did this, it would
-// either compile the whole release or check the function bodies of every dependency.
-func typeCheck(files *token.FileSet, p *packages.Package, withBodies bool) (err error) {
-	if len(p.Errors) > 0 {
-		return p.Errors[0]
-	}
-	if p.PkgPath == "unsafe" {
-		p.Types = types.Unsafe
-		return nil
-	}
-	for _, name := range p.GoFiles {
-		f, err := parser.ParseFile(files, name, nil, parser.SkipObjectResolution)
-		if err != nil {
-			return err
-		}
-		p.Syntax = append(p.Syntax, f)
-	}
-	if withBodies {
-		p.TypesInfo = &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
-	}
-	config := types.Config{Importer: imports(p.Imports), IgnoreFuncBodies: !withBodies}
-	p.Types, err = config.Check(p.PkgPath, files, p.Syntax, p.TypesInfo)
-	return err
-}
-
-// imports is a types.Importer for the checked imports of one package.
-type imports map[string]*packages.Package
-
-func (m imports) Import(path string) (*types.Package, error) { return m[path].Types, nil }
 
 // loadCommit loads a commit of this repository from a copy of its files.
 func loadCommit(commit string, names []string) (*tree, error) {

@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -61,6 +60,11 @@ func (c scratchClone) mustRun(line string) {
 	}
 }
 
+func (c scratchClone) commit() {
+	c.t.Helper()
+	c.mustRun("git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test")
+}
+
 // A source file may get its earlier time back only if cargo's last build had the same content.
 func TestCargoReusesOnlyABuildOfTheSameSources(t *testing.T) {
 	const source = "prover/rust/lib.rs"
@@ -93,20 +97,5 @@ func TestCargoReusesOnlyABuildOfTheSameSources(t *testing.T) {
 				t.Errorf("the file's time was %v and is %v", first, second)
 			}
 		})
-	}
-}
-
-func TestAFailedGateOfEitherListFailsTheRun(t *testing.T) {
-	c := newScratchClone(t, "gates", "skips")
-	c.write("Makefile", "good later:\n\t@echo $@ ran at $(SCALE)\nbad:\n\t@false\n")
-	for _, lists := range []string{"'bad later' good", "good 'bad later'", "'bad later'"} {
-		out, err := c.run(".ci/gates " + lists)
-		if err == nil || !strings.HasSuffix(out, "gates FAILED: bad\n") || strings.Contains(out, "later ran") {
-			t.Errorf("%s: %v\n%s", lists, err, out)
-		}
-	}
-	out, err := c.run("SCALE=10 .ci/gates good later")
-	if err != nil || !strings.Contains(out, "good ran at 10") || !strings.Contains(out, "later ran at 10") {
-		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 // The hosted workflow runs each step on a machine of its own. Their results count only if they add up to a whole night.
 func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
+	testenv.Long(t)
 	commit, err := exec.Command("git", "rev-parse", "HEAD").Output()
 	if err != nil || exec.Command("date", "-d", "today").Run() != nil {
 		testenv.SkipMissing(t, "scripts/nightly.sh needs a git checkout and GNU date")
@@ -39,11 +40,11 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 	}
 	others := []string{"collect"}
 	for _, step := range strings.Fields(list) {
-		if step != "gates" && step != "attached" {
+		if step != "gate-sim" && step != "gate-attached" {
 			others = append(others, part(step, "ok", string(commit)))
 		}
 	}
-	gates := part("gates", "ok", string(commit))
+	gates := part("gate-sim", "ok", string(commit))
 	for _, day := range []string{"2030-01-01", "2030-01-02"} {
 		if out, err := nightly(day, slices.Concat(others, []string{gates})...); err != nil {
 			t.Fatal(out, err)
@@ -53,15 +54,34 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 		parts  []string
 		counts bool
 	}{
-		"all steps":                 {[]string{gates, part("attached", "ok", string(commit))}, true},
+		"all steps":                 {[]string{gates, part("gate-attached", "ok", string(commit))}, true},
 		"without the optional step": {[]string{gates}, true},
-		"the optional step failed":  {[]string{gates, part("attached", "FAILED", string(commit))}, false},
+		"the optional step failed":  {[]string{gates, part("gate-attached", "FAILED", string(commit))}, false},
 		"without a required step":   {nil, false},
-		"a step of another commit":  {[]string{part("gates", "ok", "0123\n")}, false},
+		"a step of another commit":  {[]string{part("gate-sim", "ok", "0123\n")}, false},
 	} {
 		_, collected := nightly("2030-01-03", slices.Concat(others, c.parts)...)
 		if out, reported := nightly("2030-01-03", "report"); (collected == nil) != c.counts || (reported == nil) != c.counts {
 			t.Errorf("%s: collect ends with %v, and the report with %v:\n%s", name, collected, reported, out)
 		}
+	}
+}
+
+func TestNightlyResumesWithoutRepeatingAStep(t *testing.T) {
+	testenv.NeedLinux(t, "scripts/nightly.sh needs GNU date")
+	c := newScratchClone(t, "checks", "skips", "../scripts/nightly.sh")
+	c.write(".ci/checks.txt", "good core main -\nbad other main - a\nkilled other main - a\nlater other main - a\n")
+	c.write("Makefile", "good bad killed later:\n\t@echo $@$(SCALE) >> ran\n\t@test $@ != bad\n\t@test $@ != killed || test -z '$(VICTIM)' || kill $(VICTIM)\n")
+	c.commit()
+	c.mustRun("! sh -c 'VICTIM=$$ exec scripts/nightly.sh run'")
+
+	if out, err := c.run("echo >> Makefile && scripts/nightly.sh resume"); err == nil || !strings.Contains(out, "sources have changed") {
+		t.Errorf("with other sources: %v\n%s", err, out)
+	}
+	if out, err := c.run("git checkout Makefile && scripts/nightly.sh resume"); err == nil || !strings.Contains(out, "later ok") {
+		t.Errorf("the run must end, and keep its failure: %v\n%s", err, out)
+	}
+	if ran, _ := c.run("xargs < ran"); ran != "good1 bad1 killed1 killed1 later1\n" {
+		t.Errorf("these steps ran: %s", ran)
 	}
 }

@@ -43,7 +43,7 @@ func report(in io.Reader, out, skips io.Writer, verbose bool) error {
 		if verbose || e.Action == "build-output" {
 			io.WriteString(out, e.Output)
 		}
-		if e.Action == "pass" || e.Action == "fail" {
+		if e.Action == "pass" || e.Action == "fail" || e.Action == "skip" {
 			ends = append(ends, e)
 		}
 		switch {
@@ -90,17 +90,17 @@ func printOutput(out io.Writer, output []event) {
 // logged matches the first line of a message that a test has logged.
 var logged = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: (.*)$`)
 
-// skipLine classifies a skipped test by the last message in its output.
+// skipLine classifies a skipped test by the messages in its output. A script logs its commands after the reason.
 func skipLine(e event, output string) string {
 	reason := "no reason given"
-	if all := logged.FindAllStringSubmatch(output, -1); all != nil {
-		reason = strings.Join(strings.Fields(all[len(all)-1][1]), " ")
-	}
-	if command, ok := strings.CutPrefix(reason, testenv.StepPrefix); ok {
-		return "step\t" + command + "\n"
-	}
-	if hardware, ok := strings.CutPrefix(reason, testenv.HardwarePrefix); ok {
-		return "hardware\t" + hardware + "\n"
+	for _, message := range logged.FindAllStringSubmatch(output, -1) {
+		reason = strings.Join(strings.Fields(message[1]), " ")
+		if command, ok := strings.CutPrefix(reason, testenv.StepPrefix); ok {
+			return "step\t" + command + "\n"
+		}
+		if hardware, ok := strings.CutPrefix(reason, testenv.HardwarePrefix); ok {
+			return "hardware\t" + hardware + "\n"
+		}
 	}
 	return fmt.Sprintf("missing\t%s (%s)\n", e.name(), reason)
 }

@@ -2,20 +2,24 @@ package main
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // The events come from a real 'go test' of the package in testdata.
 func TestReport(t *testing.T) {
-	events, err := exec.Command("go", "test", "-json", "-vet=off", "./testdata/sample").Output()
+	t.Setenv(testenv.LongVariable, "")
+	events, err := exec.Command("go", "test", "-json", "-vet=off", "-short", "./testdata/sample").Output()
 	if err == nil {
 		t.Fatalf("the sample has a test that must fail:\n%s", events)
 	}
-	const wantSkips = "step\tmake gate-sample\nhardware\tan abacus\n" +
+	const wantSkips = "step\tmake test-full\nstep\tmake gate-sample\nhardware\tan abacus\n" +
 		"missing\tcmd/tools/testreport/testdata/sample.TestSkips/missing (needs root)\n" +
 		"missing\tcmd/tools/testreport/testdata/sample.TestSkips/silent (no reason given)\n"
 	for _, verbose := range []bool{false, true} {
@@ -26,7 +30,7 @@ func TestReport(t *testing.T) {
 		if skips.String() != wantSkips {
 			t.Errorf("skips:\n%swant:\n%s", &skips, wantSkips)
 		}
-		for text, want := range map[string]bool{"output of the failed test": true, "\nFAIL\trpp-node/": true, "output of the passed test": verbose} {
+		for text, want := range map[string]bool{"output of the failed test": true, "--- FAIL: TestSkipsInABubble": true, "\nFAIL\trpp-node/": true, "output of the passed test": verbose} {
 			if strings.Contains(out.String(), text) != want {
 				t.Errorf("verbose=%t: want %t for %q in:\n%s", verbose, want, text, &out)
 			}
@@ -39,14 +43,15 @@ func TestSummary(t *testing.T) {
 {"Action":"skip","Package":"rpp-node/none"}
 {"Action":"pass","Package":"rpp-node/a","Test":"TestSlow","Elapsed":2}
 {"Action":"pass","Package":"rpp-node/a","Test":"TestSlower","Elapsed":30}
+{"Action":"skip","Package":"rpp-node/a","Test":"TestLong"}
 {"Action":"fail","Package":"rpp-node/a","Test":"TestBad/case","Elapsed":0.1}
 {"Action":"fail","Package":"rpp-node/a","Test":"TestBad","Elapsed":0.1}
 {"Action":"fail","Package":"rpp-node/a","Elapsed":33}
 {"Action":"fail","Package":"rpp-node/unbuilt"}
 `
-	const want = "slow:  30.0s a.TestSlower\nslow:   2.0s a.TestSlow\nfailed: a.TestBad/case\nfailed: unbuilt\n"
+	const want = "slow:  30.0s a.TestSlower\nslow:   2.0s a.TestSlow\nfailed: a.TestBad/case\nfailed: unbuilt\ntests: 2 passed, 2 failed, 1 skipped\n"
 	var out strings.Builder
-	if err := report(strings.NewReader(events), &out, &out, false); err != nil || out.String() != want {
+	if err := report(strings.NewReader(events), &out, io.Discard, false); err != nil || out.String() != want {
 		t.Errorf("error %v, output:\n%swant:\n%s", err, &out, want)
 	}
 }

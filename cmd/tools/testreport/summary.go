@@ -11,7 +11,8 @@ import (
 // slowestCount is the number of slow tests that a summary lists.
 const slowestCount = 10
 
-// printSummary lists the slowest tests, and then all failures. ends has the last event of each test and package.
+// printSummary lists the slowest tests and all failures, and counts the tests and subtests.
+// ends has the last event of each test and package.
 func printSummary(out io.Writer, ends []event) {
 	slow := slices.DeleteFunc(slices.Clone(ends), func(e event) bool { return e.Test == "" || e.Elapsed < 1 })
 	slices.SortStableFunc(slow, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
@@ -29,4 +30,11 @@ func printSummary(out io.Writer, ends []event) {
 			fmt.Fprintf(out, "failed: %s\n", e.name())
 		}
 	}
+	counts := map[string]int{}
+	for _, e := range ends {
+		if e.Test != "" {
+			counts[e.Action]++
+		}
+	}
+	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped\n", counts["pass"], len(listed), counts["skip"])
 }

@@ -80,16 +80,21 @@ pub fn dumping_workspace() -> Result<Workspace, String> {
 }
 
 pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
-    let cases = flags.take("--cases")?.unwrap_or(test.default_cases);
+    let mut types = subject::compiled_types();
+    types.retain(|&(types, _)| (test.selects)(types));
+    let cases = match (flags.take("--cases")?, flags.take::<usize>("--per-prover")?) {
+        (Some(_), Some(_)) => return Err("use either --cases or --per-prover".into()),
+        (Some(cases), None) => cases,
+        (None, Some(each)) => each * types.len(),
+        (None, None) => test.default_cases,
+    };
     let mutations: usize = flags.take("--mutations")?.unwrap_or(5 * cases);
     let seed = flags.take("--seed")?.unwrap_or(1);
     let first: usize = flags.take("--first")?.unwrap_or(0);
     flags.finish()?;
     if cases == 0 {
-        return Err("--cases must be at least 1".into());
+        return Err("the number of cases must be at least 1".into());
     }
-    let mut types = subject::compiled_types();
-    types.retain(|&(types, _)| (test.selects)(types));
     let mut run = Run {
         command: test.command,
         types,

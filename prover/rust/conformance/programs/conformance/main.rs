@@ -31,6 +31,7 @@ goldilocks    Does both over Goldilocks, which the other two leave out.
 vectors       Writes small cases with Plonky3's proofs, for the Go tests.
 families      Has Plonky3 0.7.0 verify a fresh proof of every circuit family.
 
+In place of --cases, --per-prover N runs N cases with each compiled configuration of Plonky3.
 RPP_NODE names the rpp-node under test. Without it, the one on PATH is used.";
 
 fn run(arguments: &[String]) -> Result<(), String> {

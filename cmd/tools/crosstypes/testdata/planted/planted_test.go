@@ -1,0 +1,5 @@
+package planted
+
+import "syscall"
+
+func attributes() syscall.SysProcAttr { return syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
