@@ -197,15 +197,15 @@ nonces: ## run the tests, and record the proof-of-work nonces that they use
 # Each gate is a target gate-NAME in .ci/checks.txt. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-gates := $(filter-out $(EXCEPT),$(filter gate-%,$(checks)))
+gates = $(filter-out $(EXCEPT) $(shell .ci/checks tier extra),$(filter gate-%,$(checks)))
 SCALE ?= 1
 export SCALE
 
 .PHONY: gates gates-small
-gates: ## run every gate at full size, except those that EXCEPT lists
+gates: ## run every gate at full size, except the tier "extra" and those that EXCEPT lists
 	@+.ci/steps $(gates)
 
-gates-small: ## run the same gates at a tenth of their size, if they have a small size
+gates-small: ## run the same gates at a tenth of their size
 	@+SCALE=10 .ci/steps $(gates)
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release

@@ -3,7 +3,7 @@
 #   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
 #   scripts/nightly.sh collect FOLDER...
 #   scripts/nightly.sh resume | list | report
-# .ci/prepare installs the programs that the steps need.
+# '.ci/run --nightly' takes the same arguments, and first installs the programs that the steps need.
 # A run of chosen steps is kept in the folder partial, and does not count as a night.
 # 'resume' continues the latest run after an interruption, with the same sources. A failed step is not repeated.
 # 'collect' makes a night of partial runs from several machines. It fails unless they have every step that
@@ -28,8 +28,14 @@ fail() {
   exit 2
 }
 
-# sources identifies the commit and the changes to its files.
-sources() { { git rev-parse HEAD && git diff HEAD; } | git hash-object --stdin; }
+# sources identifies the commit, the changes to its files, and new source files.
+sources() {
+  {
+    git rev-parse HEAD
+    git diff HEAD
+    git ls-files --others --exclude-standard '*.go' '*.s' '*.rs' | git hash-object --stdin-paths
+  } | git hash-object --stdin
+}
 
 run() {
   local night=$nights/partial step plan=()
@@ -40,7 +46,7 @@ run() {
   for step; do
     if [[ $step != *=* ]]; then
       [[ " ${steps[*]} " == *" $step "* ]] || fail "there is no step '$step'; the steps are: ${steps[*]}"
-      step="$step=SCALE=1 ALL=1 FUZZTIME=30s make $step"
+      step="$step=SCALE=1 ALL=1 FUZZTIME=30s RAPID_SEED=0 make $step"
     fi
     plan+=("$step")
   done

@@ -39,6 +39,7 @@ cd "$(dirname "$0")/.."
 . .ci/skips
 . .ci/isolate
 collect_skips
+export RAPID_SEED=${RAPID_SEED:-1} # the seed of the property tests; 0 draws a random seed
 code=0
 # Packages without tests are left out, because go test would compile them and their dependencies.
 tested=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")

@@ -7,7 +7,7 @@ permissions: {contents: read}
 
 jobs:
   # The core is one job, and each other check whose paths have changed is another job. A tag has no earlier commit to
-  # compare with; the nightly workflow checks a release.
+  # compare with, so it gets every check.
   plan:
     runs-on: ubuntu-24.04
     outputs:
@@ -20,7 +20,7 @@ jobs:
         env:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
-          git cat-file -e "$BASE" || BASE=HEAD
+          git cat-file -e "$BASE" || BASE=$(git rev-list --max-parents=0 HEAD | tail -n 1)
           steps=$(.ci/checks changed "$BASE" | jq -cnR '["", inputs]')
           echo "steps=$steps" >> "$GITHUB_OUTPUT"
 

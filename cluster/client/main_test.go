@@ -2,6 +2,7 @@ package client_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -26,16 +27,29 @@ func init() {
 const deviceEnv = "RPP_TEST_DEVICE"
 
 func TestMain(m *testing.M) {
+	flag.Parse()
 	var err error
-	if os.Getenv(deviceEnv) != "" {
+	switch {
+	case os.Getenv(deviceEnv) != "":
 		in, out := device.Standard()
 		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, Pulse: device.DefaultPulse, File: device.StandardFile})
-	} else {
+	case testing.Short(): // an example cannot skip itself
+		err = flag.Set("test.skip", "^Example")
+		m.Run()
+	default:
 		err = withCluster(m)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
+	}
+}
+
+// This test reports the skip of the examples, which cannot do that themselves.
+func TestExamplesHaveACluster(t *testing.T) {
+	testenv.FullOnly(t, "the examples need a cluster")
+	if _, err := os.Stat("me/member.json"); err != nil {
+		t.Error(err)
 	}
 }
 

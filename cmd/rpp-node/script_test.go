@@ -46,7 +46,7 @@ const scriptPatience = 12 * time.Minute
 //	weaken FILE OUT [lookup]     copy a definition, and remove one round from its Poseidon2, or add an unsound lookup
 //	pprof FILE TYPE [FUNCTION]   FILE is a profile with that sample type and function, and without the secret of 'hiding'
 //	long                         skip the script as testenv.Long does
-//	fullonly REASON              skip the script as testenv.FullOnly does
+//	fullonly REASON              skip the rest of the script as testenv.FullOnly does
 //
 // The condition [portable] holds on macOS, and with the build tag of that name.
 func TestScripts(t *testing.T) {

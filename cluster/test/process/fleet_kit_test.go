@@ -32,10 +32,12 @@ import (
 	"rpp-node/cluster/raft"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
+	"rpp-node/prover/testenv"
 )
 
 // fleet is a cluster of processes on the loopback interface, whose workers come and go.
 type fleet struct {
+	group    int // the process group of all nodes
 	t        *testing.T
 	ctx      context.Context
 	dir      string
@@ -62,7 +64,7 @@ func newFleet(ctx context.Context, t *testing.T) *fleet { return newFleetOf(ctx,
 
 // newFleetOf starts the voters with a program, and with changes to their configuration.
 func newFleetOf(ctx context.Context, t *testing.T, bin string, changes ...func(*config.Config)) *fleet {
-	f := &fleet{t: t, ctx: ctx, dir: t.TempDir(), bin: bin}
+	f := &fleet{t: t, group: testenv.ProcessGroup(t), ctx: ctx, dir: t.TempDir(), bin: bin}
 	for i := range voterCount {
 		s := f.newSlot(fmt.Sprint("voter-", i+1))
 		data := filepath.Join(f.dir, s.name)
@@ -130,6 +132,7 @@ func (f *fleet) start(s slot, data string, cmd *exec.Cmd) (*instance, error) {
 	defer log.Close()
 	p := &instance{slot: s, data: data, ended: make(chan struct{}), cmd: cmd}
 	p.cmd.Stderr = log
+	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: f.group}
 	p.cmd.Env = append(p.cmd.Environ(), "GOGC=") // The gates measure memory with the program's own setting.
 	if err := p.cmd.Start(); err != nil {
 		return nil, err

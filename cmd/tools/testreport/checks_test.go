@@ -25,7 +25,7 @@ func readFile(t *testing.T, name string) string {
 // A mistake in the table would silently keep a check from running.
 func TestTableOfChecks(t *testing.T) {
 	makefile, prepare := readFile(t, "Makefile"), readFile(t, ".ci/prepare")
-	valid := regexp.MustCompile(`^\S+ +(core +(main|idle|last) +\S+|(other|large) +(main|idle|last) +\S+ +\S.*)$`)
+	valid := regexp.MustCompile(`^\S+ +(core +(main|idle|last) +\S+|(other|extra|large) +(main|idle|last) +\S+ +\S.*)$`)
 	var names, paths []string
 	for line := range strings.SplitSeq(readFile(t, ".ci/checks.txt"), "\n") {
 		if line == "" || line[0] == '#' {

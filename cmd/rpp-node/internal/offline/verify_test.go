@@ -21,7 +21,6 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/testenv"
-	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
 )
 
 // Whoever sends a proof may send the key that fits it: 'verify --vk' refuses every key that
