@@ -12,11 +12,13 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
 // All clocks run 40 days ahead and are set right again, while the nodes run. Voters, the worker,
 // the operator and a validator replace their certificates from the future, and new tokens work.
 func TestClocksWereAhead(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 1)
 		l.ahead.Store(int64(40 * day))

@@ -16,12 +16,14 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
 // After a hundred days without power every certificate has ended. The nodes come back by
 // themselves, the operator by the word of a voter, which the audit log keeps; an operator who
 // was removed does not.
 func TestBackAfterAHundredDays(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 1)
 		home, away := l.data("voter-1"), l.data("voter-2")
@@ -74,6 +76,7 @@ func TestBackAfterAHundredDays(t *testing.T) {
 
 // A voter starts with the members of its last snapshot, which here has no other voter.
 func TestRestartedVoterRenewsItsIssuerFromVotersThatItsSnapshotLacks(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 1, 0)
 		const founder = "voter-1"

@@ -120,7 +120,10 @@ func TestScriptFindsSummaries(t *testing.T) {
 	}
 }
 
-func TestAnalyze(t *testing.T) { withAnalyzers(t, testAnalyze) }
+func TestAnalyze(t *testing.T) {
+	testenv.Long(t)
+	withAnalyzers(t, testAnalyze)
+}
 
 func testAnalyze(t *testing.T, analyze analyzer) {
 	name := filepath.Join(t.TempDir(), "summary.json")
@@ -175,7 +178,10 @@ const steady = `{
   "resource_usage": {"avg_cpu_percent": 90, "max_rss_bytes": 240000000}
 }`
 
-func TestAnalyzeOperation(t *testing.T) { withAnalyzers(t, testAnalyzeOperation) }
+func TestAnalyzeOperation(t *testing.T) {
+	testenv.Long(t)
+	withAnalyzers(t, testAnalyzeOperation)
+}
 
 func testAnalyzeOperation(t *testing.T, analyze analyzer) {
 	name := filepath.Join(t.TempDir(), "summary.json")

@@ -121,6 +121,7 @@ func promtool(t *testing.T, args ...string) {
 // The file in deploy/prometheus is what this package says; each alert comes and goes when it
 // should.
 func TestAlerts(t *testing.T) {
+	testenv.Long(t)
 	file, err := os.ReadFile(root + "deploy/prometheus/alerts.yml")
 	if err != nil {
 		t.Fatal(err)
