@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"time"
 
 	"connectrpc.com/connect"
 	"connectrpc.com/grpchealth"
@@ -40,6 +41,10 @@ type ClientConfig struct {
 	// Retrying, if set, is called with the latest error before each wait of a call that keeps failing. It is not
 	// called for a quick change to another node. It may be called from several goroutines.
 	Retrying func(*fault.Error)
+
+	// RetryFor, if set, limits how long a call is made again after its first failure. It does not end an attempt, so it
+	// suits calls that take long when they work.
+	RetryFor time.Duration
 }
 
 // Client calls a cluster through any of its nodes. Errors of all calls are *fault.Error,
@@ -71,6 +76,7 @@ type Client struct {
 	once    bool
 
 	retrying func(*fault.Error)
+	retryFor time.Duration
 
 	mu        sync.Mutex // guards the rest
 	rand      *rand.Rand
@@ -83,7 +89,7 @@ func NewClient(c ClientConfig) *Client {
 	if c.Rand == nil {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
 	}
-	client := &Client{http: c.HTTP, patient: c.Patient, once: c.Once, retrying: c.Retrying, rand: c.Rand}
+	client := &Client{http: c.HTTP, patient: c.Patient, once: c.Once, retrying: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
 	client.SetAddresses(c.Addresses)
 	through := addressed{client}
 	options := connect.WithClientOptions(
@@ -134,16 +140,24 @@ func (c *Client) Address() string {
 }
 
 // Avoid makes later calls go to another node than the one that failed: to the one advised,
-// or the next in the list.
+// or the next in the list. When the list starts again, the idle connections are closed, because a load
+// balancer may give a new connection to another node.
 func (c *Client) Avoid(failed, advised string) {
+	if c.moveOn(failed, advised) && c.http != nil {
+		c.http.CloseIdleConnections()
+	}
+}
+
+// moveOn reports whether the client has returned to its first address.
+func (c *Client) moveOn(failed, advised string) (wrapped bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.current != failed {
-		return // another call has moved on already
+		return false // another call has moved on already
 	}
 	if advised != "" {
 		c.current = advised
-		return
+		return false
 	}
 	next := 0
 	for i, a := range c.addresses {
@@ -154,6 +168,7 @@ func (c *Client) Avoid(failed, advised string) {
 	if len(c.addresses) > 0 {
 		c.current = c.addresses[next]
 	}
+	return next == 0 && !c.once
 }
 
 // anywhere stands for the address in what connect builds.

@@ -42,6 +42,7 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 	pause, deadline := retryFirst, countdownOf(req)
 	defer deadline.restore()
 	var answer lastAnswer
+	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
 		address := c.Address()
 		res, err := next(withAddress(ctx, address), req)
@@ -56,12 +57,17 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 		if ctx.Err() != nil || !c.again(rt, e, err) {
 			return nil, cause
 		}
+		if failures == 1 {
+			firstFailure = time.Now()
+		}
 		advised := LeaderIn(err)
 		if e.Kind == fault.Unavailable {
 			c.Avoid(address, advised)
 		}
 		c.noteRetry(e, failures, time.Since(began))
-		if wait := max(e.RetryAfter, pause); deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
+		wait := max(e.RetryAfter, pause)
+		exhausted := c.retryFor > 0 && time.Since(firstFailure)+wait > c.retryFor
+		if exhausted || deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
 			return nil, cause
 		}
 		deadline.update()

@@ -51,6 +51,7 @@ type Options struct {
 	Rand      io.Reader
 	Dial      func(ctx context.Context, address string) (net.Conn, error)
 	Retrying  func(*fault.Error) // as in api.ClientConfig
+	RetryFor  time.Duration      // as in api.ClientConfig
 }
 
 // ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
@@ -98,18 +99,24 @@ func Open(o Options) (*Caller, error) {
 	if len(addresses) == 0 {
 		addresses = hosts.Union(peers, m.Voters)
 	}
+	var relays []string
 	if named := hosts.Union(o.Addresses, peers); len(named) > 0 {
 		dial = transport.LimitDetours(named, dial)
+		if transport.MayUseRelay(c.Identity().Role) {
+			relays = named
+		}
 	}
 	dialer := transport.NewDialer(transport.DialerConfig{
-		Base: dial, Credentials: fixed{c}, Now: o.Now,
+		Base: dial, Credentials: fixed{c}, Now: o.Now, Relays: relays,
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: c.Roots(), Now: o.Now}),
 	})
 	addresses = dialer.Nearest(addresses)
 	current := new(atomic.Pointer[[]string])
 	current.Store(&addresses)
 	voters := votersOnly(dialer, jitter.New(o.Rand))
-	client := api.NewClient(api.ClientConfig{HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient, Retrying: o.Retrying})
+	client := api.NewClient(api.ClientConfig{
+		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient, Retrying: o.Retrying, RetryFor: o.RetryFor,
+	})
 	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
 		if len(o.Addresses) == 0 {
 			learnt := hosts.Union(peers, list)
@@ -130,6 +137,9 @@ func Open(o Options) (*Caller, error) {
 
 // Close closes the idle connections.
 func (c *Caller) Close() { c.http.CloseIdleConnections() }
+
+// ResetAddresses undoes SetAddresses.
+func (c *Caller) ResetAddresses() { c.SetAddresses(*c.addresses.Load()) }
 
 // Sign signs a message with the caller's key. It also returns the certificate chain, with the root last.
 func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {

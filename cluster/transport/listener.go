@@ -261,8 +261,8 @@ func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err erro
 			return identity.Identity{}, err
 		}
 	}
-	if s.NegotiatedProtocol == ProtocolRelay && !id.Role.Node() {
-		return identity.Identity{}, errors.New("only nodes may use the relay")
+	if s.NegotiatedProtocol == ProtocolRelay && !MayUseRelay(id.Role) {
+		return identity.Identity{}, errors.New("only nodes, operators and auditors may use the relay")
 	}
 	if s.NegotiatedProtocol == ProtocolFeed || s.NegotiatedProtocol == ProtocolFeedRelay {
 		action := identity.FeedSend

@@ -13,7 +13,7 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Relay connects a node to a voter that it cannot dial itself, for example because it reaches
+// Relay connects a member to a voter that it cannot dial itself, for example because it reaches
 // the voters only through a load balancer. The relay copies bytes. The two ends run their own
 // TLS handshake through it, so the relaying voter can neither read their traffic nor speak for
 // either of them. docs/formats/relay.md has the bytes.
@@ -22,6 +22,12 @@ type Relay struct {
 	Target func(address string) (voter, self bool)
 	// Dial connects below TLS.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+}
+
+// MayUseRelay reports whether a role needs to reach a particular voter. Operators and auditors read each voter's
+// audit log and metrics.
+func MayUseRelay(r identity.Role) bool {
+	return r.Node() || r == identity.Operator || r == identity.Auditor
 }
 
 // The answers of a relay.

@@ -64,7 +64,7 @@ func TestRelay(t *testing.T) {
 	}{
 		"to an address that is no voter's": {node, other.address},
 		"without a certificate":            {nil, p.address},
-		"for a person":                     {credential(t, p.root, 5, identity.Grant{Role: identity.Operator}), p.address},
+		"for a validator":                  {credential(t, p.root, 5, identity.Grant{Role: identity.Validator, Tenant: "acme"}), p.address},
 	} {
 		if conn, err := outside(c.as).Dial(t.Context(), c.to, transport.ProtocolHTTP2, nil); err == nil {
 			conn.Close()

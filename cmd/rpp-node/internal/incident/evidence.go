@@ -78,13 +78,34 @@ func (c *evidenceCollectCmd) DeclareFiles(f *overwrite.Files) {
 	}
 }
 
+// errorSuffix ends the name of a file that says why a voter's part is missing or incomplete.
+const errorSuffix = ".error.txt"
+
+// missingParts lists the parts that the voters did not deliver.
+func (m *Manifest) missingParts() []string {
+	parts := []string{}
+	for _, f := range m.Files {
+		if part, failed := strings.CutSuffix(f.Name, errorSuffix); failed && strings.HasPrefix(part, "nodes/") {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
 // pack signs and writes a bundle.
 func pack(e *cli.Env, to *caller.Caller, m *Manifest, out string, asJSON bool) error {
 	if err := fileio.WriteStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
 		return err
 	}
+	missing := m.missingParts()
+	if len(missing) > 0 {
+		_ = output.Line(e.Err, 0, "warning: the bundle lacks %s; its files *%s give the reasons", strings.Join(missing, ", "), errorSuffix)
+	}
 	if asJSON {
-		return output.WriteJSON(e.Out, m)
+		return output.WriteJSON(e.Out, struct {
+			*Manifest
+			Missing []string `json:"missing"`
+		}{m, missing})
 	}
 	_, err := fmt.Fprintf(e.Out, "%s: %s, signed by %s\n", out, output.Count(len(m.Files), "file"), m.By)
 	return err
@@ -116,16 +137,15 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 		}
 		m.Add(name, b.Bytes())
 	}
-	everyone := []string{}
+	defer to.ResetAddresses()
 	for _, v := range s.Members {
 		if v.Role != identity.Voter.String() {
 			continue
 		}
-		everyone = append(everyone, v.ApiAddress)
 		for name, page := range map[string]string{"status.json": "/status/node", "health.json": "/health", "metrics.txt": "/metrics"} {
 			b, err := to.Page(ctx, v.ApiAddress, page)
 			if err != nil {
-				name, b = name+".error.txt", []byte(err.Error()+"\n")
+				name, b = name+errorSuffix, []byte(err.Error()+"\n")
 			}
 			m.Add("nodes/"+v.Name+"/"+name, b)
 		}
@@ -136,10 +156,9 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 		cancel()
 		m.Add("nodes/"+v.Name+"/audit.jsonl", log.Bytes())
 		if err != nil {
-			m.Add("nodes/"+v.Name+"/audit.error.txt", []byte(err.Error()+"\n"))
+			m.Add("nodes/"+v.Name+"/audit"+errorSuffix, []byte(err.Error()+"\n"))
 		}
 	}
-	to.SetAddresses(everyone)
 	return m, nil
 }
 
@@ -218,8 +237,11 @@ func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
 		return fmt.Errorf("%w: %s: the bundle was signed under a different root, %s", exit.ErrRejected, c.File, root)
 	}
 	if c.JSON {
-		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": root, "manifest": m})
+		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": root, "manifest": m, "missing": m.missingParts()})
 	}
 	_, err = fmt.Fprintf(e.Out, "sound: %s of cluster %s, collected %s\n  signed by %s\n  root %s\n", output.Count(len(m.Files), "file"), m.Cluster, output.Timestamp(m.MadeMS), who.URI(), root)
+	if missing := m.missingParts(); err == nil && len(missing) > 0 {
+		return output.Line(e.Out, 0, "  incomplete: it lacks %s", strings.Join(missing, ", "))
+	}
 	return err
 }

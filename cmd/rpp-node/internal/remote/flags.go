@@ -37,7 +37,8 @@ type Flags struct {
 
 	Timeout time.Duration `help:"How long to keep retrying while no node answers or the cluster has no leader. Default: 30s." default:"30s"`
 
-	observer bool // see ReadOnly
+	retryFor time.Duration // see CallLong
+	observer bool          // see ReadOnly
 	selected selection
 }
 
@@ -82,7 +83,7 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	if err != nil {
 		return nil, err
 	}
-	with.Patient, with.Retrying = patient, NoteRetry
+	with.Patient, with.Retrying, with.RetryFor = patient, NoteRetry, f.retryFor
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()
 	defer stop()
@@ -161,10 +162,15 @@ func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
 	})
 }
 
-// CallLong is like Call, with a longer time limit for calls that wait for other nodes.
+// CallLong is like Call, for calls that wait for other nodes. Such a call may take LongTimeout, but
+// --timeout still limits its retries.
 func (f *Flags) CallLong(do func(context.Context, *caller.Caller) error) error {
-	f.Timeout = max(f.Timeout, LongTimeout)
-	return f.Call(do)
+	f.retryFor = f.Timeout
+	return f.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
+		ctx, cancel := context.WithTimeout(ctx, max(f.Timeout, LongTimeout))
+		defer cancel()
+		return do(ctx, to)
+	})
 }
 
 // CallUnbounded is like Call, but has no time limit.

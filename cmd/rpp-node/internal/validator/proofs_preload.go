@@ -94,7 +94,7 @@ func (c *proofsPreloadCmd) await(ctx context.Context, e *cli.Env, to *caller.Cal
 		case late && ready == wanted:
 			return nil
 		case late:
-			return fmt.Errorf("%s after %s: %w", last, c.Timeout, ctx.Err())
+			return fmt.Errorf("%s after %s: %w", last, max(c.Timeout, remote.LongTimeout), ctx.Err())
 		case err != nil:
 			return err
 		}

@@ -138,11 +138,11 @@ func (v *viewer) extend(ctx context.Context, tail *auditTail, voter *rppv1.Membe
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	flags := v.flags
-	flags.API = []string{voter.ApiAddress}
 	to, err := flags.Open()
 	if err != nil {
 		return err
 	}
 	defer to.Close()
+	to.SetAddresses([]string{voter.ApiAddress})
 	return admin.ReadAudit(ctx, to, &rppv1.ReadAuditRequest{From: tail.next, Last: auditRead}, func(lines []byte) error { return admin.EachAuditRecord(lines, tail.add) })
 }
