@@ -73,6 +73,13 @@ func checkChunk(r *internalv1.ChunkRequest) error {
 	return checkDigest("digest", r.Digest)
 }
 
+// keptFilesMax limits the digests of one KeepFiles call.
+const keptFilesMax = 1024
+
+func checkKeepFiles(r *internalv1.KeepFilesRequest) error {
+	return checkEach("digests", r.Digests, keptFilesMax, checkDigest)
+}
+
 func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 	if r.Version == 0 {
 		return badField("version", "is 0")

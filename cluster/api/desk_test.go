@@ -307,6 +307,18 @@ func (d *desk) Timeline(ctx context.Context, c Caller, r *internalv1.TimelineReq
 	return note(ctx, d, c, r, &internalv1.TimelineResponse{})
 }
 
+func (d *desk) ReadIndex(ctx context.Context, c Caller, r *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
+	return note(ctx, d, c, r, &internalv1.ReadIndexResponse{})
+}
+
+func (d *desk) KeepFiles(ctx context.Context, c Caller, r *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
+	return note(ctx, d, c, r, &internalv1.KeepFilesResponse{})
+}
+
+func (d *desk) CountFiles(ctx context.Context, c Caller, r *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
+	return note(ctx, d, c, r, &internalv1.CountFilesResponse{})
+}
+
 func (d *desk) NoteFetched(ctx context.Context, c Caller, r *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
 	return note(ctx, d, c, r, &internalv1.NoteFetchedResponse{})
 }

@@ -66,6 +66,18 @@ func (p peers) NoteFetched(ctx context.Context, req *connect.Request[internalv1.
 	return answer(ctx, p.s, req, checkNoteFetched, p.s.Peer.NoteFetched)
 }
 
+func (p peers) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+	return answer(ctx, p.s, req, func(*internalv1.ReadIndexRequest) error { return nil }, p.s.Peer.ReadIndex)
+}
+
+func (p peers) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+	return answer(ctx, p.s, req, checkKeepFiles, p.s.Peer.KeepFiles)
+}
+
+func (p peers) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+	return answer(ctx, p.s, req, func(*internalv1.CountFilesRequest) error { return nil }, p.s.Peer.CountFiles)
+}
+
 // shards serves ShardService.
 type shards struct{ s *Server }
 

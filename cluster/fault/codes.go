@@ -139,6 +139,8 @@ const (
 	CodeHistoryHead Code = "C424-history-head"
 	// CodeDeadline means that the job's deadline passed before its proof was released.
 	CodeDeadline Code = "C425-deadline"
+	// CodeFileLost means that no voter has a proof, a witness or a circuit that the cluster still lists.
+	CodeFileLost Code = "C426-file-lost"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -174,6 +176,8 @@ const (
 	CodeTwin Code = "C514-twin"
 	// CodeCircuitsOff means that no operator has enabled registered circuits in this cluster.
 	CodeCircuitsOff Code = "C515-circuits-off"
+	// CodeFilesMissing means that a voter cannot be removed yet, because the remaining voters lack files.
+	CodeFilesMissing Code = "C516-files-missing"
 )
 
 // Codes C6xx are about storage and keys.
@@ -257,6 +261,7 @@ var codes = map[Code]struct {
 	CodeAttempts:       {Internal, "read the worker's log, then submit the job again"},
 	CodeFrozen:         {Conflict, "an operator has frozen this family: wait until the freeze is lifted"},
 	CodeLost:           {Conflict, "submit the job again with the same witness and idempotency key"},
+	CodeFileLost:       {NotFound, "delete the job with 'rpp-node jobs delete' and submit it again, or ask an operator to restore a backup"},
 	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine, and repair the GPU or its driver before you lift the quarantine"},
 	CodeNoCircuit:      {NotFound, "register the circuit with 'rpp-node circuits register'"},
 	CodeCircuitInUse:   {Conflict, "wait until the circuit's jobs have ended, or cancel them"},
@@ -288,6 +293,7 @@ var codes = map[Code]struct {
 	CodeLogLost:      {Conflict, "do not start this node again: remove it ('rpp-node cluster remove NAME') and join again with a new data directory"},
 	CodeNotFinalised: {Conflict, "upgrade every voter, then run 'rpp-node cluster finalise'"},
 	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
+	CodeFilesMissing: {Conflict, "keep all voters running until the files are copied; if a voter's disk is lost, add --force, which gives up the files that only that voter had"},
 	CodeCircuitsOff:  {Conflict, "ask an operator to run 'rpp-node circuits enable'"},
 
 	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},

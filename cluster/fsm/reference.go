@@ -23,14 +23,42 @@ const (
 // proofs, keys that are current, within grace or needed by a live job, and registered circuits.
 // The order is always the same; an artifact may be named more than once. visit must be brief.
 func (s *State) References(visit func(ArtifactKind, Digest)) {
+	s.JobReferences(func(_ JobID, r Reference) { visit(r.Kind, r.Digest) })
+	s.SharedReferences(visit)
+}
+
+// Reference names the artifact that must be kept for a job.
+type Reference struct {
+	Kind    ArtifactKind
+	Digest  Digest
+	SinceMS int64
+}
+
+func (j *Job) reference() (Reference, bool) {
+	switch {
+	case j == nil:
+	case j.Live() && j.HasWitness():
+		return Reference{WitnessArtifact, j.WitnessDigest, j.AcceptedMS}, true
+	case j.State == Released:
+		return Reference{ProofArtifact, j.Release.ProofDigest, j.FinishedMS}, true
+	}
+	return Reference{}, false
+}
+
+// JobReference returns the artifact that must be kept for a job, if there is one.
+func (s *State) JobReference(id JobID) (Reference, bool) { return s.jobs[id].reference() }
+
+// JobReferences is the part of References that names witnesses and proofs.
+func (s *State) JobReferences(visit func(JobID, Reference)) {
 	for j := range s.all.jobs() {
-		switch {
-		case j.Live() && j.HasWitness():
-			visit(WitnessArtifact, j.WitnessDigest)
-		case j.State == Released:
-			visit(ProofArtifact, j.Release.ProofDigest)
+		if r, ok := j.reference(); ok {
+			visit(j.ID, r)
 		}
 	}
+}
+
+// SharedReferences is the part of References that names keys and registered circuits.
+func (s *State) SharedReferences(visit func(ArtifactKind, Digest)) {
 	for _, id := range slices.SortedFunc(maps.Keys(s.keys), compareVariants) {
 		for _, k := range s.keys[id] {
 			if !s.graceOver(k) || s.inUse[k.Fingerprint] > 0 {

@@ -29,17 +29,19 @@ const (
 
 // Causes that a node reports about itself.
 const (
-	NotReady    Cause = "not-ready"
-	DiskFull    Cause = "disk-full"
-	DiskStalled Cause = "disk-stalled"
-	DiskSlow    Cause = "disk-slow"
-	ClockAhead  Cause = "clock-ahead"
-	KeysMissing Cause = "keys-missing"
-	GPUMissing  Cause = "gpu-missing"
-	GPUFailing  Cause = "gpu-failing"
-	DeviceStuck Cause = "device-stuck"
-	Certificate Cause = "certificate"
-	OverBudget  Cause = "over-budget"
+	NotReady     Cause = "not-ready"
+	DiskFull     Cause = "disk-full"
+	DiskStalled  Cause = "disk-stalled"
+	DiskSlow     Cause = "disk-slow"
+	ClockAhead   Cause = "clock-ahead"
+	KeysMissing  Cause = "keys-missing"
+	FilesMissing Cause = "files-missing"
+	FilesLost    Cause = "files-lost"
+	GPUMissing   Cause = "gpu-missing"
+	GPUFailing   Cause = "gpu-failing"
+	DeviceStuck  Cause = "device-stuck"
+	Certificate  Cause = "certificate"
+	OverBudget   Cause = "over-budget"
 	// NodeFault is every other problem of a node, and every cause that this release does not know.
 	NodeFault Cause = "node-fault"
 )
@@ -71,8 +73,10 @@ var remedies = map[Cause]string{
 	DiskSlow:    "move the data directory of NAME to a faster disk, or stop other programs that write to it",
 	ClockAhead: "if the clock of NAME is wrong, correct it; otherwise run 'rpp-node cluster finalise', after which the " +
 		"leader sets the cluster's clock back",
-	KeysMissing: "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
-	GPUMissing:  "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
+	KeysMissing:  "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
+	FilesMissing: "keep all voters running while NAME copies the files; if the number does not fall, check the disk and the network of NAME",
+	FilesLost:    "delete the affected jobs and submit them again, or restore a backup (see \"Files are lost\" in the runbook)",
+	GPUMissing:   "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
 	GPUFailing: "check with 'nvidia-smi' and the kernel log of NAME whether another program holds the GPU's memory or the GPU has " +
 		"a fault; the node tests the GPU again by itself",
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",

@@ -118,6 +118,9 @@ const (
 	PeerStoreCircuit  Action = "/rpp.internal.v1.PeerService/StoreCircuit"
 	PeerReceipt       Action = "/rpp.internal.v1.PeerService/Receipt"
 	PeerChunk         Action = "/rpp.internal.v1.PeerService/Chunk"
+	PeerReadIndex     Action = "/rpp.internal.v1.PeerService/ReadIndex"
+	PeerKeepFiles     Action = "/rpp.internal.v1.PeerService/KeepFiles"
+	PeerCountFiles    Action = "/rpp.internal.v1.PeerService/CountFiles"
 	PeerNoteFetched   Action = "/rpp.internal.v1.PeerService/NoteFetched"
 	PeerGossipKey     Action = "/rpp.internal.v1.PeerService/GossipKey"
 	PeerReport        Action = "/rpp.internal.v1.PeerService/Report"
@@ -252,6 +255,9 @@ var rights = map[Action]map[Role]Scope{
 	PeerStoreCircuit:  {Voter: All},
 	PeerReceipt:       {Voter: All},
 	PeerChunk:         {Voter: All, Worker: All},
+	PeerReadIndex:     {Voter: All},
+	PeerKeepFiles:     {Voter: All},
+	PeerCountFiles:    {Voter: All},
 	PeerNoteFetched:   {Voter: All},
 	PeerGossipKey:     {Voter: All},
 	PeerReport:        {Voter: All, Worker: All},

@@ -117,7 +117,9 @@ func newWatched(t *testing.T) *watched {
 		targets = append(targets, w.Node(name).APIAddress())
 	}
 	w.prometheus = startPrometheus(w.ctx, t, filepath.Join(dir, "prometheus"), targets)
-	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted", "RppVerifiersDisagree", "RppGPUFailing")
+	w.prometheus.other.SetFiles(0, 1) // A test of cluster/node shows that a real loss sets this gauge.
+	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted", "RppVerifiersDisagree", "RppGPUFailing", "RppFilesLost")
+	w.prometheus.other.SetFiles(0, 0)
 	w.prometheus.other.SetGPUAside("0", false)
 	return w
 }

@@ -7,6 +7,7 @@ type assessment struct {
 	node             prometheus.Gauge
 	cluster          *prometheus.GaugeVec
 	problems, frozen *prometheus.GaugeVec
+	missing, lost    prometheus.Gauge
 	refused          *prometheus.CounterVec
 	causes           set
 }
@@ -25,7 +26,9 @@ func (m *Metrics) newAssessment(causes set) assessment {
 		frozen: m.gauges("rpp_cluster_family_frozen", "1 if an incident has frozen the family. Voters export it while they have a leader.", "proof"),
 		refused: m.counters("rpp_cluster_submissions_refused_total",
 			"Submissions that this node refused as the leader, by error code. A tenant's own mistakes are not counted.", "code"),
-		causes: causes,
+		missing: m.gauge("rpp_cluster_files_missing", "Proofs, witnesses, circuits and keys that this voter has lacked for over 10 seconds."),
+		lost:    m.gauge("rpp_cluster_files_lost", "Proofs, witnesses and circuits that the cluster lists but no voter has, as seen by this voter."),
+		causes:  causes,
 	}
 	zero(a.refused, refusalCodes)
 	return a
@@ -45,6 +48,12 @@ func (m *Metrics) SetClusterHealth(level int, byCause map[string]int) {
 	for _, label := range append([]string{other}, m.assessment.causes...) {
 		m.assessment.problems.WithLabelValues(label).Set(float64(worst[label]))
 	}
+}
+
+// SetFiles sets the number of files that this voter still has to copy, and the number that no voter has.
+func (m *Metrics) SetFiles(missing, lost int) {
+	m.assessment.missing.Set(float64(missing))
+	m.assessment.lost.Set(float64(lost))
 }
 
 // SetFrozen sets whether a family is frozen.

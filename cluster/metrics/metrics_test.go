@@ -87,6 +87,7 @@ func touch(m *Metrics) {
 	m.VerifiersDisagreed()
 	m.SetTenants([]TenantUse{{Name: "acme", Jobs: 1}})
 	m.SetNodeHealth(1)
+	m.SetFiles(5, 2)
 	m.SetClusterHealth(2, map[string]int{"no-device": 2})
 	m.SetFrozen("state", true)
 	m.SubmissionRefused("C306-no-device")
@@ -209,6 +210,8 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_artifact_bytes{}`:                                                                               11,
 		`rpp_api_requests_total{code="ok",route="/a/B"}`:                                                             1,
 		`rpp_api_request_latency_ms{route="/a/B"}`:                                                                   1000,
+		`rpp_cluster_files_missing{}`:                                                                                5,
+		`rpp_cluster_files_lost{}`:                                                                                   2,
 		`rpp_cluster_node_health{}`:                                                                                  1,
 		`rpp_cluster_health{}`:                                                                                       2,
 		`rpp_cluster_problem{cause="no-device"}`:                                                                     2,

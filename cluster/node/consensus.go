@@ -55,7 +55,7 @@ func (n *Node) openRaft() (err error) {
 		AcceptFresh: func(command []byte) error { return fsm.CheckRewind(command, s.Now()) },
 
 		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
-		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: n.gossip}, StableFor: time.Second, Interval: 250 * time.Millisecond},
+		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: n.gossip}, StableFor: time.Second, Interval: 250 * time.Millisecond, HasData: n.mayVote},
 		Log:   s.Log, Now: s.Now, Disk: n.stores.Disks,
 	})
 	if err != nil {
@@ -67,6 +67,12 @@ func (n *Node) openRaft() (err error) {
 		return s.UpdateMembership(func(m *datadir.Membership) { m.Founder = false })
 	}
 	return nil
+}
+
+// mayVote reports whether a new voter has all files. Raft may call it while the node is still opening, but the node
+// leads only after it has made the census.
+func (n *Node) mayVote(ctx context.Context, id string) bool {
+	return n.view.Leading() && n.census.MayVote(ctx, id)
 }
 
 // markLogged records that this node's Raft log must never be empty again. Raft calls it before the
@@ -95,6 +101,7 @@ func (n *Node) openLeader() error {
 	s, p := n.self, &n.proofs
 	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
 	n.commit.FirstMinVersion = s.Config.Cluster.MinVersion
+	n.census = &replica.Census{Raft: n.raft, Replica: n.replica}
 	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
 	p.reach = &fleet.Reach{}
 	p.catalog = &verify.Catalog{

@@ -40,6 +40,7 @@ type world struct {
 	adapt []func(*config.Config)
 	ahead atomic.Int64 // how far the clocks are ahead of the bubble's time
 	delay atomic.Int64 // the longest delay of the network
+	rate  atomic.Int64 // the bytes per second that the caller of a connection receives; 0 for no limit
 	rule  atomic.Pointer[rule]
 	log   journal
 
@@ -107,23 +108,25 @@ func start(t *testing.T, voters, workers int, adapt ...func(*config.Config)) (co
 	w.open("voter-1")
 	first := w.leader()
 	w.op = w.caller(w.operatorDir(), true)
-	add := func(role string, number int) *Node {
-		name := fmt.Sprintf("%s-%d", role, number)
-		k, _ := w.newToken(&rppv1.CreateTokenRequest{Role: role})
-		j, c := w.joining(k, name), w.config(name)
-		j.Data, j.APIAddress, j.GossipAddress = c.Node.Data, c.Listen.API, c.Listen.Gossip
-		check(t, join(ctx, j))
-		return w.open(name)
-	}
 	for i := 2; i <= voters; i++ {
-		add("voter", i)
+		w.add(fmt.Sprintf("voter-%d", i))
 	}
 	poll.True(t, "all voters have a vote", func() bool { return len(first.commit.Voters()) == voters })
 	for i := 1; i <= workers; i++ {
-		n := add("worker", i)
+		n := w.add(fmt.Sprintf("worker-%d", i))
 		poll.True(t, "the worker has a session", func() bool { return first.Connected(ctx, n.Name()) })
 	}
 	return ctx, w
+}
+
+// add lets a node join in the role with which its name begins, and starts it.
+func (w *world) add(name string) *Node {
+	w.t.Helper()
+	k, _ := w.newToken(&rppv1.CreateTokenRequest{Role: kindOf(name)})
+	j, c := w.joining(k, name), w.config(name)
+	j.Data, j.APIAddress, j.GossipAddress = c.Node.Data, c.Listen.API, c.Listen.Gossip
+	check(w.t, join(w.t.Context(), j))
+	return w.open(name)
 }
 
 func (w *world) now() time.Time          { return time.Now().Add(time.Duration(w.ahead.Load())) }
@@ -280,8 +283,22 @@ func (w *world) dialer() func(context.Context, string) (net.Conn, error) {
 		if err != nil {
 			return nil, &net.OpError{Op: "dial", Err: err}
 		}
-		return c, nil
+		return limitedConn{c, &w.rate}, nil
 	}
+}
+
+// limitedConn receives at a limited rate.
+type limitedConn struct {
+	net.Conn
+	rate *atomic.Int64
+}
+
+func (c limitedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if rate := c.rate.Load(); rate > 0 {
+		time.Sleep(time.Duration(n) * time.Second / time.Duration(rate))
+	}
+	return n, err
 }
 
 // listener accepts the streams of a transport.

@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/crash"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/backups"
@@ -71,6 +72,9 @@ type (
 		*jobs.Timelines
 		*circuits.Fetches
 		*profiles.Profiler
+		*replica.Census
+		*backupService
+		*commit.Log
 	}
 )
 
@@ -87,7 +91,7 @@ func (n *Node) openAPI() error {
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, s.profiler},
-		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler},
+		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler, n.census, s.backups, n.commit},
 		Keys:    s.keys, Circuits: s.circuits, Aggregates: s.aggregates, Incidents: s.incidents, Control: s.access, Audit: n.recorder, Capacity: s.load,
 		Tenants: s.tenants, Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
 	})

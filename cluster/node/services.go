@@ -71,7 +71,7 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	}
 	s.members = &members.Manager{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Dialer: n.peers.Dialer,
-		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Commit: n.commit, Recorder: n.recorder, View: n.view,
+		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Census: n.census, Commit: n.commit, Recorder: n.recorder, View: n.view,
 	}
 	s.admission = &members.Admission{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
@@ -115,7 +115,7 @@ func (n *Node) wireStoredData(samples *status.Samples) {
 	s, collector := n.services, &storage.Retention{}
 	s.backups = &backups.Service{
 		Self: n.self, Machine: n.machine, Raft: n.raft, Retention: collector, Stores: n.stores,
-		Access: s.access, Authority: s.authority, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
+		Access: s.access, Authority: s.authority, Commit: n.commit, Peers: n.peers, Recorder: n.recorder, Replica: n.replica,
 	}
 	s.load = &status.LoadRecorder{
 		Self: n.self, Tasks: n.tasks, Leader: n.leader, Gossip: n.gossip, History: samples, Stores: n.stores,
@@ -131,7 +131,7 @@ func (n *Node) wireStatus(samples *status.Samples) {
 	s := n.services
 	s.health = &status.Local{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
-		Stores: n.stores, Telemetry: n.telemetry,
+		Stores: n.stores, Telemetry: n.telemetry, Inventory: &n.replica.Inventory,
 		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Replica: n.replica, View: n.view,
 	}
 	s.status = &status.Cluster{

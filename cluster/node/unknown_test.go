@@ -76,11 +76,11 @@ func TestVoterWithAnEmptyStateIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, w := start(t, 1, 0)
 		n := w.leader()
-		if missing := (&status.Local{Raft: n.raft, Machine: n.machine}).Ready(); len(missing) > 0 {
+		if missing := (&status.Local{Self: n.self, Inventory: &n.replica.Inventory, Raft: n.raft, Machine: n.machine}).Ready(); len(missing) > 0 {
 			t.Errorf("with its state, the voter is not ready: %q", missing)
 		}
 		empty := fsm.NewMachine(n.self.Cluster, func(err error) { t.Error(err) })
-		if missing := (&status.Local{Raft: n.raft, Machine: empty}).Ready(); len(missing) == 0 {
+		if missing := (&status.Local{Self: n.self, Inventory: &n.replica.Inventory, Raft: n.raft, Machine: empty}).Ready(); len(missing) == 0 {
 			t.Error("with an empty state, the voter is ready")
 		}
 	})

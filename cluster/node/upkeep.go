@@ -4,7 +4,9 @@ import (
 	"context"
 	"time"
 
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/store/artifact"
 )
 
 // upkeep runs a voter's periodic tasks until ctx is done. Most of them run only on the leader.
@@ -32,12 +34,24 @@ func (n *Node) upkeep(ctx context.Context) {
 	}
 }
 
-// expire removes expired entries from the replicated state, and fails overdue jobs.
+// expire removes expired entries from the replicated state, and fails the jobs that are overdue or have lost their witness.
 func (n *Node) expire(ctx context.Context) {
 	for r := n.commit.Try(ctx, &fsm.Expire{}); r != nil && r.Expired > 0; {
 		r = n.commit.Try(ctx, &fsm.Expire{})
 	}
 	n.services.keys.FailOverdueJobs(ctx)
+	n.failLostJobs(ctx)
+}
+
+// failLostJobs ends the jobs whose witness no voter has, so that their tenants can submit them again.
+func (n *Node) failLostJobs(ctx context.Context) {
+	for _, id := range n.replica.Inventory.LostJobs(artifact.Witness) {
+		var j *fsm.Job
+		n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
+		if j != nil && j.Live() && !n.replica.Has(j.WitnessDigest) { // A new submission may have brought the witness back.
+			n.commit.Try(ctx, &fsm.FailJob{Job: id, AcceptIndex: j.AcceptIndex, Code: fault.CodeLost, Reason: "no voter has the witness"})
+		}
+	}
 }
 
 func (n *Node) deadlinePassed(now time.Time) (passed bool) {

@@ -66,6 +66,9 @@ func answering(members []Member, now time.Time, within time.Duration) map[string
 	return up
 }
 
+// Answers reports whether a member has answered this leader within the heartbeat timeout.
+func (n *Node) Answers(m Member) bool { return n.caughtUp(m.ID, 0) }
+
 // keepsMajority says whether the voters without one of them would have a majority that
 // answers.
 func keepsMajority(members []Member, without string, up map[string]bool) bool {
@@ -173,20 +176,20 @@ func (n *Node) remove(ctx context.Context, id string) error {
 }
 
 func (n *Node) leave(ctx context.Context, id string, f func(time.Duration) hraft.IndexFuture) error {
-	s, ok := n.server(id)
-	if !ok {
+	if _, ok := n.server(id); !ok {
 		return fault.New(fault.CodeNoMember, "%w: %s", ErrNoServer, id)
 	}
-	if s.Voter {
-		if err := n.mayLose(ctx, id); err != nil {
-			return err
-		}
+	if err := n.CheckRemoval(ctx, id); err != nil {
+		return err
 	}
 	return n.change(ctx, f)
 }
 
-// mayLose says whether the voters can do without one.
-func (n *Node) mayLose(ctx context.Context, id string) error {
+// CheckRemoval returns ErrLastVoter if the voters that answer would be no majority without a member.
+func (n *Node) CheckRemoval(ctx context.Context, id string) error {
+	if s, _ := n.server(id); !s.Voter {
+		return nil
+	}
 	if n.State() != Leader {
 		return n.notLeader()
 	}

@@ -23,6 +23,9 @@ type Pilot struct {
 	DeadAfter time.Duration // 10 min: how long a member has to be silent before it is removed
 	// VotersMin is 3: below it only an operator removes.
 	VotersMin int
+	// HasData reports whether a member has the data outside the log that a voter needs. It may take seconds.
+	// If it is nil, the log is all the data.
+	HasData func(ctx context.Context, id string) bool
 }
 
 func (p *Pilot) fill() error {
@@ -53,7 +56,7 @@ type action struct {
 }
 
 // decide picks at most one change: whoever is gone first, because a smaller majority makes
-// the rest safer, then whoever is ready to vote.
+// the rest safer, then whoever has been ready to vote for the longest time.
 func (p *Pilot) decide(v view) action {
 	up := answering(v.members, v.now, v.heartbeat)
 	voters := 0
@@ -72,14 +75,16 @@ func (p *Pilot) decide(v view) action {
 		}
 		return action{remove: m.ID, reason: fmt.Sprintf("unreachable for %v", v.now.Sub(since).Round(time.Second))}
 	}
+	var a action
+	var longest time.Duration
 	for _, m := range v.members {
 		since, stable := v.stableSince[m.ID]
-		if m.Voter || !stable || v.now.Sub(since) < p.StableFor {
-			continue
+		if kept := v.now.Sub(since); !m.Voter && stable && kept >= p.StableFor && kept > longest {
+			longest = kept
+			a = action{promote: m.ID, reason: fmt.Sprintf("kept up with the log for %v", kept.Round(time.Second))}
 		}
-		return action{promote: m.ID, reason: fmt.Sprintf("kept up with the log for %v", v.now.Sub(since).Round(time.Second))}
 	}
-	return action{}
+	return a
 }
 
 // keepingUp updates since when each non-voter has been answering with a log that reaches the
@@ -148,6 +153,10 @@ func (p *Pilot) run(ctx context.Context, n *Node) {
 			now: now, leader: n.conf.ID, heartbeat: n.conf.HeartbeatTimeout, members: members,
 			stableSince: stable, silent: p.silence(since),
 		})
+		if a.promote != "" && p.HasData != nil && !p.HasData(ctx, a.promote) {
+			delete(stable, a.promote) // Other members get their turn first.
+			continue
+		}
 		p.act(ctx, n, a)
 	}
 }

@@ -107,6 +107,16 @@ groups:
           summary: "some nodes lack the keys of {{ $labels.proof }}"
           description: "The key coverage of {{ $labels.proof }} is {{ $value | humanizePercentage }}. The first proof takes longer on a node that lacks the keys."
           runbook_url: docs/runbook.md#keys-are-missing
+      - alert: RppFilesLost
+        expr: |
+          max(rpp_cluster_files_lost) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the cluster has lost files"
+          description: "No voter has {{ $value }} of the proofs, witnesses and circuits that the cluster lists."
+          runbook_url: docs/runbook.md#files-are-lost
       - alert: RppDiskFilling
         expr: |
           rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes

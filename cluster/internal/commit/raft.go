@@ -19,6 +19,7 @@ type Raft interface {
 	Barrier(ctx context.Context) error
 	ReadBarrier(ctx context.Context) error
 	CatchUp(ctx context.Context, reported uint64) error
+	CommitIndex() uint64
 	Term() uint64
 	Leadership() <-chan bool
 	Servers() []raft.Server

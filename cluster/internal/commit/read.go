@@ -3,6 +3,8 @@ package commit
 import (
 	"context"
 
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 )
 
@@ -18,16 +20,25 @@ func (l *Log) Linearize(ctx context.Context) error {
 	return err
 }
 
+// ReadIndex implements the call of PeerService on the leader. A leader that was deposed and does not know it yet
+// returns no index.
+func (l *Log) ReadIndex(ctx context.Context, _ api.Caller, _ *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
+	if err := l.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	return &internalv1.ReadIndexResponse{Index: l.Raft.CommitIndex()}, nil
+}
+
 // CatchUp waits until a read reflects every answer that the leader has given before. It works on any voter.
 func (l *Log) CatchUp(ctx context.Context) error {
 	if l.View.Leading() {
 		return l.Linearize(ctx)
 	}
-	s, ok := l.Peers.AskLeader(ctx)
+	index, ok := l.Peers.LeadersIndex(ctx)
 	if !ok {
 		return fault.New(fault.CodeNoLeader, "this voter could not get the leader's commit index")
 	}
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
-	return l.Raft.CatchUp(ctx, s.CommitIndex)
+	return l.Raft.CatchUp(ctx, index)
 }

@@ -129,6 +129,12 @@ func clusterAlerts() []Alert {
 				"longer on a node that lacks the keys.",
 		},
 		{
+			Name: "RppFilesLost", Severity: Critical, For: 2 * time.Minute, Section: "files-are-lost",
+			Expr:        "max(rpp_cluster_files_lost) > 0",
+			Summary:     "the cluster has lost files",
+			Description: "No voter has {{ $value }} of the proofs, witnesses and circuits that the cluster lists.",
+		},
+		{
 			Name: "RppDiskFilling", Severity: Warning, For: 5 * time.Minute, Section: "a-disk-fills",
 			Expr:        "rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes",
 			Summary:     "the disk of {{ $labels.instance }} is filling up",

@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/keys"
-	"rpp-node/store/artifact"
 )
 
 // A tenant's circuit can be a secret, so its blobs are stored like witnesses: encrypted on disk, and
@@ -100,20 +99,4 @@ func (rep *Replica) CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte,
 		return nil, fmt.Errorf("registered circuit: %w", err)
 	}
 	return b, nil
-}
-
-// repairCircuits fetches the missing blobs of registered circuits, and reports whether the node has all of them now.
-func (rep *Replica) repairCircuits(ctx context.Context) bool {
-	var circuits []fsm.Circuit
-	rep.Machine.View(func(s *fsm.State) { circuits = s.Circuits("") })
-	whole := true
-	for _, c := range circuits {
-		for d := range c.Blobs() {
-			if ctx.Err() != nil {
-				return false
-			}
-			whole = rep.repair(ctx, artifact.Witness, d) && whole
-		}
-	}
-	return whole
 }

@@ -11,7 +11,7 @@ import (
 // Peers is the part of peers.Pool that this package uses.
 type Peers interface {
 	AnyAt(address string) *peerapi.Client
-	Holders() []string
+	Holders(withWorkers bool) []string
 	Of(id fsm.NodeID) (*peerapi.Client, bool)
 	VoterAt(address string) *peerapi.Client
 }

@@ -15,7 +15,7 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// pieceTime is how long one piece of a worker's download should take.
+// pieceTime is how long one piece of a worker's download, or of a repair, should take.
 const pieceTime = time.Second
 
 // download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
@@ -26,11 +26,15 @@ type download struct {
 }
 
 func (rep *Replica) newDownload(client *peerapi.Client) download {
-	d := download{client: client}
-	if rep.Role == identity.Worker {
-		d.window = &pacing.Window{Target: pieceTime}
+	return download{client, rep.newWindow()}
+}
+
+// newWindow returns nil on a voter, which requests whole chunks while a caller waits.
+func (rep *Replica) newWindow() *pacing.Window {
+	if rep.Role != identity.Worker {
+		return nil
 	}
-	return d
+	return &pacing.Window{Target: pieceTime}
 }
 
 // chunk returns the whole chunk that req names. It changes the offset and the length of req.

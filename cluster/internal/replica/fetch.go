@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/pacing"
 	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
@@ -23,58 +24,106 @@ func (rep *Replica) Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Di
 // it is unknown. Only a whole artifact can be checked, so bytes from two holders are never mixed. A holder that
 // serves wrong bytes therefore costs only one attempt.
 func (rep *Replica) FetchSized(ctx context.Context, kind artifact.Kind, digest fsm.Digest, size int64) error {
-	err := error(fault.New(fault.CodeUnreachable, "no other node is known"))
-	for _, address := range rep.suspects.last(rep.Peers.Holders(), rep.Now()) {
-		failed := rep.fetchFrom(ctx, address, kind, digest, size)
-		if failed == nil {
-			return nil
-		}
-		err = failed
-		if errors.Is(failed, artifact.ErrDigest) {
-			rep.suspects.add(address, rep.Now())
-			rep.Observer.Refused(kind.String(), "", "served by "+address)
-			rep.Logger.Error("a node served corrupt data; trying the next node", "address", address, "kind", kind, "artifact", digest)
-			err = fault.New(fault.CodeCorrupt, "%s: %w", address, failed)
-		}
-		if ctx.Err() != nil {
-			break
-		}
-	}
-	return err
+	return rep.fetch(ctx, transfer{kind, digest, size, rep.newWindow()})
 }
 
-func (rep *Replica) fetchFrom(ctx context.Context, address string, kind artifact.Kind, digest fsm.Digest, size int64) error {
+// transfer describes the download of an artifact from any holder.
+type transfer struct {
+	kind   artifact.Kind
+	digest fsm.Digest
+	size   int64
+	window *pacing.Window
+}
+
+// errUnavailable marks a failed download for which every holder either lacks the artifact or does not answer.
+var errUnavailable = errors.New("no node that answers has a copy")
+
+// errAbsent marks a failed download for which every other voter has answered that it lacks the artifact.
+var errAbsent = errors.New("no voter has a copy")
+
+func (rep *Replica) fetch(ctx context.Context, t transfer) error {
+	var lacking []string // addresses
+	var failure error    // of a holder that may have answered with the artifact
+	for _, address := range rep.suspects.last(rep.Peers.Holders(t.kind == artifact.Key), rep.Now()) {
+		began, err := rep.fetchFrom(ctx, address, t)
+		switch {
+		case err == nil || ctx.Err() != nil:
+			return err
+		case errors.Is(err, artifact.ErrDigest):
+			rep.suspects.add(address, rep.Now())
+			rep.Observer.Refused(t.kind.String(), "", "served by "+address)
+			rep.Logger.Error("a node served corrupt data; trying the next node", "address", address, "kind", t.kind, "artifact", t.digest)
+			failure = fault.New(fault.CodeCorrupt, "%s: %w", address, err)
+		case fault.Is(err, fault.CodeNotFound):
+			lacking = append(lacking, address)
+		case !began && (fault.Is(err, fault.CodeUnreachable) || !slices.Contains(rep.otherVoters(), address)):
+			// The address of a removed voter may still be listed, and any node may answer there.
+			rep.suspects.add(address, rep.Now())
+			rep.Logger.Debug("a holder does not answer", "address", address, "error", err)
+		default:
+			failure = err
+		}
+	}
+	mayHold := func(address string) bool { return !slices.Contains(lacking, address) }
+	switch {
+	case failure != nil:
+		return failure
+	case rep.Machine == nil || slices.ContainsFunc(rep.otherVoters(), mayHold):
+		return fault.New(fault.CodeUnreachable, "%s %s: %w", t.kind, t.digest, errUnavailable)
+	case t.kind == artifact.Key: // The key cache derives the key again.
+		return fault.New(fault.CodeNotFound, "key %s: %w", t.digest, errAbsent)
+	}
+	return fault.New(fault.CodeFileLost, "%s %s is lost: %w", t.kind, t.digest, errAbsent)
+}
+
+// otherVoters returns the addresses of the other members with the role of a voter, including those without a vote.
+func (rep *Replica) otherVoters() (addresses []string) {
+	if rep.Machine == nil {
+		return nil
+	}
+	rep.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			if m.Role == fsm.RoleVoter && m.ID != rep.ID {
+				addresses = append(addresses, m.APIAddress)
+			}
+		}
+	})
+	return addresses
+}
+
+// fetchFrom also reports whether the holder has begun to send the artifact.
+func (rep *Replica) fetchFrom(ctx context.Context, address string, t transfer) (began bool, err error) {
 	client := rep.Peers.VoterAt(address)
-	if kind == artifact.Key {
+	if t.kind == artifact.Key {
 		client = rep.Peers.AnyAt(address)
 	}
-	from := rep.newDownload(client)
+	from := download{client, t.window}
 	ask := func(index int) (*internalv1.ChunkResponse, error) {
-		return from.chunk(ctx, &internalv1.ChunkRequest{Digest: digest[:], Index: uint32(index)})
+		return from.chunk(ctx, &internalv1.ChunkRequest{Digest: t.digest[:], Index: uint32(index)})
 	}
 	first, err := ask(0)
 	if err != nil {
-		return err
+		return false, err
 	}
-	if size != 0 && int64(first.Size) != size {
-		return fault.New(fault.CodeCorrupt, "artifact %s has %d bytes at %s, but the cluster recorded %d bytes: %w", digest, first.Size, address, size, artifact.ErrDigest)
+	if t.size != 0 && int64(first.Size) != t.size {
+		return true, fault.New(fault.CodeCorrupt, "artifact %s has %d bytes at %s, but the cluster recorded %d bytes: %w", t.digest, first.Size, address, t.size, artifact.ErrDigest)
 	}
-	w, err := rep.Artifacts.NewWriter(kind, artifact.Digest(digest), int64(first.Size))
+	w, err := rep.Artifacts.NewWriter(t.kind, artifact.Digest(t.digest), int64(first.Size))
 	if err != nil {
-		return err
+		return true, err
 	}
 	defer w.Abort()
 	for i, chunk := 0, first; ; {
 		if err := w.WriteChunk(i, chunk.Data); errors.Is(err, artifact.ErrChunk) {
-			return errors.Join(err, artifact.ErrDigest) // the chunk has the wrong length
+			return true, errors.Join(err, artifact.ErrDigest) // the chunk has the wrong length
 		} else if err != nil {
-			return err
+			return true, err
 		}
 		if i++; i == w.ChunkCount() {
-			return w.Commit()
+			return true, w.Commit()
 		}
 		if chunk, err = ask(i); err != nil {
-			return err
+			return true, err
 		}
 	}
 }
@@ -112,8 +161,8 @@ func (rep *Replica) FetchUnderLease(ctx context.Context, leader *peerapi.Client,
 // maxSuspects limits the addresses that suspects remembers.
 const maxSuspects = 256
 
-// suspects remembers the addresses that have served wrong bytes. They are asked last for a while, but are not
-// excluded, because the bytes may have been damaged on a disk or in transit.
+// suspects remembers the addresses that have served wrong bytes or have not answered. They are asked last for a while,
+// but are not excluded, because the bytes may have been damaged on a disk or in transit.
 type suspects struct {
 	mu sync.Mutex
 	at map[string]time.Time

@@ -18,7 +18,7 @@ const (
 	noQuotaBytes = 1 << 60
 	// replicateTimeout limits a call that stores a witness or a proof on another voter.
 	replicateTimeout = 30 * time.Second
-	// suspectPause is how long a node that has served wrong bytes is asked last.
+	// suspectPause is how long a node that has served wrong bytes, or has not answered, is asked last.
 	suspectPause = 10 * time.Minute
 	// chunkTimeout limits the download of one chunk from one peer.
 	chunkTimeout = 20 * time.Second
@@ -26,6 +26,18 @@ const (
 	checkPause = time.Hour
 	// repairPause is the time between two attempts to fetch missing artifacts.
 	repairPause = 2 * time.Second
+	// lostPause is the time between two attempts to fetch an artifact that no voter had.
+	lostPause = 30 * time.Second
+	// repairStreams is the number of artifacts that a voter fetches at once.
+	repairStreams = 4
+	// repairBatch limits one round of repair, so that a long round does not work from an old list.
+	repairBatch = 1024
+	// overdueAfter is how long a voter may lack a new artifact before its health says so.
+	overdueAfter = 10 * time.Second
+	// countPatience is how long a count waits for the repair, and countPause the time between two looks.
+	countPatience, countPause = 5 * time.Second, 50 * time.Millisecond
+	// eventBuffer is the number of events that may wait before the inventory must read the whole state again.
+	eventBuffer = 4096
 	// receiptBuildBytes limits the name of a voter's build to what a command can carry.
 	receiptBuildBytes = 128
 )

@@ -3,114 +3,140 @@ package replica
 import (
 	"context"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/internal/pacing"
 	"rpp-node/store/artifact"
 )
 
-// Referenced returns the artifacts that the replicated state refers to.
-func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
-	set := map[artifact.Digest]artifact.Kind{}
-	rep.Machine.View(func(s *fsm.State) {
-		s.References(func(k fsm.ArtifactKind, d fsm.Digest) {
-			switch k {
-			case fsm.WitnessArtifact, fsm.CircuitArtifact: // see circuit.go
-				if set[artifact.Digest(d)] != artifact.Proof { // the witness of an import can be another job's proof
-					set[artifact.Digest(d)] = artifact.Witness
-				}
-			case fsm.ProofArtifact:
-				set[artifact.Digest(d)] = artifact.Proof
-			default:
-				set[artifact.Digest(d)] = artifact.Key
-			}
-		})
-	})
-	return set
+// signals connects the goroutines of RepairLoop with each other and with Count.
+type signals struct {
+	once   sync.Once
+	update chan chan struct{} // the tracker closes the received channel when the inventory is current
+	repair chan struct{}      // starts a round of downloads
 }
 
-// RepairLoop fetches the artifacts that the state refers to and this node lacks. The node may have been down or in
-// a minority partition when they were replicated, or may have lost them since.
+func (rep *Replica) signals() *signals {
+	s := &rep.channels
+	s.once.Do(func() {
+		s.update = make(chan chan struct{})
+		s.repair = make(chan struct{}, 1)
+	})
+	return s
+}
+
+// RepairLoop fetches the artifacts that the state refers to and this node lacks. The node may be new, may have been
+// down or in a minority partition when they were replicated, or may have lost them since.
 func (rep *Replica) RepairLoop(ctx context.Context) {
-	events := rep.Machine.Subscribe(1024)
-	defer events.Close()
-	due := map[fsm.JobID]bool{}
-	all, circuits := true, false
-	timer := time.NewTicker(repairPause)
-	defer timer.Stop()
+	var tracking sync.WaitGroup
+	defer tracking.Wait()
+	tracking.Go(func() { (&tracker{Replica: rep}).run(ctx) })
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case e := <-events.C:
-			switch e.Kind {
-			case fsm.Reread:
-				all = true
-				rep.KeysChanged()
-			case fsm.KeysChanged:
-				rep.KeysChanged()
-			case fsm.CircuitsChanged:
-				circuits = true
-			case fsm.JobChanged:
-				due[e.Job] = true
+		case <-rep.signals().repair:
+		}
+		for more := true; more && ctx.Err() == nil; {
+			batch := rep.Inventory.due(rep.Now())
+			more = rep.repairBatch(ctx, batch) && len(batch) == repairBatch
+		}
+	}
+}
+
+// repairBatch reports whether it has fetched any artifact. Each stream requests pieces that suit the link, because
+// several whole chunks could exceed their timeout together.
+func (rep *Replica) repairBatch(ctx context.Context, batch map[owner]need) bool {
+	queue := make(chan owner, len(batch))
+	for o := range batch {
+		queue <- o
+	}
+	close(queue)
+	var streams sync.WaitGroup
+	var progressed atomic.Bool
+	for range min(repairStreams, len(batch)) {
+		streams.Go(func() {
+			window := &pacing.Window{Target: pieceTime}
+			for o := range queue {
+				if ctx.Err() == nil && rep.repair(ctx, o, batch[o], window) {
+					progressed.Store(true)
+				}
 			}
-			continue
-		case <-timer.C:
-		}
-		if all {
-			all = !rep.repairAll(ctx)
-		}
-		if circuits {
-			circuits = !rep.repairCircuits(ctx)
-		}
-		for id := range due {
-			if rep.repairJob(ctx, id) {
-				delete(due, id)
-			}
-		}
+		})
 	}
+	streams.Wait()
+	return progressed.Load()
 }
 
-// repairJob fetches the artifact that a job needs if it is missing, and reports whether the node has it now.
-func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
-	var j *fsm.Job
-	rep.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
-	switch {
-	case j == nil:
-		return true
-	case j.Live() && jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters:
-		return rep.repair(ctx, artifact.Witness, j.WitnessDigest)
-	case j.Release != nil:
-		return rep.repair(ctx, artifact.Proof, j.Release.ProofDigest)
+func (rep *Replica) repair(ctx context.Context, o owner, n need, window *pacing.Window) bool {
+	err := rep.ensure(ctx, transfer{kind: n.kind, digest: n.digest, window: window})
+	if rep.Inventory.record(o, n.digest, err, rep.Now()) && n.kind != artifact.Key {
+		rep.Logger.Warn("no voter has a file", "kind", n.kind, "artifact", n.digest, "job", o.job)
+	} else if err != nil {
+		rep.Logger.Debug("repair", "kind", n.kind, "artifact", n.digest, "error", err)
 	}
-	return true
+	return err == nil
 }
 
-func (rep *Replica) repair(ctx context.Context, kind artifact.Kind, d fsm.Digest) bool {
-	if have, err := rep.Artifacts.Has(artifact.Digest(d)); err == nil && have {
-		return true
-	}
-	if err := rep.Fetch(ctx, kind, d); err != nil {
-		rep.Logger.Debug("repair", "kind", kind, "artifact", d, "error", err)
-		return false
-	}
-	rep.Observer.Recovered(kind.String(), d.String())
-	rep.Logger.Info("artifact fetched", "kind", kind, "artifact", d)
-	return true
+// Has reports whether this node has an artifact. An artifact whose record cannot be read counts as missing.
+func (rep *Replica) Has(digest fsm.Digest) bool {
+	have, err := rep.Artifacts.Has(artifact.Digest(digest))
+	return have && err == nil
 }
 
-func (rep *Replica) repairAll(ctx context.Context) bool {
-	whole := true
-	for d, kind := range rep.Referenced() {
-		if ctx.Err() != nil {
-			return false
+// Ensure fetches an artifact, unless this node has it.
+func (rep *Replica) Ensure(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error {
+	return rep.ensure(ctx, transfer{kind: kind, digest: digest})
+}
+
+func (rep *Replica) ensure(ctx context.Context, t transfer) error {
+	if rep.Has(t.digest) {
+		return nil
+	}
+	if err := rep.fetch(ctx, t); err != nil {
+		return err
+	}
+	if t.kind != artifact.Key { // The key cache reports its own downloads.
+		rep.Observer.Recovered(t.kind.String(), t.digest.String())
+	}
+	rep.Logger.Info("artifact fetched", "kind", t.kind, "artifact", t.digest)
+	return nil
+}
+
+// Count counts the artifacts that the state refers to now, and that this voter still lacks after a short repair.
+// RepairLoop must be running.
+func (rep *Replica) Count(ctx context.Context) (Shortfall, error) {
+	done := make(chan struct{})
+	select {
+	case rep.signals().update <- done:
+	case <-ctx.Done():
+		return Shortfall{}, ctx.Err()
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
+		return Shortfall{}, ctx.Err()
+	}
+	patience := countPatience
+	if deadline, ok := ctx.Deadline(); ok {
+		patience = min(patience, time.Until(deadline)/2)
+	}
+	for newest, end := rep.Inventory.newest(), time.After(patience); ; {
+		s := rep.Inventory.shortfallUpTo(newest, rep.Now())
+		if s.Missing == 0 {
+			return s, nil
 		}
-		if kind != artifact.Key && !rep.repair(ctx, kind, fsm.Digest(d)) {
-			whole = false
+		select {
+		case <-time.After(countPause):
+		case <-end:
+			return s, nil
+		case <-ctx.Done():
+			return s, nil
 		}
 	}
-	return whole
 }
 
 // CheckLoop runs Check every hour. Damaged artifacts are quarantined and fetched again.
@@ -127,7 +153,7 @@ func (rep *Replica) CheckLoop(ctx context.Context) {
 	}
 }
 
-// Check reads every artifact that the state refers to, and fetches the missing and damaged artifacts.
+// Check reads every artifact that the state refers to, and starts the repair of the missing and damaged artifacts.
 func (rep *Replica) Check(ctx context.Context) error {
 	var refs []artifact.Digest
 	for d := range rep.Referenced() {
@@ -139,8 +165,9 @@ func (rep *Replica) Check(ctx context.Context) error {
 	}
 	if len(found.Corrupt)+len(found.Missing) > 0 {
 		rep.Logger.Warn("check", "corrupt", len(found.Corrupt), "missing", len(found.Missing))
-		rep.repairAll(ctx)
+		rep.Inventory.swapStale(true)
 		rep.KeysChanged()
+		_, err = rep.Count(ctx)
 	}
-	return nil
+	return err
 }

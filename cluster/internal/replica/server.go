@@ -44,7 +44,8 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 	d := artifact.Digest(req.Digest)
 	info, err := srv.Replica.Artifacts.Stat(d)
 	// A quorum without this leader may have released the child of a node, or the local copy may have been damaged.
-	if errors.Is(err, artifact.ErrNotFound) && srv.leased(ctx, caller, req, isChildProof) == nil && srv.Replica.repair(ctx, artifact.Proof, fsm.Digest(d)) {
+	if errors.Is(err, artifact.ErrNotFound) && srv.leased(ctx, caller, req, isChildProof) == nil &&
+		srv.Replica.Ensure(ctx, artifact.Proof, fsm.Digest(d)) == nil {
 		info, err = srv.Replica.Artifacts.Stat(d)
 	}
 	if err != nil {
@@ -54,6 +55,9 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 		return nil, err
 	}
 	data, count, size, err := srv.Replica.Artifacts.ReadChunk(d, int(req.Index))
+	if errors.Is(err, artifact.ErrCorrupt) {
+		srv.Replica.Inventory.suspect(fsm.Digest(d))
+	}
 	if errors.Is(err, artifact.ErrChunk) {
 		return nil, fault.New(fault.CodeField, "index: %w", err)
 	}

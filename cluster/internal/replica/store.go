@@ -36,6 +36,10 @@ type Replica struct {
 	// KeysChanged asks the key cache to fetch the keys that it lacks.
 	KeysChanged func()
 
+	// Inventory lists the artifacts that this voter lacks. RepairLoop keeps it current.
+	Inventory Inventory
+
+	channels signals
 	suspects suspects
 	arrivals arrivals
 	strays   strays
@@ -119,7 +123,8 @@ func (rep *Replica) read(ctx context.Context, kind artifact.Kind, digest fsm.Dig
 		return nil, err
 	}
 	if err := rep.Fetch(ctx, kind, digest); err != nil {
-		return nil, fmt.Errorf("%s %s: %w", kind, digest, err)
+		rep.Inventory.suspect(digest)
+		return nil, fmt.Errorf("reading the %s: %w", kind, err)
 	}
 	rep.Observer.Recovered(kind.String(), digest.String())
 	b, err = rep.Artifacts.Get(artifact.Digest(digest))

@@ -11,11 +11,9 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	pki "rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/peerapi"
-	"rpp-node/cluster/raft"
 )
 
 // The bubble's network loses a call without retransmitting it, so a call gives up much sooner than
@@ -42,7 +40,7 @@ func (p peers) Of(id fsm.NodeID) (*peerapi.Client, bool) {
 	return p.VoterAt(v.name), true
 }
 
-func (p peers) Holders() (names []string) {
+func (p peers) Holders(bool) (names []string) {
 	for _, v := range p.l.c.voters {
 		if v.id != p.l.id {
 			names = append(names, v.name)
@@ -51,18 +49,15 @@ func (p peers) Holders() (names []string) {
 	return names
 }
 
-func (p peers) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
+func (p peers) LeadersIndex(ctx context.Context) (uint64, bool) {
 	_, name := p.l.raft.Leader()
-	resp, err := ask(ctx, peer{from: p.l, to: name}, statusTimeout, func(_ context.Context, l *life) (*rppv1.StatusResponse, error) {
-		if !l.Leading() {
-			return nil, raft.ErrNotLeader
-		}
-		return &rppv1.StatusResponse{CommitIndex: l.raft.CommitIndex()}, nil
+	resp, err := ask(ctx, peer{from: p.l, to: name}, statusTimeout, func(ctx context.Context, l *life) (*internalv1.ReadIndexResponse, error) {
+		return l.commit.ReadIndex(ctx, api.Caller{}, &internalv1.ReadIndexRequest{})
 	})
 	if err != nil {
-		return nil, false
+		return 0, false
 	}
-	return resp.Msg, true
+	return resp.Msg.Index, true
 }
 
 // peer carries calls of PeerService over the bubble's network to the handlers of another voter.

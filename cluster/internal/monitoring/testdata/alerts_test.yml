@@ -312,6 +312,29 @@ tests:
       - eval_time: 9m
         alertname: RppKeysMissing
         exp_alerts: []
+  # Two voters report the same lost files.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_files_lost{instance="a"}'
+        values: '3x12 0x10'
+      - series: 'rpp_cluster_files_lost{instance="b"}'
+        values: '3x12 0x10'
+    alert_rule_test:
+      - eval_time: 1m45s
+        alertname: RppFilesLost
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: RppFilesLost
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: "the cluster has lost files"
+              description: "No voter has 3 of the proofs, witnesses and circuits that the cluster lists."
+              runbook_url: docs/runbook.md#files-are-lost
+      - eval_time: 5m
+        alertname: RppFilesLost
+        exp_alerts: []
   # A disk of 100 GiB, of which a tenth is kept free.
   - interval: 15s
     input_series:

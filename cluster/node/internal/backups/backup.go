@@ -28,6 +28,7 @@ type Service struct {
 	Access    self.Approver
 	Authority Authority
 	Commit    *commit.Log
+	Peers     Peers
 	Recorder  self.Recorder
 	Replica   Replica
 }

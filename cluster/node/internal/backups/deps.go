@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -12,10 +13,17 @@ type Authority interface {
 	RecordRoots(ctx context.Context)
 }
 
+// Peers is the part of peers.Pool that this package uses.
+type Peers interface {
+	Of(id fsm.NodeID) (*peerapi.Client, bool)
+}
+
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Admit(bytes int64) error
 	CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error)
 	DiskError(err error) error
+	Ensure(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error
+	Has(digest fsm.Digest) bool
 	Referenced() map[artifact.Digest]artifact.Kind
 }

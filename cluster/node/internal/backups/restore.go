@@ -14,7 +14,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/raft"
-	"rpp-node/store/artifact"
 )
 
 // Check returns a function that validates a snapshot: it must belong to cluster and satisfy the invariants of the
@@ -75,37 +74,8 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	return resp, nil
 }
 
-// RestoreProof stores a proof, or a blob of a registered circuit, before the restore that refers to it. The other
-// voters fetch it after the restore. A proof that no restored job refers to is garbage-collected.
-func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
-	d := artifact.Digest(req.Digest)
-	bs.Retention.Hold(bs.Self.Now())
-	if len(req.ProofFile) == 0 {
-		stored, err := bs.Stores.Artifacts.Has(d)
-		return &rppv1.RestoreProofResponse{Stored: stored}, err
-	}
-	if artifact.Digest(fsm.DigestOf(req.ProofFile)) != d {
-		return nil, fault.New(fault.CodeBackup, "the proof does not match its digest; it was damaged in transit")
-	}
-	kind := artifact.Proof
-	if req.CircuitBlob {
-		kind = artifact.Witness // a circuit is stored as secretly as a witness
-		var refusal *fault.Error
-		blob := fsm.CircuitBlobs{ValuesBytes: uint64(len(req.ProofFile))}
-		bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.CommandVersion()) })
-		if refusal != nil {
-			return nil, refusal
-		}
-	}
-	err := bs.Replica.Admit(int64(len(req.ProofFile)))
-	if err == nil {
-		err = bs.Stores.Artifacts.PutChecked(kind, d, req.ProofFile)
-	}
-	return &rppv1.RestoreProofResponse{Stored: err == nil}, bs.Replica.DiskError(err)
-}
-
 // Adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof
-// is missing fails, so that it can be submitted again.
+// is on no voter fails, so that it can be submitted again.
 func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	s, err := fsm.ReadSnapshot(bytes.NewReader(state))
 	if err != nil {
@@ -116,14 +86,11 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	if refused != nil {
 		return nil, refused
 	}
-	current := bs.Replica.Referenced() // these are on a quorum of voters, even if this one lacks them
-	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool {
-		if _, ok := current[artifact.Digest(d)]; ok {
-			return true
-		}
-		stored, err := bs.Stores.Artifacts.Has(artifact.Digest(d))
-		return stored && err == nil
-	})
+	gone, err := bs.goneFiles(s)
+	if err != nil {
+		return nil, err
+	}
+	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool { return !gone[d] })
 	var b bytes.Buffer
 	_, err = s.Freeze().WriteTo(&b)
 	return b.Bytes(), err

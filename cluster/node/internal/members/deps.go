@@ -20,6 +20,11 @@ type Authority interface {
 	IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte) ([][]byte, error)
 }
 
+// Census is the part of replica.Census that this package uses.
+type Census interface {
+	MayLeave(ctx context.Context, voter *fsm.Member) error
+}
+
 // Discovery is the part of peers.Finder that this package uses.
 type Discovery interface {
 	GossipSeeds() []string

@@ -2,9 +2,8 @@ package members
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -12,7 +11,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/leader"
@@ -38,12 +36,15 @@ type Manager struct {
 	Reach    *fleet.Reach
 	Dialer   *transport.Dialer
 	Access   Access
+	Census   Census
 	Commit   self.Committer
 	Recorder self.Recorder
 	View     *view.View
 
 	fleet    fleet.Watch
 	removals removals
+	// voterLeaves is set from the census for a voter's removal until the end of that removal.
+	voterLeaves atomic.Bool
 }
 
 // Drain stops giving work to a node, or resumes if req.Undo is set. The response counts the jobs that were waiting
@@ -78,43 +79,6 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 	return resp, nil
 }
 
-// Remove removes a member and revokes the tokens that it created. Under dual control, removing a voter needs
-// approval. If the request has an ID that is not a member's, Remove revokes that ID.
-func (mgr *Manager) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveRequest) (*rppv1.RemoveResponse, error) {
-	m, err := mgr.View.Member(req.Node)
-	if err != nil {
-		if id, bad := identity.ParseNodeID(req.Node); bad == nil {
-			return mgr.revokeNonMember(ctx, caller, fsm.NodeID(id))
-		}
-		return nil, err
-	}
-	if m.ID == mgr.Self.ID {
-		return nil, fault.New(fault.CodeLastVoter, "node %s is the leader; transfer leadership first with 'rpp-node cluster transfer'", m.Name)
-	}
-	if m.Role == fsm.RoleVoter {
-		if err := mgr.Access.RequireApproval(ctx, caller, "remove voter %s (%s)", m.Name, m.ID); err != nil {
-			return nil, err
-		}
-	}
-	// Keep admitVoters from adding the voter to Raft again before its membership has ended.
-	mgr.removals.add(m.ID)
-	defer mgr.removals.remove(m.ID)
-	if m.Role == fsm.RoleVoter {
-		if err := mgr.Raft.Remove(ctx, m.ID.String()); err != nil && !errors.Is(err, raft.ErrNoServer) {
-			return nil, err
-		}
-	}
-	tokens, err := mgr.Access.RevokeTokensOf(ctx, caller, m.ID)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
-		return nil, err
-	}
-	mgr.Recorder.Record(caller, "node.remove", m.Name, "id", m.ID.String())
-	return &rppv1.RemoveResponse{RevokedTokens: tokens}, nil
-}
-
 // Session serves a worker's session with the leader until the stream ends.
 func (mgr *Manager) Session(ctx context.Context, caller api.Caller, stream api.WorkerStream) error {
 	var m *fsm.Member
@@ -124,42 +88,4 @@ func (mgr *Manager) Session(ctx context.Context, caller api.Caller, stream api.W
 	}
 	defer mgr.fleet.Connect(m.ID)()
 	return mgr.Leader.Session(ctx, m.ID, m.Name, stream)
-}
-
-// removals is the set of nodes that this node is removing now.
-type removals struct {
-	mu  sync.Mutex
-	all map[fsm.NodeID]int // calls in progress; guarded by mu
-}
-
-func (l *removals) add(id fsm.NodeID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.all == nil {
-		l.all = map[fsm.NodeID]int{}
-	}
-	l.all[id]++
-}
-
-func (l *removals) remove(id fsm.NodeID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.all[id]--; l.all[id] == 0 {
-		delete(l.all, id)
-	}
-}
-
-func (l *removals) has(id fsm.NodeID) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.all[id] > 0
-}
-
-// revokeNonMember revokes the certificates of an ID that does not belong to a member.
-func (mgr *Manager) revokeNonMember(ctx context.Context, caller api.Caller, id fsm.NodeID) (*rppv1.RemoveResponse, error) {
-	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RevokeStranger{NodeID: id}); err != nil {
-		return nil, err
-	}
-	mgr.Recorder.Record(caller, "node.remove", id.String(), "id", id.String(), "member", "false")
-	return &rppv1.RemoveResponse{NotMember: true}, nil
 }

@@ -6,17 +6,19 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/hosts"
 )
 
-// Holders lists the addresses of the nodes to ask for an artifact: the leader, the other voters, and then the
-// workers. A node without a state machine takes the workers' addresses from gossip.
-func (pl *Pool) Holders() []string {
+// Holders lists the addresses of the nodes to ask for an artifact: the leader, the other voters, and, if
+// withWorkers is set, the workers. A node without a state machine takes the workers' addresses from gossip.
+func (pl *Pool) Holders(withWorkers bool) []string {
 	list := hosts.List(pl.View.VoterAddresses())
-	if pl.Machine != nil {
+	if withWorkers && pl.Machine != nil {
 		pl.Machine.View(func(s *fsm.State) {
 			for _, m := range s.Members() {
 				if m.Role == fsm.RoleWorker {
@@ -24,7 +26,7 @@ func (pl *Pool) Holders() []string {
 				}
 			}
 		})
-	} else {
+	} else if withWorkers {
 		known := len(list)
 		for _, m := range pl.Gossip.Members() {
 			if m.Liveness == "alive" && len(list) < known+hintsMax {
@@ -48,6 +50,26 @@ func (pl *Pool) VoterHints() []string {
 		}
 	}
 	return list
+}
+
+// LeadersIndex asks the leader for its confirmed commit index, without retries. A leader of an older release gives
+// only the unconfirmed index of its status.
+func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
+	ctx, cancel := context.WithTimeout(ctx, 2*statusTimeout) // The leader needs a round trip of its own.
+	defer cancel()
+	address := pl.View.KnownLeader()
+	if address == "" || address == pl.Self.APIAddress {
+		return 0, false
+	}
+	resp, err := pl.VoterAt(address).Peer.ReadIndex(ctx, connect.NewRequest(&internalv1.ReadIndexRequest{}))
+	if fault.Is(err, fault.CodeVersion) {
+		status, ok := pl.AskLeader(ctx)
+		return status.GetCommitIndex(), ok
+	}
+	if err != nil {
+		return 0, false
+	}
+	return resp.Msg.Index, true
 }
 
 // AskLeader asks the leader for its status, without retries. It returns false if it gets no answer from a leader.

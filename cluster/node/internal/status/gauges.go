@@ -99,6 +99,8 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	if cl.Raft != nil {
 		m.SetRaft(cl.Raft.Term(), cl.Raft.CommitIndex(), cl.Raft.AppliedIndex(), cl.View.Leading())
 		m.SetVoters(cl.votersAlive())
+		files := cl.Local.shortfall()
+		m.SetFiles(files.Overdue, files.Lost)
 	}
 	for state, c := range cl.Manager.LivenessCounts() {
 		m.SetMembers(state, c)

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/self"
@@ -36,6 +37,7 @@ type Local struct {
 	Commit    *commit.Log
 	Devices   Devices
 	Identity  Identity
+	Inventory *replica.Inventory
 	Recorder  *auditlog.Recorder
 	Replica   Replica
 	View      *view.View
@@ -110,6 +112,10 @@ func (loc *Local) Ready() (missing []string) {
 			missing = append(missing, "the cluster has no leader")
 		} else if loc.appliedNothing() {
 			missing = append(missing, "the voter has not applied its log yet")
+		} else if !loc.Inventory.Scanned() {
+			missing = append(missing, "the voter has not checked its files yet")
+		} else if !loc.votes() {
+			missing = append(missing, "the voter gets its vote when it has copied the log and the files")
 		}
 		return missing
 	}
@@ -156,6 +162,7 @@ func (loc *Local) Findings() (list []health.Finding) {
 	}
 	list = append(list, loc.Identity.IssuerFindings()...)
 	list = append(list, loc.Devices.Findings()...)
+	list = append(list, loc.fileFindings()...)
 	missing := 0
 	for _, k := range loc.View.Keys() {
 		if !loc.Keys.Holds(k) {

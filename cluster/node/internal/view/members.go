@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/raft"
 )
 
 // Member finds a node or a user by its name or its ID. The first 16 digits of an ID suffice, as tables print them.
@@ -89,9 +90,21 @@ func (vw *View) OnRoster(id identity.NodeID) (member bool) {
 }
 
 // IsMember reports whether an identity is a member in that role and of that tenant.
-func (vw *View) IsMember(id identity.Identity) (known bool) {
+func (vw *View) IsMember(id identity.Identity) bool {
+	return vw.IsRecordedMember(id) || id.Role == identity.Voter && vw.isIntroduced(id.ID)
+}
+
+// IsRecordedMember is IsMember without the voters that another voter has only introduced.
+func (vw *View) IsRecordedMember(id identity.Identity) (known bool) {
 	if vw.Machine == nil {
 		return vw.leaderHasNamed(id)
+	}
+	// A restarted voter has only the state of its last snapshot until there is a leader, but Raft's configuration comes
+	// from its whole log.
+	if r := vw.raft.Load(); r != nil && id.Role == identity.Voter {
+		if slices.ContainsFunc(r.Servers(), func(s raft.Server) bool { return s.ID == id.ID.String() }) {
+			return true
+		}
 	}
 	vw.Machine.View(func(s *fsm.State) {
 		m, ok := s.Member(fsm.NodeID(id.ID))
@@ -100,7 +113,7 @@ func (vw *View) IsMember(id identity.Identity) (known bool) {
 	return known
 }
 
-// leaderHasNamed is IsMember on a worker.
+// leaderHasNamed is IsRecordedMember on a worker.
 func (vw *View) leaderHasNamed(id identity.Identity) bool {
 	switch id.Role {
 	case identity.Voter:

@@ -22,7 +22,8 @@ type View struct {
 	workers atomic.Pointer[roster] // nil until a leader sends this roster, which earlier versions never do
 	users   atomic.Pointer[roster] // nil until a leader sends this roster
 
-	preloads preloadRequests
+	preloads   preloadRequests
+	introduced introductions
 }
 
 // New returns the view of a node. machine is nil on a worker.

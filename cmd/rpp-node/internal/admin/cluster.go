@@ -99,38 +99,6 @@ func (c *clusterDrainCmd) Run(e *cli.Env) error {
 	})
 }
 
-type clusterRemoveCmd struct {
-	remote.Flags
-	Node string   `arg:"" help:"Name or ID of the node or user. You can also revoke an ID that is not in the member list."`
-	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove."`
-}
-
-func (c *clusterRemoveCmd) Help() string {
-	return "A removed node can join again only with a new token and an empty data directory. Removing an operator " +
-		"also revokes the unused tokens that the operator created, including pool tokens. With --json, the command" +
-		" prints one object for each member.\n\nExamples:\n  rpp-node cluster remove voter-3 --data a\n  rpp-node " +
-		"cluster remove worker-1 worker-2 --data a"
-}
-
-func (c *clusterRemoveCmd) Run(e *cli.Env) error {
-	for _, name := range append([]string{c.Node}, c.More...) {
-		err := c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-			resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
-			if err != nil {
-				return err
-			}
-			if resp.Msg.NotMember {
-				return c.Show(e, resp.Msg, "no member has the ID %s; any certificate with that ID is revoked", name)
-			}
-			return c.Show(e, resp.Msg, "%s is removed%s", name, revokedTokens(resp.Msg.RevokedTokens))
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // revokedTokens is the end of a message about a command that revoked tokens on its way.
 func revokedTokens(ids []string) string {
 	if len(ids) == 0 {

@@ -1667,6 +1667,293 @@ func (*NoteFetchedResponse) Descriptor() ([]byte, []int) {
 	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
 }
 
+type CountFilesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The voter first applies its log up to this index.
+	Index         uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CountFilesRequest) Reset() {
+	*x = CountFilesRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountFilesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountFilesRequest) ProtoMessage() {}
+
+func (x *CountFilesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CountFilesRequest.ProtoReflect.Descriptor instead.
+func (*CountFilesRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *CountFilesRequest) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+type CountFilesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The files that the voter lacks, apart from those that no voter has.
+	Missing uint64 `protobuf:"varint,1,opt,name=missing,proto3" json:"missing,omitempty"`
+	// Those of the missing files that only a voter that does not answer can have.
+	Unavailable   uint64 `protobuf:"varint,2,opt,name=unavailable,proto3" json:"unavailable,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CountFilesResponse) Reset() {
+	*x = CountFilesResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountFilesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountFilesResponse) ProtoMessage() {}
+
+func (x *CountFilesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CountFilesResponse.ProtoReflect.Descriptor instead.
+func (*CountFilesResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *CountFilesResponse) GetMissing() uint64 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
+}
+
+func (x *CountFilesResponse) GetUnavailable() uint64 {
+	if x != nil {
+		return x.Unavailable
+	}
+	return 0
+}
+
+type KeepFilesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 1,024 digests.
+	Digests [][]byte `protobuf:"bytes,1,rep,name=digests,proto3" json:"digests,omitempty"`
+	// The voter fetches the files that it lacks.
+	Fetch bool `protobuf:"varint,2,opt,name=fetch,proto3" json:"fetch,omitempty"`
+	// The files to fetch are not proofs, but blobs of registered circuits.
+	CircuitBlobs  bool `protobuf:"varint,3,opt,name=circuit_blobs,json=circuitBlobs,proto3" json:"circuit_blobs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeepFilesRequest) Reset() {
+	*x = KeepFilesRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeepFilesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeepFilesRequest) ProtoMessage() {}
+
+func (x *KeepFilesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeepFilesRequest.ProtoReflect.Descriptor instead.
+func (*KeepFilesRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *KeepFilesRequest) GetDigests() [][]byte {
+	if x != nil {
+		return x.Digests
+	}
+	return nil
+}
+
+func (x *KeepFilesRequest) GetFetch() bool {
+	if x != nil {
+		return x.Fetch
+	}
+	return false
+}
+
+func (x *KeepFilesRequest) GetCircuitBlobs() bool {
+	if x != nil {
+		return x.CircuitBlobs
+	}
+	return false
+}
+
+type KeepFilesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether the voter has the file, for each digest.
+	Stored        []bool `protobuf:"varint,1,rep,packed,name=stored,proto3" json:"stored,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeepFilesResponse) Reset() {
+	*x = KeepFilesResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeepFilesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeepFilesResponse) ProtoMessage() {}
+
+func (x *KeepFilesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeepFilesResponse.ProtoReflect.Descriptor instead.
+func (*KeepFilesResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *KeepFilesResponse) GetStored() []bool {
+	if x != nil {
+		return x.Stored
+	}
+	return nil
+}
+
+type ReadIndexRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadIndexRequest) Reset() {
+	*x = ReadIndexRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadIndexRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadIndexRequest) ProtoMessage() {}
+
+func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
+func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+}
+
+type ReadIndexResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadIndexResponse) Reset() {
+	*x = ReadIndexResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadIndexResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadIndexResponse) ProtoMessage() {}
+
+func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
+func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *ReadIndexResponse) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
 type ReportRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The fingerprints of the keys that the node holds completely.
@@ -1705,7 +1992,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1717,7 +2004,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1730,7 +2017,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ReportRequest) GetKeys() [][]byte {
@@ -1874,7 +2161,7 @@ type DevicesReport struct {
 
 func (x *DevicesReport) Reset() {
 	*x = DevicesReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1886,7 +2173,7 @@ func (x *DevicesReport) String() string {
 func (*DevicesReport) ProtoMessage() {}
 
 func (x *DevicesReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1899,7 +2186,7 @@ func (x *DevicesReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DevicesReport.ProtoReflect.Descriptor instead.
 func (*DevicesReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *DevicesReport) GetPreloadedMs() int64 {
@@ -1934,7 +2221,7 @@ type KeyInDevices struct {
 
 func (x *KeyInDevices) Reset() {
 	*x = KeyInDevices{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1946,7 +2233,7 @@ func (x *KeyInDevices) String() string {
 func (*KeyInDevices) ProtoMessage() {}
 
 func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,7 +2246,7 @@ func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyInDevices.ProtoReflect.Descriptor instead.
 func (*KeyInDevices) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *KeyInDevices) GetFingerprint() []byte {
@@ -2017,7 +2304,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2029,7 +2316,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2042,7 +2329,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ReportResponse) GetKeys() []*WantedKey {
@@ -2173,7 +2460,7 @@ type Assessment struct {
 
 func (x *Assessment) Reset() {
 	*x = Assessment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2185,7 +2472,7 @@ func (x *Assessment) String() string {
 func (*Assessment) ProtoMessage() {}
 
 func (x *Assessment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2198,7 +2485,7 @@ func (x *Assessment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assessment.ProtoReflect.Descriptor instead.
 func (*Assessment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Assessment) GetFindings() []*v1.HealthFinding {
@@ -2218,7 +2505,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2230,7 +2517,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2243,7 +2530,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -2278,7 +2565,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2290,7 +2577,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2303,7 +2590,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -2388,7 +2675,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2400,7 +2687,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2413,7 +2700,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Peer) GetId() []byte {
@@ -2455,7 +2742,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2467,7 +2754,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2480,7 +2767,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -2514,7 +2801,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2526,7 +2813,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2539,7 +2826,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -2656,7 +2943,7 @@ type Fragment struct {
 
 func (x *Fragment) Reset() {
 	*x = Fragment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2668,7 +2955,7 @@ func (x *Fragment) String() string {
 func (*Fragment) ProtoMessage() {}
 
 func (x *Fragment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2681,7 +2968,7 @@ func (x *Fragment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
 func (*Fragment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Fragment) GetData() []byte {
@@ -2707,7 +2994,7 @@ type FragmentAck struct {
 
 func (x *FragmentAck) Reset() {
 	*x = FragmentAck{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2719,7 +3006,7 @@ func (x *FragmentAck) String() string {
 func (*FragmentAck) ProtoMessage() {}
 
 func (x *FragmentAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2732,7 +3019,7 @@ func (x *FragmentAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
 func (*FragmentAck) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 // Hello opens a session.
@@ -2770,7 +3057,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2782,7 +3069,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2795,7 +3082,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Hello) GetVersion() string {
@@ -2919,7 +3206,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2931,7 +3218,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2944,7 +3231,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -3045,7 +3332,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3057,7 +3344,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3070,7 +3357,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -3149,7 +3436,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3161,7 +3448,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3174,7 +3461,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -3228,7 +3515,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3240,7 +3527,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3253,7 +3540,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *DeviceState) GetName() string {
@@ -3357,7 +3644,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3369,7 +3656,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3382,7 +3669,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -3529,7 +3816,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3541,7 +3828,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3554,7 +3841,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -3622,7 +3909,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3634,7 +3921,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3647,7 +3934,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -3739,7 +4026,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3751,7 +4038,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3764,7 +4051,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -3800,7 +4087,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3812,7 +4099,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3825,7 +4112,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -3975,7 +4262,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3987,7 +4274,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4000,7 +4287,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -4057,7 +4344,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4069,7 +4356,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4082,7 +4369,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -4150,7 +4437,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4162,7 +4449,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4175,7 +4462,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -4347,7 +4634,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4359,7 +4646,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4372,7 +4659,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -4435,7 +4722,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4447,7 +4734,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4460,7 +4747,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -4494,7 +4781,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4506,7 +4793,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4519,7 +4806,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Seat) GetDevice() string {
@@ -4578,7 +4865,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4590,7 +4877,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4603,7 +4890,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -4646,7 +4933,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4658,7 +4945,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4671,7 +4958,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -4705,7 +4992,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4717,7 +5004,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4730,7 +5017,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -4845,7 +5132,21 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adigests\x18\x01 \x03(\tR\adigests\"(\n" +
 	"\x12NoteFetchedRequest\x12\x12\n" +
 	"\x04jobs\x18\x01 \x03(\fR\x04jobs\"\x15\n" +
-	"\x13NoteFetchedResponse\"\xf4\x04\n" +
+	"\x13NoteFetchedResponse\")\n" +
+	"\x11CountFilesRequest\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"P\n" +
+	"\x12CountFilesResponse\x12\x18\n" +
+	"\amissing\x18\x01 \x01(\x04R\amissing\x12 \n" +
+	"\vunavailable\x18\x02 \x01(\x04R\vunavailable\"g\n" +
+	"\x10KeepFilesRequest\x12\x18\n" +
+	"\adigests\x18\x01 \x03(\fR\adigests\x12\x14\n" +
+	"\x05fetch\x18\x02 \x01(\bR\x05fetch\x12#\n" +
+	"\rcircuit_blobs\x18\x03 \x01(\bR\fcircuitBlobs\"+\n" +
+	"\x11KeepFilesResponse\x12\x16\n" +
+	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
+	"\x10ReadIndexRequest\")\n" +
+	"\x11ReadIndexResponse\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xf4\x04\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -5155,7 +5456,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x14ORDER_KEEP_COMPUTING\x10\x02\x12\x16\n" +
 	"\x12ORDER_CANCEL_STALE\x10\x032R\n" +
 	"\vJoinService\x12C\n" +
-	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xe9\a\n" +
+	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xe8\t\n" +
 	"\vPeerService\x12F\n" +
 	"\x05Renew\x12\x1d.rpp.internal.v1.RenewRequest\x1a\x1e.rpp.internal.v1.RenewResponse\x12^\n" +
 	"\rAdmitOperator\x12%.rpp.internal.v1.AdmitOperatorRequest\x1a&.rpp.internal.v1.AdmitOperatorResponse\x12X\n" +
@@ -5163,7 +5464,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\fStoreWitness\x12$.rpp.internal.v1.StoreWitnessRequest\x1a%.rpp.internal.v1.StoreWitnessResponse\x12[\n" +
 	"\fStoreCircuit\x12$.rpp.internal.v1.StoreCircuitRequest\x1a%.rpp.internal.v1.StoreCircuitResponse\x12L\n" +
 	"\aReceipt\x12\x1f.rpp.internal.v1.ReceiptRequest\x1a .rpp.internal.v1.ReceiptResponse\x12F\n" +
-	"\x05Chunk\x12\x1d.rpp.internal.v1.ChunkRequest\x1a\x1e.rpp.internal.v1.ChunkResponse\x12X\n" +
+	"\x05Chunk\x12\x1d.rpp.internal.v1.ChunkRequest\x1a\x1e.rpp.internal.v1.ChunkResponse\x12U\n" +
+	"\n" +
+	"CountFiles\x12\".rpp.internal.v1.CountFilesRequest\x1a#.rpp.internal.v1.CountFilesResponse\x12R\n" +
+	"\tKeepFiles\x12!.rpp.internal.v1.KeepFilesRequest\x1a\".rpp.internal.v1.KeepFilesResponse\x12R\n" +
+	"\tReadIndex\x12!.rpp.internal.v1.ReadIndexRequest\x1a\".rpp.internal.v1.ReadIndexResponse\x12X\n" +
 	"\vNoteFetched\x12#.rpp.internal.v1.NoteFetchedRequest\x1a$.rpp.internal.v1.NoteFetchedResponse\x12R\n" +
 	"\tGossipKey\x12!.rpp.internal.v1.GossipKeyRequest\x1a\".rpp.internal.v1.GossipKeyResponse\x12I\n" +
 	"\x06Report\x12\x1e.rpp.internal.v1.ReportRequest\x1a\x1f.rpp.internal.v1.ReportResponse\x12O\n" +
@@ -5187,7 +5492,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -5216,109 +5521,115 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*GossipKeyResponse)(nil),     // 24: rpp.internal.v1.GossipKeyResponse
 	(*NoteFetchedRequest)(nil),    // 25: rpp.internal.v1.NoteFetchedRequest
 	(*NoteFetchedResponse)(nil),   // 26: rpp.internal.v1.NoteFetchedResponse
-	(*ReportRequest)(nil),         // 27: rpp.internal.v1.ReportRequest
-	(*DevicesReport)(nil),         // 28: rpp.internal.v1.DevicesReport
-	(*KeyInDevices)(nil),          // 29: rpp.internal.v1.KeyInDevices
-	(*ReportResponse)(nil),        // 30: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 31: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 32: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 33: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 34: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 35: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 36: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 37: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 38: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 39: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 40: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 41: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 42: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 43: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 44: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 45: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 46: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 47: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 48: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 49: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 50: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 51: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 52: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 53: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 54: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 55: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 56: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 57: rpp.internal.v1.Taken
-	nil,                           // 58: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 59: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 60: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 61: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 62: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 63: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 64: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 65: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 66: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 67: rpp.v1.ProfileResponse
+	(*CountFilesRequest)(nil),     // 27: rpp.internal.v1.CountFilesRequest
+	(*CountFilesResponse)(nil),    // 28: rpp.internal.v1.CountFilesResponse
+	(*KeepFilesRequest)(nil),      // 29: rpp.internal.v1.KeepFilesRequest
+	(*KeepFilesResponse)(nil),     // 30: rpp.internal.v1.KeepFilesResponse
+	(*ReadIndexRequest)(nil),      // 31: rpp.internal.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),     // 32: rpp.internal.v1.ReadIndexResponse
+	(*ReportRequest)(nil),         // 33: rpp.internal.v1.ReportRequest
+	(*DevicesReport)(nil),         // 34: rpp.internal.v1.DevicesReport
+	(*KeyInDevices)(nil),          // 35: rpp.internal.v1.KeyInDevices
+	(*ReportResponse)(nil),        // 36: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 37: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 38: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 39: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 40: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 41: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 42: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 43: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 44: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 45: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 46: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 47: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 48: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 49: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 50: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 51: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 52: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 53: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 54: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 55: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 56: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 57: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 58: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 59: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 60: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 61: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 62: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 63: rpp.internal.v1.Taken
+	nil,                           // 64: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 65: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 66: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 67: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 68: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 69: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 70: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 71: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 72: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 73: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	35, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	41, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
 	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
-	35, // 3: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	62, // 4: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	28, // 5: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	29, // 6: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	63, // 7: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	64, // 8: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	33, // 9: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	34, // 10: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	32, // 11: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	31, // 12: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	58, // 13: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	62, // 14: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	39, // 15: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	42, // 16: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	44, // 17: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	47, // 18: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	37, // 19: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	38, // 20: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	40, // 21: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	41, // 22: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	41, // 23: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	59, // 24: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	60, // 25: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	35, // 26: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	52, // 27: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	43, // 28: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	35, // 29: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	35, // 30: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	35, // 31: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	35, // 32: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	41, // 3: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	68, // 4: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	34, // 5: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	35, // 6: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	69, // 7: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	70, // 8: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	39, // 9: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	40, // 10: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	38, // 11: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	37, // 12: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	64, // 13: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	68, // 14: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	45, // 15: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	48, // 16: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	50, // 17: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	53, // 18: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	43, // 19: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	44, // 20: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	46, // 21: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	47, // 22: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	47, // 23: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	65, // 24: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	66, // 25: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	41, // 26: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	58, // 27: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	49, // 28: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	41, // 29: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	41, // 30: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	41, // 31: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	41, // 32: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
 	1,  // 33: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	61, // 34: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	45, // 35: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	65, // 36: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	46, // 37: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	35, // 38: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	49, // 39: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	51, // 40: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	55, // 41: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	56, // 42: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	57, // 43: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	37, // 44: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	38, // 45: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	53, // 46: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	50, // 47: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	35, // 48: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	67, // 34: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	51, // 35: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	71, // 36: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	52, // 37: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	41, // 38: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	55, // 39: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	57, // 40: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	61, // 41: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	62, // 42: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	63, // 43: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	43, // 44: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	44, // 45: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	59, // 46: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	56, // 47: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	41, // 48: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
 	2,  // 49: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	35, // 50: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	35, // 51: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	52, // 52: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	54, // 53: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	35, // 54: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	54, // 55: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	35, // 56: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	35, // 57: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	35, // 58: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	35, // 59: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	41, // 50: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	41, // 51: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	58, // 52: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	60, // 53: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	41, // 54: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	60, // 55: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	41, // 56: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	41, // 57: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	41, // 58: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	41, // 59: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
 	7,  // 60: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
 	9,  // 61: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
 	11, // 62: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
@@ -5327,30 +5638,36 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	17, // 65: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
 	19, // 66: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
 	21, // 67: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	25, // 68: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	23, // 69: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	27, // 70: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 71: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	66, // 72: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	36, // 73: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 74: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 75: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 76: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 77: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 78: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 79: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	18, // 80: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	20, // 81: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	22, // 82: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	26, // 83: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	24, // 84: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	30, // 85: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 86: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	67, // 87: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	48, // 88: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 89: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	75, // [75:90] is the sub-list for method output_type
-	60, // [60:75] is the sub-list for method input_type
+	27, // 68: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	29, // 69: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	31, // 70: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	25, // 71: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	23, // 72: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	33, // 73: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 74: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	72, // 75: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	42, // 76: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 77: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 78: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 79: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 80: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 81: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 82: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	18, // 83: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	20, // 84: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	22, // 85: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	28, // 86: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	30, // 87: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	32, // 88: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	26, // 89: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	24, // 90: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	36, // 91: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 92: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	73, // 93: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	54, // 94: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 95: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	78, // [78:96] is the sub-list for method output_type
+	60, // [60:78] is the sub-list for method input_type
 	60, // [60:60] is the sub-list for extension type_name
 	60, // [60:60] is the sub-list for extension extendee
 	0,  // [0:60] is the sub-list for field type_name
@@ -5361,7 +5678,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[33].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[39].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
@@ -5369,7 +5686,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[45].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[51].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -5385,7 +5702,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   59,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -2505,8 +2505,13 @@ func (x *DrainResponse) GetUnknown() string {
 }
 
 type RemoveRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Remove a voter even if the remaining voters lack files, which may then be lost.
+	Force bool `protobuf:"varint,2,opt,name=force,proto3" json:"force,omitempty"`
+	// While the remaining voters are copying files, fail with C516-files-missing instead of waiting. The error then has
+	// a time after which to try again.
+	NoWait        bool `protobuf:"varint,3,opt,name=no_wait,json=noWait,proto3" json:"no_wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2546,6 +2551,20 @@ func (x *RemoveRequest) GetNode() string {
 		return x.Node
 	}
 	return ""
+}
+
+func (x *RemoveRequest) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
+}
+
+func (x *RemoveRequest) GetNoWait() bool {
+	if x != nil {
+		return x.NoWait
+	}
+	return false
 }
 
 type RemoveResponse struct {
@@ -4854,9 +4873,11 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\rDrainResponse\x12\x18\n" +
 	"\arunning\x18\x01 \x01(\rR\arunning\x12\x14\n" +
 	"\x05moved\x18\x02 \x01(\rR\x05moved\x12\x18\n" +
-	"\aunknown\x18\x03 \x01(\tR\aunknown\"#\n" +
+	"\aunknown\x18\x03 \x01(\tR\aunknown\"R\n" +
 	"\rRemoveRequest\x12\x12\n" +
-	"\x04node\x18\x01 \x01(\tR\x04node\"V\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
+	"\x05force\x18\x02 \x01(\bR\x05force\x12\x17\n" +
+	"\ano_wait\x18\x03 \x01(\bR\x06noWait\"V\n" +
 	"\x0eRemoveResponse\x12%\n" +
 	"\x0erevoked_tokens\x18\x01 \x03(\tR\rrevokedTokens\x12\x1d\n" +
 	"\n" +

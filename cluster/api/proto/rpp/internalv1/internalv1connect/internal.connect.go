@@ -59,6 +59,12 @@ const (
 	PeerServiceReceiptProcedure = "/rpp.internal.v1.PeerService/Receipt"
 	// PeerServiceChunkProcedure is the fully-qualified name of the PeerService's Chunk RPC.
 	PeerServiceChunkProcedure = "/rpp.internal.v1.PeerService/Chunk"
+	// PeerServiceCountFilesProcedure is the fully-qualified name of the PeerService's CountFiles RPC.
+	PeerServiceCountFilesProcedure = "/rpp.internal.v1.PeerService/CountFiles"
+	// PeerServiceKeepFilesProcedure is the fully-qualified name of the PeerService's KeepFiles RPC.
+	PeerServiceKeepFilesProcedure = "/rpp.internal.v1.PeerService/KeepFiles"
+	// PeerServiceReadIndexProcedure is the fully-qualified name of the PeerService's ReadIndex RPC.
+	PeerServiceReadIndexProcedure = "/rpp.internal.v1.PeerService/ReadIndex"
 	// PeerServiceNoteFetchedProcedure is the fully-qualified name of the PeerService's NoteFetched RPC.
 	PeerServiceNoteFetchedProcedure = "/rpp.internal.v1.PeerService/NoteFetched"
 	// PeerServiceGossipKeyProcedure is the fully-qualified name of the PeerService's GossipKey RPC.
@@ -167,6 +173,12 @@ type PeerServiceClient interface {
 	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
 	// proof of a node's child, but not to read a key.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	// CountFiles counts the files that a voter lacks, after the voter has had a moment to fetch them.
+	CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error)
+	// KeepFiles has a voter keep the files of a backup until the backup is restored.
+	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
+	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
+	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
 	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
@@ -232,6 +244,24 @@ func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithSchema(peerServiceMethods.ByName("Chunk")),
 			connect.WithClientOptions(opts...),
 		),
+		countFiles: connect.NewClient[internalv1.CountFilesRequest, internalv1.CountFilesResponse](
+			httpClient,
+			baseURL+PeerServiceCountFilesProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("CountFiles")),
+			connect.WithClientOptions(opts...),
+		),
+		keepFiles: connect.NewClient[internalv1.KeepFilesRequest, internalv1.KeepFilesResponse](
+			httpClient,
+			baseURL+PeerServiceKeepFilesProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("KeepFiles")),
+			connect.WithClientOptions(opts...),
+		),
+		readIndex: connect.NewClient[internalv1.ReadIndexRequest, internalv1.ReadIndexResponse](
+			httpClient,
+			baseURL+PeerServiceReadIndexProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("ReadIndex")),
+			connect.WithClientOptions(opts...),
+		),
 		noteFetched: connect.NewClient[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse](
 			httpClient,
 			baseURL+PeerServiceNoteFetchedProcedure,
@@ -274,6 +304,9 @@ type peerServiceClient struct {
 	storeCircuit  *connect.Client[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse]
 	receipt       *connect.Client[internalv1.ReceiptRequest, internalv1.ReceiptResponse]
 	chunk         *connect.Client[internalv1.ChunkRequest, internalv1.ChunkResponse]
+	countFiles    *connect.Client[internalv1.CountFilesRequest, internalv1.CountFilesResponse]
+	keepFiles     *connect.Client[internalv1.KeepFilesRequest, internalv1.KeepFilesResponse]
+	readIndex     *connect.Client[internalv1.ReadIndexRequest, internalv1.ReadIndexResponse]
 	noteFetched   *connect.Client[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse]
 	gossipKey     *connect.Client[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse]
 	report        *connect.Client[internalv1.ReportRequest, internalv1.ReportResponse]
@@ -314,6 +347,21 @@ func (c *peerServiceClient) Receipt(ctx context.Context, req *connect.Request[in
 // Chunk calls rpp.internal.v1.PeerService.Chunk.
 func (c *peerServiceClient) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
 	return c.chunk.CallUnary(ctx, req)
+}
+
+// CountFiles calls rpp.internal.v1.PeerService.CountFiles.
+func (c *peerServiceClient) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+	return c.countFiles.CallUnary(ctx, req)
+}
+
+// KeepFiles calls rpp.internal.v1.PeerService.KeepFiles.
+func (c *peerServiceClient) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+	return c.keepFiles.CallUnary(ctx, req)
+}
+
+// ReadIndex calls rpp.internal.v1.PeerService.ReadIndex.
+func (c *peerServiceClient) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+	return c.readIndex.CallUnary(ctx, req)
 }
 
 // NoteFetched calls rpp.internal.v1.PeerService.NoteFetched.
@@ -363,6 +411,12 @@ type PeerServiceHandler interface {
 	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
 	// proof of a node's child, but not to read a key.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	// CountFiles counts the files that a voter lacks, after the voter has had a moment to fetch them.
+	CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error)
+	// KeepFiles has a voter keep the files of a backup until the backup is restored.
+	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
+	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
+	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
 	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
@@ -424,6 +478,24 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 		connect.WithSchema(peerServiceMethods.ByName("Chunk")),
 		connect.WithHandlerOptions(opts...),
 	)
+	peerServiceCountFilesHandler := connect.NewUnaryHandler(
+		PeerServiceCountFilesProcedure,
+		svc.CountFiles,
+		connect.WithSchema(peerServiceMethods.ByName("CountFiles")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceKeepFilesHandler := connect.NewUnaryHandler(
+		PeerServiceKeepFilesProcedure,
+		svc.KeepFiles,
+		connect.WithSchema(peerServiceMethods.ByName("KeepFiles")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceReadIndexHandler := connect.NewUnaryHandler(
+		PeerServiceReadIndexProcedure,
+		svc.ReadIndex,
+		connect.WithSchema(peerServiceMethods.ByName("ReadIndex")),
+		connect.WithHandlerOptions(opts...),
+	)
 	peerServiceNoteFetchedHandler := connect.NewUnaryHandler(
 		PeerServiceNoteFetchedProcedure,
 		svc.NoteFetched,
@@ -470,6 +542,12 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 			peerServiceReceiptHandler.ServeHTTP(w, r)
 		case PeerServiceChunkProcedure:
 			peerServiceChunkHandler.ServeHTTP(w, r)
+		case PeerServiceCountFilesProcedure:
+			peerServiceCountFilesHandler.ServeHTTP(w, r)
+		case PeerServiceKeepFilesProcedure:
+			peerServiceKeepFilesHandler.ServeHTTP(w, r)
+		case PeerServiceReadIndexProcedure:
+			peerServiceReadIndexHandler.ServeHTTP(w, r)
 		case PeerServiceNoteFetchedProcedure:
 			peerServiceNoteFetchedHandler.ServeHTTP(w, r)
 		case PeerServiceGossipKeyProcedure:
@@ -515,6 +593,18 @@ func (UnimplementedPeerServiceHandler) Receipt(context.Context, *connect.Request
 
 func (UnimplementedPeerServiceHandler) Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Chunk is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.CountFiles is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.KeepFiles is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadIndex is not implemented"))
 }
 
 func (UnimplementedPeerServiceHandler) NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {

@@ -1,0 +1,128 @@
+package members
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/raft"
+)
+
+// Remove removes a member and revokes the tokens that it created. Under dual control, removing a voter needs
+// approval. If the request has an ID that is not a member's, Remove revokes that ID.
+// The removal of a voter waits until the other voters have its files.
+func (mgr *Manager) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveRequest) (*rppv1.RemoveResponse, error) {
+	for {
+		resp, err := mgr.tryRemove(ctx, caller, req)
+		if req.NoWait || !fault.Is(err, fault.CodeFilesMissing) {
+			return resp, err
+		}
+		pause := fault.Of(err).RetryAfter
+		if deadline, ok := ctx.Deadline(); pause == 0 || ok && time.Until(deadline) < 2*pause {
+			return nil, err
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, err
+		}
+	}
+}
+
+func (mgr *Manager) tryRemove(ctx context.Context, caller api.Caller, req *rppv1.RemoveRequest) (*rppv1.RemoveResponse, error) {
+	m, err := mgr.View.Member(req.Node)
+	if err != nil {
+		if id, bad := identity.ParseNodeID(req.Node); bad == nil {
+			return mgr.revokeNonMember(ctx, caller, fsm.NodeID(id))
+		}
+		return nil, err
+	}
+	if m.ID == mgr.Self.ID {
+		return nil, fault.New(fault.CodeLastVoter, "node %s is the leader; transfer leadership first with 'rpp-node cluster transfer'", m.Name)
+	}
+	if m.Role == fsm.RoleVoter {
+		if mgr.voterLeaves.Swap(true) {
+			return nil, fault.New(fault.CodeFilesMissing, "another voter is being removed").After(time.Second)
+		}
+		defer mgr.voterLeaves.Store(false)
+		if err := mgr.permitVoterRemoval(ctx, caller, m, req.Force); err != nil {
+			return nil, err
+		}
+	}
+	// Keep admitVoters from adding the voter to Raft again before its membership has ended.
+	mgr.removals.add(m.ID)
+	defer mgr.removals.remove(m.ID)
+	if m.Role == fsm.RoleVoter {
+		if err := mgr.Raft.Remove(ctx, m.ID.String()); err != nil && !errors.Is(err, raft.ErrNoServer) {
+			return nil, err
+		}
+	}
+	tokens, err := mgr.Access.RevokeTokensOf(ctx, caller, m.ID)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
+		return nil, err
+	}
+	details := []string{"id", m.ID.String()}
+	if req.Force {
+		details = append(details, "force", "true")
+	}
+	mgr.Recorder.Record(caller, "node.remove", m.Name, details...)
+	return &rppv1.RemoveResponse{RevokedTokens: tokens}, nil
+}
+
+// permitVoterRemoval takes the census first, so that a removal that must wait does not use up its approval.
+func (mgr *Manager) permitVoterRemoval(ctx context.Context, caller api.Caller, m *fsm.Member, force bool) error {
+	if force {
+		return mgr.Access.RequireApproval(ctx, caller, "remove voter %s (%s), even if files are lost", m.Name, m.ID)
+	}
+	if err := mgr.Census.MayLeave(ctx, m); err != nil {
+		return err
+	}
+	return mgr.Access.RequireApproval(ctx, caller, "remove voter %s (%s)", m.Name, m.ID)
+}
+
+// removals is the set of nodes that this node is removing now.
+type removals struct {
+	mu  sync.Mutex
+	all map[fsm.NodeID]int // calls in progress; guarded by mu
+}
+
+func (l *removals) add(id fsm.NodeID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.all == nil {
+		l.all = map[fsm.NodeID]int{}
+	}
+	l.all[id]++
+}
+
+func (l *removals) remove(id fsm.NodeID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.all[id]--; l.all[id] == 0 {
+		delete(l.all, id)
+	}
+}
+
+func (l *removals) has(id fsm.NodeID) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.all[id] > 0
+}
+
+// revokeNonMember revokes the certificates of an ID that does not belong to a member.
+func (mgr *Manager) revokeNonMember(ctx context.Context, caller api.Caller, id fsm.NodeID) (*rppv1.RemoveResponse, error) {
+	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RevokeStranger{NodeID: id}); err != nil {
+		return nil, err
+	}
+	mgr.Recorder.Record(caller, "node.remove", id.String(), "id", id.String(), "member", "false")
+	return &rppv1.RemoveResponse{NotMember: true}, nil
+}
