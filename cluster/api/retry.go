@@ -44,7 +44,7 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 	var answer lastAnswer
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
-		address := c.Address()
+		address, sent := c.Address(), time.Now()
 		res, err := next(withAddress(ctx, address), req)
 		if err == nil {
 			return res, nil
@@ -57,7 +57,7 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 		if ctx.Err() != nil || !c.again(rt, e, err) {
 			return nil, cause
 		}
-		if failures == 1 {
+		if failures == 1 || time.Since(sent) > retrySpan { // A node has worked on such a long attempt.
 			firstFailure = time.Now()
 		}
 		advised := LeaderIn(err)

@@ -26,7 +26,7 @@ func (m *Metrics) newAssessment(causes set) assessment {
 		frozen: m.gauges("rpp_cluster_family_frozen", "1 if an incident has frozen the family. Voters export it while they have a leader.", "proof"),
 		refused: m.counters("rpp_cluster_submissions_refused_total",
 			"Submissions that this node refused as the leader, by error code. A tenant's own mistakes are not counted.", "code"),
-		missing: m.gauge("rpp_cluster_files_missing", "Proofs, witnesses, circuits and keys that this voter has lacked for over 10 seconds."),
+		missing: m.gauge("rpp_cluster_files_missing", "Proofs, witnesses, circuits and keys that this voter lacks, except those of the last 10 seconds."),
 		lost:    m.gauge("rpp_cluster_files_lost", "Proofs, witnesses and circuits that the cluster lists but no voter has, as seen by this voter."),
 		causes:  causes,
 	}

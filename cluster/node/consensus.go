@@ -101,6 +101,7 @@ func (n *Node) openLeader() error {
 	s, p := n.self, &n.proofs
 	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
 	n.commit.FirstMinVersion = s.Config.Cluster.MinVersion
+	n.replica.CatchUp = n.commit.CatchUp
 	n.census = &replica.Census{Raft: n.raft, Replica: n.replica}
 	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
 	p.reach = &fleet.Reach{}

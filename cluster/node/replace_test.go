@@ -144,8 +144,12 @@ func TestLostFilesAreReportedAndBlockNothing(t *testing.T) {
 		}
 		poll.True(t, "the metric counts the proof", func() bool { return slices.Contains(w.metricNames(w.leader()), "rpp_cluster_files_lost 1\n") })
 
+		// This member never starts, so it never says that it lacks the proof.
+		token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "voter"})
+		check(t, join(ctx, w.joining(token, "absent")))
 		w.add("voter-4")
 		w.lead(ctx, "voter-4")
+		w.remove("absent")
 		w.remove("voter-2")
 
 		// The remedy works.

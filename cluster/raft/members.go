@@ -66,9 +66,6 @@ func answering(members []Member, now time.Time, within time.Duration) map[string
 	return up
 }
 
-// Answers reports whether a member has answered this leader within the heartbeat timeout.
-func (n *Node) Answers(m Member) bool { return n.caughtUp(m.ID, 0) }
-
 // keepsMajority says whether the voters without one of them would have a majority that
 // answers.
 func keepsMajority(members []Member, without string, up map[string]bool) bool {

@@ -80,14 +80,16 @@ func (c *Census) countOn(ctx context.Context, voter fsm.NodeID, req *internalv1.
 	return resp.Msg, nil
 }
 
-// MayVote reports whether a server of Raft has every file. A voter of an older release gets its vote without a count.
+// MayVote reports whether a server of Raft has every file, apart from those that the leader cannot get either.
+// A voter of an older release gets its vote without a count.
 func (c *Census) MayVote(ctx context.Context, server string) bool {
 	id, err := identity.ParseNodeID(server)
 	if err != nil || c.Raft.ReadBarrier(ctx) != nil {
 		return false
 	}
 	t := c.ask(ctx, fsm.NodeID(id))
-	return !t.silent && t.missing == 0
+	own := c.Replica.Inventory.Shortfall(c.Replica.Now())
+	return !t.silent && t.missing == t.unavailable && t.missing <= uint64(own.Unavailable+own.Lost)
 }
 
 // MayLeave returns an error unless the other voters can do without the files of a voter. If waiting can help,
@@ -103,14 +105,14 @@ func (c *Census) MayLeave(ctx context.Context, leaving *fsm.Member) error {
 		return err
 	}
 	var remaining []fsm.NodeID
-	var answers, votes bool
-	for _, m := range c.Raft.Members() {
+	d := departure{name: leaving.Name, answers: true}
+	for _, m := range c.Raft.Servers() {
 		id, err := identity.ParseNodeID(m.ID)
 		switch {
 		case err != nil:
 			return err
 		case fsm.NodeID(id) == leaving.ID:
-			answers, votes = c.Raft.Answers(m), m.Voter
+			d.votes = m.Voter
 		case m.Voter:
 			remaining = append(remaining, fsm.NodeID(id))
 		}
@@ -121,7 +123,11 @@ func (c *Census) MayLeave(ctx context.Context, leaving *fsm.Member) error {
 		asking.Go(func() { tallies[i] = c.ask(ctx, voter) })
 	}
 	asking.Wait()
-	return judgeRemoval(departure{leaving.Name, answers, votes}, tallies)
+	if judgeRemoval(d, tallies) == nil { // The rule for a running voter is the stricter rule.
+		return nil
+	}
+	d.answers = !c.ask(ctx, leaving.ID).silent
+	return judgeRemoval(d, tallies)
 }
 
 // departure describes a voter that is to be removed.
@@ -146,7 +152,7 @@ func judgeRemoval(d departure, remaining []tally) error {
 			complete++
 		default:
 			obstacles = append(obstacles, fmt.Sprintf("%s lacks %s", t.name, Files(int(t.missing))))
-			stuck = stuck || t.unavailable > 0
+			stuck = stuck || t.unavailable == t.missing
 		}
 	}
 	needsMajority := d.answers && d.votes
@@ -156,6 +162,9 @@ func judgeRemoval(d departure, remaining []tally) error {
 	state := strings.Join(obstacles, ", ")
 	if stuck && !d.answers {
 		return fault.New(fault.CodeFilesMissing, "%s does not answer, and may have the only copy of a file: %s", d.name, state)
+	}
+	if stuck {
+		return fault.New(fault.CodeFilesMissing, "only a voter that does not answer can supply the missing files, so start or remove that voter before you remove %s: %s", d.name, state)
 	}
 	return fault.New(fault.CodeFilesMissing, "%s cannot be removed until its files are copied: %s", d.name, state).After(time.Second)
 }

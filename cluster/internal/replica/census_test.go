@@ -25,6 +25,7 @@ func TestJudgeRemoval(t *testing.T) {
 		"a dead voter adds no copy":          {dead, []tally{complete, behind}, "allow"},
 		"the others copy from each other":    {dead, []tally{behind, behind}, "wait"},
 		"a dead voter has the only copy":     {dead, []tally{stuck, stuck}, "refuse"},
+		"another dead voter has the copy":    {running, []tally{stuck, {silent: true}}, "refuse"},
 		"a member without a vote":            {learner, []tally{complete, behind, behind}, "allow"},
 		"that member may have the only copy": {learner, []tally{behind}, "wait"},
 	} {
@@ -67,7 +68,23 @@ func TestInventory(t *testing.T) {
 		t.Error("a lost file must be tried again, but rarely")
 	}
 	inv.reconsider()
-	expect("other voters may have the file", Shortfall{Missing: 1, Overdue: 1})
+	expect("a restore may have brought the file back", Shortfall{Missing: 1, Overdue: 1})
 	inv.setOne(job, nil)
 	expect("the job is deleted", Shortfall{})
+}
+
+func TestLostFilesDoNotDelayANewFile(t *testing.T) {
+	var inv Inventory
+	now := time.Unix(1000, 0)
+	proof := need{artifact.Proof, fsm.Digest{1}, now}
+	for i := range 20 * repairBatch {
+		lost := owner{job: fsm.JobID{1, byte(i), byte(i >> 8)}}
+		inv.setOne(lost, map[owner]need{lost: proof})
+		inv.record(lost, proof.digest, errAbsent, now)
+	}
+	fresh := owner{job: fsm.JobID{2}}
+	inv.setOne(fresh, map[owner]need{fresh: proof})
+	if batch := inv.due(now.Add(time.Hour)); batch[fresh] != proof || len(batch) > lostBatch {
+		t.Errorf("a batch of %d files has %v for the new job", len(batch), batch[fresh])
+	}
 }

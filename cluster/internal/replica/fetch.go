@@ -24,7 +24,7 @@ func (rep *Replica) Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Di
 // it is unknown. Only a whole artifact can be checked, so bytes from two holders are never mixed. A holder that
 // serves wrong bytes therefore costs only one attempt.
 func (rep *Replica) FetchSized(ctx context.Context, kind artifact.Kind, digest fsm.Digest, size int64) error {
-	return rep.fetch(ctx, transfer{kind, digest, size, rep.newWindow()})
+	return rep.fetch(ctx, transfer{kind: kind, digest: digest, size: size, window: rep.newWindow()})
 }
 
 // transfer describes the download of an artifact from any holder.
@@ -33,6 +33,8 @@ type transfer struct {
 	digest fsm.Digest
 	size   int64
 	window *pacing.Window
+	// silent collects the addresses that have not answered, which later transfers then skip. It may be nil.
+	silent map[string]bool
 }
 
 // errUnavailable marks a failed download for which every holder either lacks the artifact or does not answer.
@@ -43,8 +45,11 @@ var errAbsent = errors.New("no voter has a copy")
 
 func (rep *Replica) fetch(ctx context.Context, t transfer) error {
 	var lacking []string // addresses
-	var failure error    // of a holder that may have answered with the artifact
+	var failure error    // of a holder that has answered and may have the artifact
 	for _, address := range rep.suspects.last(rep.Peers.Holders(t.kind == artifact.Key), rep.Now()) {
+		if t.silent[address] {
+			continue
+		}
 		began, err := rep.fetchFrom(ctx, address, t)
 		switch {
 		case err == nil || ctx.Err() != nil:
@@ -56,8 +61,11 @@ func (rep *Replica) fetch(ctx context.Context, t transfer) error {
 			failure = fault.New(fault.CodeCorrupt, "%s: %w", address, err)
 		case fault.Is(err, fault.CodeNotFound):
 			lacking = append(lacking, address)
-		case !began && (fault.Is(err, fault.CodeUnreachable) || !slices.Contains(rep.otherVoters(), address)):
-			// The address of a removed voter may still be listed, and any node may answer there.
+		case !began && !fault.Is(err, fault.CodeOverload) && !fault.Is(err, fault.CodeCorrupt):
+			// This includes refusals, because any node may have taken the address of a dead or removed voter.
+			if t.silent != nil && fault.Is(err, fault.CodeUnreachable) {
+				t.silent[address] = true
+			}
 			rep.suspects.add(address, rep.Now())
 			rep.Logger.Debug("a holder does not answer", "address", address, "error", err)
 		default:

@@ -52,12 +52,12 @@ const (
 	absent              // no voter has the artifact
 )
 
-// Shortfall counts the artifacts that a voter lacks.
+// Shortfall counts the artifacts that a voter lacks. A key is never unavailable or lost, because every node can derive it.
 type Shortfall struct {
 	Missing     int // another voter may have them
 	Overdue     int // those of Missing that are not new
 	Unavailable int // those of Missing that only a voter that does not answer can have
-	Lost        int // no voter has them; keys are never lost, because every node can derive them
+	Lost        int // no voter has them
 }
 
 // Scanned reports whether the voter has looked for missing artifacts since its start.
@@ -91,7 +91,7 @@ func (inv *Inventory) shortfallUpTo(serial uint64, now time.Time) (s Shortfall) 
 			continue
 		}
 		s.Missing++
-		if g.outlook == unavailable {
+		if g.outlook == unavailable && g.kind != artifact.Key {
 			s.Unavailable++
 		}
 		if now.Sub(g.since).Abs() >= overdueAfter {
@@ -156,7 +156,7 @@ func (inv *Inventory) add(unmet map[owner]need) {
 	}
 }
 
-// reconsider forgets the results of all downloads, because the voters or their files have changed.
+// reconsider forgets the results of all downloads, because a restore may have brought files back.
 func (inv *Inventory) reconsider() {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
@@ -185,23 +185,25 @@ func (inv *Inventory) swapStale(stale bool) (previous bool) {
 	return previous
 }
 
-// due returns up to repairBatch gaps for which a download should begin.
+// due returns up to repairBatch gaps for which a download should begin. New gaps come first, and only a few absent
+// artifacts are tried again in one batch, so that a large loss does not hold the repair up.
 func (inv *Inventory) due(now time.Time) map[owner]need {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	batch := map[owner]need{}
-	for o, g := range inv.gaps {
-		pause := repairPause / 2
-		if g.outlook == absent {
-			pause = lostPause
-		}
-		if now.Sub(g.tried).Abs() >= pause {
-			batch[o] = g.need
-		}
-		if len(batch) == repairBatch {
-			break
+	fill := func(limit int, wanted func(*gap) bool) {
+		for o, g := range inv.gaps {
+			if len(batch) >= limit {
+				return
+			}
+			if wanted(g) {
+				batch[o] = g.need
+			}
 		}
 	}
+	fill(repairBatch, func(g *gap) bool { return g.tried.IsZero() })
+	fill(repairBatch, func(g *gap) bool { return g.outlook != absent && now.Sub(g.tried).Abs() >= repairPause/2 })
+	fill(lostBatch, func(g *gap) bool { return now.Sub(g.tried).Abs() >= lostPause })
 	return batch
 }
 

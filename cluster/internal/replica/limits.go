@@ -32,6 +32,8 @@ const (
 	repairStreams = 4
 	// repairBatch limits one round of repair, so that a long round does not work from an old list.
 	repairBatch = 1024
+	// lostBatch limits a round that also tries the artifacts that no voter had.
+	lostBatch = 64
 	// overdueAfter is how long a voter may lack a new artifact before its health says so.
 	overdueAfter = 10 * time.Second
 	// countPatience is how long a count waits for the repair, and countPause the time between two looks.

@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,21 +48,24 @@ func (rep *Replica) RepairLoop(ctx context.Context) {
 	}
 }
 
-// repairBatch reports whether it has fetched any artifact. Each stream requests pieces that suit the link, because
-// several whole chunks could exceed their timeout together.
+// repairBatch reports whether it has fetched any artifact or found it absent. Each stream requests pieces that suit
+// the link, because several whole chunks could exceed their timeout together.
 func (rep *Replica) repairBatch(ctx context.Context, batch map[owner]need) bool {
 	queue := make(chan owner, len(batch))
 	for o := range batch {
 		queue <- o
 	}
 	close(queue)
+	voters := rep.otherVoters()
+	current := sync.OnceValue(func() bool { return rep.CatchUp(ctx) == nil && slices.Equal(voters, rep.otherVoters()) })
 	var streams sync.WaitGroup
 	var progressed atomic.Bool
 	for range min(repairStreams, len(batch)) {
 		streams.Go(func() {
-			window := &pacing.Window{Target: pieceTime}
+			t := transfer{window: &pacing.Window{Target: pieceTime}, silent: map[string]bool{}}
 			for o := range queue {
-				if ctx.Err() == nil && rep.repair(ctx, o, batch[o], window) {
+				t.kind, t.digest = batch[o].kind, batch[o].digest
+				if ctx.Err() == nil && rep.repair(ctx, o, t, current) {
 					progressed.Store(true)
 				}
 			}
@@ -71,14 +75,31 @@ func (rep *Replica) repairBatch(ctx context.Context, batch map[owner]need) bool 
 	return progressed.Load()
 }
 
-func (rep *Replica) repair(ctx context.Context, o owner, n need, window *pacing.Window) bool {
-	err := rep.ensure(ctx, transfer{kind: n.kind, digest: n.digest, window: window})
-	if rep.Inventory.record(o, n.digest, err, rep.Now()) && n.kind != artifact.Key {
-		rep.Logger.Warn("no voter has a file", "kind", n.kind, "artifact", n.digest, "job", o.job)
-	} else if err != nil {
-		rep.Logger.Debug("repair", "kind", n.kind, "artifact", n.digest, "error", err)
+// repair declares an artifact absent only from a current state. An old state lists artifacts that have expired since,
+// and may lack the voters that have a copy.
+func (rep *Replica) repair(ctx context.Context, o owner, t transfer, current func() bool) (progressed bool) {
+	err := rep.ensure(ctx, t)
+	if errors.Is(err, errAbsent) && !(current() && rep.stillNeeds(o, t)) {
+		err = errUnavailable
 	}
-	return err == nil
+	newlyAbsent := rep.Inventory.record(o, t.digest, err, rep.Now())
+	if newlyAbsent && t.kind != artifact.Key {
+		rep.Logger.Error("no voter has a file", "kind", t.kind, "artifact", t.digest, "job", o.job)
+	} else if err != nil {
+		rep.Logger.Debug("repair", "kind", t.kind, "artifact", t.digest, "error", err)
+	}
+	return err == nil || newlyAbsent
+}
+
+func (rep *Replica) stillNeeds(o owner, t transfer) (needed bool) {
+	rep.Machine.View(func(s *fsm.State) {
+		if o.isShared() {
+			needed = t.kind == artifact.Key || s.HasCircuitBlob(t.digest)
+		} else if r, ok := s.JobReference(o.job); ok {
+			needed = r.Digest == t.digest
+		}
+	})
+	return needed
 }
 
 // Has reports whether this node has an artifact. An artifact whose record cannot be read counts as missing.

@@ -35,6 +35,8 @@ type Replica struct {
 	Observer Observer
 	// KeysChanged asks the key cache to fetch the keys that it lacks.
 	KeysChanged func()
+	// CatchUp waits until this voter has the leader's state. RepairLoop needs it.
+	CatchUp func(context.Context) error
 
 	// Inventory lists the artifacts that this voter lacks. RepairLoop keeps it current.
 	Inventory Inventory

@@ -3,7 +3,6 @@ package replica
 import (
 	"context"
 	"maps"
-	"slices"
 	"time"
 
 	"rpp-node/cluster/fsm"
@@ -37,7 +36,6 @@ func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
 // tracker keeps the inventory in step with the replicated state. It never waits for the network.
 type tracker struct {
 	*Replica
-	voters []string // the latest result of otherVoters
 	// sharedChanged is set if keys or circuits have changed. They are read together, so that is not done for each event.
 	sharedChanged bool
 }
@@ -45,7 +43,6 @@ type tracker struct {
 func (tr *tracker) run(ctx context.Context) {
 	events := tr.Machine.Subscribe(eventBuffer)
 	defer events.Close()
-	tr.voters = tr.otherVoters()
 	tr.scanAll()
 	for tick := time.Tick(repairPause); ; {
 		select {
@@ -84,11 +81,6 @@ func (tr *tracker) apply(e fsm.Event) {
 				needs[owner{job: e.Job}] = needOf(r)
 			}
 		}))
-	case fsm.MembersChanged:
-		if voters := tr.otherVoters(); !slices.Equal(voters, tr.voters) {
-			tr.voters = voters
-			tr.Inventory.reconsider()
-		}
 	}
 }
 

@@ -64,7 +64,7 @@ type backupResult struct {
 }
 
 func (c *backupCmd) Run(e *cli.Env) error {
-	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
+	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
 		b, digest, err := c.fetch(ctx, to, &rppv1.BackupRequest{})
 		if err != nil {
 			return err
@@ -246,7 +246,7 @@ func (c *restoreCmd) Run(e *cli.Env) error {
 	if sum := blake3.Sum256(b); c.Digest != "" && !strings.EqualFold(strings.TrimSpace(c.Digest), hex.EncodeToString(sum[:])) {
 		return fault.New(fault.CodeBackup, "%s is not the expected backup: --digest is %s, but the file's digest is %x", c.File, c.Digest, sum)
 	}
-	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
+	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
 		digest := blake3.Sum256(b)
 		r := backupResult{File: c.File, Bytes: len(b), Digest: hex.EncodeToString(digest[:])}
 		if r.Returned, err = c.returnProofs(ctx, e, to, f); err != nil {

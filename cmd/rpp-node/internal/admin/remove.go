@@ -20,11 +20,11 @@ type clusterRemoveCmd struct {
 	Node string   `arg:"" help:"Name or ID of the node or user. You can also revoke an ID that is not in the member list."`
 	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove."`
 
-	Force bool `help:"Remove a voter even if it may have the only copy of a proof, a witness or a circuit. Use this only if its disk is lost."`
+	Force bool `help:"Remove a voter even if it may have the only copy of a proof, a witness or a circuit. Use this only if its disk is lost, or if the voter is compromised."`
 }
 
 func (c *clusterRemoveCmd) Help() string {
-	return "Before it removes a voter, the command waits until the other voters have all files. That wait has no limit " +
+	return "Before it removes a voter, the command waits until its files are safe on the other voters. That wait has no limit " +
 		"unless you give --timeout.\n\n" +
 		"A removed node can join again only with a new token and an empty data directory. Removing an operator " +
 		"also revokes the unused tokens that the operator created, including pool tokens. With --json, the command" +

@@ -37,7 +37,7 @@ type Flags struct {
 
 	Timeout time.Duration `help:"How long to keep retrying while no node answers or the cluster has no leader. Default: 30s." default:"30s"`
 
-	retryFor time.Duration // see CallLong
+	retryFor time.Duration // see CallMany
 	observer bool          // see ReadOnly
 	selected selection
 }
@@ -165,12 +165,17 @@ func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
 // CallLong is like Call, for calls that wait for other nodes. Such a call may take LongTimeout, but
 // --timeout still limits its retries.
 func (f *Flags) CallLong(do func(context.Context, *caller.Caller) error) error {
-	f.retryFor = f.Timeout
-	return f.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
+	return f.CallMany(func(ctx context.Context, to *caller.Caller) error {
 		ctx, cancel := context.WithTimeout(ctx, max(f.Timeout, LongTimeout))
 		defer cancel()
 		return do(ctx, to)
 	})
+}
+
+// CallMany is like CallUnbounded, but --timeout limits the retries of each call.
+func (f *Flags) CallMany(do func(context.Context, *caller.Caller) error) error {
+	f.retryFor = f.Timeout
+	return f.CallUnbounded(do)
 }
 
 // CallUnbounded is like Call, but has no time limit.
