@@ -11,16 +11,19 @@ import (
 type logEnd struct {
 	mu      sync.Mutex
 	index   uint64        // under mu; of the last entry that was stored
-	hurried int           // under mu; nobody sleeps while it is positive
+	hurried int           // under mu; sleeps are brief while it is positive
 	stirred chan struct{} // under mu; closed to wake those who sleep, nil if nobody has
 }
 
 // awaitMore waits, for a while at most, as long as index is the last entry that was stored.
 func (e *logEnd) awaitMore(index uint64, most time.Duration) {
 	e.mu.Lock()
-	if e.index != index || e.hurried > 0 {
+	if e.index != index {
 		e.mu.Unlock()
 		return
+	}
+	if e.hurried > 0 {
+		most = min(most, briefWait)
 	}
 	if e.stirred == nil {
 		e.stirred = make(chan struct{})

@@ -10,6 +10,10 @@ import (
 // library learns that a follower has to be brought up to date from the start.
 const repeatAfter = 250 * time.Millisecond
 
+// briefWait is the shortest wait after a message that was left out. During a leadership transfer, the library sends
+// without a pause until the successor has answered.
+const briefWait = time.Millisecond
+
 // pipeline carries entries to a follower. The library also sends an empty message whenever
 // it had none for a while, to tell how much is committed. While that stays the same these
 // are left out: heartbeats are the sign of life, and an idle cluster's main expense. What is
@@ -31,9 +35,11 @@ func (p *pipeline) AppendEntries(req *hraft.AppendEntriesRequest, resp *hraft.Ap
 	}
 	now := time.Now()
 	if len(req.Entries) == 0 && req.LeaderCommitIndex == p.commit && now.Sub(p.sent) < repeatAfter {
-		if req.LeaderCommitIndex == req.PrevLogEntry { // else a commit is to come
-			p.end.awaitMore(req.PrevLogEntry, repeatAfter-now.Sub(p.sent))
+		wait := repeatAfter - now.Sub(p.sent)
+		if req.LeaderCommitIndex != req.PrevLogEntry { // A commit is to come.
+			wait = briefWait
 		}
+		p.end.awaitMore(req.PrevLogEntry, wait)
 		return nil, nil
 	}
 	p.commit, p.sent = req.LeaderCommitIndex, now

@@ -61,9 +61,9 @@ func TestPipelineSleepsUntilThereIsNews(t *testing.T) {
 		{name: "nothing happens", last: 7, commit: 7, want: repeatAfter},
 		{name: "an entry comes", last: 7, commit: 7, then: func(e *logEnd) { e.stored(8) }, want: news},
 		{name: "an entry has come", last: 6, commit: 6},
-		{name: "a commit is to come", last: 7, commit: 6},
+		{name: "a commit is to come", last: 7, commit: 6, want: briefWait},
 		{name: "a transfer begins", last: 7, commit: 7, then: func(e *logEnd) { e.hurry(1) }, want: news},
-		{name: "a transfer has begun", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1) }},
+		{name: "a transfer has begun", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1) }, want: briefWait},
 		{name: "a transfer is over", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1); e.hurry(-1) }, want: repeatAfter},
 	} {
 		synctest.Test(t, func(t *testing.T) {
