@@ -8,14 +8,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/transport"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
@@ -184,8 +188,14 @@ func TestAttachedJobAfterTheFounderIsRemoved(t *testing.T) {
 	ctx, w := start(t, 3, 2)
 	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
 	acme := w.validator(ctx, t, "acme")
+	credential := must(identity.OpenDir(identity.OS, filepath.Join(w.opt.Dir, founder, "identity")).Load("test"))(t)
+	asFounder := transport.NewDialer(transport.DialerConfig{
+		Base: transport.TCP, Credentials: credential,
+		Verifier: identity.NewVerifier(identity.Trust{Cluster: "test", Roots: credential.Roots(), Now: time.Now}),
+	}).HTTPClient(nil)
+	defer asFounder.CloseIdleConnections()
 	callWorker := func(worker string) error {
-		c := w.callAt(t, filepath.Join(w.opt.Dir, founder), w.Node(worker).APIAddress())
+		c := api.NewClient(api.ClientConfig{HTTP: asFounder, Addresses: []string{w.Node(worker).APIAddress()}, Once: true})
 		_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		return err
 	}
