@@ -130,7 +130,6 @@ compat: build compat-api ## check that the Go API, Rust crate, commands, JSON, p
 	GATE=1 go test -vet=off -run '^TestDataOfReleasesOpen$$' ./cluster/local
 	.ci/rust compat
 
-.PHONY: test-manipulation
 test-manipulation: ## forge quorums and manipulate proofs of every family, and show why each attempt is rejected
 	@out=$$(GATE=1 SCALE=20 go test -count=1 -v -run '^(TestManipulation|TestForgedClaims)$$' ./prover/circuit/circuittest 2>&1); failed=$$?; \
 	echo "$$out" | grep -v '^ *\(===\|--- PASS\|PASS$$\|ok \)'; exit $$failed
