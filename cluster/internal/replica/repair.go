@@ -57,11 +57,12 @@ func (rep *Replica) repairBatch(ctx context.Context, batch map[owner]need) bool 
 	}
 	close(queue)
 	voters := rep.otherVoters()
-	current := sync.OnceValue(func() bool { return rep.CatchUp(ctx) == nil && slices.Equal(voters, rep.otherVoters()) })
 	var streams sync.WaitGroup
 	var progressed atomic.Bool
 	for range min(repairStreams, len(batch)) {
 		streams.Go(func() {
+			// Streams that shared this check would wait on a lock during a call, which stops the virtual time of tests.
+			current := sync.OnceValue(func() bool { return rep.CatchUp(ctx) == nil && slices.Equal(voters, rep.otherVoters()) })
 			t := transfer{window: &pacing.Window{Target: pieceTime}, silent: map[string]bool{}}
 			for o := range queue {
 				t.kind, t.digest = batch[o].kind, batch[o].digest
