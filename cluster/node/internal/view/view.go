@@ -37,10 +37,11 @@ func (vw *View) Follow(r *raft.Node, l *leader.Leader) {
 	vw.leader.Store(l)
 }
 
-// Leading reports whether this node leads the cluster.
+// Leading reports whether this node leads the cluster. The leader logic starts after Raft's election, and stops
+// only after Raft has stepped down, so both must agree.
 func (vw *View) Leading() bool {
 	l := vw.leader.Load()
-	return l != nil && l.Leading()
+	return l != nil && l.Leading() && vw.raft.Load().State() == raft.Leader
 }
 
 // RaftLeader returns the leader that Raft knows. Both results are empty on a worker, and while
