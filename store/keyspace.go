@@ -15,6 +15,8 @@ const (
 	KeyspaceKeyCacheData byte = 'j' // store/keycache: chunks
 	KeyspaceAudit        byte = 'u' // store/audit: records
 	KeyspaceAuditHead    byte = 'w' // store/audit: signed heads
+	KeyspaceAuditShared  byte = 'x' // store/audit: IDs of shared events
+	KeyspaceAuditCopied  byte = 'y' // store/audit: positions in other logs
 	KeyspaceTimeline     byte = 't' // the node: timelines of jobs
 	KeyspaceLoad         byte = 'o' // the node: recorded load
 )

@@ -23,6 +23,8 @@ type Log struct {
 	db  *store.DB
 	now func() time.Time
 
+	sharing sync.Mutex // held during AppendShared
+
 	mu      sync.Mutex // guards what follows
 	queue   []*waiter
 	writing bool // one of the callers of Append writes, or has been told to
@@ -34,6 +36,7 @@ type Log struct {
 // waiter is a call of Append.
 type waiter struct {
 	event  Event
+	shared *Shared // nil unless the event is shared
 	record Record
 	err    error
 	turn   chan bool // true: write for those who wait; false: it is done
@@ -176,6 +179,10 @@ func (l *Log) AppendAll(events []Event) (err error) {
 		}
 		list = append(list, &waiter{event: e, turn: make(chan bool, 1)})
 	}
+	return cmp.Or(err, l.writeAll(list))
+}
+
+func (l *Log) writeAll(list []*waiter) (err error) {
 	l.enqueue(list...)
 	for _, w := range list {
 		l.await(w)
@@ -237,7 +244,13 @@ func (l *Log) write(group []*waiter, head Head, lastMS int64) (Head, int64, erro
 	batch := l.db.NewBatch()
 	next, nextMS := head, lastMS
 	for _, w := range group {
-		nextMS = max(nextMS, l.now().UnixMilli())
+		if w.shared == nil {
+			nextMS = max(nextMS, l.now().UnixMilli())
+		} else {
+			nextMS = max(nextMS, min(w.shared.AtMS, l.now().UnixMilli()))
+			w.event = w.shared.recordedAt(nextMS)
+			batch.Set(sharedKey(w.shared.ID()), nil)
+		}
 		w.record = Record{Sequence: next.Sequence + 1, AtMS: nextMS, Previous: next.Digest, Event: w.event}
 		batch.Set(recordKey(w.record.Sequence), w.record.seal())
 		next = Head{w.record.Sequence, w.record.Digest}
