@@ -23,6 +23,12 @@ type Result struct {
 	Aggregation *Aggregation
 	// Expired is how much an Expire has removed. If it is not zero, another may find more.
 	Expired int
+	// Repeated says that an earlier attempt of the same call has done this, so the command was not applied.
+	Repeated bool
+	// Audit is the record that every voter adds to its audit log, or nil.
+	Audit *AuditEvent
+	// TrustChanged says that a member has joined or left, or that the rules for certificates have changed.
+	TrustChanged bool
 	// Changes are what subscribers are told.
 	Changes []Event
 }

@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 7
+const CommandVersion = 8
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -106,6 +106,10 @@ const (
 	kindRecordUsage       kind = 175
 	kindRenameCircuit     kind = 176
 	kindFailInvalid       kind = 177
+	kindCall              kind = 180
+	kindSetIssuer         kind = 181
+	kindSetOperator       kind = 182
+	kindRemoveVoter       kind = 183
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -153,6 +157,11 @@ var later = map[kind]uint8{
 	kindRecordUsage:      6,
 	kindRenameCircuit:    6,
 	kindFailInvalid:      6,
+
+	kindCall:        8,
+	kindSetIssuer:   8,
+	kindSetOperator: 8,
+	kindRemoveVoter: 8,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -223,6 +232,10 @@ var commands = map[kind]func() Command{
 	kindRenameCircuit:     func() Command { return new(RenameCircuit) },
 	kindFailInvalid:       func() Command { return new(FailInvalid) },
 	kindSubmitExtended:    func() Command { return &encodedSubmit{as: kindSubmitExtended} },
+	kindCall:              func() Command { return new(Call) },
+	kindSetIssuer:         func() Command { return new(SetIssuer) },
+	kindSetOperator:       func() Command { return new(SetOperator) },
+	kindRemoveVoter:       func() Command { return new(RemoveVoter) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond
@@ -240,7 +253,10 @@ func Encode(c Command) ([]byte, error) {
 		}
 		return nil, fault.New(code, "%w", err)
 	}
-	return w.Written(), nil // far below MaxEntryBytes: so are the bounds of all fields together
+	if size := len(w.Written()); size > MaxEntryBytes {
+		return nil, fault.New(fault.CodeTooBig, "the command has %d bytes, but the limit is %d", size, MaxEntryBytes)
+	}
+	return w.Written(), nil
 }
 
 // Decode reads a command that this release can apply. It accepts exactly what Encode writes.
@@ -276,15 +292,23 @@ func decode(b []byte) (Command, error) {
 	if err := r.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", ErrMalformed, c, err)
 	}
+	return decoded(c), nil
+}
+
+// decoded returns a command that was read, with the type that its proposer used.
+func decoded(c Command) Command {
 	if encoded, ok := c.(*encodedSubmit); ok {
-		return &encoded.SubmitJob, nil
+		return &encoded.SubmitJob
 	}
-	return c, nil
+	return c
 }
 
 func walkCommand(w *wire.Coder, c Command) {
-	h := c.Stamp()
+	c.Stamp().walkHeader(w)
+	c.walk(w)
+}
+
+func (h *Header) walkHeader(w *wire.Coder) {
 	w.Millis(&h.NowMS, "now")
 	w.Text(&h.Actor, maxActorBytes, "actor")
-	c.walk(w)
 }

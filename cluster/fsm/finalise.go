@@ -54,6 +54,9 @@ func (s *State) Allows(c Command) *fault.Error {
 	if need := uint32(k.version()); need > s.CommandVersion() && k != kindFinalise {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but this requires version %d", s.CommandVersion(), need)
 	}
+	if call, ok := c.(*Call); ok && call.Command != nil {
+		return s.Allows(call.Command)
+	}
 	if f, ok := c.(*Finalise); ok && f.Version > s.CommandVersion() {
 		return s.mayFinalise(f.Version)
 	}
@@ -93,6 +96,7 @@ func (c *Finalise) apply(t *change) *fault.Error {
 		return nil
 	}
 	t.version = c.Version
+	t.result.TrustChanged = true
 	t.event(Event{Kind: ConfigurationChanged})
 	return nil
 }

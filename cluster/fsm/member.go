@@ -26,6 +26,7 @@ type Member struct {
 	AuditHead      Digest
 	AuditMS        int64
 	Pool           string // of a worker that joined with a pool token; from version 4 on
+	Operator       NodeID // of a voter: the operator in its data directory; from version 8 on
 }
 
 // Revocation is a node that was removed, for good.
@@ -61,7 +62,7 @@ func (m *Member) equal(o *Member) bool {
 	a, b := wire.NewWriter(), wire.NewWriter()
 	m.walk(a)
 	o.walk(b)
-	return bytes.Equal(a.Written(), b.Written()) && m.Pool == o.Pool
+	return bytes.Equal(a.Written(), b.Written()) && m.Pool == o.Pool && m.Operator == o.Operator
 }
 
 func (m *Member) walk(w *wire.Coder) {
@@ -151,6 +152,7 @@ func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	next.ID, next.Name, next.Role, next.Tenant = c.NodeID, c.Name, c.Role, c.Tenant
 	next.PublicKey = bytes.Clone(c.PublicKey)
 	next.APIAddress, next.GossipAddress, next.Version = c.APIAddress, c.GossipAddress, c.Version
+	t.result.TrustChanged = old == nil || old.Role != next.Role || old.Tenant != next.Tenant
 	if old == nil || !next.equal(old) {
 		t.members[c.NodeID] = next
 		t.event(Event{Kind: MembersChanged})
@@ -224,9 +226,15 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 	case len(t.revoked) >= maxRevoked:
 		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
-	delete(t.members, c.NodeID)
-	t.dropApprovals(c.NodeID)
-	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
+	t.removeMember(m)
+	return nil
+}
+
+func (t *change) removeMember(m *Member) {
+	delete(t.members, m.ID)
+	t.dropApprovals(m.ID)
+	t.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
+	t.result.TrustChanged = true
 	t.event(Event{Kind: MembersChanged})
 	if t.inForce() >= 4 {
 		t.dropOrphanedTokens()
@@ -234,7 +242,6 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 	if m.Pool != "" {
 		t.forgetQuarantineOf(m.ID)
 	}
-	return nil
 }
 
 // Drain stops a node from getting new work, or takes that back.

@@ -75,6 +75,7 @@ func (c *RevokeStranger) apply(t *change) *fault.Error {
 	}
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: "unknown-" + c.NodeID.String()[:16], By: t.actor, AtMS: t.nowMS}
 	t.dropOrphanedTokens()
+	t.result.TrustChanged = true
 	t.event(Event{Kind: MembersChanged})
 	return nil
 }

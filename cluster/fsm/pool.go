@@ -116,10 +116,7 @@ func (s *State) Restricted(id NodeID) bool {
 
 // Restricts reports whether an encoded command can make a member Restricted.
 func Restricts(command []byte) bool {
-	if len(command) < 2 {
-		return false
-	}
-	k := kind(command[1])
+	k := effectiveKind(command)
 	return k == kindDrain || k == kindQuarantineDevice || k == kindQuarantineNode
 }
 
@@ -150,6 +147,7 @@ func (c *RetireWorkers) apply(t *change) *fault.Error {
 		delete(t.members, id)
 	}
 	if len(t.members) < before {
+		t.result.TrustChanged = true
 		t.event(Event{Kind: MembersChanged})
 	}
 	return nil

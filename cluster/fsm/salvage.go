@@ -34,6 +34,8 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 			delete(s.tokens, id)
 		}
 	}
+	s.issuer = Issuer{} // Its key was lost with the voters.
+	s.outcomes = nil
 	s.control.Requests = nil // an approval may have been used after the backup
 	// The backup may know of fewer leaves than have signed.
 	for id, v := range s.validators {

@@ -154,8 +154,22 @@ func tenantSamples() []Command {
 // largeCircuitSamples puts version 7 in force, which has no commands of its own.
 func largeCircuitSamples() []Command { return append(announce(7, 0, 1, 2), &Finalise{Version: 7}) }
 
+// callSamples has one command of each kind of version 8.
+func callSamples() []Command {
+	return append(announce(8, 0, 1, 2), &Finalise{Version: 8},
+		&SetIssuer{Issuer: Issuer{Chain: [][]byte{[]byte("issuer")}, Roots: [][]byte{[]byte("new"), []byte("old")}, SignedMS: 900_000}},
+		&SetOperator{Voter: n(0), Operator: NodeID{7}},
+		&RemoveVoter{Voter: n(3), Operator: NodeID{8}, KeepTokens: true},
+		&Call{ID: d(60), Leader: n(0), Term: 3},
+		&Call{
+			ID: d(61), Leader: n(0), Term: 3, Note: NewNote("node.drain", "node-2", "undo", "false"),
+			Final: true, Answer: Answer{Known: true, Message: []byte("answer")}, Command: &Drain{NodeID: n(2), Draining: true},
+		},
+	)
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

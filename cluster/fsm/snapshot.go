@@ -54,6 +54,10 @@ type Frozen struct {
 	usage      []*Usage
 	usageBatch uint64
 
+	issuer   Issuer
+	outcomes []*Outcome
+	restores []*AuditEvent
+
 	once sync.Once // sorts
 }
 
@@ -76,6 +80,10 @@ func (s *State) Freeze() *Frozen {
 		histories:    values(s.histories),
 
 		settings: values(s.settings), usage: values(s.usage), usageBatch: s.usageBatch,
+
+		issuer:   s.issuer,
+		outcomes: slices.Clone(s.outcomes),
+		restores: s.restores,
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -255,6 +263,11 @@ func (f *Frozen) walk(c *wire.Coder) {
 		records(c, &f.usage, maxUsage, "usage", (*Usage).walk)
 		c.U64(&f.usageBatch, "usage batch")
 	}
+	if f.version >= CallsVersion {
+		f.issuer.walk(c)
+		records(c, &f.outcomes, maxOutcomes, "outcomes", (*Outcome).walk)
+		records(c, &f.restores, 1, "latest restore", (*AuditEvent).walk)
+	}
 }
 
 func (f *Frozen) walkMembership(c *wire.Coder) {
@@ -269,6 +282,9 @@ func (f *Frozen) walkMembership(c *wire.Coder) {
 		m.walk(c)
 		if f.version >= 4 {
 			c.Text(&m.Pool, maxNameBytes, "pool")
+		}
+		if f.version >= IssuerVersion && m.Role == RoleVoter {
+			c.Fixed(m.Operator[:], "operator")
 		}
 	})
 	records(c, &f.revoked, maxRevoked, "revoked", (*Revocation).walk)

@@ -45,6 +45,10 @@ type State struct {
 	usageBatch uint64 // of the last RecordUsage
 	discarded  []Discarded
 
+	issuer   Issuer
+	outcomes []*Outcome    // oldest first
+	restores []*AuditEvent // only the latest restore
+
 	index
 }
 

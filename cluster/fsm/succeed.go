@@ -22,6 +22,8 @@ func (s *State) Succeed(present *State) *fault.Error {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
 	s.version, s.origin = present.version, present.origin
+	s.issuer = present.issuer
+	s.outcomes = slices.Clone(present.outcomes)
 	s.minVersion = max(s.minVersion, present.minVersion)
 	if present.policy.set {
 		s.policy = present.policy

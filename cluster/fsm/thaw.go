@@ -35,6 +35,9 @@ func (f *Frozen) toState() (*State, error) {
 	collect(s.settings, f.settings, func(v *Tenant) string { return v.Name })
 	collect(s.usage, f.usage, (*Usage).key)
 	s.policy, s.usageBatch = f.policy, f.usageBatch
+	s.issuer = f.issuer
+	s.outcomes = f.outcomes
+	s.restores = f.restores
 	for _, j := range f.jobs {
 		if s.jobs[j.ID] != nil {
 			return nil, fmt.Errorf("job %s is listed twice", j.ID)

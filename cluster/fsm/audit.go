@@ -1,0 +1,90 @@
+package fsm
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"rpp-node/cluster/internal/wire"
+)
+
+const (
+	maxSubjectBytes = 256
+	maxDetails      = 12
+)
+
+// Note describes a command for the audit log. A command with the zero Note is not audited.
+type Note struct {
+	Action, Subject string
+	Details         []Detail
+}
+
+// Detail is a named value in a Note.
+type Detail struct{ Name, Value string }
+
+// NewNote returns a note whose details are pairs of names and values. It omits empty values, and shortens long texts.
+func NewNote(action, subject string, details ...string) Note {
+	n := Note{Action: action, Subject: shorten(subject, maxSubjectBytes)}
+	for i := 0; i+1 < len(details); i += 2 {
+		n = n.With(details[i], details[i+1])
+	}
+	return n
+}
+
+// With returns the note with a further detail, unless the value is empty.
+func (n Note) With(name, value string) Note {
+	if value != "" {
+		n.Details = append(slices.Clip(n.Details), Detail{name, shorten(value, maxReasonBytes)})
+	}
+	return n
+}
+
+func shorten(text string, limit int) string {
+	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+}
+
+func (n *Note) walk(w *wire.Coder) {
+	w.Text(&n.Action, maxNameBytes, "action")
+	w.Text(&n.Subject, maxSubjectBytes, "subject")
+	wire.List(w, &n.Details, maxDetails, "details", func(d *Detail) {
+		w.Text(&d.Name, maxNameBytes, "name of a detail")
+		w.Text(&d.Value, maxReasonBytes, "detail")
+	})
+}
+
+// AuditEvent is the audit record of a log entry. It is the same on every voter.
+type AuditEvent struct {
+	Header
+	Note
+	Index  uint64
+	Leader NodeID
+	Term   uint64
+}
+
+func (e *AuditEvent) walk(w *wire.Coder) {
+	e.walkHeader(w)
+	e.Note.walk(w)
+	w.U64(&e.Index, "index")
+	w.Fixed(e.Leader[:], "leader")
+	w.U64(&e.Term, "term")
+}
+
+// AuditEvent returns the audit record for the result of the call's command, or nil. A command that is not final
+// gets a record only if it has done something new, because another attempt may propose it again.
+func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
+	isNew := len(r.Changes) > 0 && !r.Existing
+	if c.Note.Action == "" || r.Err != nil || !c.Final && !isNew {
+		return nil
+	}
+	note := c.Note
+	if r.Request != nil {
+		note.Subject = strconv.FormatUint(r.Request.ID, 10)
+	}
+	if r.Count > 0 {
+		note = note.With("jobs", strconv.Itoa(r.Count))
+	}
+	if r.Partial {
+		note = note.With("partial", "true")
+	}
+	return &AuditEvent{Header: c.Header, Note: note, Index: index, Leader: c.Leader, Term: c.Term}
+}

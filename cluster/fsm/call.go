@@ -1,0 +1,143 @@
+package fsm
+
+import (
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// CallsVersion is the log version from which the cluster remembers calls, and every voter audits them.
+const CallsVersion = 8
+
+// Call wraps a command of an API call, so that the command takes effect once and has one audit record.
+type Call struct {
+	Header
+	ID     Digest // equal in all attempts of a call; zero if the caller has sent no request ID
+	Leader NodeID
+	Term   uint64
+	Note   Note
+	// Final says that this command completes the call, unless its result is partial.
+	Final  bool
+	Answer Answer
+	// Command is nil if the call only records that it has begun.
+	Command Command
+}
+
+// FitsCall reports whether a Call may wrap a command. Voters inspect the other commands before they apply them.
+func FitsCall(c Command) bool {
+	return c == nil || !slices.Contains([]kind{kindCall, kindFinalise, kindRewind}, c.kind())
+}
+
+func (*Call) kind() kind { return kindCall }
+
+func (c *Call) walk(w *wire.Coder) {
+	c.walkCommand(w)
+	w.Fixed(c.ID[:], "call")
+	w.Fixed(c.Leader[:], "leader")
+	w.U64(&c.Term, "term")
+	c.Note.walk(w)
+	w.Bool(&c.Final, "final")
+	c.Answer.walk(w)
+}
+
+func (c *Call) walkCommand(w *wire.Coder) {
+	var k uint8
+	if c.Command != nil {
+		k = uint8(c.Command.kind())
+	}
+	w.U8(&k, "wrapped kind")
+	if k == 0 {
+		return
+	}
+	if empty, known := commands[kind(k)]; known && w.Reading() {
+		c.Command = empty()
+	}
+	if c.Command == nil || !FitsCall(c.Command) {
+		w.Fail("wrapped kind", "a call cannot contain this kind")
+		return
+	}
+	c.Command.walk(w)
+	c.Command = decoded(c.Command)
+}
+
+// effectiveKind returns the kind of an encoded command, or the kind of the command that it wraps.
+func effectiveKind(command []byte) kind {
+	if len(command) < 2 {
+		return 0
+	}
+	k := command[1]
+	if kind(k) == kindCall {
+		r := wire.NewReader(command[2:])
+		new(Header).walkHeader(r)
+		r.U8(&k, "wrapped kind")
+	}
+	return kind(k)
+}
+
+func (c *Call) apply(t *change) *fault.Error {
+	outcome, known := t.Outcome(c.ID)
+	if c.repeats(outcome) {
+		t.result.Repeated = true
+		return nil
+	}
+	quarantined := t.totals.Quarantined
+	if c.Command != nil {
+		*c.Command.Stamp() = c.Header
+		if err := c.Command.apply(t); err != nil {
+			return err
+		}
+	}
+	t.result.Audit = c.AuditEvent(t.applied, &t.result)
+
+	if !known {
+		outcome = c.firstOutcome()
+	}
+	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantined)
+	switch c.Command.(type) {
+	case *CloseRequest:
+		outcome.approvedAct = DigestOf([]byte(t.result.Request.Act))
+	case *RevokeVRFRoot:
+		if len(t.result.Changes) > 0 {
+			outcome.Count++
+		}
+	}
+	if c.Final && !t.result.Partial {
+		c.complete(&outcome)
+	}
+	t.remember(outcome)
+	return nil
+}
+
+// repeats reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
+func (c *Call) repeats(o Outcome) bool {
+	ask, asks := c.Command.(*AskApproval)
+	return o.Done || asks && o.approvedAct == DigestOf([]byte(ask.Act))
+}
+
+func (c *Call) firstOutcome() Outcome {
+	return Outcome{id: c.ID, actor: c.Actor, FirstLeader: c.Leader}
+}
+
+func (c *Call) complete(o *Outcome) {
+	o.Done = true
+	o.Subject = c.Note.Subject
+	o.Answer = c.Answer
+}
+
+// NoteRestore completes a call in the state of a backup. A restore is no log entry, so the state itself must carry
+// the call's outcome and its audit record. index is the last index before the restore.
+func (s *State) NoteRestore(c *Call, index uint64) {
+	outcome := c.firstOutcome()
+	c.complete(&outcome)
+	s.remember(outcome)
+	s.restores = []*AuditEvent{c.AuditEvent(index, &Result{})}
+}
+
+// LastRestore returns the audit record of the latest restore, or nil.
+func (s *State) LastRestore() *AuditEvent {
+	if len(s.restores) == 0 {
+		return nil
+	}
+	return s.restores[0]
+}

@@ -1,0 +1,74 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// SetOperator records which operator has its key in a voter's data directory. A zero Operator means none.
+type SetOperator struct {
+	Header
+	Voter, Operator NodeID
+}
+
+func (*SetOperator) kind() kind { return kindSetOperator }
+
+func (c *SetOperator) walk(w *wire.Coder) {
+	w.Fixed(c.Voter[:], "voter")
+	w.Fixed(c.Operator[:], "operator")
+}
+
+func (c *SetOperator) apply(t *change) *fault.Error {
+	return t.editMember(c.Voter, func(m *Member) *fault.Error {
+		if m.Role != RoleVoter {
+			return fault.New(fault.CodeNoMember, "%s is not a voter", m.Name)
+		}
+		m.Operator = c.Operator
+		return nil
+	})
+}
+
+// RemoveVoter removes a voter together with the operator in its data directory.
+type RemoveVoter struct {
+	Header
+	Voter, Operator NodeID
+	// KeepTokens makes the actor the creator of the operator's tokens, which otherwise end with the operator.
+	KeepTokens bool
+}
+
+func (*RemoveVoter) kind() kind { return kindRemoveVoter }
+
+func (c *RemoveVoter) walk(w *wire.Coder) {
+	w.Fixed(c.Voter[:], "voter")
+	w.Fixed(c.Operator[:], "operator")
+	w.Bool(&c.KeepTokens, "keep tokens")
+}
+
+func (c *RemoveVoter) apply(t *change) *fault.Error {
+	if len(t.revoked)+2 > maxRevoked {
+		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
+	}
+	if err := (&RemoveMember{NodeID: c.Voter}).apply(t); err != nil {
+		return err
+	}
+	operator := t.members[c.Operator]
+	if operator == nil || operator.Role != RoleOperator {
+		return nil
+	}
+	if c.KeepTokens {
+		t.takeOverTokens(c.Operator)
+	}
+	t.removeMember(operator)
+	return nil
+}
+
+func (t *change) takeOverTokens(from NodeID) {
+	for id, k := range t.tokens { // any order
+		if creator, ok := k.Creator(); ok && creator == from {
+			next := *k
+			next.CreatedBy = t.actor
+			t.tokens[id] = &next
+		}
+	}
+	t.event(Event{Kind: TokensChanged})
+}
