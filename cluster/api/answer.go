@@ -16,7 +16,7 @@ func answer[Req, Res any](
 		discard(ctx, req.Msg)
 		return nil, s.toWire(ctx, err)
 	}
-	res, err := act(ctx, CallerOf(ctx), req.Msg)
+	res, err := actOnce(s, callerWith(ctx, req.Msg), func(c Caller) (*Res, error) { return act(ctx, c, req.Msg) })
 	if err != nil {
 		return nil, s.toWire(ctx, err)
 	}

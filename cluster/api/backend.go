@@ -83,6 +83,9 @@ type Peer interface {
 	// AdmitOperator is about somebody else than the caller, who is a voter.
 	AdmitOperator(context.Context, Caller, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error)
 	RenewIssuer(context.Context, Caller, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
+	OfferIssuer(context.Context, Caller, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error)
+	ReadTrust(context.Context, Caller, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error)
+	ReadHistory(context.Context, Caller, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error)
 	StoreWitness(context.Context, Caller, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
 	StoreCircuit(context.Context, Caller, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
 	Receipt(context.Context, Caller, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)

@@ -17,6 +17,10 @@ type Caller struct {
 	// Origin is the address that the call came from first, for the audit only: behind a
 	// voter it is that voter's word.
 	Origin string
+
+	// Request is equal in all attempts of one mutation. It is zero if the caller has sent no request ID.
+	// It must not be stored or logged, because secrets are derived from it.
+	Request [32]byte
 }
 
 type callKey struct{}
@@ -25,6 +29,7 @@ type callKey struct{}
 type call struct {
 	caller Caller
 	route  *route
+	resent bool   // see resentSuffix
 	ended  string // how, if by an error
 
 	admission *admission

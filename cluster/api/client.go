@@ -1,7 +1,7 @@
 package api
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"io"
 	"math/rand"
@@ -49,11 +49,11 @@ type ClientConfig struct {
 
 // Client calls a cluster through any of its nodes. Errors of all calls are *fault.Error,
 // of streams too. A call that found no leader, or no node, is made again until its context
-// ends, 30 seconds if that has none, at other addresses and ever more slowly: one that
-// nobody has acted on always, one that somebody may have acted on only if the route says
-// that twice is as once. Submit is such a one: it is known by its key.
+// ends, 30 seconds if that has none, at other addresses and ever more slowly. All attempts of a mutation have the same
+// request ID, so the mutation takes effect once. If the client gives up without knowing the result, the error wraps
+// ErrUncertain.
 //
-// Streams are not opened again; Client.Watch does that for the stream that people wait on.
+// Streams are opened again only by Client.Stream and Client.Watch.
 type Client struct {
 	Jobs       rppv1connect.JobServiceClient
 	Cluster    rppv1connect.ClusterServiceClient
@@ -174,7 +174,14 @@ func (c *Client) moveOn(failed, advised string) (wrapped bool) {
 // anywhere stands for the address in what connect builds.
 const anywhere = "https://cluster.invalid"
 
-type addressKey struct{}
+// attempt describes how one attempt of a call is sent.
+type attempt struct {
+	address   string
+	requestID string
+	resent    bool // see resentSuffix
+}
+
+type attemptKey struct{}
 
 // addressed sends a request to the address that was chosen for it.
 type addressed struct{ c *Client }
@@ -182,10 +189,8 @@ type addressed struct{ c *Client }
 var errNoAddress = errors.New("no node address is known")
 
 func (a addressed) Do(r *http.Request) (*http.Response, error) {
-	address, ok := r.Context().Value(addressKey{}).(string)
-	if !ok {
-		address = a.c.Address()
-	}
+	try, _ := r.Context().Value(attemptKey{}).(attempt)
+	address := cmp.Or(try.address, a.c.Address())
 	if address == "" {
 		return nil, errNoAddress
 	}
@@ -197,6 +202,13 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		scheme, host = "https", address
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
+	if try.requestID != "" && r.Header.Get(headerRequestID) == "" {
+		r.Header = r.Header.Clone() // The caller may use its request again, for a new call.
+		r.Header.Set(headerRequestID, try.requestID)
+	}
+	if try.resent {
+		r.URL.Path += resentSuffix
+	}
 	r, err := upload.Complete(r)
 	if err != nil {
 		return nil, err
@@ -206,11 +218,6 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		resp.Body = http.MaxBytesReader(nil, resp.Body, rt.answerMax)
 	}
 	return resp, err
-}
-
-// withAddress fixes where the requests of a context go.
-func withAddress(ctx context.Context, address string) context.Context {
-	return context.WithValue(ctx, addressKey{}, address)
 }
 
 // translated turns the errors of a stream into the other side's.

@@ -90,7 +90,7 @@ func TestClientTriesAgain(t *testing.T) {
 		{"submit of unknown outcome", send, fault.CodeNoQuorum, false, true},
 		{"submit while starting", send, fault.CodeStarting, false, true},
 		{"token without a leader", token, fault.CodeNoLeader, false, true},
-		{"token of unknown outcome", token, fault.CodeNoQuorum, false, false},
+		{"token of unknown outcome", token, fault.CodeNoQuorum, false, true},
 		{"token without a connection", token, fault.CodeUnreachable, false, true}, // never sent
 		{"a wrong request", get, fault.CodeField, true, false},
 		{"a full queue", send, fault.CodeQueueFull, false, false},

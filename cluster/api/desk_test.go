@@ -409,3 +409,15 @@ func (d *desk) Approve(ctx context.Context, c Caller, r *rppv1.ApproveRequest) (
 func (d *desk) Reject(ctx context.Context, c Caller, r *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
 	return note(ctx, d, c, r, &rppv1.RejectResponse{})
 }
+
+func (d *desk) OfferIssuer(ctx context.Context, c Caller, r *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
+	return note(ctx, d, c, r, &internalv1.OfferIssuerResponse{})
+}
+
+func (d *desk) ReadTrust(ctx context.Context, c Caller, r *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
+	return note(ctx, d, c, r, &internalv1.ReadTrustResponse{})
+}
+
+func (d *desk) ReadHistory(ctx context.Context, c Caller, r *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
+	return note(ctx, d, c, r, &internalv1.ReadHistoryResponse{})
+}

@@ -143,7 +143,7 @@ func routesTable() string {
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", path[1:],
 			[]string{here: "here", voter: "voter", leader: "leader", direct: "direct"}[rt.where],
-			map[bool]string{true: "yes", false: "no"}[rt.repeatable], strings.Join(roles, ", "))
+			map[effect]string{unrepeatable: "no", harmless: "yes", keyed: "yes", idempotent: "yes", unique: "with its ID"}[rt.effect], strings.Join(roles, ", "))
 	}
 	return b.String()
 }

@@ -19,6 +19,7 @@ var errExpired = errors.New("certificate expired")
 
 // ServeHTTP takes a request through the steps of the package's comment.
 func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
+	r, resent := cutResent(r)
 	rt := routes[r.URL.Path]
 	if rt == nil {
 		http.NotFound(out, r)
@@ -26,7 +27,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	}
 	started := time.Now()
 	w := newResponse(out, rt.class == stream)
-	c := &call{route: rt}
+	c := &call{route: rt, resent: resent}
 	r = r.WithContext(context.WithValue(r.Context(), callKey{}, c))
 	if err := s.serve(w, r, c); err != nil {
 		s.refuse(w, r, err)
@@ -86,6 +87,9 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		}
 		return s.forward(w, r, rt, caller, address)
 	}
+	if err := s.identifyRequest(r, c); err != nil {
+		return err
+	}
 	single := !rt.manyRequests()
 	if single {
 		if err := limitBody(w, r, rt, ticket); err != nil {
@@ -111,15 +115,23 @@ func (s *Server) caller(r *http.Request, rt *route) (Caller, error) {
 	if isForwarded(r.Header) {
 		return s.forwarded(r, id, rt)
 	}
-	if s.removed(id) {
-		return Caller{}, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
+	if err := s.admit(id); err != nil {
+		return Caller{}, err
 	}
 	return Caller{Identity: id, Origin: originIn(r.RemoteAddr)}, nil
 }
 
-// removed reports whether the holder of a connection has been removed since the handshake.
-func (s *Server) removed(id identity.Identity) bool {
-	return id.Role != identity.Anonymous && s.Revoked != nil && s.Revoked(id.ID)
+// admit returns an error if the holder of a connection has lost its access since the handshake.
+func (s *Server) admit(id identity.Identity) error {
+	switch {
+	case id.Role == identity.Anonymous:
+		return nil
+	case s.Revoked != nil && s.Revoked(id.ID):
+		return fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
+	case s.Admit != nil:
+		return s.Admit(id)
+	}
+	return nil
 }
 
 // bounded ends a call in its route's time, a stream when the caller's certificate ends.

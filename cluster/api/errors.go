@@ -115,7 +115,11 @@ func FromError(err error) *fault.Error {
 	if !ok {
 		code = fault.CodeInternal
 	}
-	return fault.New(code, "%w", err)
+	e = fault.New(code, "%w", err)
+	if op, ok := errors.AsType[*net.OpError](err); ok && refusedCertificate(op) {
+		e.Remedy = "the node refuses this identity; if it was removed, use another identity or join again"
+	}
+	return e
 }
 
 // cutOff says that an answer ended before it was whole, whatever reason the other side has: a
@@ -178,7 +182,15 @@ func LeaderIn(err error) string {
 // neverSent says that a call did not reach anybody: no connection was made. The errors of
 // ours that did not come over the wire are those of whoever dials.
 func neverSent(err error) bool {
+	if sent, ok := errors.AsType[*connect.Error](err); ok { // A stream has already wrapped it in an error of ours.
+		err = sent
+	}
 	var op *net.OpError
 	var dialled *fault.Error
-	return errors.As(err, &dialled) || errors.As(err, &op) && op.Op == "dial"
+	return errors.As(err, &dialled) || errors.As(err, &op) && (op.Op == "dial" || refusedCertificate(op))
+}
+
+// refusedCertificate reports a failed handshake. In TLS 1.3, a client learns of it only when it reads the first answer.
+func refusedCertificate(op *net.OpError) bool {
+	return op.Op == "remote error" && strings.Contains(op.Error(), "bad certificate")
 }

@@ -69,7 +69,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 		return Caller{}, err
 	}
 	// These two errors reach the user, whose own certificate is valid. Their code makes the user's client try again.
-	if s.removed(via) {
+	if s.admit(via) != nil {
 		return Caller{}, fault.New(fault.CodeNoLeader, "voter %s was removed from the cluster and cannot forward calls", via.ID.Short()).After(electionRetry)
 	}
 	if via.Ended(s.Now()) {
@@ -129,7 +129,7 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
 	var grace time.Duration
-	if !rt.repeatable && rt.class != stream {
+	if (rt.effect == unique || rt.effect == unrepeatable) && rt.class != stream {
 		grace = deposedGrace
 	}
 	ctx, cancel := s.whileLeads(r.Context(), address, grace)
@@ -140,6 +140,9 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 		Transport: s.Transport,
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.SetURL(target)
+			if callOf(ctx).resent {
+				p.Out.URL.Path += resentSuffix
+			}
 			p.Out.Header.Set(headerForwarded, forwardedOnce)
 			if len(chain) > 0 {
 				p.Out.Header.Set(headerChain, encodeChain(chain))

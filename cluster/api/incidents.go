@@ -29,7 +29,7 @@ func (i incidents) Recheck(ctx context.Context, req *connect.Request[rppv1.Reche
 	if err := checkName("id", req.Msg.Id); err != nil {
 		return i.s.toWire(ctx, err)
 	}
-	return i.s.ended(ctx, i.s.Incidents.Recheck(ctx, CallerOf(ctx), req.Msg, out.Send))
+	return i.s.ended(ctx, i.s.Incidents.Recheck(ctx, callerWith(ctx, req.Msg), req.Msg, out.Send))
 }
 
 func (i incidents) ListIncidents(ctx context.Context, req *connect.Request[rppv1.ListIncidentsRequest]) (*connect.Response[rppv1.ListIncidentsResponse], error) {

@@ -6,7 +6,12 @@ import "net/http"
 // as the cluster's status costs the leader as much as a call does.
 func (s *Server) Pages(pages http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		t, err := s.admission.enter(page, s.Identity(r.Context()))
+		who := s.Identity(r.Context())
+		if err := s.admit(who); err != nil {
+			http.Error(w, err.Error(), http.StatusForbidden)
+			return
+		}
+		t, err := s.admission.enter(page, who)
 		if err != nil {
 			w.Header().Set(headerRetryAfter, "1")
 			http.Error(w, err.Error(), http.StatusTooManyRequests)

@@ -78,6 +78,18 @@ func (p peers) CountFiles(ctx context.Context, req *connect.Request[internalv1.C
 	return answer(ctx, p.s, req, func(*internalv1.CountFilesRequest) error { return nil }, p.s.Peer.CountFiles)
 }
 
+func (p peers) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+	return answer(ctx, p.s, req, func(*internalv1.OfferIssuerRequest) error { return nil }, p.s.Peer.OfferIssuer)
+}
+
+func (p peers) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+	return answer(ctx, p.s, req, func(*internalv1.ReadTrustRequest) error { return nil }, p.s.Peer.ReadTrust)
+}
+
+func (p peers) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+	return answer(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
+}
+
 // shards serves ShardService.
 type shards struct{ s *Server }
 

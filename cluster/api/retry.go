@@ -1,8 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect"
@@ -38,41 +41,140 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 		ctx, cancel = context.WithTimeout(ctx, retrySpan)
 		defer cancel()
 	}
-	rt := routes[req.Spec().Procedure]
-	pause, deadline := retryFirst, countdownOf(req)
-	defer deadline.restore()
-	var answer lastAnswer
+	r := c.newRetry(req.Spec().Procedure)
+	r.deadline = countdownOf(req)
+	defer r.deadline.restore()
+	var res connect.AnyResponse
+	err := r.run(ctx, func(ctx context.Context) (err error) {
+		res, err = next(ctx, req)
+		return err
+	})
+	return res, err
+}
+
+// Stream runs a streaming call by the rules that the client applies to other calls. use must open the stream of that
+// procedure with the context that it is given, and may be called several times. An error that is not a *fault.Error
+// ends the call.
+func (c *Client) Stream(ctx context.Context, procedure string, use func(context.Context) error) error {
+	r := c.newRetry(procedure)
+	if _, limited := ctx.Deadline(); !limited && r.limit == 0 {
+		r.limit = retrySpan
+	}
+	var own error
+	err := r.run(ctx, func(ctx context.Context) error {
+		err := use(ctx)
+		if errors.As(err, new(*fault.Error)) || errors.As(err, new(*connect.Error)) {
+			return err
+		}
+		own = err
+		return nil
+	})
+	return cmp.Or(err, own)
+}
+
+// retry is the state of one call, over all its attempts.
+type retry struct {
+	client    *Client
+	effect    effect
+	requestID string
+	limit     time.Duration // see ClientConfig.RetryFor
+	deadline  *countdown
+	// watching makes the call outlast every outage.
+	watching bool
+
+	answer lastAnswer
+	doubt  *fault.Error // the latest failure after which the mutation may have taken effect
+}
+
+func (c *Client) newRetry(procedure string) *retry {
+	r := &retry{client: c, limit: c.retryFor}
+	if rt := routes[procedure]; rt != nil {
+		r.effect = rt.effect
+	}
+	if r.effect.hasRequestID() {
+		r.requestID = rand.Text() // ClientConfig.Rand is predictable, and two clients may have the same seed.
+	}
+	return r
+}
+
+// run makes attempts until one succeeds, or until another attempt is unsafe, useless or too late.
+func (r *retry) run(ctx context.Context, try func(context.Context) error) error {
+	c := r.client
+	pause := retryFirst
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
-		address, sent := c.Address(), time.Now()
-		res, err := next(withAddress(ctx, address), req)
+		sent := time.Now()
+		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.effect == unique}
+		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
-			return res, nil
+			return nil
 		}
 		e := FromError(err)
-		cause := answer.cause(e, err, failures, c.addressCount())
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			c.Avoid(address, "") // it may stand still: the next call asks another
+		if r.effect.mutates() && leavesDoubt(e, err) {
+			r.doubt = e
 		}
-		if ctx.Err() != nil || !c.again(rt, e, err) {
-			return nil, cause
+		cause := r.report(r.answer.cause(e, err, failures, c.addressCount()))
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			c.Avoid(a.address, "") // it may stand still: the next call asks another
+		}
+		if ctx.Err() != nil || !r.again(e, err) {
+			return cause
 		}
 		if failures == 1 || time.Since(sent) > retrySpan { // A node has worked on such a long attempt.
 			firstFailure = time.Now()
 		}
-		advised := LeaderIn(err)
+		if r.watching { // The time for which a stream has worked does not count.
+			began = time.Now()
+		}
 		if e.Kind == fault.Unavailable {
-			c.Avoid(address, advised)
+			c.Avoid(a.address, LeaderIn(err))
 		}
 		c.noteRetry(e, failures, time.Since(began))
 		wait := max(e.RetryAfter, pause)
-		exhausted := c.retryFor > 0 && time.Since(firstFailure)+wait > c.retryFor
-		if exhausted || deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
-			return nil, cause
+		exhausted := r.limit > 0 && time.Since(firstFailure)+wait > r.limit
+		if exhausted || r.deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
+			return cause
 		}
-		deadline.update()
+		r.deadline.update()
 		pause = min(2*pause, retryMax)
 	}
+}
+
+// ErrUncertain is in the chain of an error if a mutation has failed, but may have taken effect.
+var ErrUncertain = errors.New("the call may have taken effect")
+
+// report returns the error of a call whose last attempt has failed with last. A refusal that comes before the leader
+// has looked at the request says nothing about an earlier attempt.
+func (r *retry) report(last *fault.Error) *fault.Error {
+	if r.doubt == nil {
+		return last
+	}
+	e := *r.doubt
+	switch last.Code {
+	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload:
+		e = *last
+	case fault.CodeNoLeader, fault.CodeStarting:
+		e = *fault.New(fault.CodeNoQuorum, "%s", last.Message)
+	case fault.CodeVersion, fault.CodeNotFinalised:
+		if r.effect != unique {
+			return last
+		}
+	default:
+		return last
+	}
+	if !strings.Contains(e.Message, "take effect") {
+		e.Message += " (" + ErrUncertain.Error() + ")"
+	}
+	e.Err = errors.Join(ErrUncertain, e.Err)
+	return &e
+}
+
+func promisesNoEffect(e *fault.Error) bool {
+	return e.Code == fault.CodeNoLeader || e.Code == fault.CodeStarting
+}
+
+func leavesDoubt(e *fault.Error, err error) bool {
+	return e.Code == fault.CodeNoQuorum || e.Code == fault.CodeUnreachable && !neverSent(err)
 }
 
 // lastAnswer is the latest refusal of a call by a voter that had no leader or no quorum.
@@ -115,19 +217,18 @@ func (c *Client) noteRetry(e *fault.Error, failures int, elapsed time.Duration) 
 }
 
 // again says whether a failed call may be made again, and whether that may help.
-func (c *Client) again(rt *route, e *fault.Error, err error) bool {
-	if c.once {
+func (r *retry) again(e *fault.Error, err error) bool {
+	if r.watching && e.Kind == fault.Unavailable {
+		return true
+	}
+	if r.client.once {
 		return false
 	}
 	switch e.Code {
-	case fault.CodeNoLeader, fault.CodeStarting: // nothing was done
-		return true
-	case fault.CodeNoQuorum:
-		return rt.repeatable
-	case fault.CodeUnreachable:
-		return rt.repeatable || neverSent(err)
+	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
+		return r.effect != unrepeatable || !leavesDoubt(e, err)
 	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeStorageQuota, fault.CodeNoDevice:
-		return c.patient
+		return r.client.patient
 	}
 	return false
 }

@@ -49,8 +49,7 @@ type route struct {
 	// answerMax bounds the body that a client reads of an answer. It is 0 for no bound.
 	answerMax int64
 
-	// repeatable calls may be sent again when it is unknown whether they were done.
-	repeatable bool
+	effect effect
 
 	// secret requests can carry the witness of a hiding proof, so they are read into buffers that can be wiped.
 	secret bool
@@ -58,143 +57,161 @@ type route struct {
 	action identity.Action // also the path
 }
 
+// effect says what a second run of a call would do.
+type effect uint8
+
 const (
-	repeatable = true
-	once       = false
+	// unrepeatable calls, such as sessions and profiles, are not sent again once a node may have received them.
+	unrepeatable effect = iota
+	// harmless calls read, or change nothing that a caller could notice twice.
+	harmless
+	// keyed calls are mutations that the cluster recognises by their content, such as a job's idempotency key.
+	keyed
+	// idempotent calls are mutations that lead to the same state. Their request ID prevents a second audit record.
+	idempotent
+	// unique calls are mutations that are safe to repeat only if the cluster remembers request IDs.
+	unique
 )
 
-func short(where place, repeatable bool) route {
-	return route{where: where, class: small, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable}
+func (e effect) mutates() bool { return e == keyed || e.hasRequestID() }
+
+func (e effect) hasRequestID() bool { return e == idempotent || e == unique }
+
+func short(where place, e effect) route {
+	return route{where: where, class: small, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout, effect: e}
 }
 
-func long(where place, repeatable bool) route {
-	r := short(where, repeatable)
+func long(where place, e effect) route {
+	r := short(where, e)
 	r.timeout = patientTimeout
 	return r
 }
 
-func heavy(where place, c class, bodyMax int64) route {
-	return route{where: where, class: c, bodyMax: bodyMax, timeout: largeTimeout, read: largeTimeout, repeatable: repeatable}
+func heavy(where place, c class, bodyMax int64, e effect) route {
+	return route{where: where, class: c, bodyMax: bodyMax, timeout: largeTimeout, read: largeTimeout, effect: e}
 }
 
-func withWitness(where place, c class) route {
-	r := heavy(where, c, witnessBodyMax)
+func withWitness(where place, c class, e effect) route {
+	r := heavy(where, c, witnessBodyMax, e)
 	r.secret = true
 	return r
 }
 
 func withProfile(where place) route {
-	r := long(where, once)
+	r := long(where, unrepeatable)
 	r.answerMax = profileBodyMax
 	return r
 }
 
-func streaming(where place, bodyMax int64) route {
-	return route{where: where, class: stream, bodyMax: bodyMax, repeatable: once}
+func streaming(where place, bodyMax int64, e effect) route {
+	return route{where: where, class: stream, bodyMax: bodyMax, effect: e}
 }
 
 // routes has a row for every procedure; a test compares it with the contracts.
 var routes = actions(map[identity.Action]route{
-	identity.JobSubmit:     withWitness(leader, large),
-	identity.JobGet:        short(leader, repeatable),
-	identity.JobWatch:      streaming(leader, smallBodyMax),
-	identity.JobAttend:     short(leader, repeatable),
-	identity.JobList:       short(leader, repeatable),
-	identity.JobCancel:     short(leader, repeatable),
-	identity.JobFetchProof: short(voter, repeatable),
-	identity.JobGetBundle:  short(voter, repeatable),
-	identity.JobVerify:     heavy(here, large, proofBodyMax),
+	identity.JobSubmit:     withWitness(leader, large, keyed),
+	identity.JobGet:        short(leader, harmless),
+	identity.JobWatch:      streaming(leader, smallBodyMax, harmless),
+	identity.JobAttend:     short(leader, harmless),
+	identity.JobList:       short(leader, harmless),
+	identity.JobCancel:     short(leader, idempotent),
+	identity.JobFetchProof: short(voter, harmless),
+	identity.JobGetBundle:  short(voter, harmless),
+	identity.JobVerify:     heavy(here, large, proofBodyMax, harmless),
 
-	identity.ClusterStatus:             short(here, repeatable),
-	identity.ClusterMembers:            short(here, repeatable),
-	identity.ClusterCreateToken:        short(leader, once),
-	identity.ClusterListTokens:         short(leader, repeatable),
-	identity.ClusterRevokeToken:        short(leader, repeatable),
-	identity.ClusterDrain:              short(leader, repeatable),
-	identity.ClusterRemove:             long(leader, repeatable),
-	identity.ClusterTransferLeadership: short(leader, once),
-	identity.ClusterSnapshot:           long(voter, repeatable),
-	identity.ClusterBackup:             streaming(leader, smallBodyMax),
-	identity.ClusterRestore:            streaming(leader, restoreBodyMax),
-	identity.ClusterRestoreProof:       heavy(leader, large, circuitBodyMax),
-	identity.ClusterRotateGossipKey:    long(leader, once),
-	identity.ClusterListQuarantine:     short(leader, repeatable),
-	identity.ClusterLiftQuarantine:     short(leader, repeatable),
-	identity.ClusterFinalise:           short(leader, repeatable),
-	identity.ClusterSetMinVersion:      short(leader, repeatable),
-	identity.ClusterRequestIssuer:      short(leader, repeatable),
-	identity.ClusterTakeIssuer:         short(leader, repeatable),
+	identity.ClusterStatus:             short(here, harmless),
+	identity.ClusterMembers:            short(here, harmless),
+	identity.ClusterCreateToken:        short(leader, unique),
+	identity.ClusterListTokens:         short(leader, harmless),
+	identity.ClusterRevokeToken:        short(leader, unique),
+	identity.ClusterDrain:              short(leader, idempotent),
+	identity.ClusterRemove:             long(leader, unique),
+	identity.ClusterTransferLeadership: short(leader, unique),
+	identity.ClusterSnapshot:           long(voter, harmless),
+	identity.ClusterBackup:             streaming(leader, smallBodyMax, harmless),
+	identity.ClusterRestore:            streaming(leader, restoreBodyMax, unique),
+	identity.ClusterRestoreProof:       heavy(leader, large, circuitBodyMax, harmless),
+	identity.ClusterRotateGossipKey:    long(leader, unique),
+	identity.ClusterListQuarantine:     short(leader, harmless),
+	identity.ClusterLiftQuarantine:     short(leader, unique),
+	identity.ClusterFinalise:           short(leader, idempotent),
+	identity.ClusterSetMinVersion:      short(leader, idempotent),
+	identity.ClusterRequestIssuer:      short(leader, harmless),
+	identity.ClusterTakeIssuer:         short(leader, keyed),
 	identity.ClusterProfile:            withProfile(voter),
 
-	identity.KeyPreload:  long(leader, repeatable),
-	identity.KeyCoverage: short(leader, repeatable),
-	identity.KeyRotate:   long(leader, once),
+	identity.KeyPreload:  long(leader, harmless),
+	identity.KeyCoverage: short(leader, harmless),
+	identity.KeyRotate:   long(leader, unique),
 
-	identity.KeyRegisterValidator: short(leader, repeatable),
-	identity.KeySpendLeaf:         short(leader, once),
-	identity.KeyListValidators:    short(leader, repeatable),
+	identity.KeyRegisterValidator: short(leader, idempotent),
+	identity.KeySpendLeaf:         short(leader, unique),
+	identity.KeyListValidators:    short(leader, harmless),
 
-	identity.CircuitRegister:  heavy(leader, large, circuitBodyMax),
-	identity.CircuitGet:       short(leader, repeatable),
-	identity.CircuitList:      short(leader, repeatable),
-	identity.CircuitRemove:    short(leader, once),
-	identity.CircuitConfigure: short(leader, repeatable),
+	identity.CircuitRegister:  heavy(leader, large, circuitBodyMax, keyed),
+	identity.CircuitGet:       short(leader, harmless),
+	identity.CircuitList:      short(leader, harmless),
+	identity.CircuitRemove:    short(leader, unique),
+	identity.CircuitConfigure: short(leader, idempotent),
 
-	identity.AggregateSubmit:        heavy(leader, large, aggregationBodyMax),
-	identity.AggregateGet:           short(leader, repeatable),
-	identity.AggregateList:          short(leader, repeatable),
-	identity.AggregateCancel:        short(leader, repeatable),
-	identity.AggregateImport:        heavy(leader, large, proofBodyMax),
-	identity.AggregateListHistories: short(leader, repeatable),
-	identity.AggregateGetHistory:    short(leader, repeatable),
-	identity.AggregateRemoveHistory: short(leader, once),
-	identity.AggregateRewindHistory: short(leader, once),
+	identity.AggregateSubmit:        heavy(leader, large, aggregationBodyMax, keyed),
+	identity.AggregateGet:           short(leader, harmless),
+	identity.AggregateList:          short(leader, harmless),
+	identity.AggregateCancel:        short(leader, idempotent),
+	identity.AggregateImport:        heavy(leader, large, proofBodyMax, keyed),
+	identity.AggregateListHistories: short(leader, harmless),
+	identity.AggregateGetHistory:    short(leader, harmless),
+	identity.AggregateRemoveHistory: short(leader, unique),
+	identity.AggregateRewindHistory: short(leader, unique),
 
-	identity.TenantList:       short(leader, repeatable),
-	identity.TenantSet:        short(leader, repeatable),
-	identity.TenantSuspend:    short(leader, repeatable),
-	identity.TenantCancelJobs: long(leader, repeatable),
-	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, read: readTimeout},
-	identity.TenantUsage:      short(leader, repeatable),
+	identity.TenantList:       short(leader, harmless),
+	identity.TenantSet:        short(leader, idempotent),
+	identity.TenantSuspend:    short(leader, idempotent),
+	identity.TenantCancelJobs: long(leader, idempotent),
+	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, read: readTimeout, effect: unique},
+	identity.TenantUsage:      short(leader, harmless),
 
-	identity.IncidentContain:    short(leader, repeatable),
-	identity.IncidentRecheck:    streaming(leader, smallBodyMax),
-	identity.IncidentList:       short(leader, repeatable),
-	identity.IncidentLift:       short(leader, repeatable),
-	identity.IncidentQuarantine: short(leader, repeatable),
+	identity.IncidentContain:    short(leader, unique),
+	identity.IncidentRecheck:    streaming(leader, smallBodyMax, idempotent),
+	identity.IncidentList:       short(leader, harmless),
+	identity.IncidentLift:       short(leader, idempotent),
+	identity.IncidentQuarantine: short(leader, idempotent),
 
-	identity.ControlGet:     short(leader, repeatable),
-	identity.ControlSet:     short(leader, repeatable),
-	identity.ControlApprove: short(leader, repeatable),
-	identity.ControlReject:  short(leader, once),
+	identity.ControlGet:     short(leader, harmless),
+	identity.ControlSet:     short(leader, idempotent),
+	identity.ControlApprove: short(leader, idempotent),
+	identity.ControlReject:  short(leader, unique),
 
-	identity.AuditRead: streaming(here, smallBodyMax),
+	identity.AuditRead: streaming(here, smallBodyMax, harmless),
 
-	identity.CapacityReadLoad: streaming(voter, smallBodyMax),
+	identity.CapacityReadLoad: streaming(voter, smallBodyMax, harmless),
 
-	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout},
+	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout, effect: harmless},
 
-	identity.PeerRenew:         short(voter, repeatable),
-	identity.PeerAdmitOperator: short(direct, repeatable),
-	identity.PeerRenewIssuer:   short(here, repeatable),
-	identity.PeerStoreWitness:  withWitness(here, peer),
-	identity.PeerReceipt:       heavy(here, peer, releasedBodyMax),
-	identity.PeerStoreCircuit:  heavy(here, peer, circuitBodyMax),
-	identity.PeerChunk:         short(here, repeatable),
-	identity.PeerTimeline:      short(here, repeatable),
+	identity.PeerRenew:         short(voter, harmless),
+	identity.PeerAdmitOperator: short(direct, idempotent),
+	identity.PeerRenewIssuer:   short(here, harmless),
+	identity.PeerOfferIssuer:   short(voter, harmless),
+	identity.PeerReadTrust:     short(voter, harmless),
+	identity.PeerReadHistory:   short(voter, harmless),
+	identity.PeerStoreWitness:  withWitness(here, peer, harmless),
+	identity.PeerReceipt:       heavy(here, peer, releasedBodyMax, harmless),
+	identity.PeerStoreCircuit:  heavy(here, peer, circuitBodyMax, harmless),
+	identity.PeerChunk:         short(here, harmless),
+	identity.PeerTimeline:      short(here, harmless),
 	identity.PeerTakeProfile:   withProfile(here),
-	identity.PeerReadIndex:     short(direct, repeatable),
-	identity.PeerKeepFiles:     long(voter, repeatable),
-	identity.PeerCountFiles:    short(voter, repeatable),
-	identity.PeerNoteFetched:   short(direct, repeatable),
-	identity.PeerGossipKey:     short(here, repeatable),
-	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable},
+	identity.PeerReadIndex:     short(direct, harmless),
+	identity.PeerKeepFiles:     long(voter, harmless),
+	identity.PeerCountFiles:    short(voter, harmless),
+	identity.PeerNoteFetched:   short(direct, harmless),
+	identity.PeerGossipKey:     short(here, harmless),
+	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, effect: harmless},
 
-	identity.WorkerSession: streaming(direct, releasedBodyMax+journalBytesMax),
-	identity.ShardConduct:  streaming(here, pieceBodyMax),
+	identity.WorkerSession: streaming(direct, releasedBodyMax+journalBytesMax, unrepeatable),
+	identity.ShardConduct:  streaming(here, pieceBodyMax, unrepeatable),
 
-	identity.HealthCheck: short(here, repeatable),
-	identity.HealthWatch: streaming(here, smallBodyMax),
+	identity.HealthCheck: short(here, harmless),
+	identity.HealthWatch: streaming(here, smallBodyMax, harmless),
 })
 
 // actions writes each route's key into it and turns the keys into paths.

@@ -45,7 +45,7 @@ func TestRoutesAreTheContracts(t *testing.T) {
 		if m.IsStreamingClient() != r.manyRequests() {
 			t.Errorf("%s: the contract and the route differ about streams of requests", path)
 		}
-		if m.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS && !r.repeatable {
+		if m.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS && r.effect != harmless {
 			t.Errorf("%s has no side effects but is not repeatable", path)
 		}
 		anybody := false

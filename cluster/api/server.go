@@ -45,9 +45,15 @@ type Config struct {
 	// to the cluster's roots, times, revocation.
 	Verify func([]*x509.Certificate) (identity.Identity, error)
 
-	// Revoked reports whether the holder of a certificate was removed from the cluster. If it is nil,
-	// a removal has no effect on open connections.
+	// Revoked reports whether the holder of a certificate was removed from the cluster. It may be nil.
 	Revoked func(identity.NodeID) bool
+
+	// Admit returns an error if the holder of a certificate may not send a request. If both Admit and Revoked are nil,
+	// a removal has no effect on open connections.
+	Admit func(identity.Identity) error
+
+	// Requests may be nil if this server does not remember requests.
+	Requests Requests
 
 	// Leader is the API address of the leader, empty if none is known, and whether it is
 	// this node.

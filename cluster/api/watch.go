@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -9,7 +10,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 )
 
 // Final says whether a job in this state stays in it, until somebody revives it.
@@ -31,34 +31,25 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, see func(*rppv1.Job) er
 		see = func(*rppv1.Job) error { return nil }
 	}
 	var last *rppv1.Job
-	pause := retryFirst
-	for failures := 1; ; failures++ {
-		address := c.Address()
-		job, err := c.watchOnce(withAddress(ctx, address), id, &last, see)
-		if err == nil && job != nil {
-			return job, nil
+	var stop *stopped
+	r := &retry{client: c, effect: harmless, watching: true}
+	err := r.run(ctx, func(ctx context.Context) error {
+		job, err := c.watchOnce(ctx, id, &last, see)
+		switch {
+		case errors.As(err, &stop):
+			return nil
+		case err == nil && job == nil: // The node is shutting down.
+			return fault.New(fault.CodeUnreachable, "the stream ended early")
 		}
-		if err == nil { // ended without a final state: the node closes down
-			err = fault.New(fault.CodeUnreachable, "the stream ended early")
-		}
-		var stop *stopped
-		if errors.As(err, &stop) {
-			return last, stop.err
-		}
-		e := FromError(err)
-		if ctx.Err() != nil {
-			return last, ctx.Err()
-		}
-		if !c.again(routes[string(identity.JobWatch)], e, err) && e.Kind != fault.Unavailable {
-			return last, e
-		}
-		c.Avoid(address, LeaderIn(err))
-		c.noteRetry(e, failures, 0) // The time for which a stream has worked does not count.
-		if !c.sleep(ctx, max(e.RetryAfter, pause)) {
-			return last, e
-		}
-		pause = min(2*pause, retryMax)
+		return err
+	})
+	switch {
+	case stop != nil:
+		return last, stop.err
+	case err != nil:
+		return last, cmp.Or(ctx.Err(), err)
 	}
+	return last, nil
 }
 
 // stopped carries the error of whoever watches past the retries.

@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -48,7 +49,7 @@ func Found(f Founding) (sealed []byte, err error) {
 	if sealed, err = root.Seal(f.Passphrase); err != nil {
 		return nil, err
 	}
-	if err := foundVoter(f, root); err != nil {
+	if err := foundVoter(f, root, root.Chain()); err != nil {
 		return nil, err
 	}
 	if f.HandOver != nil {
@@ -86,16 +87,17 @@ func CheckUnfounded(disk identity.FS, data string) error {
 }
 
 // foundVoter creates the identities of the first voter and the first operator under a root, and the gossip key.
-func foundVoter(f Founding, root *identity.CA) error {
+// Both identities trust the pinned roots.
+func foundVoter(f Founding, root *identity.CA, pinned []*x509.Certificate) error {
 	l := datadir.Dir(f.Config.Node.Data)
-	issuer, err := foundIdentity(f, l, root)
+	issuer, err := foundIdentity(f, l, root, pinned)
 	if err != nil {
 		return err
 	}
 	if err := identity.OpenDir(f.Disk, l.Identity()).SaveIssuer(issuer); err != nil {
 		return err
 	}
-	if err := foundOperator(f, issuer, root); err != nil {
+	if err := foundOperator(f, issuer, pinned); err != nil {
 		return err
 	}
 	key := make([]byte, gossip.KeyBytes)
@@ -116,7 +118,7 @@ func (f Founding) membership() datadir.Membership {
 }
 
 // foundIdentity creates the first voter's credential and its issuer.
-func foundIdentity(f Founding, l datadir.Dir, root *identity.CA) (*identity.CA, error) {
+func foundIdentity(f Founding, l datadir.Dir, root *identity.CA, pinned []*x509.Certificate) (*identity.CA, error) {
 	dir := identity.OpenDir(f.Disk, l.Identity())
 	key, err := dir.Key(f.Rand)
 	if err != nil {
@@ -145,7 +147,7 @@ func foundIdentity(f Founding, l datadir.Dir, root *identity.CA) (*identity.CA, 
 	if err != nil {
 		return nil, err
 	}
-	c, err := identity.NewCredential(f.Cluster, key, leaf, root.Chain())
+	c, err := identity.NewCredential(f.Cluster, key, leaf, pinned)
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +155,7 @@ func foundIdentity(f Founding, l datadir.Dir, root *identity.CA) (*identity.CA, 
 }
 
 // foundOperator creates the first operator, who is needed to admit all other members.
-func foundOperator(f Founding, issuer *identity.CA, root *identity.CA) error {
+func foundOperator(f Founding, issuer *identity.CA, pinned []*x509.Certificate) error {
 	l := datadir.Dir(datadir.OperatorDir(f.Config.Node.Data))
 	dir := identity.OpenDir(f.Disk, l.Identity())
 	key, err := dir.Key(f.Rand)
@@ -168,7 +170,7 @@ func foundOperator(f Founding, issuer *identity.CA, root *identity.CA) error {
 	if err != nil {
 		return err
 	}
-	c, err := identity.NewCredential(f.Cluster, key, chain, root.Chain())
+	c, err := identity.NewCredential(f.Cluster, key, chain, pinned)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 
 // SignIssuerIn signs a voter's issuer directly in the voter's data directory. It is for a cluster that cannot be
 // called because all its certificates have expired. The voter loads the issuer when it starts, or within seconds
-// if it is running. The other voters then renew their issuers from this voter.
+// if it is running. The other voters then get the issuer from this voter.
 func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() time.Time, random io.Reader) (caller.SignedIssuer, error) {
 	m, err := datadir.ReadMembership(disk, data)
 	switch {
@@ -29,7 +29,7 @@ func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() t
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
-	key, err := dir.IssuerKey(random)
+	key, err := identity.NewKey(random) // Former voters may have the present key.
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
@@ -49,7 +49,7 @@ func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() t
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
-	leaf, err := ca.Issue(leafCSR, identity.Grant{Role: identity.Voter})
+	leaf, err := ca.Issue(leafCSR, own.Identity().Renewal())
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}

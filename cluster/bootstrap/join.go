@@ -19,9 +19,11 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/internal/jitter"
 	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/transport"
 )
 
@@ -90,6 +92,11 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 			return nil, err
 		}
 	}
+	if resp.Trust != nil {
+		if err := trust.New(resp.Trust).Save(j.Disk, datadir.Dir(j.Data).TrustFile()); err != nil {
+			return nil, err
+		}
+	}
 	if len(j.Peers) > 0 && role != identity.Voter {
 		if err := j.Disk.WriteAtomic(datadir.Dir(j.Data).PeersFile(), datadir.EncodePeers(j.Peers), 0o600); err != nil {
 			return nil, err
@@ -121,6 +128,7 @@ func (j Joining) request(dir *identity.Dir, key ed25519.PrivateKey) (*internalv1
 		Token: j.Token.Text(), Csr: csr, Name: j.Name, ApiAddress: j.APIAddress, GossipAddress: j.GossipAddress, Version: j.Version,
 	}
 	if j.Token.Role == identity.Voter {
+		req.TakesIssuerKey = true
 		issuer, err := dir.IssuerKey(j.Rand)
 		if err != nil {
 			return nil, err
@@ -139,8 +147,9 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 		dial = transport.LimitDetours(j.Peers, dial)
 	}
 	dialer := transport.NewDialer(transport.DialerConfig{
-		Base:     dial,
-		Verifier: identity.NewVerifier(identity.Trust{Cluster: j.Token.Cluster, RootDigest: j.Token.Root, Now: j.Now}),
+		Base:      dial,
+		TokenRoot: j.Token.Root,
+		Verifier:  identity.NewVerifier(identity.Trust{Cluster: j.Token.Cluster, RootDigest: j.Token.Root, Now: j.Now}),
 	})
 	http := dialer.HTTPClient(transport.WantRole(identity.Voter)) // any receiver of the token could use it
 	defer http.CloseIdleConnections()
@@ -201,7 +210,7 @@ func (j Joining) keepSecrets(dir *identity.Dir, resp *internalv1.JoinResponse, r
 	if err != nil {
 		return err
 	}
-	ca, err := identity.NewIssuer(j.Token.Cluster, key, chain, roots, j.Now, j.Rand)
+	ca, err := identity.NewIssuer(j.Token.Cluster, certs.IssuerKey(resp.IssuerKey, key), chain, roots, j.Now, j.Rand)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,11 @@ func Recover(r Recovery) (*Recovered, error) {
 	if err := r.Disk.WriteAtomic(l.RecoveryMarker(), nil, 0o600); err != nil {
 		return nil, err
 	}
-	if err := foundVoter(r.Founding, r.Root); err != nil {
+	pinned, err := r.Root.WithPredecessors(state.Roots())
+	if err != nil {
+		return nil, err
+	}
+	if err := foundVoter(r.Founding, r.Root, pinned); err != nil {
 		return nil, err
 	}
 	if err := r.fillStores(l, state, out); err != nil {

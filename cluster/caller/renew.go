@@ -52,7 +52,7 @@ func Readmit(ctx context.Context, data string, o Options) (identity.Identity, er
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	c, err := certs.CredentialOf(m.Cluster, key, resp.Msg, voter.Roots(), o.Now())
+	c, err := certs.CredentialOf(m.Cluster, key, resp.Msg, voter.Roots())
 	if err != nil {
 		return identity.Identity{}, err
 	}
@@ -91,7 +91,7 @@ func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential,
 	if err != nil {
 		return nil, nil, err
 	}
-	chain, err := issuer.Issue(csr, identity.Grant{Role: identity.Voter})
+	chain, err := issuer.Issue(csr, c.Identity().Renewal())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -135,7 +135,7 @@ func Renew(ctx context.Context, o Options) (identity.Identity, error) {
 	if err != nil {
 		return identity.Identity{}, api.FromError(err)
 	}
-	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp.Msg, old.Roots(), o.Now())
+	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp.Msg, old.Roots())
 	if err != nil {
 		return identity.Identity{}, err
 	}

@@ -8,6 +8,9 @@ type Dir string
 // Identity returns the directory of the private keys and certificates.
 func (l Dir) Identity() string { return filepath.Join(string(l), "identity") }
 
+// TrustFile holds a node's copy of the trust record.
+func (l Dir) TrustFile() string { return filepath.Join(l.Identity(), "trust.bin") }
+
 // Raft returns the directory of a voter's Raft log.
 func (l Dir) Raft() string { return filepath.Join(string(l), "raft") }
 

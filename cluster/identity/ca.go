@@ -93,11 +93,16 @@ func NewIssuer(cluster string, key ed25519.PrivateKey, chain, roots []*x509.Cert
 // rootOf is the first of some roots that has signed in a chain.
 func rootOf(chain, roots []*x509.Certificate) *x509.Certificate {
 	for _, root := range roots {
-		if slices.ContainsFunc(chain, func(c *x509.Certificate) bool { return c.CheckSignatureFrom(root) == nil }) {
+		if LeadsTo(chain, root) {
 			return root
 		}
 	}
 	return nil
+}
+
+// LeadsTo reports whether a root has signed a certificate of a chain.
+func LeadsTo(chain []*x509.Certificate, root *x509.Certificate) bool {
+	return slices.ContainsFunc(chain, func(c *x509.Certificate) bool { return c.CheckSignatureFrom(root) == nil })
 }
 
 // Cluster is the cluster's ID.
@@ -111,6 +116,9 @@ func (ca *CA) NotAfter() time.Time { return ca.chain[0].NotAfter }
 
 // Chain is the CA's own certificate, those above it, and the root.
 func (ca *CA) Chain() []*x509.Certificate { return ca.chain }
+
+// Seed returns the private key, for another voter or for deriving secrets.
+func (ca *CA) Seed() []byte { return ca.key.Seed() }
 
 // Format keeps the key out of logs.
 func (ca *CA) Format(f fmt.State, _ rune) { fmt.Fprintf(f, "CA of %s %s", ca.cluster, redacted) }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -36,16 +37,41 @@ func NewCredential(cluster string, key ed25519.PrivateKey, chain, roots []*x509.
 		return nil, unauthenticated("the certificate does not match the private key")
 	}
 	c := &Credential{key: key, chain: chain, roots: roots, identity: id}
-	c.tls = &tls.Certificate{Certificate: EncodeChain(chain), PrivateKey: key, Leaf: chain[0]}
-	if root := c.Root(); root != nil {
-		c.tls.Certificate = append(c.tls.Certificate, root.Raw)
+	presented := []*x509.Certificate{c.Root()}
+	if id.Role == Voter { // A join token may pin an earlier root, and earlier releases do not say which root they need.
+		presented = slices.DeleteFunc(slices.Clone(roots), func(root *x509.Certificate) bool { return !LeadsTo(chain, root) })
 	}
+	c.tls = c.withRoots(presented...)
 	return c, nil
+}
+
+// withRoots returns the certificate for a handshake, with as many of the roots as a verifier accepts.
+func (c *Credential) withRoots(roots ...*x509.Certificate) *tls.Certificate {
+	chain := slices.Concat(c.chain, roots)
+	return &tls.Certificate{Certificate: EncodeChain(chain[:min(len(chain), maxChainCount)]), PrivateKey: c.key, Leaf: chain[0]}
+}
+
+// RootProtocol returns the ALPN entry with which a joining member asks for the root that its token pins.
+func RootProtocol(digest [32]byte) string { return fmt.Sprintf("rpp-root/%x", digest) }
+
+// certificateFor returns the certificate for a client that offers these ALPN entries.
+func (c *Credential) certificateFor(protocols []string) *tls.Certificate {
+	for _, root := range c.roots[1:] {
+		if slices.Contains(protocols, RootProtocol(RootDigest(root))) {
+			return c.withRoots(root)
+		}
+	}
+	return c.tls
 }
 
 // Root is the newest root that signed in the chain. It goes along in handshakes for those
 // who have only its digest, from a join token.
 func (c *Credential) Root() *x509.Certificate { return rootOf(c.chain, c.roots) }
+
+// Pinning returns the same credential with other roots.
+func (c *Credential) Pinning(roots []*x509.Certificate) (*Credential, error) {
+	return NewCredential(c.identity.Cluster, c.key, c.chain, roots)
+}
 
 // Identity is who holds it.
 func (c *Credential) Identity() Identity { return c.identity }

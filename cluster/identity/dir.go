@@ -22,6 +22,7 @@ const (
 	fileRoots      = "ca.crt"           // the pinned roots
 	fileIssuerKey  = "intermediate.key" // private; of voters
 	fileIssuerCert = "intermediate.crt" // the issuer first, without the root
+	fileFormerKey  = "intermediate.old" // private; empty unless a change of the issuer was interrupted
 )
 
 const (
@@ -46,6 +47,15 @@ func OpenDir(disk FS, path string) *Dir { return &Dir{disk, path} }
 // Key reads the private key, or makes it.
 func (d *Dir) Key(rand io.Reader) (ed25519.PrivateKey, error) { return d.keyOrNew(fileKey, rand) }
 
+// ID returns the ID of the directory's key.
+func (d *Dir) ID() (NodeID, error) {
+	key, err := d.key(fileKey)
+	if err != nil {
+		return NodeID{}, err
+	}
+	return NodeIDOf(key.Public().(ed25519.PublicKey)), nil
+}
+
 // IssuerKey reads the private key of a voter's issuer, or makes it.
 func (d *Dir) IssuerKey(rand io.Reader) (ed25519.PrivateKey, error) {
 	return d.keyOrNew(fileIssuerKey, rand)
@@ -69,8 +79,7 @@ func (d *Dir) keyOrNew(file string, rand io.Reader) (ed25519.PrivateKey, error) 
 func (d *Dir) Save(c *Credential) error { return d.save(c, true) }
 
 // SaveRenewed is like Save, but it leaves the stored roots alone if they include the credential's roots.
-// Another process may have added a root that the running node has not loaded yet. An expired root
-// therefore stays in the file until a new root arrives.
+// Another process may have added a root that the running node has not loaded yet.
 func (d *Dir) SaveRenewed(c *Credential) error {
 	stored, err := d.Roots()
 	isNew := func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }
@@ -112,14 +121,38 @@ func (d *Dir) Load(cluster string) (*Credential, error) {
 	return NewCredential(cluster, key, chain, roots)
 }
 
-// SaveIssuer makes a voter's issuer durable.
+// SaveIssuer makes a voter's issuer durable. The key and the certificate cannot be replaced in one step, so the
+// former key stays in another file until both are written.
 func (d *Dir) SaveIssuer(ca *CA) error {
+	_, former, err := d.issuer()
+	replacing := err == nil && !former.Equal(ca.key)
+	if replacing {
+		if err := d.write(fileFormerKey, encodeKey(former), privatePerm); err != nil {
+			return err
+		}
+	}
 	if key, err := d.key(fileIssuerKey); err != nil || !key.Equal(ca.key) {
 		if err := d.write(fileIssuerKey, encodeKey(ca.key), privatePerm); err != nil {
 			return err
 		}
 	}
-	return d.write(fileIssuerCert, encodeCertificates(ca.chain[:len(ca.chain)-1]), publicPerm)
+	if err := d.write(fileIssuerCert, encodeCertificates(ca.IssuerChain()), publicPerm); err != nil || !replacing {
+		return err
+	}
+	return d.write(fileFormerKey, nil, privatePerm)
+}
+
+// issuer reads the issuer's chain, and the key that belongs to it if there is such a key.
+func (d *Dir) issuer() ([]*x509.Certificate, ed25519.PrivateKey, error) {
+	chain, err := d.certificates(fileIssuerCert, MaxIssuers)
+	if err != nil {
+		return nil, nil, err
+	}
+	if former, err := d.key(fileFormerKey); err == nil && former.Public().(ed25519.PublicKey).Equal(chain[0].PublicKey) {
+		return chain, former, nil
+	}
+	key, err := d.key(fileIssuerKey)
+	return chain, key, d.missing(fileIssuerKey, err)
 }
 
 // SaveWithIssuer makes a voter's credential and its issuer durable. The credential comes first, because the
@@ -134,13 +167,9 @@ func (d *Dir) SaveWithIssuer(c *Credential, ca *CA) error {
 // LoadIssuer reads a voter's issuer. A node that has none gets an error that wraps
 // fs.ErrNotExist.
 func (d *Dir) LoadIssuer(cluster string, now func() time.Time, rand io.Reader) (*CA, error) {
-	chain, err := d.certificates(fileIssuerCert, MaxIssuers)
+	chain, key, err := d.issuer()
 	if err != nil {
 		return nil, err
-	}
-	key, err := d.key(fileIssuerKey)
-	if err != nil {
-		return nil, d.missing(fileIssuerKey, err)
 	}
 	roots, err := d.certificates(fileRoots, maxRootCount)
 	if err != nil {

@@ -18,6 +18,15 @@ type Identity struct {
 	NotAfter time.Time
 	// Premature says that the certificate was not valid yet when it was verified.
 	Premature bool
+	// Issuers is set if the certificate was verified.
+	Issuers Lineage
+	// Sponsorship is empty, except for a voter that a leader of 0.6.0 or later has admitted.
+	Sponsorship Sponsorship
+}
+
+// Renewal returns the grant for the holder's next certificate.
+func (i Identity) Renewal() Grant {
+	return Grant{Role: i.Role, Tenant: i.Tenant, Sponsorship: i.Sponsorship}
 }
 
 // URI is the name in the certificate.
@@ -65,7 +74,10 @@ func FromCertificate(c *x509.Certificate, cluster string) (Identity, error) {
 	if NodeIDOf(key) != n.id {
 		return Identity{}, unauthenticated("the ID %s in the certificate does not match its public key", n.id.Short())
 	}
-	return Identity{cluster, n.id, role, n.tenant, c.SerialNumber.Text(16), c.NotAfter, false}, nil
+	return Identity{
+		Cluster: cluster, ID: n.id, Role: role, Tenant: n.tenant, Serial: c.SerialNumber.Text(16), NotAfter: c.NotAfter,
+		Sponsorship: sponsorshipIn(c),
+	}, nil
 }
 
 // nameIn finds the one name of a certificate. The cluster comes first: whoever dialled

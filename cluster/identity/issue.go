@@ -13,6 +13,8 @@ type Grant struct {
 	Role     Role
 	Tenant   string        // of a validator
 	Lifetime time.Duration // 0 means the role's default
+
+	Sponsorship Sponsorship // of a voter
 }
 
 func (g Grant) lifetime() (time.Duration, error) {
@@ -50,6 +52,9 @@ func (ca *CA) Issue(csr []byte, g Grant) ([]*x509.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
+	if template.ExtraExtensions, err = g.Sponsorship.extensions(); err != nil {
+		return nil, err
+	}
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	if g.Role.Node() { // a person's certificate answers no calls
@@ -68,7 +73,9 @@ func (ca *CA) IssueIssuer(csr []byte, owner NodeID) ([]*x509.Certificate, error)
 	}
 	below := ca.chain[0].MaxPathLen - 1 - len(ca.bridges)
 	if below < 0 {
-		return nil, fault.New(fault.CodeIssuer, "this voter's issuer cannot sign another issuer: it is already %d levels below the root", MaxIssuers)
+		err := fault.New(fault.CodeIssuer, "this voter's issuer cannot sign another issuer: it is already %d levels below the root", MaxIssuers)
+		err.Remedy = "run 'rpp-node cluster finalise' or 'rpp-node root sign', and then repeat the command"
+		return nil, err
 	}
 	template, err := ca.template(name{cluster: ca.cluster, kind: kindIssuer, id: owner}, issuerLifetime)
 	if err != nil {
@@ -77,7 +84,7 @@ func (ca *CA) IssueIssuer(csr []byte, owner NodeID) ([]*x509.Certificate, error)
 	signsOthers(template, below)
 	if len(ca.chain) > 1 {
 		// Voters sign issuers unattended, and an issuer is kept for years, so it must be valid even
-		// if this clock is ahead today. What a root signs keeps its date, which Trust.Lost reads.
+		// if this clock is ahead today. What a root signs keeps its date, which is Lineage.SignedMS.
 		template.NotBefore = ca.chain[0].NotBefore
 	}
 	return ca.signed(template, key)

@@ -82,8 +82,8 @@ func (k *Keeper) Err() error {
 func (k *Keeper) Certificate() *tls.Certificate { return k.Current().tls }
 
 // GetCertificate is for tls.Config of a server.
-func (k *Keeper) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	return k.Certificate(), nil
+func (k *Keeper) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	return k.Current().certificateFor(hello.SupportedProtos), nil
 }
 
 // GetClientCertificate is for tls.Config of a client.
@@ -218,7 +218,7 @@ func (k *Keeper) renew(ctx context.Context, r Renewer) error {
 // than the one in use.
 func (k *Keeper) Answered(chain, roots []*x509.Certificate) (*Credential, error) {
 	old := k.Current()
-	c, err := NewCredential(old.identity.Cluster, old.key, chain, FollowRoots(old.roots, roots, chain, k.cfg.Now()))
+	c, err := NewCredential(old.identity.Cluster, old.key, chain, FollowRoots(old.roots, roots, chain))
 	if err != nil {
 		return nil, err
 	}

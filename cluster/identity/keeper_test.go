@@ -3,6 +3,7 @@ package identity_test
 import (
 	"context"
 	"crypto/ed25519"
+	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"log/slog"
@@ -75,7 +76,7 @@ func TestKeeperRenewsAtTwoThirds(t *testing.T) {
 		if now := k.Identity(); now.ID != first.ID || now.Serial == first.Serial || !k.NotAfter().After(first.NotAfter) {
 			t.Errorf("renewed %+v to %+v", first, now)
 		}
-		server, _ := k.GetCertificate(nil)
+		server, _ := k.GetCertificate(&tls.ClientHelloInfo{})
 		client, _ := k.GetClientCertificate(nil)
 		if server != k.Certificate() || client != server || server.Leaf.NotAfter != k.NotAfter() {
 			t.Error("TLS shows another certificate than the current one")

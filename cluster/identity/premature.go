@@ -28,9 +28,7 @@ func (c *Credential) Premature(now time.Time) bool { return now.Before(c.ValidFr
 func (c *Credential) Invalid(now time.Time) bool { return c.identity.Ended(now) || c.Premature(now) }
 
 // Valid reports whether the certificates that the CA issues now are valid now.
-func (ca *CA) Valid(now time.Time) bool {
-	return !now.Before(validFrom(ca.chain)) && now.Before(ca.NotAfter())
-}
+func (ca *CA) Valid(now time.Time) bool { return isValid(ca.chain, now) }
 
 // premature verifies a chain as of the time when it becomes valid.
 func (v *Verifier) premature(chain []*x509.Certificate) (Identity, error) {

@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"testing"
 	"time"
+
+	"rpp-node/cluster/fault"
 )
 
 func TestCertificateFromTheFuture(t *testing.T) {
@@ -48,7 +50,12 @@ func TestCertificateFromTheFuture(t *testing.T) {
 		t.Errorf("the issuer is valid: %v; the certificate is invalid: %v", issuer.Valid(now), held.Invalid(now))
 	}
 	removed := false
-	v := NewVerifier(Trust{Cluster: "test", Roots: root.Chain(), Now: clock, Revoked: func(NodeID) bool { return removed }})
+	v := NewVerifier(Trust{Cluster: "test", Roots: root.Chain(), Now: clock, Admit: func(Identity) error {
+		if removed {
+			return fault.New(fault.CodeRevoked, "removed")
+		}
+		return nil
+	}})
 	if _, err := v.Client(future); err == nil {
 		t.Error("a premature certificate is accepted for calls")
 	}

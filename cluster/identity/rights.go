@@ -114,6 +114,9 @@ const (
 	PeerRenew         Action = "/rpp.internal.v1.PeerService/Renew"
 	PeerAdmitOperator Action = "/rpp.internal.v1.PeerService/AdmitOperator"
 	PeerRenewIssuer   Action = "/rpp.internal.v1.PeerService/RenewIssuer"
+	PeerOfferIssuer   Action = "/rpp.internal.v1.PeerService/OfferIssuer"
+	PeerReadTrust     Action = "/rpp.internal.v1.PeerService/ReadTrust"
+	PeerReadHistory   Action = "/rpp.internal.v1.PeerService/ReadHistory"
 	PeerStoreWitness  Action = "/rpp.internal.v1.PeerService/StoreWitness"
 	PeerStoreCircuit  Action = "/rpp.internal.v1.PeerService/StoreCircuit"
 	PeerReceipt       Action = "/rpp.internal.v1.PeerService/Receipt"
@@ -251,6 +254,9 @@ var rights = map[Action]map[Role]Scope{
 	PeerRenew:         {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All}, // of the caller's own
 	PeerAdmitOperator: {Voter: All},
 	PeerRenewIssuer:   {Voter: All},
+	PeerOfferIssuer:   {Voter: All},
+	PeerReadTrust:     {Voter: All, Worker: All},
+	PeerReadHistory:   {Voter: All},
 	PeerStoreWitness:  {Voter: All},
 	PeerStoreCircuit:  {Voter: All},
 	PeerReceipt:       {Voter: All},

@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"slices"
 	"strings"
-	"time"
 
 	"rpp-node/cluster/fault"
 )
@@ -79,8 +78,9 @@ func isBridge(c *x509.Certificate) bool {
 
 // FollowRoots is what to pin by whoever pins some roots and is offered others, newest first.
 // An offered root counts if a certificate in the chain bridges it to a pinned one: nobody
-// but the holder of a former root can bring a new one. Pinned roots stay until they end.
-func FollowRoots(pinned, offered, chain []*x509.Certificate, now time.Time) []*x509.Certificate {
+// but the holder of a former root can bring a new one. An expired root stays pinned, because
+// a member that was away renews with a certificate under that root.
+func FollowRoots(pinned, offered, chain []*x509.Certificate) []*x509.Certificate {
 	has := func(list []*x509.Certificate, c *x509.Certificate) bool { return slices.ContainsFunc(list, c.Equal) }
 	trusted := slices.Clone(pinned)
 	// From the oldest to the newest, each by way of the one before.
@@ -94,9 +94,5 @@ func FollowRoots(pinned, offered, chain []*x509.Certificate, now time.Time) []*x
 			}
 		}
 	}
-	left := slices.DeleteFunc(slices.Clone(trusted), func(r *x509.Certificate) bool { return !r.NotAfter.After(now) })
-	if len(left) == 0 {
-		left = trusted // nothing would be left to compare with
-	}
-	return left[:min(len(left), maxRootCount)]
+	return trusted[:min(len(trusted), maxRootCount)]
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/x509"
 	"slices"
 	"testing"
-	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -78,17 +77,15 @@ func TestFollowRoots(t *testing.T) {
 		name          string
 		pins, offered []*x509.Certificate
 		chain         []*x509.Certificate
-		now           time.Time
 		want          []*x509.Certificate
 	}{
-		{"a successor", list(first), list(second, first), leafOf(t, second, 10), epoch, list(second, first)},
-		{"two at once", list(first), list(third, second, first), leafOf(t, third, 20), epoch, list(third, second, first)},
-		{"no bridge", list(first), list(second), leafOf(t, first, 30), epoch, list(first)},
-		{"a stranger", list(first), list(stranger), leafOf(t, stranger, 40), epoch, list(first)},
-		{"nothing", list(first), nil, nil, epoch, list(first)},
-		{"all have ended", list(first), nil, nil, epoch.AddDate(11, 0, 0), list(first)},
+		{"a successor", list(first), list(second, first), leafOf(t, second, 10), list(second, first)},
+		{"two at once", list(first), list(third, second, first), leafOf(t, third, 20), list(third, second, first)},
+		{"no bridge", list(first), list(second), leafOf(t, first, 30), list(first)},
+		{"a stranger", list(first), list(stranger), leafOf(t, stranger, 40), list(first)},
+		{"nothing", list(first), nil, nil, list(first)},
 	} {
-		got := identity.FollowRoots(c.pins, c.offered, c.chain, c.now)
+		got := identity.FollowRoots(c.pins, c.offered, c.chain)
 		if !slices.EqualFunc(got, c.want, (*x509.Certificate).Equal) {
 			t.Errorf("%s: %d roots", c.name, len(got))
 		}
@@ -101,7 +98,7 @@ func TestIssuerIsNoSuccessor(t *testing.T) {
 	key, owner := newKey(t, 10)
 	chain := must(root.IssueIssuer(must(identity.NewCSR(key))(t), owner))(t)
 	own := must(x509.ParseCertificate(must(x509.CreateCertificate(nil, chain[0], chain[0], key.Public(), key))(t)))(t)
-	if got := identity.FollowRoots(root.Chain(), []*x509.Certificate{own}, chain, epoch); !slices.Equal(got, root.Chain()) {
+	if got := identity.FollowRoots(root.Chain(), []*x509.Certificate{own}, chain); !slices.Equal(got, root.Chain()) {
 		t.Errorf("%d roots are pinned, first %s", len(got), got[0].Subject)
 	}
 }

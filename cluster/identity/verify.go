@@ -6,8 +6,6 @@ import (
 	"errors"
 	"sync/atomic"
 	"time"
-
-	"rpp-node/cluster/fault"
 )
 
 // Trust is whom a Verifier believes.
@@ -20,23 +18,9 @@ type Trust struct {
 
 	Now func() time.Time
 
-	// Revoked says that a certificate's holder was removed; nil means nobody was. It is
-	// asked on every handshake, by many goroutines.
-	Revoked func(NodeID) bool
-
-	// Member says that the cluster knows the holder of a certificate, in its role and
-	// tenant. It is asked when a voter that was removed stands above the certificate: whoever
-	// has that voter's issuer could have made it, for anybody but those who have joined. Nil
-	// means that nobody is known.
-	Member func(Identity) bool
-
-	// Lost says that an issuer, which a root signed at that time, belongs to a voter that was
-	// lost before a recovery. Such a voter counts as removed. Nil means that none was lost.
-	Lost func(owner NodeID, signed time.Time) bool
-
-	// Worker says that a worker is a member now. Pool workers are removed without a
-	// revocation, so the certificate of any other worker is refused. Nil accepts every worker.
-	Worker func(NodeID) bool
+	// Admit returns an error if the holder of a valid certificate has no access. Every handshake calls it,
+	// concurrently. If it is nil, every holder has access.
+	Admit func(Identity) error
 }
 
 // Verifier decides whether a chain of certificates makes an identity of the cluster.
@@ -131,50 +115,18 @@ func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at 
 	if err != nil {
 		return Identity{}, v.explain(id, err)
 	}
-	if v.trust.Revoked != nil && v.trust.Revoked(id.ID) {
-		return Identity{}, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
-	}
-	if id.Role == Worker && v.trust.Worker != nil && !v.trust.Worker(id.ID) {
-		return Identity{}, fault.New(fault.CodeRetired, "worker %s is not a member of the cluster, as far as this node knows", id.ID.Short())
-	}
-	// One path whose issuers all count is enough.
-	for _, path := range paths {
-		if err = v.issuers(id, path[1:]); err == nil {
-			return id, nil
+	for _, path := range paths { // A replaced root gives several paths through the same issuers.
+		if id.Issuers, err = lineageOf(path[1:], v.trust.Cluster); err == nil {
+			break
 		}
 	}
-	return Identity{}, err
-}
-
-// issuers checks the path above the leaf: issuers of the cluster, then its root.
-func (v *Verifier) issuers(id Identity, path []*x509.Certificate) error {
-	for i, c := range path {
-		n, err := nameIn(c, v.trust.Cluster)
-		if err != nil {
-			return err
-		}
-		want := kindIssuer
-		if i == len(path)-1 {
-			want = kindRoot
-		}
-		if n.kind != want {
-			return unauthenticated("the certificate is signed by a CA of kind %s, but must be signed by kind %s", n.kind, want)
-		}
-		if want == kindIssuer && v.removed(n.id, c, path[i+1]) && (v.trust.Member == nil || !v.trust.Member(id)) {
-			return fault.New(fault.CodeRevoked, "%s %s is not a member, and its certificate was issued under removed voter %s", id.Role, id.ID.Short(), n.id.Short())
-		}
+	if err == nil && v.trust.Admit != nil {
+		err = v.trust.Admit(id)
 	}
-	return nil
-}
-
-// removed reports whether the owner of an issuer was removed or lost. Only a root's signature has
-// a date that the owner cannot choose.
-func (v *Verifier) removed(owner NodeID, issuer, parent *x509.Certificate) bool {
-	if v.trust.Revoked != nil && v.trust.Revoked(owner) {
-		return true
+	if err != nil {
+		return Identity{}, err
 	}
-	// A root has the same kind of subject as a bridge.
-	return v.trust.Lost != nil && !isBridge(issuer) && isBridge(parent) && v.trust.Lost(owner, issuer.NotBefore.Add(backdate))
+	return id, nil
 }
 
 // pinned finds the root of the token in the chain that the server presented.

@@ -9,34 +9,6 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Removing a voter ends its own certificate, and what its issuer makes from then on. What it
-// made for members counts: the founder's issuer stands above that of every other voter.
-func TestRemovedVotersIssuer(t *testing.T) {
-	root := newRoot(t, "alpha", 1)
-	founder := subIssuer(t, root, 2, at(epoch))
-	_, gone := newKey(t, 2)
-	own := must(founder.Issue(newCSR(t, 2), identity.Grant{Role: identity.Voter}))(t)
-	others := must(subIssuer(t, founder, 3, at(epoch)).Issue(newCSR(t, 4), identity.Grant{Role: identity.Worker}))(t)
-
-	cfg := trust(root.Root())
-	must(identity.NewVerifier(cfg).Client(own))(t)
-	cfg.Revoked = func(id identity.NodeID) bool { return id == gone }
-	_, member := newKey(t, 4)
-	cfg.Member = func(id identity.Identity) bool { return id.ID == member && id.Role == identity.Worker }
-	must(identity.NewVerifier(cfg).Client(others))(t)
-	stolen := must(founder.Issue(newCSR(t, 5), identity.Grant{Role: identity.Operator}))(t)
-	below := must(subIssuer(t, founder, 6, at(epoch)).Issue(newCSR(t, 7), identity.Grant{Role: identity.Voter}))(t)
-	promoted := must(founder.Issue(newCSR(t, 4), identity.Grant{Role: identity.Operator}))(t)
-	for name, chain := range map[string][]*x509.Certificate{"its own": own, "a thief's": stolen, "of a thief's issuer": below, "a member's in another role": promoted} {
-		if _, err := identity.NewVerifier(cfg).Client(chain); !fault.Is(err, fault.CodeRevoked) {
-			t.Errorf("%s: error = %v, want %s", name, err, fault.CodeRevoked)
-		}
-		if _, err := identity.NewVerifier(cfg).Returning(chain); !fault.Is(err, fault.CodeRevoked) {
-			t.Errorf("%s, returning: error = %v, want %s", name, err, fault.CodeRevoked)
-		}
-	}
-}
-
 // Who comes back after a certificate's end is let in to renew it: a node always, a person for
 // a month.
 func TestReturning(t *testing.T) {
@@ -69,8 +41,7 @@ func TestReturning(t *testing.T) {
 		if _, err := v.Client(chain); c.after > 0 && err == nil {
 			t.Errorf("%s %v after the end: taken as if it had not ended", c.role, c.after)
 		}
-		_, gone := newKey(t, 3)
-		cfg.Revoked = func(id identity.NodeID) bool { return id == gone }
+		cfg.Admit = func(identity.Identity) error { return fault.New(fault.CodeRevoked, "removed") }
 		if _, err := identity.NewVerifier(cfg).Returning(chain); err == nil {
 			t.Errorf("%s %v after the end: removed, and taken", c.role, c.after)
 		}

@@ -390,7 +390,7 @@ func get(t *testing.T, url string) string {
 	return string(b)
 }
 
-// audited counts a node's audit records of an action.
+// audited counts a node's audit records of an action that the node itself has decided.
 func (w *world) audited(t *testing.T, name, action string) int {
 	t.Helper()
 	log := w.Node(name).Audit()
@@ -400,7 +400,7 @@ func (w *world) audited(t *testing.T, name, action string) int {
 	}
 	count := 0
 	for _, r := range list {
-		if r.Action == action {
+		if r.Action == action && r.Node == w.Node(name).ID() {
 			count++
 		}
 	}

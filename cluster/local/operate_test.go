@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -358,7 +359,8 @@ func TestAuditLogs(t *testing.T) {
 		}
 		for _, r := range list {
 			actions[r.Action]++
-			if r.Actor == "" || fsm.NodeID(r.Node) != w.Node(name).ID() {
+			shared := r.IsCopy() || slices.ContainsFunc(r.Detail, func(p audit.Pair) bool { return p.Key == "entry" })
+			if r.Actor == "" || !shared && fsm.NodeID(r.Node) != w.Node(name).ID() {
 				t.Errorf("%s: record %d is by %q, of node %x", name, r.Sequence, r.Actor, r.Node[:4])
 			}
 		}

@@ -28,6 +28,19 @@ import (
 	"rpp-node/store"
 )
 
+// openAudit makes the parts that Raft calls when it applies an entry.
+func (n *Node) openAudit() error {
+	s := n.self
+	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Stores: n.stores}
+	n.onClose("audit", func() error { n.recorder.Flush(); return nil })
+	n.history = auditlog.NewHistory(n.recorder, n.peers)
+	n.commit = &commit.Log{
+		ID: s.ID, Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Peers: n.peers, View: n.view, Audit: n.recorder,
+		FirstMinVersion: s.Config.Cluster.MinVersion,
+	}
+	return nil
+}
+
 // openRaft starts Raft on a voter.
 func (n *Node) openRaft() (err error) {
 	s := n.self
@@ -45,7 +58,7 @@ func (n *Node) openRaft() (err error) {
 	log, election := n.stores.RaftLog, time.Duration(s.Config.Advanced.Election)
 	n.raft, err = raft.Open(raft.Config{
 		ID: s.ID.String(), Address: s.APIAddress, Logs: log, Stable: log, Snapshots: log, Bootstrap: first,
-		Machine: commit.Machine{Machine: n.machine, Logger: s.Log, Configured: sync.OnceFunc(n.markLogged)},
+		Machine: observedMachine{commit.Machine{Machine: n.machine, Logger: s.Log, Configured: sync.OnceFunc(n.markLogged)}, n},
 		Stream:  transport.NewRaftLayer(n.peers.Listener, n.peers.Dialer, address(s.APIAddress), n.discovery.OtherAddresses),
 		Resolve: n.view.RaftAddress, IsCorrupt: store.IsCorruption, OnFault: n.tasks.Fail,
 
@@ -62,6 +75,9 @@ func (n *Node) openRaft() (err error) {
 		return storage.Explain(err)
 	}
 	n.onClose("raft", n.raft.Close)
+	n.commit.Raft = n.raft
+	n.recorder.Raft = n.raft
+	n.view.DeriveTrust(0)
 	if founder {
 		// A founder that later loses its log must not found a second cluster.
 		return s.UpdateMembership(func(m *datadir.Membership) { m.Founder = false })
@@ -99,11 +115,8 @@ type proofPath struct {
 // openLeader makes the leader's logic on a voter, and on every node the parts that it calls.
 func (n *Node) openLeader() error {
 	s, p := n.self, &n.proofs
-	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
-	n.commit.FirstMinVersion = s.Config.Cluster.MinVersion
 	n.replica.CatchUp = n.commit.CatchUp
-	n.census = &replica.Census{Raft: n.raft, Replica: n.replica}
-	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
+	n.census = &replica.Census{Raft: n.raft, Replica: n.replica, HasHistory: n.history.CatchUp}
 	p.reach = &fleet.Reach{}
 	p.catalog = &verify.Catalog{
 		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Floor: s.SecurityFloor, Systems: n.circuits, Replica: n.replica,

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -49,9 +51,9 @@ type lastCommit struct {
 	node *Node
 }
 
-func (l lastCommit) Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error) {
+func (l lastCommit) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error) {
 	defer l.node.raft.Close()
-	return l.Committer.Propose(ctx, caller, c)
+	return l.Committer.Finish(ctx, caller, c, note, answer)
 }
 
 // TestRotationDoesNotHoldUpSubmits: until the next key is there, the former one is used.
@@ -99,15 +101,7 @@ func TestEqualRegistrationsAreAuditedOnce(t *testing.T) {
 			})
 		}
 		calls.Wait()
-		list, err := n.stores.Audit.Scan(1, 100)
-		check(t, err)
-		records := 0
-		for _, r := range list {
-			if r.Action == "vrf.rotate" {
-				records++
-			}
-		}
-		if records != 1 {
+		if records := w.audited(n, "vrf.rotate"); records != 1 {
 			t.Errorf("32 equal calls wrote %d audit records", records)
 		}
 	})

@@ -4,18 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/api"
-	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
 )
@@ -61,34 +57,26 @@ func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 func TestWorkersAcceptMembersAfterTheFounderIsRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 2)
-		callWorker := func(worker string, as *identity.Credential) error {
-			client, done := l.clientAt(l.node(worker), as)
-			defer done()
-			_, err := client.Cluster.Status(l.ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-			return err
-		}
 		forged := l.forgeOperator("voter-1")
-		poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, func() error { return callWorker("worker-2", forged) })
+		poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, func() error { return l.serves("worker-2", forged) })
 
 		l.remove("voter-1")
 		for _, worker := range []string{"worker-1", "worker-2"} {
 			poll.Until(l.ctx, t, worker+" refuses the forged certificate", 40*time.Second, func() error {
-				if callWorker(worker, forged) == nil {
+				if l.serves(worker, forged) == nil {
 					return errors.New("it can still read the status")
 				}
 				return nil
 			})
 		}
 		for member, dir := range map[string]string{"another worker": l.data("worker-1"), "an operator": l.operatorDir()} {
-			credential, err := identity.OpenDir(identity.OS, filepath.Join(dir, "identity")).Load("test")
-			check(t, err)
-			poll.Until(l.ctx, t, "a worker accepts "+member, 40*time.Second, func() error { return callWorker("worker-2", credential) })
+			poll.Until(l.ctx, t, "a worker accepts "+member, 40*time.Second, func() error { return l.serves("worker-2", l.credential(dir)) })
 		}
 	})
 }
 
-// Without a leader, a restarted voter has only the members of its last snapshot.
-func TestRestartedVoterDoesNotRenewARemovedMember(t *testing.T) {
+// Without a leader, a restarted voter has only the state of its last snapshot.
+func TestRestartedVoterKnowsItsMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 1)
 		l.settled()
@@ -97,24 +85,19 @@ func TestRestartedVoterDoesNotRenewARemovedMember(t *testing.T) {
 		defer removed.close()
 		l.backup() // A backup takes a snapshot.
 		l.remove("worker-1")
+		l.joinAs("auditor", "", "", l.data("auditor"))
 		for _, name := range l.members {
 			l.kill(name)
 		}
 		l.start(voter)
 
-		csr, err := identity.NewCSR(removed.c.Key())
-		if err != nil {
-			t.Fatal(err)
+		if _, err := caller.Renew(l.ctx, l.calling(l.data("auditor"))); err != nil {
+			t.Errorf("a member that the snapshot lacks: %v", err)
 		}
-		poll.Until(l.ctx, t, "the voter answers", 40*time.Second, func() error {
-			_, err := removed.open.Peer.Renew(l.ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
-			switch {
-			case err == nil:
-				t.Error("the voter renewed the certificate of a removed worker")
-			case !fault.Is(api.FromError(err), fault.CodeNoLeader):
-				return err
+		for what, err := range l.attempts(removed, removed.open) {
+			if err == nil {
+				t.Errorf("the removed worker may %s", what)
 			}
-			return nil
-		})
+		}
 	})
 }

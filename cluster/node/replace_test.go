@@ -235,13 +235,13 @@ func TestNodesThatWereAwayFollowANewVoter(t *testing.T) {
 		poll.True(t, "the worker knows of the removal", func() bool { return w.node("worker-1").view.Revoked(founder) })
 		w.snapshot(ctx, "voter-4")
 		w.stop("voter-4")
-		before := w.node("worker-1").view.Told()
+		w.stop("worker-1")
 
 		newcomer := w.add("voter-5")
 		poll.True(t, "voter-5 has a vote", func() bool { return w.votes("voter-5") })
-		w.node("worker-1").view.Learn(before) // as if the worker had been paused
 		w.lead(ctx, "voter-5")
 		returned := w.open("voter-4")
+		w.open("worker-1")
 		poll.True(t, "the voter follows", func() bool { return returned.commit.CatchUp(ctx) == nil })
 		poll.True(t, "the worker has a session", func() bool { return newcomer.Connected(ctx, "worker-1") })
 	})

@@ -85,7 +85,7 @@ func TestRestartedVoterRenewsItsIssuerFromVotersThatItsSnapshotLacks(t *testing.
 			l.newcomer("voter")
 			l.settled()
 		}
-		l.jump(400 * day) // A voter accepts a longer chain only in the last year of its issuer.
+		l.jump(400 * day)
 		l.settled()
 		l.stop(founder)
 		var signed caller.SignedIssuer

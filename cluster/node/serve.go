@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/node/internal/access"
+	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/circuits"
 	"rpp-node/cluster/node/internal/incidents"
@@ -75,6 +76,7 @@ type (
 		*replica.Census
 		*backupService
 		*commit.Log
+		*auditlog.History
 	}
 )
 
@@ -86,12 +88,12 @@ func (n *Node) openAPI() error {
 	artifacts := &replica.Server{Replica: n.replica, Leader: n.leader, Recorder: n.recorder}
 	server, err := api.New(api.Config{
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
-		Revoked: n.view.Revoked, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
+		Admit: n.view.Admit, Requests: n.commit, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, s.profiler},
-		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler, n.census, s.backups, n.commit},
+		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler, n.census, s.backups, n.commit, n.history},
 		Keys:    s.keys, Circuits: s.circuits, Aggregates: s.aggregates, Incidents: s.incidents, Control: s.access, Audit: n.recorder, Capacity: s.load,
 		Tenants: s.tenants, Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
 	})

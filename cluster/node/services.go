@@ -64,10 +64,10 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	s, keeper := n.services, n.identity.Keeper
 	s.authority = &pki.Authority{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Keeper: keeper,
-		Commit: n.commit, Identity: n.identity, Peers: n.peers, Recorder: n.recorder, View: n.view, Replayed: n.recorder.Replayed,
+		Commit: n.commit, Identity: n.identity, Peers: n.peers, Recorder: n.recorder, View: n.view,
 	}
 	s.access = &access.Control{
-		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, Recorder: n.recorder, View: n.view,
+		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, View: n.view,
 	}
 	s.members = &members.Manager{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Dialer: n.peers.Dialer,
@@ -75,11 +75,11 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	}
 	s.admission = &members.Admission{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
-		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Recorder: n.recorder, View: n.view,
+		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, View: n.view,
 	}
 	s.keyring = &members.Rotator{
 		Self: n.self, Machine: n.machine, Gossip: n.gossip, Reach: n.proofs.reach,
-		Access: s.access, Commit: n.commit, Manager: s.members, Peers: n.peers, Recorder: n.recorder,
+		Access: s.access, Commit: n.commit, Manager: s.members, Peers: n.peers,
 	}
 }
 
@@ -93,17 +93,17 @@ func (n *Node) wireJobs() {
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
 		Slots: verify.NewFairQueue(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
-		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
+		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{
-		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
+		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Replica: n.replica,
 		Now: n.self.Now,
 	}
 	s.aggregates = &jobs.Aggregations{
-		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs, Recorder: n.recorder,
+		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs,
 	}
 	s.tenants = &jobs.Tenants{
-		Self: n.self, Machine: n.machine, Leader: n.leader, Access: s.access, Commit: n.commit, Recorder: n.recorder, Allowance: n.replica.Allowance,
+		Self: n.self, Machine: n.machine, Leader: n.leader, Access: s.access, Commit: n.commit, Allowance: n.replica.Allowance,
 	}
 	s.incidents = &incidents.Service{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry,
@@ -146,9 +146,10 @@ func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clon
 	s := n.services
 	s.reporter = &reporting.Reporter{
 		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,
-		Stores: n.stores, Telemetry: n.telemetry,
+		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1),
 		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, View: n.view,
 	}
+	s.authority.ReachesLeader = s.reporter.ReachesLeader
 	s.responder = &reporting.Responder{
 		Self: n.self, Machine: n.machine, Reports: s.reports, Clones: clones, Instance: instance, Telemetry: n.telemetry,
 		Keyring: s.keyring, Manager: s.members, View: n.view,

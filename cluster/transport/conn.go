@@ -4,7 +4,6 @@ import (
 	"container/list"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"net"
 	"sync"
 	"time"
@@ -20,8 +19,6 @@ type conn struct {
 	now      func() time.Time
 	identity identity.Identity // written by the handshake's goroutine before anybody else has it
 	brief    bool              // as identity: without a certificate that counts, for one call
-
-	chain []*x509.Certificate // the peer's certificates; written with identity
 
 	inAll, inHost *list.Element // under handshakes.mu
 

@@ -45,6 +45,9 @@ func WantRole(roles ...identity.Role) Want {
 
 // DialerConfig is what a Dialer works with.
 type DialerConfig struct {
+	// TokenRoot is the digest of the root that a joining member needs the server to present. It is zero for members.
+	TokenRoot [32]byte
+
 	// Base connects below TLS.
 	Base func(ctx context.Context, address string) (net.Conn, error)
 	// Credentials is nil for a client that has no certificate yet: it can join.
@@ -139,6 +142,9 @@ func (d *Dialer) config(protocol string, want Want) *tls.Config {
 			}
 			return nil
 		},
+	}
+	if d.cfg.TokenRoot != [32]byte{} {
+		cfg.NextProtos = append(cfg.NextProtos, identity.RootProtocol(d.cfg.TokenRoot))
 	}
 	if d.cfg.Credentials != nil {
 		cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {

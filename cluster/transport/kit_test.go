@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/transport"
 )
@@ -136,7 +137,12 @@ func (p *port) verifier() *identity.Verifier {
 		Cluster: "alpha",
 		Roots:   []*x509.Certificate{p.root.Root()},
 		Now:     time.Now,
-		Revoked: func(id identity.NodeID) bool { r := p.revoked.Load(); return r != nil && *r == id },
+		Admit: func(id identity.Identity) error {
+			if r := p.revoked.Load(); r != nil && *r == id.ID {
+				return fault.New(fault.CodeRevoked, "%s was removed from the cluster", id)
+			}
+			return nil
+		},
 	})
 }
 

@@ -81,6 +81,9 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		},
 		SessionTicketsDisabled: true, // see doc.go
 	}
+	if keeper, ok := cfg.Credentials.(*identity.Keeper); ok {
+		l.tls.GetCertificate = keeper.GetCertificate
+	}
 	if cfg.Relay != nil {
 		l.tls.NextProtos = append(l.tls.NextProtos, ProtocolRelay, ProtocolFeedRelay)
 	}
@@ -98,30 +101,14 @@ func (l *Listener) HTTP() net.Listener { return l.http }
 // Addr is the address of the port.
 func (l *Listener) Addr() net.Addr { return l.base.Addr() }
 
-// Disconnect closes the connections of an identity, which has just been revoked, and
-// says how many there were.
-func (l *Listener) Disconnect(id identity.NodeID) int {
-	list := l.peers.of(id)
+// Disconnect closes the connections of the identities that have lost their access, and returns the number of those
+// connections. refused must not block.
+func (l *Listener) Disconnect(refused func(identity.Identity) bool) int {
+	list := l.peers.matching(func(c *conn) bool { return c.identity.Role != identity.Anonymous && refused(c.identity) })
 	for _, c := range list {
 		c.Close()
 	}
 	return len(list)
-}
-
-// VerifyAgain verifies the certificates of the selected peers again, and closes the connections whose
-// certificates are no longer accepted. It returns the number of those connections.
-func (l *Listener) VerifyAgain(selected func(identity.Identity) bool) (closed int) {
-	identified := func(c *conn) bool { return c.identity.Role != identity.Anonymous }
-	for _, c := range l.peers.matching(identified) {
-		if !selected(c.identity) {
-			continue
-		}
-		if _, err := l.cfg.Verifier.Returning(c.chain); err != nil {
-			c.Close()
-			closed++
-		}
-	}
-	return closed
 }
 
 // CloseEnded closes the connections whose peers' certificates have ended, and says how many
@@ -239,7 +226,6 @@ func (l *Listener) configFor(c *conn) *tls.Config {
 			return fmt.Errorf("this connection may only use the protocol %s", c.only)
 		}
 		c.identity, err = l.verify(s)
-		c.chain = s.PeerCertificates
 		c.brief = c.identity.Role == identity.Anonymous || c.identity.Ended(l.cfg.Now())
 		return err
 	}

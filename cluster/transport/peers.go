@@ -95,16 +95,6 @@ func (p *peers) release(c *conn) {
 	}
 }
 
-// of lists the connections of an identity.
-func (p *peers) of(id identity.NodeID) (list []*conn) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for c := range p.open[peer{id: id}] {
-		list = append(list, c)
-	}
-	return list
-}
-
 // matching lists the connections that meet a condition. The condition runs under the lock, so it must not block.
 func (p *peers) matching(condition func(*conn) bool) (list []*conn) {
 	p.mu.Lock()

@@ -199,7 +199,7 @@ func TestDisconnectEndsTheRevoked(t *testing.T) {
 	first, second, other := dial(bad), dial(bad), dial(good)
 	id := bad.Identity().ID
 	p.revoked.Store(&id)
-	if n := p.Disconnect(id); n != 2 {
+	if n := p.Disconnect(func(i identity.Identity) bool { return i.ID == id }); n != 2 {
 		t.Errorf("%d connections closed, want 2", n)
 	}
 	if speak(first) == nil || speak(second) == nil {

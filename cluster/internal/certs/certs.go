@@ -48,12 +48,12 @@ func PublicKey(k ed25519.PrivateKey) ed25519.PublicKey { return k.Public().(ed25
 func CredentialOf(cluster string, key ed25519.PrivateKey, answer interface {
 	GetChain() [][]byte
 	GetRoots() [][]byte
-}, pinned []*x509.Certificate, now time.Time) (*identity.Credential, error) {
+}, pinned []*x509.Certificate) (*identity.Credential, error) {
 	chain, roots, err := ParseAnswer(answer.GetChain(), answer.GetRoots())
 	if err != nil {
 		return nil, err
 	}
-	return identity.NewCredential(cluster, key, chain, identity.FollowRoots(pinned, roots, chain, now))
+	return identity.NewCredential(cluster, key, chain, identity.FollowRoots(pinned, roots, chain))
 }
 
 // ParseAnswer parses a certificate chain and the signer's roots. It does not verify them.
@@ -64,13 +64,22 @@ func ParseAnswer(chain, roots [][]byte) (c, r []*x509.Certificate, err error) {
 	return c, r, err
 }
 
+// IssuerKey returns the key of an issuer in a voter's answer: the shared key if the answer has its seed, and
+// otherwise the key that the caller asked to have signed.
+func IssuerKey(seed []byte, requested ed25519.PrivateKey) ed25519.PrivateKey {
+	if len(seed) != ed25519.SeedSize {
+		return requested
+	}
+	return ed25519.NewKeyFromSeed(seed)
+}
+
 // SignedIssuer builds an issuer from a chain that a root has signed, and returns the roots to pin with it. That
 // root must be a pinned root or its successor.
 func SignedIssuer(cluster string, key ed25519.PrivateKey, chain, pinned, offered []*x509.Certificate, now func() time.Time, random io.Reader) (*identity.CA, []*x509.Certificate, error) {
 	if !PublicKey(key).Equal(chain[0].PublicKey) {
 		return nil, nil, fault.New(fault.CodeIssuer, "the certificate is for another voter's issuer: the leader may have changed since the certificate was requested")
 	}
-	roots := identity.FollowRoots(pinned, offered, chain, now())
+	roots := identity.FollowRoots(pinned, offered, chain)
 	ca, err := identity.NewIssuer(cluster, key, chain, roots, now, random)
 	if err != nil {
 		return nil, nil, fault.New(fault.CodeWrongCluster, "the certificate is signed by neither this cluster's root CA nor its successor: %w", err)

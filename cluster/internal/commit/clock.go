@@ -21,8 +21,11 @@ func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
 		}
 		defer release()
 	}
-	l.paused.RLock()
-	defer l.paused.RUnlock()
+	release, err := l.paused.acquire(ctx, shared)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	for range 2 {
 		correction := l.clockCorrection()
 		if correction == nil {

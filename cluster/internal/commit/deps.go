@@ -2,6 +2,8 @@ package commit
 
 import (
 	"context"
+
+	"rpp-node/cluster/fsm"
 )
 
 // Peers is the part of peers.Pool that this package uses.
@@ -12,4 +14,10 @@ type Peers interface {
 // View is the part of view.View that this package uses.
 type View interface {
 	Leading() bool
+}
+
+// Audit is the part of auditlog.Recorder that this package uses.
+type Audit interface {
+	RecordEntry(e *fsm.AuditEvent)
+	Flush()
 }

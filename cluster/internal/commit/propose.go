@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -16,6 +15,7 @@ import (
 // Log is a voter's access to the replicated log.
 type Log struct {
 	Machine *fsm.Machine
+	ID      fsm.NodeID
 	Name    string
 	Now     func() time.Time
 	Logger  *slog.Logger
@@ -25,28 +25,21 @@ type Log struct {
 	// FirstMinVersion is the minimum circuit version of a cluster that this node founds.
 	FirstMinVersion uint32
 
-	Raft Raft
+	Raft  Raft
+	Audit Audit
 
-	paused       sync.RWMutex    // held for writing while a backup replaces the state
-	restrictions restrictionLock // see Retire; taken before paused
+	unwrapped    unwrappedCalls
+	paused       rwLock // held exclusively while a backup replaces the state
+	restrictions rwLock // shared by retirements, and exclusive for a drain or a quarantine; taken before paused
 }
 
-// Propose commits a command for a caller and returns what the state machine answered.
-func (l *Log) Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error) {
-	r, err := l.ProposeAs(ctx, Actor(caller), c)
-	if r != nil || !fault.Is(err, fault.CodeNotFinalised) {
-		return r, err
-	}
-	// The founder's operator can call before the new cluster has enabled its first log version.
-	if err := l.Founded(ctx); err != nil {
-		return nil, err
-	}
-	return l.ProposeAs(ctx, Actor(caller), c)
-}
-
-// ProposeAs is like Propose, but takes the name of the actor.
+// ProposeAs commits a command that needs no audit record, and returns the state machine's result.
 func (l *Log) ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error) {
 	*c.Stamp() = fsm.Header{NowMS: l.Now().UnixMilli(), Actor: who}
+	return l.propose(ctx, c)
+}
+
+func (l *Log) propose(ctx context.Context, c fsm.Command) (*fsm.Result, error) {
 	data, err := fsm.Encode(c)
 	if err != nil {
 		return nil, err
@@ -59,12 +52,10 @@ func (l *Log) ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Re
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 	result, err := l.apply(ctx, data)
-	switch {
-	case errors.Is(err, raft.ErrNotLeader):
-		return nil, fault.New(fault.CodeNoLeader, "%w", err)
-	case errors.Is(err, raft.ErrUncertain):
-		return nil, fault.New(fault.CodeNoQuorum, "%w", err)
-	case err != nil:
+	if errors.Is(err, raft.ErrUncertain) { // Raft uses another code if this node's disk has failed.
+		return nil, fault.New(fault.CodeNoQuorum, "%w", fault.Of(err).Err)
+	}
+	if err != nil {
 		return nil, err
 	}
 	r, ok := result.(fsm.Result)
@@ -87,8 +78,7 @@ func (l *Log) Try(ctx context.Context, c fsm.Command) *fsm.Result {
 	return r
 }
 
-// Pause waits for the commands in progress, and holds back new commands until Resume.
-func (l *Log) Pause() { l.paused.Lock() }
-
-// Resume ends a Pause.
-func (l *Log) Resume() { l.paused.Unlock() }
+// Pause waits for the commands in progress, and holds back new commands until resume is called.
+func (l *Log) Pause(ctx context.Context) (resume func(), _ error) {
+	return l.paused.acquire(ctx, exclusive)
+}

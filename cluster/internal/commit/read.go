@@ -15,7 +15,7 @@ func (l *Log) Linearize(ctx context.Context) error {
 	err := l.Raft.ReadBarrier(ctx)
 	if fault.Is(err, fault.CodeNoQuorum) {
 		// A read changes nothing, so the caller can safely retry with the next leader.
-		return fault.New(fault.CodeNoLeader, "%w", err)
+		return fault.New(fault.CodeNoLeader, "%s", fault.Of(err).Message)
 	}
 	return err
 }

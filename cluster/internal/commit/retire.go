@@ -2,10 +2,6 @@ package commit
 
 import (
 	"context"
-	"math"
-	"sync"
-
-	"golang.org/x/sync/semaphore"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -27,7 +23,7 @@ func (l *Log) Retire(ctx context.Context, workers []fsm.NodeID) (names []string,
 	defer release()
 	// The log can hold a restriction that an earlier leader proposed, or whose caller has stopped waiting.
 	if err := l.Raft.Barrier(ctx); err != nil {
-		return nil, fault.New(fault.CodeNoLeader, "%w", err)
+		return nil, fault.New(fault.CodeNoLeader, "%s", fault.Of(err).Message)
 	}
 	ids, names := l.retirable(workers)
 	if len(ids) == 0 {
@@ -49,25 +45,4 @@ func (l *Log) retirable(workers []fsm.NodeID) (ids []fsm.NodeID, names []string)
 		}
 	})
 	return ids, names
-}
-
-// restrictionLock is a readers-writer lock whose waits end with their context. Retirements share it, and a drain
-// or a quarantine holds it exclusively. The zero value is ready for use.
-type restrictionLock struct {
-	once    sync.Once
-	weights *semaphore.Weighted
-}
-
-// These weights give the two modes of a restrictionLock.
-const (
-	shared    = 1
-	exclusive = math.MaxInt32
-)
-
-func (r *restrictionLock) acquire(ctx context.Context, mode int64) (release func(), _ error) {
-	r.once.Do(func() { r.weights = semaphore.NewWeighted(exclusive) })
-	if err := r.weights.Acquire(ctx, mode); err != nil {
-		return nil, fault.New(fault.CodeNoLeader, "an earlier change to the workers is not committed yet: %w", err)
-	}
-	return func() { r.weights.Release(mode) }, nil
 }

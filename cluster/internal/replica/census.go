@@ -25,6 +25,8 @@ const countTimeout = 2 * countPatience
 type Census struct {
 	Raft    *raft.Node
 	Replica *Replica
+	// HasHistory reports whether this voter has the audit records of the other voters. They count as one file.
+	HasHistory func(context.Context) bool
 }
 
 // CountFiles counts the files that this voter lacks.
@@ -35,6 +37,9 @@ func (c *Census) CountFiles(ctx context.Context, _ api.Caller, req *internalv1.C
 	s, err := c.Replica.Count(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if s.Missing == s.Unavailable && !c.HasHistory(ctx) {
+		s.Missing++
 	}
 	return &internalv1.CountFilesResponse{Missing: uint64(s.Missing), Unavailable: uint64(s.Unavailable)}, nil
 }

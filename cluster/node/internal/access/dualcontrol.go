@@ -25,7 +25,6 @@ type Control struct {
 	Keeper   *identity.Keeper
 	Commit   self.Committer
 	Identity Identity
-	Recorder self.Recorder
 	View     *view.View
 
 	mu sync.Mutex // held while the approvers change, and while a token that needs approval is created
@@ -34,23 +33,21 @@ type Control struct {
 // RequireApproval must be called before every dangerous action. format and args describe the action to the
 // approvers. Under dual control, it consumes the caller's approval of exactly that action. If there is no such
 // approval, it requests approval and returns an error. The approval is consumed before the action runs, so that
-// two concurrent calls cannot share it.
+// two concurrent calls cannot share it. A later attempt of the same call needs no new approval.
 func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, format string, args ...any) error {
 	if len(ctl.dualControl().Approvers) == 0 {
 		return nil
 	}
 	by := fsm.NodeID(caller.ID)
-	asked, err := ctl.Commit.Propose(ctx, caller, &fsm.AskApproval{By: by, Act: fmt.Sprintf(format, args...)})
+	act := fmt.Sprintf(format, args...)
+	asked, err := ctl.Commit.Step(ctx, caller, &fsm.AskApproval{By: by, Act: act}, fsm.NewNote("control.ask", "", "act", act))
 	if err != nil || asked.Request == nil {
 		return err
 	}
 	r := asked.Request
 	if r.Approved() {
-		_, err := ctl.decide(ctx, caller, "control.use", &fsm.CloseRequest{ID: r.ID, By: by})
+		_, err := ctl.Commit.Step(ctx, caller, &fsm.CloseRequest{ID: r.ID, By: by}, approvalNote("control.use", ctl.approvalMessage(*r)))
 		return err
-	}
-	if !asked.Existing {
-		ctl.Recorder.Record(caller, "control.ask", fmt.Sprint(r.ID), "act", r.Act)
 	}
 	refusal := fault.New(fault.CodeApproval, "request %d (%s) has %d of the %d required approvals", r.ID, r.Act, len(r.Consents), fsm.ConsentsNeeded)
 	refusal.Remedy = fmt.Sprintf("ask the approvers to run 'rpp-node cluster dual-control approve %d', then repeat this command", r.ID)
@@ -62,15 +59,21 @@ func (ctl *Control) dualControl() (c fsm.DualControl) {
 	return c
 }
 
-// decide commits a command that approves or closes a request, and writes an audit record.
-func (ctl *Control) decide(ctx context.Context, caller api.Caller, action string, c fsm.Command) (*rppv1.Approval, error) {
-	done, err := ctl.Commit.Propose(ctx, caller, c)
-	if err != nil {
-		return nil, err
+// request finds a request for approval.
+func (ctl *Control) request(ctx context.Context, id uint64) (fsm.Request, error) {
+	if err := ctl.Commit.Linearize(ctx); err != nil {
+		return fsm.Request{}, err
 	}
-	m := ctl.approvalMessage(*done.Request)
-	ctl.Recorder.Record(caller, action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
-	return m, nil
+	for _, r := range ctl.dualControl().Requests {
+		if r.ID == id {
+			return r, nil
+		}
+	}
+	return fsm.Request{}, fsm.NoRequest(id)
+}
+
+func approvalNote(action string, m *rppv1.Approval) fsm.Note {
+	return fsm.NewNote(action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
 }
 
 func (ctl *Control) approvalMessage(r fsm.Request) *rppv1.Approval {
@@ -144,10 +147,10 @@ func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rp
 			return nil, err
 		}
 	}
-	if _, err := ctl.Commit.Propose(ctx, caller, &fsm.SetApprovers{Approvers: ids}); err != nil {
+	note := fsm.NewNote("control.set", ctl.Self.Cluster, "act", act)
+	if _, err := ctl.Commit.Finish(ctx, caller, &fsm.SetApprovers{Approvers: ids}, note, resp); err != nil {
 		return nil, err
 	}
-	ctl.Recorder.Record(caller, "control.set", ctl.Self.Cluster, "act", act)
 	return resp, nil
 }
 
@@ -185,12 +188,31 @@ func (ctl *Control) Approve(ctx context.Context, caller api.Caller, req *rppv1.A
 			return nil, fault.New(fault.CodeNoApprover, "the signature for request %d is not from a root CA of this cluster", req.Id)
 		}
 	}
-	m, err := ctl.decide(ctx, caller, "control.approve", &fsm.Approve{ID: req.Id, By: fsm.NodeID(caller.ID), Root: root})
-	return &rppv1.ApproveResponse{Request: m}, err
+	r, err := ctl.request(ctx, req.Id)
+	if err != nil {
+		return nil, err
+	}
+	by := fsm.NodeID(caller.ID)
+	if root {
+		r.Root = true
+	} else if !slices.Contains(r.Consents, by) {
+		r.Consents = append(slices.Clip(r.Consents), by)
+	}
+	expected := &rppv1.ApproveResponse{Request: ctl.approvalMessage(r)}
+	done, err := ctl.Commit.Finish(ctx, caller, &fsm.Approve{ID: req.Id, By: by, Root: root}, approvalNote("control.approve", expected.Request), expected)
+	if err != nil {
+		return nil, err
+	}
+	return &rppv1.ApproveResponse{Request: ctl.approvalMessage(*done.Request)}, nil // Another approver may have consented meanwhile.
 }
 
 // Reject closes a request for approval, so that its action does not run.
 func (ctl *Control) Reject(ctx context.Context, caller api.Caller, req *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
-	m, err := ctl.decide(ctx, caller, "control.reject", &fsm.CloseRequest{ID: req.Id, By: fsm.NodeID(caller.ID)})
-	return &rppv1.RejectResponse{Request: m}, err
+	r, err := ctl.request(ctx, req.Id)
+	if err != nil {
+		return nil, err
+	}
+	resp := &rppv1.RejectResponse{Request: ctl.approvalMessage(r)}
+	_, err = ctl.Commit.Finish(ctx, caller, &fsm.CloseRequest{ID: req.Id, By: fsm.NodeID(caller.ID)}, approvalNote("control.reject", resp.Request), resp)
+	return resp, err
 }

@@ -2,8 +2,11 @@ package access
 
 import (
 	"context"
+	"io"
 	"slices"
 	"time"
+
+	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -38,7 +41,7 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 		}
 	}
 	expires := ctl.Self.Now().Add(ttl)
-	t, err := identity.NewToken(ctl.Self.Cluster, role, identity.RootDigest(ctl.Keeper.Current().Root()), expires, view.Seeds(ctl.View.VoterAddresses()), ctl.Self.Rand)
+	t, err := identity.NewToken(ctl.Self.Cluster, role, identity.RootDigest(ctl.Keeper.Current().Root()), expires, view.Seeds(ctl.View.VoterAddresses()), ctl.secretSource(caller))
 	if err != nil {
 		return nil, err
 	}
@@ -52,11 +55,42 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 		}
 		create = &fsm.CreatePoolToken{ID: t.ID.String(), SecretHash: t.SecretHash(), Pool: req.Pool, Limit: req.Limit, ExpiresMS: expires.UnixMilli()}
 	}
-	if _, err = ctl.Commit.Propose(ctx, caller, create); err != nil {
+	note := fsm.NewNote("token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)
+	result, err := ctl.Commit.Finish(ctx, caller, create, note, nil)
+	if err == nil && result.Repeated {
+		t.Expires, err = ctl.storedExpiry(caller, t)
+	}
+	if err != nil {
 		return nil, err
 	}
-	ctl.Recorder.Record(caller, "token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)
-	return &rppv1.CreateTokenResponse{Token: t.Text(), Id: t.ID.String(), ExpiresMs: expires.UnixMilli(), Pool: req.Pool}, nil
+	return &rppv1.CreateTokenResponse{Token: t.Text(), Id: t.ID.String(), ExpiresMs: t.Expires.UnixMilli(), Pool: req.Pool}, nil
+}
+
+// secretSource returns the source of a token's ID and secret. The log must not contain the secret, so each attempt of
+// a request derives it again.
+func (ctl *Control) secretSource(caller api.Caller) io.Reader {
+	issuer := ctl.Identity.Issuer()
+	if issuer == nil || caller.Request == [32]byte{} {
+		return ctl.Self.Rand
+	}
+	h := blake3.NewDeriveKey("rpp-node join token 1")
+	h.Write(issuer.Seed())
+	h.Write(caller.Request[:])
+	return h.Digest()
+}
+
+// storedExpiry returns the expiry of a token that an earlier attempt has created.
+func (ctl *Control) storedExpiry(caller api.Caller, t identity.Token) (time.Time, error) {
+	var tokens []fsm.Token
+	ctl.Machine.View(func(s *fsm.State) { tokens = s.Tokens() })
+	for _, k := range tokens {
+		if k.ID == t.ID.String() {
+			return time.UnixMilli(k.ExpiresMS).UTC(), nil
+		}
+	}
+	err := fault.New(fault.CodeNoEntry, "this request has created token %s, but that token has ended or the issuer has changed since", ctl.Commit.Outcome(caller).Subject)
+	err.Remedy = "create another token"
+	return time.Time{}, err
 }
 
 // needsApproval reports whether dual control covers the tokens for a role.
@@ -72,10 +106,10 @@ func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why str
 		})
 	})
 	for _, t := range tokens {
-		if _, err := ctl.Commit.Propose(ctx, caller, &fsm.RevokeToken{ID: t.ID}); err != nil && !fault.Is(err, fault.CodeNoEntry) {
+		note := fsm.NewNote("token.revoke", t.ID, "reason", why)
+		if _, err := ctl.Commit.Step(ctx, caller, &fsm.RevokeToken{ID: t.ID}, note); err != nil && !fault.Is(err, fault.CodeNoEntry) {
 			return ids, err
 		}
-		ctl.Recorder.Record(caller, "token.revoke", t.ID, "reason", why)
 		ids = append(ids, t.ID)
 	}
 	return ids, nil
@@ -112,9 +146,10 @@ func (ctl *Control) ListTokens(ctx context.Context, _ api.Caller, _ *rppv1.ListT
 
 // RevokeToken revokes a join token.
 func (ctl *Control) RevokeToken(ctx context.Context, caller api.Caller, req *rppv1.RevokeTokenRequest) (*rppv1.RevokeTokenResponse, error) {
-	if _, err := ctl.Commit.Propose(ctx, caller, &fsm.RevokeToken{ID: req.Id}); err != nil {
+	resp := &rppv1.RevokeTokenResponse{}
+	note := fsm.NewNote("token.revoke", req.Id)
+	if _, err := ctl.Commit.Finish(ctx, caller, &fsm.RevokeToken{ID: req.Id}, note, resp); err != nil {
 		return nil, err
 	}
-	ctl.Recorder.Record(caller, "token.revoke", req.Id)
-	return &rppv1.RevokeTokenResponse{}, nil
+	return resp, nil
 }

@@ -18,6 +18,7 @@ const auditPage = 256
 
 // ReadAudit streams the requested records. It stops at a damaged record, with an error that names the record.
 func (rec *Recorder) ReadAudit(ctx context.Context, _ api.Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error {
+	rec.Flush()
 	log := rec.Stores.Audit
 	from, to := max(req.From, 1), log.Head().Sequence
 	if req.To > 0 {

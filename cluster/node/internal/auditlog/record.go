@@ -2,6 +2,7 @@ package auditlog
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,8 @@ type Recorder struct {
 	anchor   atomic.Pointer[audit.Head] // the anchor that a leader last reported for this node
 	forged   atomic.Pointer[string]     // how the audit log contradicts its anchor
 	replayed atomic.Bool                // see Replayed
+
+	awaitsHistory atomic.Bool // see NewHistory
 }
 
 // Record adds a record to this node's audit log. details are pairs of names and values. If the write fails, the
@@ -38,55 +41,81 @@ func (rec *Recorder) Record(caller api.Caller, action, subject string, details .
 
 // RecordAs is like Record, but takes the name of the actor.
 func (rec *Recorder) RecordAs(who, action, subject string, details ...string) {
-	if _, err := rec.Stores.Audit.Append(rec.event(who, action, subject, details)); err != nil {
-		rec.Self.Log.Error("audit", "action", action, "subject", subject, "error", err)
-	}
+	rec.RecordLater(who, action, subject, details...)
+	rec.Flush()
 }
 
 // batch holds audit records that wait to be written together. Each job causes several records, and no caller waits
-// for them. Written one by one, they would cause a third of a busy node's syncs. A power failure loses the records
-// of the last batchPause.
+// for them. Written one by one, they would cause a third of a busy node's syncs. A power failure loses the node's own
+// records of the last batchPause. The records of log entries are written again when the log is replayed.
 type batch struct {
-	mu   sync.Mutex
-	list []audit.Event // guarded by mu
+	writing sync.Mutex // held during Flush; taken before mu
+
+	mu        sync.Mutex // guards the following fields
+	own       []audit.Event
+	entries   []audit.Shared
+	scheduled bool
 }
 
 // RecordLater is like RecordAs, but writes the record in a batch. It is for the frequent events of jobs.
 func (rec *Recorder) RecordLater(who, action, subject string, details ...string) {
-	e := rec.event(who, action, subject, details)
+	var term uint64
+	if rec.Raft != nil {
+		term = rec.Raft.Term()
+	}
+	e := event(who, fsm.NewNote(action, subject, details...), rec.Self.ID, term)
+	rec.enqueue(func(b *batch) { b.own = append(b.own, e) })
+}
+
+// RecordEntry writes the record of a log entry in a batch, unless the audit log already has that record.
+func (rec *Recorder) RecordEntry(e *fsm.AuditEvent) {
+	shared := audit.OfEntry(e.Index, e.NowMS, event(e.Actor, e.Note, e.Leader, e.Term))
+	rec.enqueue(func(b *batch) { b.entries = append(b.entries, shared) })
+}
+
+func (rec *Recorder) enqueue(add func(*batch)) {
 	rec.batch.mu.Lock()
 	defer rec.batch.mu.Unlock()
-	rec.batch.list = append(rec.batch.list, e)
-	if len(rec.batch.list) == 1 && !rec.Tasks.Go(rec.writeBatch) {
-		rec.batch.list = nil // the node is stopping
+	add(&rec.batch)
+	if !rec.batch.scheduled {
+		rec.batch.scheduled = rec.Tasks.Go(rec.writeBatch)
 	}
 }
 
-// writeBatch waits for batchPause and then writes the collected records.
+// writeBatch waits for batchPause, and on a new voter for the history, and then writes the collected records.
 func (rec *Recorder) writeBatch(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(batchPause):
-	}
-	rec.batch.mu.Lock()
-	list := rec.batch.list
-	rec.batch.list = nil
-	rec.batch.mu.Unlock()
-	if err := rec.Stores.Audit.AppendAll(list); err != nil {
-		rec.Self.Log.Error("audit", "records", len(list), "error", err)
-	}
-}
-
-func (rec *Recorder) event(who, action, subject string, details []string) audit.Event {
-	m := map[string]string{}
-	for i := 0; i+1 < len(details); i += 2 {
-		if details[i+1] != "" {
-			m[details[i]] = details[i+1]
+	for waiting := true; waiting; waiting = rec.awaitsHistory.Load() && ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(batchPause):
 		}
 	}
-	e := audit.Event{Actor: who, Action: action, Subject: subject, Node: rec.Self.ID, Detail: audit.Details(m)}
-	if rec.Raft != nil {
-		e.Epoch = rec.Raft.Term()
+	rec.Flush()
+}
+
+// Flush returns when all earlier records are on disk.
+func (rec *Recorder) Flush() {
+	rec.batch.writing.Lock()
+	defer rec.batch.writing.Unlock()
+	own, entries := rec.batch.take()
+	if err := errors.Join(rec.Stores.Audit.AppendShared(entries), rec.Stores.Audit.AppendAll(own)); err != nil {
+		rec.Self.Log.Error("audit", "records", len(own)+len(entries), "error", err)
 	}
-	return e
+}
+
+func (b *batch) take() (own []audit.Event, entries []audit.Shared) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	own, b.own = b.own, nil
+	entries, b.entries = b.entries, nil
+	b.scheduled = false
+	return own, entries
+}
+
+func event(who string, note fsm.Note, node fsm.NodeID, term uint64) audit.Event {
+	details := map[string]string{}
+	for _, d := range note.Details {
+		details[d.Name] = d.Value
+	}
+	return audit.Event{Actor: who, Action: note.Action, Subject: note.Subject, Node: node, Epoch: term, Detail: audit.Details(details)}
 }

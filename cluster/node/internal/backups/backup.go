@@ -31,6 +31,8 @@ type Service struct {
 	Peers     Peers
 	Recorder  self.Recorder
 	Replica   Replica
+
+	restoring restoring // guarded by Commit.Pause
 }
 
 // Snapshot takes a Raft snapshot on this node.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -52,26 +53,60 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	if d := fsm.DigestOf(b.Bytes); uint64(len(b.Bytes)) != first.Size || string(d[:]) != string(first.Digest) {
 		return nil, fault.New(fault.CodeBackup, "the backup does not match its digest; it was damaged in transit")
 	}
-	if err := bs.Access.RequireApproval(ctx, caller, "restore the backup with digest %x", first.Digest); err != nil {
+	if caller.Request != [32]byte{} { // The same ID with another backup is another request.
+		caller.Request = fsm.DigestOf(slices.Concat(caller.Request[:], first.Digest))
+	}
+	resp, err := bs.replaceState(ctx, caller, b.Bytes, first.Digest)
+	if stored := new(rppv1.RestoreResponse); fault.Is(err, fault.CodeNoQuorum) && bs.Commit.Recall(caller, stored) && bs.Raft.Barrier(ctx) == nil {
+		stored.Index = bs.Raft.AppliedIndex()
+		return stored, nil
+	}
+	return resp, err
+}
+
+// restoring describes the restore that is in progress.
+type restoring struct {
+	caller api.Caller
+	digest []byte
+	answer *rppv1.RestoreResponse // set by Adapt
+}
+
+func (bs *Service) replaceState(ctx context.Context, caller api.Caller, backup, digest []byte) (*rppv1.RestoreResponse, error) {
+	if err := bs.Access.RequireApproval(ctx, caller, "restore the backup with digest %x", digest); err != nil {
 		return nil, err
 	}
 	bs.Retention.Hold(bs.Self.Now())
 	// Pause proposals, so that the state that is carried over the restore is complete.
-	bs.Commit.Pause()
-	defer bs.Commit.Resume()
+	resume, err := bs.Commit.Pause(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer resume()
 	if err := bs.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
-	if err := bs.Raft.Restore(ctx, bytes.NewReader(b.Bytes)); err != nil {
+	if bs.Commit.Outcome(caller).Done {
+		return nil, fault.New(fault.CodeNoQuorum, "another attempt has completed the restore")
+	}
+	bs.restoring = restoring{caller: caller, digest: digest}
+	if err := bs.Raft.Restore(ctx, bytes.NewReader(backup)); err != nil {
 		return nil, err // Raft's error distinguishes an invalid backup from lost leadership
 	}
-	resp := &rppv1.RestoreResponse{Index: bs.Raft.AppliedIndex()}
-	bs.Machine.View(func(s *fsm.State) {
-		k := s.Counters()
-		resp.Jobs, resp.Lost = uint32(k.Live+k.Finished), uint32(s.LostJobs())
-	})
-	bs.Recorder.Record(caller, "cluster.restore", hex.EncodeToString(first.Digest), "lost", fmt.Sprint(resp.Lost))
+	resp := bs.restoring.answer
+	resp.Index = bs.Raft.AppliedIndex()
+	if !bs.Commit.Remembers() {
+		bs.Recorder.Record(caller, "cluster.restore", hex.EncodeToString(digest), "lost", fmt.Sprint(resp.Lost))
+	}
 	return resp, nil
+}
+
+// noteRestore puts the answer and the audit record of the restore into the new state.
+func (bs *Service) noteRestore(s *fsm.State) {
+	r := &bs.restoring
+	count := s.Counters()
+	r.answer = &rppv1.RestoreResponse{Jobs: uint32(count.Live + count.Finished), Lost: uint32(s.LostJobs())}
+	note := fsm.NewNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(r.answer.Lost))
+	s.NoteRestore(bs.Commit.FinalCall(r.caller, nil, note, r.answer), bs.Raft.AppliedIndex())
 }
 
 // Adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof
@@ -91,6 +126,7 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 		return nil, err
 	}
 	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool { return !gone[d] })
+	bs.noteRestore(s)
 	var b bytes.Buffer
 	_, err = s.Freeze().WriteTo(&b)
 	return b.Bytes(), err

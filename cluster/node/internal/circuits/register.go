@@ -52,15 +52,13 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
-	result, err := svc.complete(ctx, caller, put)
+	note := fsm.NewNote("circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
+	result, err := complete(func() (*fsm.Result, error) { return svc.Commit.Step(ctx, caller, put, note) })
 	if err == nil {
 		result, err = svc.rename(ctx, caller, result, req.Name)
 	}
 	if err != nil {
 		return nil, err
-	}
-	if !result.Existing {
-		svc.Recorder.Record(caller, "circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
 	}
 	resp := &rppv1.RegisterCircuitResponse{Existing: result.Existing}
 	svc.Machine.View(func(s *fsm.State) { resp.Circuit = circuitMessage(s, *result.Circuit) })
@@ -74,14 +72,12 @@ func (svc *Service) rename(ctx context.Context, caller api.Caller, put *fsm.Resu
 	if name == "" || name == old.Name {
 		return put, nil
 	}
-	renamed, err := svc.Commit.Propose(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint})
+	note := fsm.NewNote("circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
+	renamed, err := svc.Commit.Finish(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint}, note, nil)
 	if fault.Is(err, fault.CodeNotFinalised) {
 		return put, nil
-	} else if err != nil {
-		return nil, err
 	}
-	svc.Recorder.Record(caller, "circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
-	return renamed, nil
+	return renamed, err
 }
 
 // check decodes the definition when it is the tenant's turn. If the request has a whole file, check replaces that file by

@@ -13,14 +13,13 @@ import (
 
 // Service implements CircuitService. Slots limits how many definitions are decoded concurrently.
 type Service struct {
-	Machine  *fsm.Machine // nil on a worker
-	Slots    *verify.FairQueue
-	Access   self.Approver
-	Bodies   Bodies
-	Commit   self.Committer
-	Recorder self.Recorder
-	Replica  Replica
-	Now      func() time.Time
+	Machine *fsm.Machine // nil on a worker
+	Slots   *verify.FairQueue
+	Access  self.Approver
+	Bodies  Bodies
+	Commit  self.Committer
+	Replica Replica
+	Now     func() time.Time
 
 	budget budget
 }
@@ -67,25 +66,18 @@ func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 	if err != nil {
 		return nil, err
 	}
-	if result, err := svc.complete(ctx, caller, &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}); err != nil {
-		if result != nil { // Proofs were deleted, although the circuit stays.
-			svc.Recorder.Record(caller, "circuit.remove", fingerprint.String(), "tenant", req.Tenant, "partial", "true")
-		}
-		return nil, err
-	}
-	svc.Recorder.Record(caller, "circuit.remove", fingerprint.String(), "tenant", req.Tenant)
-	return &rppv1.RemoveCircuitResponse{Circuit: circuit}, nil
+	resp := &rppv1.RemoveCircuitResponse{Circuit: circuit}
+	drop := &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}
+	note := fsm.NewNote("circuit.remove", fingerprint.String(), "tenant", req.Tenant)
+	_, err = complete(func() (*fsm.Result, error) { return svc.Commit.Finish(ctx, caller, drop, note, resp) })
+	return resp, err
 }
 
-// complete proposes a command until its result is not partial. With an error, it returns the last partial result, if any.
-func (svc *Service) complete(ctx context.Context, caller api.Caller, c fsm.Command) (last *fsm.Result, _ error) {
+// complete proposes a command until its result is not partial.
+func complete(propose func() (*fsm.Result, error)) (*fsm.Result, error) {
 	for {
-		result, err := svc.Commit.Propose(ctx, caller, c)
-		if err != nil {
-			return last, err
-		}
-		if last = result; !last.Partial {
-			return last, nil
+		if result, err := propose(); err != nil || !result.Partial {
+			return result, err
 		}
 	}
 }

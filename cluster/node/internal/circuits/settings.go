@@ -27,10 +27,10 @@ func (svc *Service) Configure(ctx context.Context, caller api.Caller, req *rppv1
 			return nil, err
 		}
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, &fsm.SetCircuitPolicy{CircuitPolicy: next}); err != nil {
+	note := fsm.NewNote("circuit.configure", "settings", "now", describe(next), "former", describe(former))
+	if _, err := svc.Commit.Finish(ctx, caller, &fsm.SetCircuitPolicy{CircuitPolicy: next}, note, resp); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "circuit.configure", "settings", "now", describe(next), "former", describe(former))
 	return resp, nil
 }
 

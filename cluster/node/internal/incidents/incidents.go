@@ -47,15 +47,20 @@ func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.C
 		return nil, fault.New(fault.CodeField, "id: %q is reserved for frozen families; choose another ID", req.Id)
 	}
 	id := cmp.Or(req.Id, fmt.Sprintf("%s-%s", req.Family, now.UTC().Format("20060102-150405")))
-	_, err := svc.Commit.Propose(ctx, caller, &fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason})
+	finish := func(c fsm.Command) error {
+		note := fsm.NewNote("incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
+		_, err := svc.Commit.Finish(ctx, caller, c, note, nil)
+		return err
+	}
+	err := finish(&fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason})
 	if fault.Is(err, fault.CodeNotFinalised) {
 		id = frozenPrefix + req.Family
-		_, err = svc.Commit.Propose(ctx, caller, &fsm.FreezeFamily{Family: req.Family, Reason: cmp.Or(req.Reason, "contained")})
+		err = finish(&fsm.FreezeFamily{Family: req.Family, Reason: cmp.Or(req.Reason, "contained")})
 	}
 	if err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
+	id = cmp.Or(svc.Commit.Outcome(caller).Subject, id) // An earlier attempt may have named the incident.
 	svc.Self.Log.Error("a family is frozen", "target", "plonky3", "family", req.Family, "incident", id, "by", commit.Actor(caller))
 	found, err := svc.find(id)
 	if found != nil && found.SinceMS == 0 {
@@ -122,16 +127,19 @@ func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.Lift
 	if family, frozen := strings.CutPrefix(req.Id, frozenPrefix); frozen {
 		c = &fsm.UnfreezeFamily{Family: family}
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, c); err != nil {
+	after := *before
+	if after.LiftedMS == 0 {
+		after.LiftedBy = commit.Actor(caller)
+		after.LiftedMS = svc.Self.Now().UnixMilli()
+	}
+	resp := &rppv1.LiftResponse{Incident: svc.message(&after)}
+	if _, err := svc.Commit.Finish(ctx, caller, c, fsm.NewNote("incident.lift", req.Id, "family", before.Family), resp); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "incident.lift", req.Id, "family", before.Family)
-	after, err := svc.find(req.Id)
-	if err != nil { // an incident that was only a frozen family disappears when it is lifted
-		after = before
-		after.LiftedBy, after.LiftedMS = commit.Actor(caller), svc.Self.Now().UnixMilli()
+	if stored, err := svc.find(req.Id); err == nil { // An incident that was only a frozen family disappears when it is lifted.
+		resp.Incident = svc.message(stored)
 	}
-	return &rppv1.LiftResponse{Incident: svc.message(after)}, nil
+	return resp, nil
 }
 
 func (svc *Service) message(i *fsm.Incident) *rppv1.Incident {

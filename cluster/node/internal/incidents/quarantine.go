@@ -51,11 +51,10 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 	}
 	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
 		if k.String() == req.Kind {
-			_, err := svc.Commit.Propose(ctx, caller, &fsm.LiftQuarantine{Kind: k, Subject: req.Subject, Tenant: req.Tenant})
-			if err == nil {
-				svc.Recorder.Record(caller, "quarantine.lift", req.Subject, "kind", req.Kind)
-			}
-			return &rppv1.LiftQuarantineResponse{}, err
+			resp := &rppv1.LiftQuarantineResponse{}
+			note := fsm.NewNote("quarantine.lift", req.Subject, "kind", req.Kind)
+			_, err := svc.Commit.Finish(ctx, caller, &fsm.LiftQuarantine{Kind: k, Subject: req.Subject, Tenant: req.Tenant}, note, resp)
+			return resp, err
 		}
 	}
 	return nil, fault.New(fault.CodeField, "kind: %q is not one of witness, spec, device, node or tenant", req.Kind)
@@ -84,11 +83,11 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 		return total
 	}
 	before := ended()
-	if _, err := svc.Commit.Propose(ctx, caller, c); err != nil {
+	note := fsm.NewNote("quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
+	if _, err := svc.Commit.Finish(ctx, caller, c, note, nil); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
-	resp.Ended = uint32(ended() - before)
+	resp.Ended = max(uint32(ended()-before), svc.Commit.Outcome(caller).Count)
 	if w, ok := c.(*fsm.QuarantineWitness); ok {
 		svc.Machine.View(func(s *fsm.State) {
 			for _, h := range s.HistoriesWith(w.Witness) {
@@ -209,8 +208,7 @@ func (svc *Service) liftWitness(ctx context.Context, caller api.Caller, subject 
 	if svc.Machine.View(func(s *fsm.State) { listed = s.WitnessQuarantined(d) }); !listed {
 		d = svc.witnessOf(d)
 	}
-	if _, err = svc.Commit.Propose(ctx, caller, &fsm.QuarantineWitness{Witness: d, Lift: true}); err == nil {
-		svc.Recorder.Record(caller, "quarantine.lift", d.String(), "kind", "witness")
-	}
+	note := fsm.NewNote("quarantine.lift", d.String(), "kind", "witness")
+	_, err = svc.Commit.Finish(ctx, caller, &fsm.QuarantineWitness{Witness: d, Lift: true}, note, &rppv1.LiftQuarantineResponse{})
 	return err
 }

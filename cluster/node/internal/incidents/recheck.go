@@ -31,13 +31,17 @@ func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.R
 	if err != nil {
 		return err
 	}
-	if !strings.HasPrefix(req.Id, frozenPrefix) {
-		if _, err := svc.Commit.Propose(ctx, caller, &fsm.RecordCheck{ID: req.Id, Check: check}); err != nil {
+	details := []string{
+		"family", incident.Family, "proofs", fmt.Sprint(check.Proofs), "unchecked", fmt.Sprint(check.Unchecked), "suspects", fmt.Sprint(len(check.Suspects)),
+	}
+	if strings.HasPrefix(req.Id, frozenPrefix) {
+		svc.Recorder.Record(caller, "incident.recheck", req.Id, details...)
+	} else {
+		note := fsm.NewNote("incident.recheck", req.Id, details...)
+		if _, err := svc.Commit.Finish(ctx, caller, &fsm.RecordCheck{ID: req.Id, Check: check}, note, nil); err != nil {
 			return err
 		}
 	}
-	svc.Recorder.Record(caller, "incident.recheck", req.Id, "family", incident.Family,
-		"proofs", fmt.Sprint(check.Proofs), "unchecked", fmt.Sprint(check.Unchecked), "suspects", fmt.Sprint(len(check.Suspects)))
 	if incident, err = svc.find(req.Id); err != nil {
 		return err
 	}

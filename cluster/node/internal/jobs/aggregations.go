@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -8,7 +9,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
@@ -25,7 +25,6 @@ type Aggregations struct {
 	Telemetry *telemetry.Telemetry
 	Commit    self.Committer
 	Jobs      *Service
-	Recorder  self.Recorder
 }
 
 // Submit accepts an aggregation.
@@ -41,17 +40,21 @@ func (svc *Aggregations) Submit(ctx context.Context, caller api.Caller, req *rpp
 	}
 	result, err := svc.Leader.Aggregate(ctx, leader.Aggregate{
 		Tenant: req.Tenant, History: req.History, Seal: req.Seal, Class: uint8(keys.ClassOf(fsm.AggregateFamily)), Inputs: inputs, Head: head,
-		Propose: func(c fsm.Command) (*fsm.Result, error) { return svc.Commit.Propose(ctx, caller, c) },
+		Propose: func(c fsm.Command) (*fsm.Result, error) { return svc.Commit.Step(ctx, caller, c, acceptanceNote(c)) },
 	})
 	if err != nil {
 		return nil, err
 	}
-	a := result.Aggregation
-	if !result.Existing {
-		svc.Recorder.RecordLater(commit.Actor(caller), "aggregation.accept", a.ID.String(),
-			"tenant", a.Tenant, "inputs", strconv.Itoa(len(a.Inputs)), "root", a.Root.String(), "history", a.History)
+	return &rppv1.SubmitAggregationResponse{Aggregation: svc.message(result.Aggregation), Existing: result.Existing}, nil
+}
+
+func acceptanceNote(c fsm.Command) fsm.Note {
+	a, ok := c.(*fsm.SubmitAggregation)
+	if !ok {
+		return fsm.Note{}
 	}
-	return &rppv1.SubmitAggregationResponse{Aggregation: svc.message(a), Existing: result.Existing}, nil
+	return fsm.NewNote("aggregation.accept", a.ID().String(),
+		"tenant", a.Tenant, "inputs", strconv.Itoa(len(a.Inputs)), "root", a.Root.String(), "history", a.History)
 }
 
 // Import accepts an aggregate file as a job.
@@ -91,12 +94,12 @@ func (svc *Aggregations) Cancel(ctx context.Context, caller api.Caller, req *rpp
 		return nil, err
 	}
 	if a.State != fsm.Cancelled { // the call may be repeated
-		result, err := svc.Commit.Propose(ctx, caller, &fsm.CancelAggregation{Tenant: a.Tenant, ID: a.ID})
+		note := fsm.NewNote("aggregation.cancel", a.ID.String(), "tenant", a.Tenant)
+		result, err := svc.Commit.Finish(ctx, caller, &fsm.CancelAggregation{Tenant: a.Tenant, ID: a.ID}, note, nil)
 		if err != nil {
 			return nil, err
 		}
-		a = result.Aggregation
-		svc.Recorder.Record(caller, "aggregation.cancel", a.ID.String(), "tenant", a.Tenant)
+		a = cmp.Or(result.Aggregation, a)
 	}
 	return &rppv1.CancelAggregationResponse{Aggregation: svc.message(a)}, nil
 }

@@ -41,11 +41,12 @@ func (svc *Aggregations) RemoveHistory(ctx context.Context, caller api.Caller, r
 	if err != nil {
 		return nil, err
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, &fsm.RemoveHistory{Tenant: req.Tenant, Name: req.Name}); err != nil {
+	resp := &rppv1.RemoveHistoryResponse{History: history}
+	note := fsm.NewNote("history.remove", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(history.Head.GetId()))
+	if _, err := svc.Commit.Finish(ctx, caller, &fsm.RemoveHistory{Tenant: req.Tenant, Name: req.Name}, note, resp); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "history.remove", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(history.Head.GetId()))
-	return &rppv1.RemoveHistoryResponse{History: history}, nil
+	return resp, nil
 }
 
 var _ api.HistoryRewinder = (*Aggregations)(nil)
@@ -56,10 +57,10 @@ func (svc *Aggregations) RewindHistory(ctx context.Context, caller api.Caller, r
 	if err != nil {
 		return nil, err
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, &fsm.RewindHistory{Tenant: req.Tenant, Name: req.Name, To: fsm.JobID(req.To)}); err != nil {
+	note := fsm.NewNote("history.rewind", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(req.To), "former", hex.EncodeToString(former.Head.GetId()))
+	if _, err := svc.Commit.Finish(ctx, caller, &fsm.RewindHistory{Tenant: req.Tenant, Name: req.Name, To: fsm.JobID(req.To)}, note, nil); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "history.rewind", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(req.To), "former", hex.EncodeToString(former.Head.GetId()))
 	history, err := svc.findHistory(ctx, req.Tenant, req.Name)
 	return &rppv1.RewindHistoryResponse{History: history}, err
 }

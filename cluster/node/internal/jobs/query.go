@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 
 	"rpp-node/cluster/api"
@@ -36,7 +37,6 @@ type Service struct {
 	Fetches    Fetches
 	KeyService KeyService
 	Peers      *peers.Pool
-	Recorder   self.Recorder
 	Replica    Replica
 	Timelines  *Timelines
 	Verifier   Verifier
@@ -129,14 +129,19 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 			}
 		}
 	}
-	for _, tenant := range tenants {
+	for i, tenant := range tenants {
 		c := &fsm.CancelJob{Tenant: tenant, IdempotencyKey: req.IdempotencyKey, Job: job.ID}
-		result, err := js.Commit.Propose(ctx, caller, c)
+		note := fsm.NewNote("job.cancel", job.ID.String(), "tenant", tenant)
+		var result *fsm.Result
+		if i < len(tenants)-1 {
+			result, err = js.Commit.Step(ctx, caller, c, note)
+		} else {
+			result, err = js.Commit.Finish(ctx, caller, c, note, nil)
+		}
 		if err != nil {
 			return nil, err
 		}
-		job = result.Job
-		js.Recorder.Record(caller, "job.cancel", job.ID.String(), "tenant", tenant)
+		job = cmp.Or(result.Job, job)
 	}
 	return &rppv1.CancelResponse{Job: js.messageFor(ctx, job, req.Tenant)}, nil
 }

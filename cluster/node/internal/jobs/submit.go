@@ -12,7 +12,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
@@ -75,7 +74,6 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	}
 	if !result.Existing {
 		js.Telemetry.Traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: js.Self.Now(), Attributes: []string{"tenant", req.Tenant}})
-		js.Recorder.RecordLater(commit.Actor(caller), "job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	}
 	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing}, nil
 }
@@ -247,9 +245,10 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Urgency: urgency,
 	}
+	note := fsm.NewNote("job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	return js.Leader.Submit(ctx, leader.Submission{
 		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes), Threads: o.threads,
-		Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
+		Propose: func() (*fsm.Result, error) { return js.Commit.Step(ctx, caller, c, note) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			o.secret.addReader()
 			store := func(ctx context.Context) {

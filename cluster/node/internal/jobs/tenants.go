@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"sync"
 
 	"rpp-node/cluster/api"
@@ -23,7 +22,6 @@ type Tenants struct {
 	Leader    *leader.Leader // nil on a worker
 	Access    self.Approver
 	Commit    self.Committer
-	Recorder  self.Recorder
 	Allowance func(tenant string) replica.Allowance
 
 	setting sync.Mutex // held from reading a tenant's limits until their replacement is committed
@@ -67,10 +65,10 @@ func (svc *Tenants) Set(ctx context.Context, caller api.Caller, req *rppv1.SetTe
 	replace(&c.Jobs, req.Jobs)
 	replace(&c.Devices, req.Devices)
 	replace(&c.StoredBytes, req.StoredBytes)
-	if _, err := svc.Commit.Propose(ctx, caller, c); err != nil {
+	note := fsm.NewNote("tenant.set", req.Tenant, "now", describeLimits(c.TenantLimits), "former", describeLimits(former))
+	if _, err := svc.Commit.Finish(ctx, caller, c, note, nil); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, "tenant.set", req.Tenant, "now", describeLimits(c.TenantLimits), "former", describeLimits(former))
 	return &rppv1.SetTenantResponse{Tenant: svc.messages(ctx, req.Tenant)[0], Unknown: unknown}, nil
 }
 
@@ -91,17 +89,17 @@ func (svc *Tenants) Suspend(ctx context.Context, caller api.Caller, req *rppv1.S
 	}
 	action, unknown := "tenant.suspend", !svc.known(req.Tenant)
 	if req.Resume {
-		if action = "tenant.resume"; unknown {
+		if action = "tenant.resume"; unknown && !svc.Commit.Outcome(caller).Done {
 			return nil, noTenant(req.Tenant)
 		}
 		if err := svc.Access.RequireApproval(ctx, caller, "resume tenant %s", req.Tenant); err != nil {
 			return nil, err
 		}
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, &fsm.SuspendTenant{Name: req.Tenant, Reason: req.Reason, Resume: req.Resume}); err != nil {
+	note := fsm.NewNote(action, req.Tenant, "reason", req.Reason)
+	if _, err := svc.Commit.Finish(ctx, caller, &fsm.SuspendTenant{Name: req.Tenant, Reason: req.Reason, Resume: req.Resume}, note, nil); err != nil {
 		return nil, err
 	}
-	svc.Recorder.Record(caller, action, req.Tenant, "reason", req.Reason)
 	return &rppv1.SuspendTenantResponse{Tenant: svc.messages(ctx, req.Tenant)[0], Unknown: unknown}, nil
 }
 
@@ -110,16 +108,19 @@ func (svc *Tenants) CancelJobs(ctx context.Context, caller api.Caller, req *rppv
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
-	if !svc.known(req.Tenant) {
+	if !svc.known(req.Tenant) && !svc.Commit.Outcome(caller).Done {
 		return nil, noTenant(req.Tenant)
 	}
-	count, err := svc.repeat(ctx, caller, "tenant.cancel", req.Tenant, func(last *fsm.Result) fsm.Command {
-		if last != nil && !last.Partial {
-			return nil
+	var count uint32
+	for partial := true; partial; {
+		result, err := svc.Commit.Finish(ctx, caller, &fsm.CancelTenantJobs{Tenant: req.Tenant}, fsm.NewNote("tenant.cancel", req.Tenant), nil)
+		if err != nil {
+			return nil, err
 		}
-		return &fsm.CancelTenantJobs{Tenant: req.Tenant}
-	})
-	return &rppv1.CancelTenantJobsResponse{Cancelled: count}, err
+		count += uint32(result.Count)
+		partial = result.Partial
+	}
+	return &rppv1.CancelTenantJobsResponse{Cancelled: max(count, svc.Commit.Outcome(caller).Count)}, nil
 }
 
 // DeleteJobs deletes the named jobs, or all jobs whose proofs the tenant has fetched.
@@ -127,37 +128,43 @@ func (svc *Tenants) DeleteJobs(ctx context.Context, caller api.Caller, req *rppv
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
-	count, err := svc.repeat(ctx, caller, "job.delete", req.Tenant, func(last *fsm.Result) fsm.Command {
-		c := &fsm.DeleteJobs{Tenant: req.Tenant}
-		if req.Fetched {
-			svc.Machine.View(func(s *fsm.State) { c.Jobs = s.FetchedJobs(req.Tenant) })
-		} else if last == nil {
-			for _, id := range req.Jobs {
-				c.Jobs = append(c.Jobs, fsm.JobID(id))
-			}
-		}
-		if len(c.Jobs) == 0 {
-			return nil
-		}
-		return c
-	})
-	return &rppv1.DeleteJobsResponse{Deleted: count}, err
+	note := fsm.NewNote("job.delete", req.Tenant)
+	var count int
+	var err error
+	if req.Fetched {
+		count, err = svc.deleteFetched(ctx, caller, req.Tenant, note)
+	} else {
+		count, err = svc.deleteNamed(ctx, caller, req, note)
+	}
+	return &rppv1.DeleteJobsResponse{Deleted: max(uint32(count), svc.Commit.Outcome(caller).Count)}, err
 }
 
-// repeat proposes commands until next returns nil, and counts the jobs that they have affected. The audit log
-// gets the count even after an error.
-func (svc *Tenants) repeat(ctx context.Context, caller api.Caller, action, tenant string, next func(last *fsm.Result) fsm.Command) (count uint32, err error) {
-	for c := next(nil); c != nil; {
-		var result *fsm.Result
-		if result, err = svc.Commit.Propose(ctx, caller, c); err != nil {
-			break
+func (svc *Tenants) deleteNamed(ctx context.Context, caller api.Caller, req *rppv1.DeleteJobsRequest, note fsm.Note) (int, error) {
+	c := &fsm.DeleteJobs{Tenant: req.Tenant}
+	for _, id := range req.Jobs {
+		c.Jobs = append(c.Jobs, fsm.JobID(id))
+	}
+	result, err := svc.Commit.Finish(ctx, caller, c, note, nil)
+	if err != nil {
+		return 0, err
+	}
+	return result.Count, nil
+}
+
+func (svc *Tenants) deleteFetched(ctx context.Context, caller api.Caller, tenant string, note fsm.Note) (count int, _ error) {
+	for {
+		c := &fsm.DeleteJobs{Tenant: tenant}
+		svc.Machine.View(func(s *fsm.State) { c.Jobs = s.FetchedJobs(tenant) })
+		if len(c.Jobs) == 0 {
+			_, err := svc.Commit.Finish(ctx, caller, nil, fsm.Note{}, nil) // A later attempt must not delete newer jobs.
+			return count, err
 		}
-		count, c = count+uint32(result.Count), next(result)
+		result, err := svc.Commit.Step(ctx, caller, c, note)
+		if err != nil || result.Repeated {
+			return count, err
+		}
+		count += result.Count
 	}
-	if count > 0 {
-		svc.Recorder.Record(caller, action, tenant, "jobs", strconv.Itoa(int(count)))
-	}
-	return count, err
 }
 
 func (svc *Tenants) known(tenant string) (known bool) {

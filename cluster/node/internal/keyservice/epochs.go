@@ -31,21 +31,19 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 	now := ks.FamilyOf(f.Name)
 	next, until := max(now.Epoch, 1)+1, ks.Self.Now().Add(grace).UnixMilli()
 	switch {
-	case req.Epoch == now.Epoch && now.RotatedMS != 0:
-		// This is a retry. The first call may have ended before it wrote its audit record.
+	case ks.Commit.Outcome(caller).Done, req.Epoch == now.Epoch && now.RotatedMS != 0: // This is a retry.
 		until = ks.formerGrace(now)
-		ks.Recorder.Record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "repeated", "true")
 	case req.Epoch != 0 && req.Epoch != next:
 		return nil, fault.New(fault.CodeField, "epoch: the request is for epoch %d, but the next epoch of %s is %d", req.Epoch, f.Name, next)
 	default:
 		if err := ks.Access.RequireApproval(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
 			return nil, err
 		}
-		if _, err := ks.Commit.Propose(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: next, GraceUntilMS: until}); err != nil {
+		note := fsm.NewNote("key.rotate", f.Name, "epoch", fmt.Sprint(next), "grace", grace.String())
+		if _, err := ks.Commit.Finish(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: next, GraceUntilMS: until}, note, nil); err != nil {
 			return nil, err
 		}
 		now = ks.FamilyOf(f.Name)
-		ks.Recorder.Record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "grace", grace.String())
 	}
 	ks.FailOverdueJobs(ctx)
 	for _, id := range keys.Wanted(f, ks.View.LogVersion()) {

@@ -49,12 +49,9 @@ func (ks *Service) EnsureKey(ctx context.Context, id fsm.VariantID) (fsm.Key, er
 	if err != nil {
 		return fsm.Key{}, err
 	}
-	result, err := ks.Commit.ProposeAs(ctx, ks.Self.Name, put)
-	if err != nil {
+	note := fsm.NewNote("key.derive", put.Fingerprint.String(), "key", id.String())
+	if _, err := ks.Commit.StepAs(ctx, ks.Self.Name, put, note); err != nil {
 		return fsm.Key{}, err
-	}
-	if len(result.Changes) > 0 {
-		ks.Recorder.RecordAs(ks.Self.Name, "key.derive", put.Fingerprint.String(), "key", id.String())
 	}
 	k, ok := current()
 	if !ok {

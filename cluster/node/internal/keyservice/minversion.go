@@ -30,9 +30,9 @@ func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rp
 			return nil, err
 		}
 	}
-	if _, err := ks.Commit.Propose(ctx, caller, &fsm.SetMinVersion{Version: req.Version}); err != nil {
+	note := fsm.NewNote("cluster.min-version", fmt.Sprint(resp.Version), "former", fmt.Sprint(resp.Former))
+	if _, err := ks.Commit.Finish(ctx, caller, &fsm.SetMinVersion{Version: req.Version}, note, resp); err != nil {
 		return nil, err
 	}
-	ks.Recorder.Record(caller, "cluster.min-version", fmt.Sprint(resp.Version), "former", fmt.Sprint(resp.Former))
 	return resp, nil
 }

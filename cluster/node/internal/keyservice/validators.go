@@ -40,28 +40,30 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 			}
 		})
 		if step == nil { // a call that changes nothing writes neither to the log nor to the audit log
+			resp.Revoked = max(resp.Revoked, ks.Commit.Outcome(caller).Count)
 			return resp, nil
 		}
-		done, err := ks.Commit.Propose(ctx, caller, step)
+		note := fsm.NewNote("vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
+		revoke, revokes := step.(*fsm.RevokeVRFRoot)
+		if revokes {
+			note = fsm.NewNote("vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
+		}
+		done, err := ks.Commit.Step(ctx, caller, step, note)
 		if err != nil {
 			return nil, err
 		}
-		if len(done.Changes) == 0 { // a concurrent identical call performed this step first
-			continue
-		}
-		if revoke, ok := step.(*fsm.RevokeVRFRoot); ok {
-			ks.Recorder.Record(caller, "vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
+		if revokes && len(done.Changes) > 0 { // A concurrent identical call may have performed this step first.
 			resp.Revoked++
-		} else {
-			ks.Recorder.Record(caller, "vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
 		}
 	}
 }
 
 // SpendLeaf records that the calling validator has used a leaf of its key.
 func (ks *Service) SpendLeaf(ctx context.Context, caller api.Caller, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {
-	_, err := ks.Commit.Propose(ctx, caller, &fsm.SpendLeaf{ID: fsm.ValidatorID(caller.ID), PublicKey: req.PublicKey, Leaf: req.Leaf})
-	return &rppv1.SpendLeafResponse{}, err
+	resp := &rppv1.SpendLeafResponse{}
+	spend := &fsm.SpendLeaf{ID: fsm.ValidatorID(caller.ID), PublicKey: req.PublicKey, Leaf: req.Leaf}
+	_, err := ks.Commit.Finish(ctx, caller, spend, fsm.Note{}, resp)
+	return resp, err
 }
 
 // listedValidators is the maximum number of validators in a response.

@@ -29,10 +29,10 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 		if err := mgr.Access.RequireApproval(ctx, caller, "finalise version %d of the log (force: %t)", next, req.Force); err != nil {
 			return nil, err
 		}
-		if _, err := mgr.Commit.Propose(ctx, caller, &fsm.Finalise{Version: next}); err != nil {
+		note := fsm.NewNote("cluster.finalise", fmt.Sprint(next), "former", fmt.Sprint(former))
+		if _, err := mgr.Commit.Finish(ctx, caller, &fsm.Finalise{Version: next}, note, nil); err != nil {
 			return nil, err
 		}
-		mgr.Recorder.Record(caller, "cluster.finalise", fmt.Sprint(next), "former", fmt.Sprint(former))
 	}
 	return &rppv1.FinaliseResponse{LogVersion: next, Former: former}, nil
 }

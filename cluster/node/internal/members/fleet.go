@@ -123,10 +123,10 @@ func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error 
 	if m.Pool != "" && !mgr.restricted(m.ID) {
 		return mgr.retire(ctx, []fsm.NodeID{m.ID})
 	}
-	if _, err := mgr.Commit.ProposeAs(ctx, mgr.Self.Name, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
+	note := fsm.NewNote("node.remove", m.Name, "id", m.ID.String(), "reason", why)
+	if _, err := mgr.Commit.StepAs(ctx, mgr.Self.Name, &fsm.RemoveMember{NodeID: m.ID}, note); err != nil {
 		return err
 	}
-	mgr.Recorder.RecordAs(mgr.Self.Name, "node.remove", m.Name, "id", m.ID.String(), "reason", why)
 	mgr.Self.Log.Info("removed a worker that is gone", "worker", m.Name, "reason", why)
 	return nil
 }

@@ -24,15 +24,14 @@ import (
 
 // Rotator rotates the gossip key.
 type Rotator struct {
-	Self     *self.Self
-	Machine  *fsm.Machine // nil on a worker
-	Gossip   *gossip.Gossip
-	Reach    *fleet.Reach
-	Access   self.Approver
-	Commit   self.Committer
-	Manager  *Manager
-	Peers    *peers.Pool
-	Recorder self.Recorder
+	Self    *self.Self
+	Machine *fsm.Machine // nil on a worker
+	Gossip  *gossip.Gossip
+	Reach   *fleet.Reach
+	Access  self.Approver
+	Commit  self.Committer
+	Manager *Manager
+	Peers   *peers.Pool
 
 	mu sync.Mutex // held during one step on this node
 }
@@ -165,7 +164,7 @@ func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *r
 	if err != nil {
 		return nil, err
 	}
-	nodes := 0
+	resp := &rppv1.RotateGossipKeyResponse{Version: r.version}
 	for _, s := range []struct {
 		name string
 		step fsm.KeyringStep
@@ -173,20 +172,23 @@ func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *r
 		if s.step < r.done || s.step == fsm.KeyInstalled && r.done > 0 {
 			continue
 		}
-		if nodes, err = rot.stepOnAll(ctx, &internalv1.GossipKeyRequest{Step: s.name, Key: r.fresh, Version: r.version}); err != nil {
+		nodes, err := rot.stepOnAll(ctx, &internalv1.GossipKeyRequest{Step: s.name, Key: r.fresh, Version: r.version})
+		if err != nil {
 			return nil, err
 		}
-		digests := r.digests
+		resp.Nodes = uint32(nodes)
+		ring := &fsm.Keyring{GossipKeyring: fsm.GossipKeyring{Version: r.version, Step: s.step, KeyDigests: r.digests}}
 		if s.step == fsm.KeyRemoved {
-			digests = digests[:1]
+			ring.KeyDigests = r.digests[:1]
+			_, err = rot.Commit.Finish(ctx, caller, ring, fsm.NewNote("gossip.rotate", r.digests[0].String()), resp)
+		} else {
+			_, err = rot.Commit.Step(ctx, caller, ring, fsm.Note{})
 		}
-		ring := fsm.GossipKeyring{Version: r.version, Step: s.step, KeyDigests: digests}
-		if _, err := rot.Commit.Propose(ctx, caller, &fsm.Keyring{GossipKeyring: ring}); err != nil {
+		if err != nil {
 			return nil, err
 		}
 	}
-	rot.Recorder.Record(caller, "gossip.rotate", r.digests[0].String())
-	return &rppv1.RotateGossipKeyResponse{Version: r.version, Nodes: uint32(nodes)}, nil
+	return resp, nil
 }
 
 // stepOnAll performs a step on every node of the cluster, and returns the number of nodes.

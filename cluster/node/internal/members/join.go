@@ -24,7 +24,6 @@ type Admission struct {
 	Discovery Discovery
 	Identity  Identity
 	Manager   *Manager
-	Recorder  self.Recorder
 	View      *view.View
 }
 
@@ -57,36 +56,33 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 		return nil, err
 	}
 	who := "rpp://" + adm.Self.Cluster + "/newcomer/" + c.id.String()
-	for _, command := range c.commands(name) {
-		if _, err := adm.Commit.ProposeAs(ctx, who, command); err != nil {
+	if c.token.Pool == "" {
+		if _, err := adm.Commit.ProposeAs(ctx, who, &fsm.SpendToken{ID: c.token.ID, SecretHash: c.token.SecretHash, Node: c.id}); err != nil {
 			return nil, err
 		}
+	}
+	note := fsm.NewNote("node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
+	if _, err := adm.Commit.StepAs(ctx, who, c.command(name), note); err != nil {
+		return nil, err
 	}
 	if role == identity.Worker {
 		adm.Manager.fleet.Joined(c.id)
 	}
-	resp, err := adm.issueCredentials(ctx, role, c.token.Tenant, c.id, req)
-	if err == nil {
-		adm.Recorder.RecordAs(who, "node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
-	}
-	return resp, err
+	return adm.issueCredentials(ctx, role, c.token.Tenant, c.id, req)
 }
 
-// commands returns the commands that make the newcomer a member.
-func (c *newcomer) commands(name string) []fsm.Command {
+// command returns the command that makes the newcomer a member.
+func (c *newcomer) command(name string) fsm.Command {
 	t := c.token
 	if t.Pool != "" {
-		return []fsm.Command{&fsm.JoinPool{
+		return &fsm.JoinPool{
 			Token: t.ID, SecretHash: t.SecretHash, Name: name, PublicKey: c.spki,
 			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
-		}}
+		}
 	}
-	return []fsm.Command{
-		&fsm.SpendToken{ID: t.ID, SecretHash: t.SecretHash, Node: c.id},
-		&fsm.PutMember{
-			NodeID: c.id, Name: name, Role: t.Role, Tenant: t.Tenant, PublicKey: c.spki,
-			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
-		},
+	return &fsm.PutMember{
+		NodeID: c.id, Name: name, Role: t.Role, Tenant: t.Tenant, PublicKey: c.spki,
+		APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
 	}
 }
 
@@ -137,10 +133,15 @@ func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest)
 	return c, nil
 }
 
-// issueCredentials issues the newcomer's certificate. A node also gets the gossip keys and seeds, and a voter also
-// gets an intermediate CA certificate.
+// issueCredentials issues the newcomer's certificate. A node also gets the gossip keys, the seeds and the trust record,
+// and a voter also gets the issuer.
 func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
-	chain, err := adm.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: role, Tenant: tenant})
+	issuer := adm.Identity.Issuer()
+	grant := identity.Grant{Role: role, Tenant: tenant}
+	if role == identity.Voter {
+		grant.Sponsorship = adm.Keeper.Current().Sponsor(identity.NodeID(id))
+	}
+	chain, err := issuer.Issue(req.Csr, grant)
 	if err != nil {
 		return nil, err
 	}
@@ -156,8 +157,14 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 		return nil, err
 	}
 	resp.GossipKeys, resp.GossipVersion = g.Keys, g.Version
+	resp.Trust = adm.View.Trust().Message()
 	resp.Seeds = view.Seeds(append([]string{adm.Self.GossipAddress}, adm.Discovery.GossipSeeds()...))
 	if role != identity.Voter {
+		return resp, nil
+	}
+	if req.TakesIssuerKey && adm.View.LogVersion() >= fsm.IssuerVersion {
+		resp.IssuerChain = identity.EncodeChain(issuer.IssuerChain())
+		resp.IssuerKey = issuer.Seed()
 		return resp, nil
 	}
 	resp.IssuerChain, err = adm.Authority.IssuerFor(ctx, id, req.IssuerCsr)

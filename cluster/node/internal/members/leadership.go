@@ -24,7 +24,19 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 		}
 		id = m.ID.String()
 	}
-	if err := mgr.Raft.TransferLeadership(ctx, id); err != nil {
+	// A transfer is not a log command. The log only names the leader that began it, which a later attempt compares.
+	if _, err := mgr.Commit.Step(ctx, caller, nil, fsm.Note{}); err != nil {
+		return nil, err
+	}
+	first := mgr.Commit.Outcome(caller).FirstLeader
+	hasMoved := first != fsm.NodeID{} && first != mgr.Self.ID
+	if id == mgr.Self.ID.String() || id == "" && hasMoved {
+		return &rppv1.TransferLeadershipResponse{Leader: mgr.Self.Name}, nil
+	}
+	// Raft continues a transfer when the caller leaves, so the audit record must not depend on the caller.
+	transfer, cancel := context.WithTimeout(mgr.Tasks.Context(), applyTimeout)
+	defer cancel()
+	if err := mgr.Raft.TransferLeadership(transfer, id); err != nil {
 		return nil, err
 	}
 	mgr.Recorder.Record(caller, "leadership.transfer", req.Node)

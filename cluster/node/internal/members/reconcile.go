@@ -16,6 +16,7 @@ import (
 func (mgr *Manager) UpdateMembers(ctx context.Context, now time.Time) {
 	mgr.registerSelf(ctx)
 	mgr.updateRecords(ctx, now)
+	mgr.updateOperators(ctx, now)
 }
 
 // UpdateVoters adds new voters to Raft's configuration, and records which log version each node can

@@ -63,19 +63,38 @@ func (mgr *Manager) tryRemove(ctx context.Context, caller api.Caller, req *rppv1
 			return nil, err
 		}
 	}
-	tokens, err := mgr.Access.RevokeTokensOf(ctx, caller, m.ID)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
-		return nil, err
-	}
-	details := []string{"id", m.ID.String()}
+	return mgr.endMembership(ctx, caller, m, req)
+}
+
+// endMembership commits the removal of a member, and of the operator in a voter's data directory.
+func (mgr *Manager) endMembership(ctx context.Context, caller api.Caller, m *fsm.Member, req *rppv1.RemoveRequest) (_ *rppv1.RemoveResponse, err error) {
+	resp := &rppv1.RemoveResponse{}
+	note := fsm.NewNote("node.remove", m.Name, "id", m.ID.String())
 	if req.Force {
-		details = append(details, "force", "true")
+		note = note.With("force", "true")
 	}
-	mgr.Recorder.Record(caller, "node.remove", m.Name, details...)
-	return &rppv1.RemoveResponse{RevokedTokens: tokens}, nil
+	var remove fsm.Command = &fsm.RemoveMember{NodeID: m.ID}
+	tokensOf := m.ID
+	if operator := mgr.operatorOf(m); operator != nil {
+		resp.Operator = operator.Name
+		resp.OperatorKept = mgr.reasonToKeep(caller, m.ID, operator.ID)
+		if req.KeepOperator {
+			resp.OperatorKept = "you asked to keep that operator"
+		}
+		if resp.OperatorKept == "" {
+			// A routine replacement must not stop an autoscaler that uses one of the operator's tokens.
+			remove = &fsm.RemoveVoter{Voter: m.ID, Operator: operator.ID, KeepTokens: !req.Force}
+			note = note.With("operator", operator.Name)
+			if req.Force {
+				tokensOf = operator.ID
+			}
+		}
+	}
+	if resp.RevokedTokens, err = mgr.Access.RevokeTokensOf(ctx, caller, tokensOf); err != nil {
+		return nil, err
+	}
+	_, err = mgr.Commit.Finish(ctx, caller, remove, note, resp)
+	return resp, err
 }
 
 // permitVoterRemoval takes the census first, so that a removal that must wait does not use up its approval.
@@ -120,9 +139,10 @@ func (l *removals) has(id fsm.NodeID) bool {
 
 // revokeNonMember revokes the certificates of an ID that does not belong to a member.
 func (mgr *Manager) revokeNonMember(ctx context.Context, caller api.Caller, id fsm.NodeID) (*rppv1.RemoveResponse, error) {
-	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RevokeStranger{NodeID: id}); err != nil {
+	resp := &rppv1.RemoveResponse{NotMember: true}
+	note := fsm.NewNote("node.remove", id.String(), "id", id.String(), "member", "false")
+	if _, err := mgr.Commit.Finish(ctx, caller, &fsm.RevokeStranger{NodeID: id}, note, resp); err != nil {
 		return nil, err
 	}
-	mgr.Recorder.Record(caller, "node.remove", id.String(), "id", id.String(), "member", "false")
-	return &rppv1.RemoveResponse{NotMember: true}, nil
+	return resp, nil
 }

@@ -58,10 +58,6 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 		reporting.AwaitAfterElection(ctx, mgr.Leader, mgr.Self.Now(), func(time.Time) bool { return mgr.Leader.Connected(ctx, m.Name) })
 	}
 	before, viewErr := mgr.Leader.View(ctx)
-	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.Drain{NodeID: m.ID, Draining: !req.Undo}); err != nil {
-		return nil, err
-	}
-	mgr.Recorder.Record(caller, "node.drain", m.Name, "undo", fmt.Sprint(req.Undo))
 	resp := &rppv1.DrainResponse{}
 	if w, connected := before.Workers[m.Name]; viewErr != nil {
 		resp.Unknown = "the leader is still taking over"
@@ -75,6 +71,10 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 				resp.Running++
 			}
 		}
+	}
+	note := fsm.NewNote("node.drain", m.Name, "undo", fmt.Sprint(req.Undo))
+	if _, err := mgr.Commit.Finish(ctx, caller, &fsm.Drain{NodeID: m.ID, Draining: !req.Undo}, note, resp); err != nil {
+		return nil, err
 	}
 	return resp, nil
 }

@@ -2,57 +2,26 @@ package peers
 
 import (
 	"context"
-	"maps"
-	"slices"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/trust"
 )
 
-// CloseRevoked closes the connections of removed nodes and users, whose certificates were checked only at the
+// closeRevoked closes the connections of removed nodes and users, whose certificates were checked only at the
 // handshake. It must be called repeatedly, to catch connections whose handshake was in progress.
-func (pl *Pool) CloseRevoked() {
-	var removed []fsm.NodeID
-	if pl.Machine != nil {
-		pl.Machine.View(func(s *fsm.State) {
-			for _, r := range s.Revocations() {
-				removed = append(removed, r.ID)
-			}
-		})
-	} else if t := pl.View.Told(); t != nil {
-		removed = slices.Collect(maps.Keys(t.Revoked))
+func (pl *Pool) closeRevoked() {
+	refused := func(id identity.Identity) bool { return pl.View.Decide(id) != trust.Admitted }
+	if count := pl.Listener.Disconnect(refused); count > 0 {
+		pl.Self.Log.Info("closed the connections of removed members", "count", count)
 	}
-	anyRevoked := len(removed) > 0
-	for _, id := range pl.Listener.Connected(identity.Worker) {
-		if !pl.View.OnRoster(id) {
-			removed = append(removed, fsm.NodeID(id))
-		}
-	}
-	for _, id := range removed {
-		if count := pl.Listener.Disconnect(identity.NodeID(id)); count > 0 {
-			pl.Self.Log.Info("closed the connections of a removed node", "id", id, "count", count)
-		}
-		pl.forget(id)
-	}
-	if anyRevoked {
-		pl.closeUnderRemovedIssuers()
-	}
+	pl.forgetRemoved()
 }
 
-// closeUnderRemovedIssuers closes the connections whose certificates were made with the issuer of a removed voter,
-// unless they belong to members. CloseRevoked has already closed those of workers that are not members.
-func (pl *Pool) closeUnderRemovedIssuers() {
-	unknown := func(id identity.Identity) bool { return id.Role != identity.Worker && !pl.View.IsMember(id) }
-	if count := pl.Listener.VerifyAgain(unknown); count > 0 {
-		pl.Self.Log.Info("closed connections whose certificates are no longer accepted", "count", count)
-	}
-}
-
-// WatchRemovals calls CloseRevoked on a voter until ctx is done. It has its own loop, so that it never
+// WatchRemovals calls closeRevoked until ctx is done. It has its own loop, so that it never
 // waits for a Raft commit.
 func (pl *Pool) WatchRemovals(ctx context.Context) {
 	for {
-		pl.CloseRevoked()
+		pl.closeRevoked()
 		select {
 		case <-ctx.Done():
 			return

@@ -5,7 +5,7 @@ import "time"
 const (
 	// endedPause is the time between two checks for connections with expired certificates.
 	endedPause = time.Second
-	// removalsPause is the time between two checks of a voter for connections of removed members.
+	// removalsPause is the time between two checks for connections of removed members.
 	removalsPause = 500 * time.Millisecond
 	// statusTimeout is how long another node may take to answer a status request or to accept a
 	// connection.

@@ -89,12 +89,13 @@ func (pl *Pool) Of(id fsm.NodeID) (*peerapi.Client, bool) {
 	return pl.At(id.String(), address, transport.WantNode(identity.NodeID(id))), true
 }
 
-// forget drops the clients of one member.
-func (pl *Pool) forget(id fsm.NodeID) {
+// forgetRemoved drops the clients of removed members.
+func (pl *Pool) forgetRemoved() {
 	pl.mu.Lock()
 	defer pl.mu.Unlock()
 	for key, c := range pl.clients {
-		if strings.HasPrefix(key, id.String()+"@") {
+		name, _, _ := strings.Cut(key, "@")
+		if id, err := identity.ParseNodeID(name); err == nil && pl.View.Revoked(id) {
 			c.CloseIdleConnections()
 			delete(pl.clients, key)
 		}

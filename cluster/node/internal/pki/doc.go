@@ -1,6 +1,6 @@
 // Package pki keeps the certificates of a node valid, and issues certificates to others.
 //
 // Identity is the node's own certificate and, on a voter, its issuer (an intermediate CA). It opens
-// before the network. Authority renews both with the help of other voters, and answers their
-// requests. docs/operate/security.md describes the rules.
+// before the network. Authority keeps both and the trust record current, and answers the requests of
+// other nodes. docs/operate/security.md describes the rules.
 package pki

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/trust"
 )
 
 // RefreshWith sets the function that brings the node's view of the members up to date. A member
@@ -55,16 +56,11 @@ func (own *Identity) refreshView() (ok, shared bool) {
 	return call.ok, false
 }
 
-// isMember reports whether the holder of a certificate has joined in the role that the certificate
-// names. A worker does not refresh its view for this check, because a refresh verifies open connections again.
-func (own *Identity) isMember(id identity.Identity) bool {
-	if own.Self.Role != identity.Voter {
-		return own.View.IsMember(id)
+// admit decides a handshake.
+func (own *Identity) admit(id identity.Identity) error {
+	// A worker's refresh is a report, and the handshake with a voter may be part of a report.
+	if id.Role != identity.Voter || own.Self.Role == identity.Voter {
+		own.confirm(func() bool { return own.View.Decide(id) != trust.Unknown })
 	}
-	return own.confirm(func() bool { return own.View.IsMember(id) })
-}
-
-// isWorker reports whether a worker is still a member.
-func (own *Identity) isWorker(id identity.NodeID) bool {
-	return own.confirm(func() bool { return own.View.OnRoster(id) })
+	return own.View.Admit(id)
 }

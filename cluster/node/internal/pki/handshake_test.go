@@ -15,6 +15,7 @@ import (
 
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/transport"
 )
 
@@ -37,10 +38,15 @@ func TestUnknownWorkerAtTheLeadersAddressIsDialledOnce(t *testing.T) {
 		}
 
 		own := &Identity{Tasks: lifecycle.NewGroup(t.Context())}
-		isWorker := func(identity.NodeID) bool { return own.confirm(func() bool { return false }) }
+		admit := func(id identity.Identity) error {
+			if own.confirm(func() bool { return false }) {
+				return nil
+			}
+			return trust.Unknown.Err(id)
+		}
 		var dials atomic.Int64
 		client := transport.NewDialer(transport.DialerConfig{
-			Verifier: identity.NewVerifier(identity.Trust{Cluster: "test", Roots: roots, Now: time.Now, Worker: isWorker}),
+			Verifier: identity.NewVerifier(identity.Trust{Cluster: "test", Roots: roots, Now: time.Now, Admit: admit}),
 			Base: func(context.Context, string) (net.Conn, error) {
 				if dials.Add(1) >= 20 {
 					return nil, net.ErrClosed
@@ -61,7 +67,7 @@ func TestUnknownWorkerAtTheLeadersAddressIsDialledOnce(t *testing.T) {
 		})
 
 		for want := int64(1); want <= 2; want++ {
-			accepted := isWorker(identity.NodeID{})
+			accepted := admit(identity.Identity{}) == nil
 			time.Sleep(time.Hour)
 			if accepted || dials.Load() != want {
 				t.Fatalf("%d checks made %d dials; accepted: %t", want, dials.Load(), accepted)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -13,7 +14,9 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
@@ -35,9 +38,10 @@ type Identity struct {
 	refreshing atomic.Pointer[refreshCall] // nil unless a refresh is running
 }
 
-// Open loads the credentials from the identity directory, and sets the ID and the key of Self.
+// Open loads the credentials and the trust record from the identity directory, and sets the ID and the key of Self.
 func (own *Identity) Open() error {
 	s := own.Self
+	own.View.LoadTrust()
 	dir := identity.OpenDir(s.Disk, s.Dir.Identity())
 	c, err := dir.Load(s.Cluster)
 	if err != nil {
@@ -52,10 +56,7 @@ func (own *Identity) Open() error {
 		own.issuer.Store(issuer)
 	}
 	own.Keeper = identity.NewKeeper(identity.KeeperConfig{Credential: c, Now: s.Now, Rand: s.NewRand(), Log: s.Log, Save: own.save})
-	own.Trust = identity.NewVerifier(identity.Trust{
-		Cluster: s.Cluster, Roots: c.Roots(), Now: s.Now,
-		Revoked: own.View.Revoked, Lost: own.View.LostIssuer, Member: own.isMember, Worker: own.isWorker,
-	})
+	own.Trust = identity.NewVerifier(identity.Trust{Cluster: s.Cluster, Roots: c.Roots(), Now: s.Now, Admit: own.admit})
 	if c.Invalid(s.Now()) {
 		s.Log.Info("the certificate is not valid according to this node's clock", "valid_from", c.ValidFrom(), "expires", c.Identity().NotAfter)
 		if own.Issuer() != nil { // Other nodes have to ask a voter, which the keeper does later.
@@ -84,7 +85,7 @@ func (own *Identity) Renew(_ context.Context, csr []byte) (chain, roots []*x509.
 	if ca == nil || !ca.Valid(own.Self.Now()) {
 		return nil, nil, fault.New(fault.CodeIssuer, "the issuer certificate of this voter has expired, or is not valid yet")
 	}
-	chain, err = ca.Issue(csr, identity.Grant{Role: own.Self.Role})
+	chain, err = ca.Issue(csr, own.Keeper.Identity().Renewal())
 	return chain, []*x509.Certificate{ca.Root()}, err
 }
 
@@ -111,15 +112,49 @@ func (own *Identity) loadIssuer(old *identity.Credential) (*identity.Credential,
 	return own.useIssuer(old, stored, roots)
 }
 
-// replaceIssuer switches from the issuer held to a better issuer. It fails if the root has signed another issuer in
-// the meantime, because that issuer may be better still.
-func (own *Identity) replaceIssuer(held, better *identity.CA, roots []*x509.Certificate) error {
+// issuerChain returns the chain of this voter's issuer, or nil.
+func (own *Identity) issuerChain() []*x509.Certificate {
+	if ca := own.Issuer(); ca != nil {
+		return ca.IssuerChain()
+	}
+	return nil
+}
+
+// holds reports whether this voter uses the issuer with that chain.
+func (own *Identity) holds(chain []*x509.Certificate) bool {
+	return len(chain) > 0 && slices.EqualFunc(chain, own.issuerChain(), (*x509.Certificate).Equal)
+}
+
+// replaceIssuer switches to another issuer, unless the present issuer supersedes it.
+func (own *Identity) replaceIssuer(next *identity.CA, roots []*x509.Certificate) error {
 	_ = own.issuerFromDisk() // If the stored issuer is invalid, the new issuer repairs it.
 	return own.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
-		if own.Issuer() != held {
-			return nil, fault.New(fault.CodeIssuer, "the issuer certificate has changed while the other voters were asked")
+		now := own.Self.Now()
+		if own.holds(next.IssuerChain()) || identity.Supersedes(own.issuerChain(), next.IssuerChain(), now) {
+			return old, nil
 		}
-		return own.useIssuer(old, better, identity.FollowRoots(old.Roots(), roots, better.Chain(), own.Self.Now()))
+		return own.useIssuer(old, next, identity.FollowRoots(old.Roots(), roots, next.Chain()))
+	})
+}
+
+// pinRoots adds those roots of a trust record that succeed a pinned root.
+func (own *Identity) pinRoots(r *trust.Record) error {
+	if len(r.Message().Roots) == 0 {
+		return nil
+	}
+	chain, offered, err := certs.ParseAnswer(r.Message().IssuerChain, r.Message().Roots)
+	if err != nil {
+		return err
+	}
+	return own.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
+		if slices.ContainsFunc(old.Roots(), offered[0].Equal) {
+			return old, nil
+		}
+		c, err := old.Pinning(identity.FollowRoots(old.Roots(), offered, chain))
+		if err != nil {
+			return nil, err
+		}
+		return c, own.save(c)
 	})
 }
 
@@ -130,7 +165,7 @@ func (own *Identity) useIssuer(old *identity.Credential, ca *identity.CA, roots 
 	if err != nil {
 		return nil, err
 	}
-	chain, err := ca.Issue(csr, identity.Grant{Role: identity.Voter})
+	chain, err := ca.Issue(csr, old.Identity().Renewal())
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +178,7 @@ func (own *Identity) useIssuer(old *identity.Credential, ca *identity.CA, roots 
 	}
 	own.issuer.Store(ca)
 	own.Trust.SetRoots(roots)
-	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter(), "issuers_above", ca.Depth()-1)
+	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter())
 	return c, nil
 }
 
@@ -170,9 +205,6 @@ func (own *Identity) IssuerFindings() (list []health.Finding) {
 		}
 		list = append(list, health.Finding{Level: level, Cause: health.Certificate, Reason: fmt.Sprintf(
 			"the %s expires on %s, and all certificates under it expire with it: run 'rpp-node root %s' with root.sealed", c.what, c.end.Format(time.DateOnly), c.command)})
-	}
-	if ca.Under(own.View.Revoked) {
-		list = append(list, health.Finding{Level: health.Healthy, Cause: health.Certificate, Reason: "the certificate chain of this voter's issuer includes a removed voter: run 'rpp-node root sign' with root.sealed"})
 	}
 	return list
 }

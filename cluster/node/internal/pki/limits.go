@@ -5,7 +5,7 @@ import "time"
 const (
 	// applyTimeout limits one call to another node.
 	applyTimeout = 10 * time.Second
-	// issuerPause is the time between two requests to the other voters for a better issuer
+	// issuerPause is the time between two requests to the other voters for a newer issuer
 	// certificate.
 	issuerPause = 24 * time.Hour
 	// issuerAgain is the pause before that request is retried if a voter has not answered, or if the
@@ -17,6 +17,12 @@ const (
 	// issuerPatience is how long another voter may take to sign the issuer certificate of a joining
 	// voter.
 	issuerPatience = 2 * time.Second
+	// offerTimeout is how long another voter may take to fetch and store a new issuer.
+	offerTimeout = 5 * time.Second
+	// trustPause is the time between two requests for the trust record while a node does not reach the leader.
+	trustPause = 2 * time.Second
+	// trustTimeout limits such a request.
+	trustTimeout = 5 * time.Second
 	// rootNotice is how long before its expiry health reports a certificate that only the root key can
 	// renew.
 	rootNotice = 365 * 24 * time.Hour

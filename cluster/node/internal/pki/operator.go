@@ -44,13 +44,14 @@ func (auth *Authority) AdmitOperator(ctx context.Context, caller api.Caller, req
 	if err := auth.Commit.Founded(ctx); err != nil {
 		return nil, err
 	}
-	if _, err := auth.Commit.Propose(ctx, caller, put); err != nil {
-		return nil, err
-	}
 	chain, err := auth.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: identity.Operator})
 	if err != nil {
 		return nil, err
 	}
-	auth.Recorder.Record(caller, "operator.admit", put.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	note := fsm.NewNote("operator.admit", put.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	if _, err := auth.Commit.Finish(ctx, caller, put, note, nil); err != nil {
+		return nil, err
+	}
+	auth.Commit.Try(ctx, &fsm.SetOperator{Voter: fsm.NodeID(caller.ID), Operator: id}) // The voter's reports say the same.
 	return &internalv1.AdmitOperatorResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
 }

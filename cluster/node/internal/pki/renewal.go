@@ -36,8 +36,8 @@ type Authority struct {
 	Recorder self.Recorder
 	View     *view.View
 
-	// Replayed reports whether this voter has executed all entries that its log held at the start.
-	Replayed func() bool
+	// ReachesLeader reports whether this node leads, or the leader has answered its latest report.
+	ReachesLeader func() bool
 }
 
 // Renewer returns the source of this node's certificates.
@@ -50,7 +50,7 @@ type renewer struct{ auth *Authority }
 // Renew returns a new certificate chain for this node, and the roots to pin with it.
 func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Certificate, err error) {
 	auth := r.auth
-	if ca := auth.Identity.Issuer(); ca != nil && ca.Valid(auth.Self.Now()) {
+	if auth.canIssue() {
 		return auth.Identity.Renew(ctx, csr)
 	}
 	var voters hosts.List
@@ -126,7 +126,7 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 	if err := auth.mayRenew(ctx, caller.Identity); err != nil {
 		return nil, err
 	}
-	chain, err := auth.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: caller.Role, Tenant: caller.Tenant})
+	chain, err := auth.Identity.Issuer().Issue(req.Csr, caller.Renewal())
 	if err != nil {
 		return nil, err
 	}
@@ -137,34 +137,20 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 	return &internalv1.RenewResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
 }
 
-// mayRenew returns an error unless the identity is a member. A voter that has just started knows only the members of
-// its last snapshot until there is a leader, and no leader can be elected while the other voters lack valid
-// certificates. In that case, the latest Raft configuration decides which nodes are voters.
+// mayRenew returns an error unless the identity is a member. It needs no leader, because no leader can be elected while
+// the other voters lack valid certificates.
 func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error {
-	member := func() (known bool) {
-		auth.Machine.View(func(s *fsm.State) {
-			m, ok := s.Member(fsm.NodeID(id.ID))
-			known = ok && m.Role == fsm.Role(id.Role)
-		})
-		return known
-	}
-	if auth.Replayed() && member() {
+	if auth.View.Trust().Lists(id) || id.Role == identity.Voter && auth.View.ExpectsVoter(id.ID) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, newsPatience)
 	defer cancel()
 	upToDate := auth.Commit.CatchUp(ctx) == nil
 	switch {
-	case (upToDate || auth.Replayed()) && member():
+	case auth.View.Trust().Lists(id):
 		return nil
 	case upToDate:
 		return fault.New(fault.CodeRevoked, "no member has this certificate's key")
-	case id.Role == identity.Voter:
-		for _, s := range auth.Raft.Servers() {
-			if s.ID == id.ID.String() {
-				return nil
-			}
-		}
 	}
 	return fault.New(fault.CodeNoLeader, "this voter does not know the cluster's members yet")
 }

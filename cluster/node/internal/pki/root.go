@@ -2,11 +2,16 @@ package pki
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/x509"
 	"slices"
 	"time"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
@@ -22,10 +27,14 @@ func (auth *Authority) RecordRoots(ctx context.Context) {
 	}
 }
 
-// RequestIssuer returns a signing request for this voter's issuer, for the holder of the root key to sign. The
-// root key is never sent to a node.
+// RequestIssuer returns a signing request for the next issuer, for the holder of the root key to sign. The
+// root key is never sent to a node. The issuer gets a new key, because former voters may have the present key.
 func (auth *Authority) RequestIssuer(context.Context, api.Caller, *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error) {
-	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
+	if ca := auth.Identity.Issuer(); ca != nil { // The new date must be later, and dates have whole seconds.
+		age := auth.Self.Now().Sub(identity.SignedAt(ca.Top()))
+		time.Sleep(time.Second - max(age, 0))
+	}
+	key, err := auth.nextIssuerKey()
 	if err != nil {
 		return nil, err
 	}
@@ -33,28 +42,72 @@ func (auth *Authority) RequestIssuer(context.Context, api.Caller, *rppv1.Request
 	return &rppv1.RequestIssuerResponse{Node: auth.Self.Name, Owner: auth.Self.ID[:], Csr: csr}, err
 }
 
-// TakeIssuer installs an issuer certificate that the root has signed. It is now the best issuer, so the other
-// voters renew their issuers from it.
-func (auth *Authority) TakeIssuer(_ context.Context, caller api.Caller, req *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error) {
+// nextIssuerKey returns the same new key until this voter's issuer changes, also after a restart.
+func (auth *Authority) nextIssuerKey() (ed25519.PrivateKey, error) {
+	h := blake3.NewDeriveKey("rpp-node issuer key 1")
+	h.Write(auth.Self.Key.Seed())
+	for _, c := range auth.Identity.issuerChain() {
+		h.Write(c.Raw)
+	}
+	return identity.NewKey(h.Digest())
+}
+
+// TakeIssuer installs an issuer certificate that the root has signed. It succeeds when a majority of the voters has it.
+func (auth *Authority) TakeIssuer(ctx context.Context, caller api.Caller, req *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error) {
 	chain, roots, err := certs.ParseAnswer(req.Chain, [][]byte{req.Root})
 	if err != nil {
 		return nil, err
 	}
-	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
-	if err != nil {
+	if held := auth.Identity.Issuer(); held == nil || !held.Top().Equal(chain[0]) { // An earlier attempt may have installed it.
+		if err := auth.installIssuer(chain, roots); err != nil {
+			return nil, err
+		}
+		auth.Recorder.Record(caller, "issuer.take", auth.Self.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	}
+	if err := auth.publishIssuer(ctx); err != nil {
 		return nil, err
 	}
-	var ca *identity.CA
-	err = auth.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
-		ca, roots, err = certs.SignedIssuer(auth.Self.Cluster, key, chain, old.Roots(), roots, auth.Self.Now, auth.Self.Rand)
+	return &rppv1.TakeIssuerResponse{Node: auth.Self.Name, NotAfterMs: chain[0].NotAfter.UnixMilli()}, nil
+}
+
+func (auth *Authority) installIssuer(chain, offered []*x509.Certificate) error {
+	return auth.Keeper.Update(func(old *identity.Credential) (*identity.Credential, error) {
+		key, err := auth.nextIssuerKey()
 		if err != nil {
+			return nil, err
+		}
+		ca, roots, err := certs.SignedIssuer(auth.Self.Cluster, key, chain, old.Roots(), offered, auth.Self.Now, auth.Self.Rand)
+		if err != nil {
+			return nil, err
+		}
+		if !identity.Supersedes(chain, auth.Identity.issuerChain(), auth.Self.Now()) {
+			err := fault.New(fault.CodeIssuer, "the certificate is dated %s, so it is not valid now, or not newer than the present issuer",
+				identity.SignedAt(chain[0]).Format(time.RFC3339))
+			err.Remedy = "check the clock of the machine that signs, and sign again"
+			return nil, err
+		}
+		if err := auth.checkTokens(chain, old.Roots()); err != nil {
 			return nil, err
 		}
 		return auth.Identity.useIssuer(old, ca, roots)
 	})
-	if err != nil {
-		return nil, err
+}
+
+// checkTokens refuses a chain that would invalidate a join token. A token pins the root that was newest at its creation,
+// and a chain leads only to its own root and to two predecessors.
+func (auth *Authority) checkTokens(chain, roots []*x509.Certificate) error {
+	roots = slices.DeleteFunc(slices.Clone(roots), func(root *x509.Certificate) bool { return !identity.LeadsTo(auth.Identity.issuerChain(), root) })
+	var tokens []fsm.Token
+	auth.Machine.View(func(s *fsm.State) { tokens = s.Tokens() })
+	now := auth.Self.Now()
+	for _, k := range tokens {
+		at := slices.IndexFunc(roots, func(root *x509.Certificate) bool { return identity.SignedAt(root).UnixMilli() <= k.CreatedMS })
+		usable := at >= 0 && !k.Spent && now.UnixMilli() < k.ExpiresMS && now.Before(roots[at].NotAfter)
+		if usable && !identity.LeadsTo(chain, roots[at]) {
+			err := fault.New(fault.CodeIssuer, "token %s pins a root that the new certificate does not lead to", k.ID)
+			err.Remedy = "sign with the newest root; if this is the newest root, replace and revoke the token first"
+			return err
+		}
 	}
-	auth.Recorder.Record(caller, "issuer.take", auth.Self.Name, "until", ca.NotAfter().UTC().Format(time.RFC3339))
-	return &rppv1.TakeIssuerResponse{Node: auth.Self.Name, NotAfterMs: ca.NotAfter().UnixMilli()}, nil
+	return nil
 }

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/node/internal/self"
@@ -46,10 +46,6 @@ func (f renewerFunc) Renew(ctx context.Context, csr []byte) (chain, roots []*x50
 	return f(ctx, csr)
 }
 
-type noRecorder struct{ self.Recorder }
-
-func (noRecorder) Record(api.Caller, string, string, ...string) {}
-
 // voter is the identity of a running voter whose certificate is due, and whose root has a successor.
 type voter struct {
 	*Identity
@@ -74,7 +70,7 @@ func newVoter(t *testing.T) *voter {
 	membership := datadir.Membership{Cluster: "test", Name: "voter", Role: "voter", ChainID: 1, SecurityFloor: 100}
 	v.check(membership.Write(s.Disk, s.Config.Node.Data))
 	v.check(s.Load())
-	v.Identity = &Identity{Self: s, View: view.New(nil, nil)}
+	v.Identity = &Identity{Self: s, View: view.New(s, nil)}
 	v.dir = identity.OpenDir(v.disk, s.Dir.Identity())
 	v.root = must(identity.NewRoot("test", s.Now, s.Rand))
 	v.store(v.issuerUnder(v.root), v.root.Chain())
@@ -87,7 +83,7 @@ func newVoter(t *testing.T) *voter {
 // issuerUnder has a root sign the voter's issuer.
 func (v *voter) issuerUnder(root *identity.CA) *identity.CA {
 	s := v.Self
-	key := must(v.dir.IssuerKey(s.Rand))
+	key := must(identity.NewKey(s.Rand))
 	owner := identity.NodeIDOf(certs.PublicKey(must(v.dir.Key(s.Rand))))
 	chain := must(root.IssueIssuer(must(identity.NewCSR(key)), owner))
 	return must(identity.NewIssuer("test", key, chain, root.Chain(), s.Now, s.Rand))
@@ -106,12 +102,9 @@ func (v *voter) bothRoots() []*x509.Certificate {
 
 // replaceRoot sends the voter an issuer under the new root, as 'root replace' does.
 func (v *voter) replaceRoot() error {
-	chain := v.issuerUnder(v.newRoot).Chain()
-	auth := &Authority{Self: v.Self, Keeper: v.Keeper, Identity: v.Identity, Recorder: noRecorder{}}
-	_, err := auth.TakeIssuer(v.t.Context(), api.Caller{}, &rppv1.TakeIssuerRequest{
-		Chain: identity.EncodeChain(chain[:len(chain)-1]), Root: v.newRoot.Root().Raw,
-	})
-	return err
+	auth := &Authority{Self: v.Self, Keeper: v.Keeper, Identity: v.Identity, Machine: fsm.NewMachine("test", v.check)}
+	request := must(auth.RequestIssuer(v.t.Context(), api.Caller{}, nil))
+	return auth.installIssuer(must(v.newRoot.IssueIssuer(request.Csr, identity.NodeID(request.Owner))), v.newRoot.Chain())
 }
 
 // wantRoot checks that the voter's issuer and certificate are under a root, both now and after a restart.
@@ -166,11 +159,9 @@ func TestOfferThatTheRootHasOvertakenIsDropped(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := newVoter(t)
-			held, offered := v.Issuer(), v.issuerUnder(v.root)
+			offered := v.Issuer()
 			sign(v)
-			if err := v.replaceIssuer(held, offered, v.root.Chain()); err == nil {
-				t.Error("the offer was taken")
-			}
+			v.check(v.replaceIssuer(offered, v.root.Chain()))
 			v.wantRoot(v.newRoot)
 		})
 	}
@@ -185,5 +176,20 @@ func TestIssuerIsNotStoredWithoutItsRoot(t *testing.T) {
 	v.wantRoot(v.root)
 	if stored := must(v.dir.LoadIssuer("test", v.Self.Now, v.Self.Rand)); !stored.Chain()[0].Equal(v.Issuer().Chain()[0]) {
 		t.Error("the new issuer is stored")
+	}
+}
+
+func TestInterruptedChangeOfTheKeyLeavesAWorkingIssuer(t *testing.T) {
+	for _, file := range []string{"intermediate.old", "intermediate.key", "intermediate.crt"} {
+		v := newVoter(t)
+		for range 2 {
+			v.disk.beforeWrite(file, func() error { return syscall.ENOSPC })
+			if v.dir.SaveIssuer(v.issuerUnder(v.root)) == nil {
+				t.Fatalf("%s was not written", file)
+			}
+			if stored, err := v.dir.LoadIssuer("test", v.Self.Now, v.Self.Rand); err != nil || !v.holds(stored.IssuerChain()) {
+				t.Fatalf("after a failed write of %s, the former issuer is lost: %v", file, err)
+			}
+		}
 	}
 }

@@ -3,7 +3,6 @@ package reporting
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -49,9 +48,11 @@ type Reporter struct {
 	Recorder  *auditlog.Recorder
 	View      *view.View
 
-	mu    sync.Mutex // held during ReportNow, so that the responses are applied in order
-	began time.Time  // the start of the latest report; guarded by mu
-	ok    bool       // whether the leader answered that report; guarded by mu
+	// Turn has one place. ReportNow holds it, so that the responses are applied in order.
+	Turn chan struct{}
+
+	began time.Time   // the start of the latest report; guarded by Turn
+	ok    atomic.Bool // whether the leader answered that report
 
 	leaving atomic.Bool // the node is shutting down
 }
@@ -146,7 +147,12 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	own := rp.Local.Health()
 	req.Health, req.Findings, req.Status = own.Level.String(), own.Report(), rp.Local.Describe(own)
 	req.Leaving = rp.leaving.Load()
-	rp.View.AddRosterDigests(req)
+	record := rp.View.Trust()
+	if rp.Self.Role == identity.Voter {
+		req.Operator = rp.Self.Operator()
+	} else {
+		record.Describe(req)
+	}
 	head := rp.Recorder.VerifiedHead()
 	for _, d := range rp.Gossip.Keyring().Digests() {
 		req.GossipKeys = append(req.GossipKeys, d[:])
@@ -167,7 +173,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 		return false
 	}
 	if rp.Self.Role == identity.Worker {
-		rp.View.LearnRosters(resp.Msg)
+		rp.View.AdoptTrust(record, record.Answered(resp.Msg))
 		rp.learn(resp.Msg)
 	}
 	if len(resp.Msg.AuditHead) == 32 {
@@ -194,14 +200,9 @@ func preloadsIn(m *internalv1.ReportResponse) view.Preloads {
 	return all
 }
 
-// learn applies the voters, revocations and circuit keys in the leader's response.
+// learn applies the voters and the circuit keys in the leader's response.
 func (rp *Reporter) learn(m *internalv1.ReportResponse) {
-	t := &view.Told{Voters: m.Voters, RotatedMS: m.LastKeyRotationMs, RecoveredMS: m.RecoveredMs, Revoked: map[fsm.NodeID]struct{}{}}
-	for _, r := range m.Revoked {
-		if len(r.Id) == 32 {
-			t.Revoked[fsm.NodeID(r.Id)] = struct{}{}
-		}
-	}
+	t := &view.Told{Voters: m.Voters, RotatedMS: m.LastKeyRotationMs}
 	for _, k := range m.Keys {
 		if len(k.Fingerprint) != 32 || len(k.VerifyingBlob) != 32 || len(k.ProvingBlob) != 32 {
 			rp.Self.Log.Warn("ignoring a circuit key from the leader because its digests are not 32 bytes long", "family", k.Family)
@@ -215,7 +216,6 @@ func (rp *Reporter) learn(m *internalv1.ReportResponse) {
 		})
 	}
 	before := rp.View.Learn(t)
-	rp.Peers.CloseRevoked()
 	if before == nil || len(before.Keys) != len(t.Keys) {
 		rp.Keys.Kick()
 	}
@@ -233,14 +233,21 @@ func (rp *Reporter) learn(m *internalv1.ReportResponse) {
 // ReportNow reports to the leader. Callers that wait for the same report share it.
 func (rp *Reporter) ReportNow(ctx context.Context) bool {
 	asked := time.Now()
-	rp.mu.Lock()
-	defer rp.mu.Unlock()
+	select {
+	case rp.Turn <- struct{}{}:
+		defer func() { <-rp.Turn }()
+	case <-ctx.Done():
+		return false
+	}
 	if !rp.began.After(asked) {
 		rp.began = time.Now()
-		rp.ok = rp.Send(ctx)
+		rp.ok.Store(rp.Send(ctx))
 	}
-	return rp.ok
+	return rp.ok.Load()
 }
+
+// ReachesLeader reports whether this node leads, or the leader has answered its latest report.
+func (rp *Reporter) ReachesLeader() bool { return rp.ok.Load() }
 
 // ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it.
 func (rp *Reporter) ReportShutdown() {

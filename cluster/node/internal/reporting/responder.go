@@ -35,7 +35,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	}
 	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status,
-		Devices: req.Devices}
+		Devices: req.Devices, Operator: req.Operator}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))
@@ -55,22 +55,17 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		}
 	}
 	rs.Reports.Put(fsm.NodeID(caller.ID), rep)
-	resp, members := rs.clusterFacts()
+	resp := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
-		view.AddWorkers(members, req, resp)
+		rs.View.Trust().Answer(req, resp)
 	}
 	rs.Machine.View(func(s *fsm.State) {
-		resp.RecoveredMs = s.RecoveredMS()
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			resp.AuditSequence, resp.AuditHead = m.AuditSequence, auditlog.AnchorBytes(m)
 			resp.Assessment = rs.assessmentFor(m)
 		}
 	})
-	issuerMayBeRemoved := len(resp.Revoked) > 0 || resp.RecoveredMs != 0
-	if caller.Role == identity.Worker && issuerMayBeRemoved {
-		view.AddUsers(members, req, resp)
-	}
 	rs.Keyring.AddKey(req.GossipKeys, resp)
 	if !req.Leaving {
 		rs.Manager.AddSessions(caller.Identity, resp)
@@ -87,17 +82,14 @@ func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
 	return &internalv1.Assessment{Findings: health.Messages(h.Findings)}
 }
 
-// clusterFacts returns the parts of the replicated state that a node without a state machine needs, and the members in that state.
-func (rs *Responder) clusterFacts() (*internalv1.ReportResponse, []*fsm.Member) {
+// clusterFacts returns the parts of the replicated state that a node without a state machine needs.
+func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
 	preloads, _ := rs.View.Preloads() // They are read before the keys, so the response lists every key that a request is for.
 	resp := &internalv1.ReportResponse{PreloadedMs: preloads.Latest(), PreloadedFamiliesMs: preloads}
 	var members []*fsm.Member
 	rs.Machine.View(func(s *fsm.State) {
 		members = s.Members()
 		resp.LastKeyRotationMs = s.RotatedMS()
-		for _, r := range s.Revocations() {
-			resp.Revoked = append(resp.Revoked, &internalv1.Revoked{Id: r.ID[:], AtMs: r.AtMS})
-		}
 		for _, k := range view.WantedKeys(s) {
 			resp.Keys = append(resp.Keys, &internalv1.WantedKey{
 				Family: k.Family, Variant: k.Variant, Profile: k.Profile, Hash: k.Hash, Fingerprint: k.Fingerprint[:],
@@ -116,5 +108,5 @@ func (rs *Responder) clusterFacts() (*internalv1.ReportResponse, []*fsm.Member) 
 			resp.Voters = append(resp.Voters, peer)
 		}
 	}
-	return resp, members
+	return resp
 }

@@ -37,6 +37,7 @@ type Report struct {
 	Settled       bool   // no clone of the node can be running, so its addresses are reliable
 	APIAddress    string // empty if the node does not report its addresses
 	GossipAddress string
+	Operator      []byte // see self.Self.Operator
 
 	HasHealth bool // false for older releases, which do not report their health
 	Findings  []*rppv1.HealthFinding

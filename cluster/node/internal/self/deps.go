@@ -3,6 +3,8 @@ package self
 import (
 	"context"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 )
@@ -11,16 +13,19 @@ import (
 type Committer interface {
 	CatchUp(ctx context.Context) error
 	FinaliseFounding(ctx context.Context) bool
+	Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error)
 	Founded(ctx context.Context) error
 	Linearize(ctx context.Context) error
-	Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error)
+	Outcome(caller api.Caller) fsm.Outcome
 	ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error)
 	Retire(ctx context.Context, workers []fsm.NodeID) (names []string, err error)
+	Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note) (*fsm.Result, error)
+	StepAs(ctx context.Context, who string, c fsm.Command, note fsm.Note) (*fsm.Result, error)
 	Try(ctx context.Context, c fsm.Command) *fsm.Result
 	Voters() []fsm.NodeID
 }
 
-// Recorder writes to the node's audit log. auditlog.Recorder implements it.
+// Recorder audits the actions that are not log commands. auditlog.Recorder implements it.
 type Recorder interface {
 	Record(caller api.Caller, action, subject string, details ...string)
 	RecordAs(who, action, subject string, details ...string)

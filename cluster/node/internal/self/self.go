@@ -3,8 +3,10 @@ package self
 import (
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	mathrand "math/rand"
 	"net"
@@ -100,4 +102,14 @@ func (s *Self) NewRand() *mathrand.Rand {
 	s.randomMu.Lock()
 	defer s.randomMu.Unlock()
 	return mathrand.New(mathrand.NewSource(s.random.Int63()))
+}
+
+// Operator returns the ID of the operator whose key is in this node's data directory. The ID is zero if there is
+// no key, and nil if the key cannot be read.
+func (s *Self) Operator() []byte {
+	id, err := identity.OpenDir(s.Disk, datadir.Dir(datadir.OperatorDir(string(s.Dir))).Identity()).ID()
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return id[:]
 }

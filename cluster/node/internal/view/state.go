@@ -13,10 +13,6 @@ type Told struct {
 	Voters []*internalv1.Peer
 	// RotatedMS is the time of the cluster's last key rotation.
 	RotatedMS int64
-	// RecoveredMS is the time when the cluster was last recovered from a backup.
-	RecoveredMS int64
-	// Revoked is the set of removed members.
-	Revoked map[fsm.NodeID]struct{}
 }
 
 // RotatedAt returns the time of the cluster's last key rotation that this node knows, or 0 if there was none.

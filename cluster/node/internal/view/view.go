@@ -18,12 +18,10 @@ type View struct {
 	raft   atomic.Pointer[raft.Node]
 	leader atomic.Pointer[leader.Leader]
 
-	told    atomic.Pointer[Told]   // nil on a voter, and before a worker's first report
-	workers atomic.Pointer[roster] // nil until a leader sends this roster, which earlier versions never do
-	users   atomic.Pointer[roster] // nil until a leader sends this roster
+	told atomic.Pointer[Told] // nil on a voter, and before a worker's first report
 
-	preloads   preloadRequests
-	introduced introductions
+	preloads preloadRequests
+	trust    trustCopy
 }
 
 // New returns the view of a node. machine is nil on a worker.

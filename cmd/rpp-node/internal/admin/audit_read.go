@@ -123,7 +123,7 @@ func (c *auditShowCmd) Run(e *cli.Env) error {
 				return err
 			}
 			return EachAuditRecord(lines, func(r audit.Record) error {
-				t.Row(fmt.Sprint(r.Sequence), output.Timestamp(r.AtMS), r.Action, r.Subject, r.Actor, AuditDetail(r))
+				t.Row(fmt.Sprint(r.Sequence), output.Timestamp(r.Share().AtMS), r.Action, r.Subject, r.Actor, AuditDetail(r))
 				return nil
 			})
 		})

@@ -14,6 +14,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -186,7 +187,7 @@ func (c *backupCmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
 func (c *backupCmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 	defer cancel()
-	err = acrossElections(ctx, from, c.Timeout, func() (err error) {
+	err = from.Stream(ctx, rppv1connect.ClusterServiceBackupProcedure, func(ctx context.Context) (err error) {
 		b, digest, err = receiveBackup(ctx, from, req)
 		return err
 	})
@@ -255,7 +256,7 @@ func (c *restoreCmd) Run(e *cli.Env) error {
 		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 		defer cancel()
 		var resp *rppv1.RestoreResponse
-		err = acrossElections(ctx, to, c.Timeout, func() (err error) {
+		err = to.Stream(ctx, rppv1connect.ClusterServiceRestoreProcedure, func(ctx context.Context) (err error) {
 			resp, err = sendBackup(ctx, to, b, digest[:])
 			return err
 		})

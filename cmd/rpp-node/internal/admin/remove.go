@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"connectrpc.com/connect"
@@ -21,11 +22,15 @@ type clusterRemoveCmd struct {
 	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove."`
 
 	Force bool `help:"Remove a voter even if it may have the only copy of a proof, a witness or a circuit. Use this only if its disk is lost, or if the voter is compromised."`
+
+	KeepOperator bool `help:"Keep the operator whose key is in the voter's data directory, because a copy of that identity is in use elsewhere."`
 }
 
 func (c *clusterRemoveCmd) Help() string {
 	return "Before it removes a voter, the command waits until its files are safe on the other voters. That wait has no limit " +
 		"unless you give --timeout.\n\n" +
+		"The operator in a voter's data directory is removed with the voter, unless you call as that operator. Its tokens " +
+		"become your tokens, unless you give --force.\n\n" +
 		"A removed node can join again only with a new token and an empty data directory. Removing an operator " +
 		"also revokes the unused tokens that the operator created, including pool tokens. With --json, the command" +
 		" prints one object for each member.\n\nExamples:\n  rpp-node cluster remove voter-3 --data a\n  rpp-node " +
@@ -69,13 +74,25 @@ func (c *clusterRemoveCmd) removeWhenCopied(e *cli.Env, name string, limited boo
 
 func (c *clusterRemoveCmd) remove(e *cli.Env, name string) error {
 	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true}))
+		resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true, KeepOperator: c.KeepOperator}))
 		if err != nil {
 			return err
 		}
 		if resp.Msg.NotMember {
 			return c.Show(e, resp.Msg, "no member has the ID %s; any certificate with that ID is revoked", name)
 		}
-		return c.Show(e, resp.Msg, "%s is removed%s", name, revokedTokens(resp.Msg.RevokedTokens))
+		return c.Show(e, resp.Msg, "%s is removed%s%s", name, revokedTokens(resp.Msg.RevokedTokens), describeOperator(resp.Msg))
 	})
+}
+
+// describeOperator returns a further line about the operator in a removed voter's data directory, or "".
+func describeOperator(r *rppv1.RemoveResponse) string {
+	switch {
+	case r.Operator == "":
+		return ""
+	case r.OperatorKept == "":
+		return fmt.Sprintf("\n%s, whose key is in its data directory, is removed too", r.Operator)
+	}
+	return fmt.Sprintf("\nits data directory still gives access as %[1]s, because %[2]s: erase that directory, or run 'rpp-node cluster remove %[1]s'",
+		r.Operator, r.OperatorKept)
 }

@@ -45,10 +45,10 @@ type rootSignCmd struct {
 }
 
 func (c *rootSignCmd) Help() string {
-	return "Each voter has an intermediate CA, called its issuer. The issuer of the first voter is valid for two " +
-		"years, and every certificate in the cluster depends on it. Run this command once a year, and whenever " +
-		"'status' asks for it.\n\nThe root signs the leader's issuer, and the issuers of the other voters " +
-		"are renewed from it within a day. The root's private key never leaves this process.\n\nExamples:\n  " +
+	return "The voters sign all certificates with an intermediate CA, called the issuer, which is valid for two years. " +
+		"Run this command once a year, whenever 'status' asks for it, and after you have removed a compromised voter.\n\n" +
+		"The root signs an issuer with a new key, and the command succeeds when a majority of the voters has stored it. " +
+		"The root's private key never leaves this process.\n\nExamples:\n  " +
 		"rpp-node root sign root.sealed --as operator --api 10.0.0.1:7400\n  rpp-node root sign root.sealed " +
 		"--directly --data /var/lib/rpp"
 }
@@ -77,7 +77,7 @@ func (c *rootSignCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, &signResult{Cluster: root.Cluster(), Node: s.Node, NotAfter: s.NotAfter})
 	}
-	_, err = fmt.Fprintf(e.Out, "the issuer of %s is valid until %s; the issuers of the other voters will be renewed within a day\n", s.Node, s.NotAfter.Format(time.DateOnly))
+	_, err = fmt.Fprintf(e.Out, "the issuer of %s is valid until %s; the other voters get their issuers from it\n", s.Node, s.NotAfter.Format(time.DateOnly))
 	return err
 }
 

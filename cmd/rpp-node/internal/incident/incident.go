@@ -9,6 +9,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -79,6 +80,14 @@ func (c *incidentContainCmd) Run(e *cli.Env) error {
 // Recheck has the voters verify the proofs of an incident again, and waits until they have
 // finished.
 func Recheck(ctx context.Context, to *caller.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
+	err = to.Stream(ctx, rppv1connect.IncidentServiceRecheckProcedure, func(ctx context.Context) (err error) {
+		suspects, final, err = recheckOnce(ctx, to, id)
+		return err
+	})
+	return suspects, final, err
+}
+
+func recheckOnce(ctx context.Context, to *caller.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
 	stream, err := to.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
 	if err != nil {
 		return nil, nil, err

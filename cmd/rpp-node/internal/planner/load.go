@@ -13,8 +13,8 @@ import (
 	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/rpp-node/internal/admin"
@@ -73,21 +73,14 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 		}
 		sinceMS = cmp.Or(sinceMS, end-liveSpan.Milliseconds())
 		early := max(sinceMS-(load.FleetEvery+time.Minute).Milliseconds(), 0) // for the fleet at the beginning
-		stream, err := to.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: early, UntilMs: untilMS, Splits: true}))
+		req := &rppv1.ReadLoadRequest{SinceMs: early, UntilMs: untilMS, Splits: true}
+		empty := *r
+		err = to.Stream(ctx, rppv1connect.CapacityServiceReadLoadProcedure, func(ctx context.Context) error {
+			*r = empty
+			return receiveLoad(ctx, to, req, r)
+		})
 		if err != nil {
-			return api.FromError(err)
-		}
-		defer stream.Close()
-		for stream.Receive() {
-			if err := r.Append(stream.Msg().Lines); err != nil {
-				return err
-			}
-			if voter := stream.Msg().Missing; voter != "" {
-				r.Missing = append(r.Missing, voter)
-			}
-		}
-		if err := stream.Err(); err != nil {
-			return api.FromError(err)
+			return err
 		}
 		return r.Settle()
 	})
@@ -95,6 +88,23 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 		return nil, err
 	}
 	return r.Between(sinceMS, untilMS), nil
+}
+
+func receiveLoad(ctx context.Context, from *caller.Caller, req *rppv1.ReadLoadRequest, r *load.Recording) error {
+	stream, err := from.Capacity.ReadLoad(ctx, connect.NewRequest(req))
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	for stream.Receive() {
+		if err := r.Append(stream.Msg().Lines); err != nil {
+			return err
+		}
+		if voter := stream.Msg().Missing; voter != "" {
+			r.Missing = append(r.Missing, voter)
+		}
+	}
+	return stream.Err()
 }
 
 func isLive(name string) bool { return strings.EqualFold(strings.TrimSpace(name), live) }

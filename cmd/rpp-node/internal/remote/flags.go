@@ -83,7 +83,9 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	if err != nil {
 		return nil, err
 	}
-	with.Patient, with.Retrying, with.RetryFor = patient, NoteRetry, f.retryFor
+	with.Patient = patient
+	with.Retrying = NoteRetry
+	with.RetryFor = f.retryFor
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()
 	defer stop()
@@ -208,6 +210,9 @@ func ContextError(ctx context.Context, err error) error {
 	}
 	if known := cli.InterruptError(""); errors.As(err, &known) {
 		return known
+	}
+	if errors.Is(err, api.ErrUncertain) {
+		return cli.InterruptError("interrupted; the command may still take effect")
 	}
 	return cli.InterruptError("interrupted")
 }

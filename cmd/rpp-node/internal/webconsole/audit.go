@@ -58,8 +58,8 @@ func (t *auditTail) add(r audit.Record) error {
 	return nil
 }
 
-// find returns the latest records that match, as the page shows them.
-func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames) (found []*consolev1.AuditRecord) {
+// find returns the latest records that match, as the page shows them. It skips the events in shown, and adds its own.
+func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames, shown map[audit.Digest]bool) (found []*consolev1.AuditRecord) {
 	lists, search := [][]audit.Record{t.notable}, strings.ToLower(q.Search)
 	if q.Routine {
 		lists = append(lists, t.routine)
@@ -67,12 +67,17 @@ func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames)
 	for _, list := range lists {
 		for i, enough := len(list)-1, len(found)+auditShown; i >= 0 && len(found) < enough; i-- {
 			l := list[i]
+			event := l.Share()
+			if shown[event.ID()] {
+				continue
+			}
 			r := &consolev1.AuditRecord{
-				Node: voter, Sequence: l.Sequence, AtMs: l.AtMS, Action: l.Action,
+				Node: voter, Sequence: l.Sequence, AtMs: event.AtMS, Action: l.Action,
 				Actor: names.readable(l.Actor), Subject: names.readable(l.Subject), Detail: names.readable(admin.AuditDetail(l)),
 			}
 			if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail, l.Actor, l.Subject, admin.AuditDetail(l))), search) {
 				found = append(found, r)
+				shown[event.ID()] = true
 			}
 		}
 	}
@@ -100,7 +105,7 @@ func (n nodeNames) readable(text string) string {
 	})
 }
 
-// audit merges the latest records of the voters: each has written those of the time when it led.
+// audit merges the latest records of the voters. An event that several voters have recorded appears once.
 func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1.AuditLog, error) {
 	bounded, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
@@ -115,6 +120,7 @@ func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1
 	v.tails.mu.Lock()
 	defer v.tails.mu.Unlock()
 	log, tails := new(consolev1.AuditLog), map[string]*auditTail{}
+	shown := map[audit.Digest]bool{}
 	for _, m := range s.Members {
 		if m.Role != identity.Voter.String() {
 			continue
@@ -123,7 +129,7 @@ func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1
 		if tails[m.Id] = tail; m.Liveness == "dead" || v.extend(ctx, tail, m) != nil {
 			log.Missing = append(log.Missing, m.Name)
 		}
-		log.Records = append(log.Records, tail.find(m.Name, q, names)...)
+		log.Records = append(log.Records, tail.find(m.Name, q, names, shown)...)
 	}
 	v.tails.byVoter = tails
 	slices.SortFunc(log.Records, func(a, b *consolev1.AuditRecord) int {
@@ -137,8 +143,7 @@ func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1
 func (v *viewer) extend(ctx context.Context, tail *auditTail, voter *rppv1.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	flags := v.flags
-	to, err := flags.Open()
+	to, err := v.flags.Open()
 	if err != nil {
 		return err
 	}

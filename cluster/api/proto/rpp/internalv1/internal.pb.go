@@ -462,9 +462,11 @@ type JoinRequest struct {
 	// For a voter: the PKCS #10 request for its intermediate CA key.
 	IssuerCsr []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
 	// The caller has joined before, and only asks whether it is still a member.
-	Standing      bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Standing bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
+	// The caller understands JoinResponse.issuer_key.
+	TakesIssuerKey bool `protobuf:"varint,11,opt,name=takes_issuer_key,json=takesIssuerKey,proto3" json:"takes_issuer_key,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *JoinRequest) Reset() {
@@ -553,6 +555,13 @@ func (x *JoinRequest) GetStanding() bool {
 	return false
 }
 
+func (x *JoinRequest) GetTakesIssuerKey() bool {
+	if x != nil {
+		return x.TakesIssuerKey
+	}
+	return false
+}
+
 type JoinResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// DER, leaf first.
@@ -569,6 +578,10 @@ type JoinResponse struct {
 	Voters        []string `protobuf:"bytes,9,rep,name=voters,proto3" json:"voters,omitempty"`
 	// The minimum proven bits of security that the cluster requires of a job.
 	SecurityFloor float64 `protobuf:"fixed64,10,opt,name=security_floor,json=securityFloor,proto3" json:"security_floor,omitempty"`
+	// For a voter: the Ed25519 seed of the cluster's issuer. If it is set, issuer_chain is for this key.
+	IssuerKey []byte `protobuf:"bytes,11,opt,name=issuer_key,json=issuerKey,proto3" json:"issuer_key,omitempty"`
+	// For a node: its first trust record.
+	Trust         *TrustRecord `protobuf:"bytes,12,opt,name=trust,proto3" json:"trust,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -671,6 +684,20 @@ func (x *JoinResponse) GetSecurityFloor() float64 {
 		return x.SecurityFloor
 	}
 	return 0
+}
+
+func (x *JoinResponse) GetIssuerKey() []byte {
+	if x != nil {
+		return x.IssuerKey
+	}
+	return nil
+}
+
+func (x *JoinResponse) GetTrust() *TrustRecord {
+	if x != nil {
+		return x.Trust
+	}
+	return nil
 }
 
 type RenewRequest struct {
@@ -924,8 +951,10 @@ func (x *RenewIssuerRequest) GetOwner() []byte {
 type RenewIssuerResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// DER, the issuer's certificate first.
-	Chain         [][]byte `protobuf:"bytes,1,rep,name=chain,proto3" json:"chain,omitempty"`
-	Roots         [][]byte `protobuf:"bytes,2,rep,name=roots,proto3" json:"roots,omitempty"`
+	Chain [][]byte `protobuf:"bytes,1,rep,name=chain,proto3" json:"chain,omitempty"`
+	Roots [][]byte `protobuf:"bytes,2,rep,name=roots,proto3" json:"roots,omitempty"`
+	// The Ed25519 seed of the cluster's issuer. If it is set, the chain is for this key.
+	Key           []byte `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -974,6 +1003,425 @@ func (x *RenewIssuerResponse) GetRoots() [][]byte {
 	return nil
 }
 
+func (x *RenewIssuerResponse) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+type OfferIssuerRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OfferIssuerRequest) Reset() {
+	*x = OfferIssuerRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OfferIssuerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OfferIssuerRequest) ProtoMessage() {}
+
+func (x *OfferIssuerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OfferIssuerRequest.ProtoReflect.Descriptor instead.
+func (*OfferIssuerRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{12}
+}
+
+type OfferIssuerResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OfferIssuerResponse) Reset() {
+	*x = OfferIssuerResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OfferIssuerResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OfferIssuerResponse) ProtoMessage() {}
+
+func (x *OfferIssuerResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OfferIssuerResponse.ProtoReflect.Descriptor instead.
+func (*OfferIssuerResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
+}
+
+// TrustRecord lists the members and the certificate authorities of a cluster (docs/formats/trust.md).
+type TrustRecord struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Records are ordered by the time of the cluster's latest recovery, and then by the log index.
+	RecoveredMs int64  `protobuf:"varint,1,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
+	Index       uint64 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
+	// IDs of nodes.
+	Voters  [][]byte `protobuf:"bytes,3,rep,name=voters,proto3" json:"voters,omitempty"`
+	Workers [][]byte `protobuf:"bytes,4,rep,name=workers,proto3" json:"workers,omitempty"`
+	// Each entry is a digest of one user's ID, role and tenant.
+	Users [][]byte `protobuf:"bytes,5,rep,name=users,proto3" json:"users,omitempty"`
+	// IDs of removed members.
+	Removed [][]byte `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`
+	// False if the record comes from a release that does not list its workers.
+	ListsWorkers bool `protobuf:"varint,7,opt,name=lists_workers,json=listsWorkers,proto3" json:"lists_workers,omitempty"`
+	// A former voter may have the key of any issuer that a root signed until this time. It is 0 while each voter has
+	// its own issuer, and until the first removal.
+	ExposedUntilMs int64 `protobuf:"varint,8,opt,name=exposed_until_ms,json=exposedUntilMs,proto3" json:"exposed_until_ms,omitempty"`
+	// DER, the newest root first. Empty before log version 8.
+	Roots [][]byte `protobuf:"bytes,9,rep,name=roots,proto3" json:"roots,omitempty"`
+	// DER, the issuer's certificate first. Empty before log version 8.
+	IssuerChain   [][]byte `protobuf:"bytes,10,rep,name=issuer_chain,json=issuerChain,proto3" json:"issuer_chain,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrustRecord) Reset() {
+	*x = TrustRecord{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrustRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrustRecord) ProtoMessage() {}
+
+func (x *TrustRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrustRecord.ProtoReflect.Descriptor instead.
+func (*TrustRecord) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *TrustRecord) GetRecoveredMs() int64 {
+	if x != nil {
+		return x.RecoveredMs
+	}
+	return 0
+}
+
+func (x *TrustRecord) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *TrustRecord) GetVoters() [][]byte {
+	if x != nil {
+		return x.Voters
+	}
+	return nil
+}
+
+func (x *TrustRecord) GetWorkers() [][]byte {
+	if x != nil {
+		return x.Workers
+	}
+	return nil
+}
+
+func (x *TrustRecord) GetUsers() [][]byte {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *TrustRecord) GetRemoved() [][]byte {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *TrustRecord) GetListsWorkers() bool {
+	if x != nil {
+		return x.ListsWorkers
+	}
+	return false
+}
+
+func (x *TrustRecord) GetExposedUntilMs() int64 {
+	if x != nil {
+		return x.ExposedUntilMs
+	}
+	return 0
+}
+
+func (x *TrustRecord) GetRoots() [][]byte {
+	if x != nil {
+		return x.Roots
+	}
+	return nil
+}
+
+func (x *TrustRecord) GetIssuerChain() [][]byte {
+	if x != nil {
+		return x.IssuerChain
+	}
+	return nil
+}
+
+type ReadTrustRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The digest of the caller's record.
+	Digest        []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadTrustRequest) Reset() {
+	*x = ReadTrustRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadTrustRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadTrustRequest) ProtoMessage() {}
+
+func (x *ReadTrustRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadTrustRequest.ProtoReflect.Descriptor instead.
+func (*ReadTrustRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *ReadTrustRequest) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+type ReadTrustResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent if the caller has the same record.
+	Record        *TrustRecord `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadTrustResponse) Reset() {
+	*x = ReadTrustResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadTrustResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadTrustResponse) ProtoMessage() {}
+
+func (x *ReadTrustResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadTrustResponse.ProtoReflect.Descriptor instead.
+func (*ReadTrustResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *ReadTrustResponse) GetRecord() *TrustRecord {
+	if x != nil {
+		return x.Record
+	}
+	return nil
+}
+
+type ReadHistoryRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The last record that the caller has seen. If the log does not have it, the answer begins with the first record.
+	Sequence      uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadHistoryRequest) Reset() {
+	*x = ReadHistoryRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadHistoryRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadHistoryRequest) ProtoMessage() {}
+
+func (x *ReadHistoryRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadHistoryRequest.ProtoReflect.Descriptor instead.
+func (*ReadHistoryRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *ReadHistoryRequest) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *ReadHistoryRequest) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+type ReadHistoryResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Records in JSON (docs/formats/audit.md).
+	Records [][]byte `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
+	// The position for the next request.
+	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Digest   []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// The log has later records.
+	More          bool `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadHistoryResponse) Reset() {
+	*x = ReadHistoryResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadHistoryResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadHistoryResponse) ProtoMessage() {}
+
+func (x *ReadHistoryResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadHistoryResponse.ProtoReflect.Descriptor instead.
+func (*ReadHistoryResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ReadHistoryResponse) GetRecords() [][]byte {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *ReadHistoryResponse) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *ReadHistoryResponse) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+func (x *ReadHistoryResponse) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
 type StoreWitnessRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Witness       []byte                 `protobuf:"bytes,1,opt,name=witness,proto3" json:"witness,omitempty"`
@@ -985,7 +1433,7 @@ type StoreWitnessRequest struct {
 
 func (x *StoreWitnessRequest) Reset() {
 	*x = StoreWitnessRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -997,7 +1445,7 @@ func (x *StoreWitnessRequest) String() string {
 func (*StoreWitnessRequest) ProtoMessage() {}
 
 func (x *StoreWitnessRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1010,7 +1458,7 @@ func (x *StoreWitnessRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreWitnessRequest.ProtoReflect.Descriptor instead.
 func (*StoreWitnessRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{12}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *StoreWitnessRequest) GetWitness() []byte {
@@ -1042,7 +1490,7 @@ type StoreWitnessResponse struct {
 
 func (x *StoreWitnessResponse) Reset() {
 	*x = StoreWitnessResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1054,7 +1502,7 @@ func (x *StoreWitnessResponse) String() string {
 func (*StoreWitnessResponse) ProtoMessage() {}
 
 func (x *StoreWitnessResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1067,7 +1515,7 @@ func (x *StoreWitnessResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreWitnessResponse.ProtoReflect.Descriptor instead.
 func (*StoreWitnessResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
 }
 
 type StoreCircuitRequest struct {
@@ -1086,7 +1534,7 @@ type StoreCircuitRequest struct {
 
 func (x *StoreCircuitRequest) Reset() {
 	*x = StoreCircuitRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1098,7 +1546,7 @@ func (x *StoreCircuitRequest) String() string {
 func (*StoreCircuitRequest) ProtoMessage() {}
 
 func (x *StoreCircuitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1111,7 +1559,7 @@ func (x *StoreCircuitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreCircuitRequest.ProtoReflect.Descriptor instead.
 func (*StoreCircuitRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *StoreCircuitRequest) GetBody() []byte {
@@ -1150,7 +1598,7 @@ type StoreCircuitResponse struct {
 
 func (x *StoreCircuitResponse) Reset() {
 	*x = StoreCircuitResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1162,7 +1610,7 @@ func (x *StoreCircuitResponse) String() string {
 func (*StoreCircuitResponse) ProtoMessage() {}
 
 func (x *StoreCircuitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1175,7 +1623,7 @@ func (x *StoreCircuitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreCircuitResponse.ProtoReflect.Descriptor instead.
 func (*StoreCircuitResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
 }
 
 type ReceiptRequest struct {
@@ -1191,7 +1639,7 @@ type ReceiptRequest struct {
 
 func (x *ReceiptRequest) Reset() {
 	*x = ReceiptRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1651,7 @@ func (x *ReceiptRequest) String() string {
 func (*ReceiptRequest) ProtoMessage() {}
 
 func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1664,7 @@ func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptRequest.ProtoReflect.Descriptor instead.
 func (*ReceiptRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ReceiptRequest) GetJob() []byte {
@@ -1261,7 +1709,7 @@ type ReceiptResponse struct {
 
 func (x *ReceiptResponse) Reset() {
 	*x = ReceiptResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1273,7 +1721,7 @@ func (x *ReceiptResponse) String() string {
 func (*ReceiptResponse) ProtoMessage() {}
 
 func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1286,7 +1734,7 @@ func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptResponse.ProtoReflect.Descriptor instead.
 func (*ReceiptResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ReceiptResponse) GetVoter() []byte {
@@ -1342,7 +1790,7 @@ type ChunkRequest struct {
 
 func (x *ChunkRequest) Reset() {
 	*x = ChunkRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1354,7 +1802,7 @@ func (x *ChunkRequest) String() string {
 func (*ChunkRequest) ProtoMessage() {}
 
 func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1367,7 +1815,7 @@ func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkRequest.ProtoReflect.Descriptor instead.
 func (*ChunkRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ChunkRequest) GetDigest() []byte {
@@ -1425,7 +1873,7 @@ type ChunkResponse struct {
 
 func (x *ChunkResponse) Reset() {
 	*x = ChunkResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1437,7 +1885,7 @@ func (x *ChunkResponse) String() string {
 func (*ChunkResponse) ProtoMessage() {}
 
 func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1450,7 +1898,7 @@ func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkResponse.ProtoReflect.Descriptor instead.
 func (*ChunkResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ChunkResponse) GetData() []byte {
@@ -1493,7 +1941,7 @@ type GossipKeyRequest struct {
 
 func (x *GossipKeyRequest) Reset() {
 	*x = GossipKeyRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1505,7 +1953,7 @@ func (x *GossipKeyRequest) String() string {
 func (*GossipKeyRequest) ProtoMessage() {}
 
 func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1518,7 +1966,7 @@ func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GossipKeyRequest) GetStep() string {
@@ -1551,7 +1999,7 @@ type GossipKeyResponse struct {
 
 func (x *GossipKeyResponse) Reset() {
 	*x = GossipKeyResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1563,7 +2011,7 @@ func (x *GossipKeyResponse) String() string {
 func (*GossipKeyResponse) ProtoMessage() {}
 
 func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1576,7 +2024,7 @@ func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *GossipKeyResponse) GetDigests() []string {
@@ -1596,7 +2044,7 @@ type NoteFetchedRequest struct {
 
 func (x *NoteFetchedRequest) Reset() {
 	*x = NoteFetchedRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1608,7 +2056,7 @@ func (x *NoteFetchedRequest) String() string {
 func (*NoteFetchedRequest) ProtoMessage() {}
 
 func (x *NoteFetchedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1621,7 +2069,7 @@ func (x *NoteFetchedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteFetchedRequest.ProtoReflect.Descriptor instead.
 func (*NoteFetchedRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *NoteFetchedRequest) GetJobs() [][]byte {
@@ -1639,7 +2087,7 @@ type NoteFetchedResponse struct {
 
 func (x *NoteFetchedResponse) Reset() {
 	*x = NoteFetchedResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1651,7 +2099,7 @@ func (x *NoteFetchedResponse) String() string {
 func (*NoteFetchedResponse) ProtoMessage() {}
 
 func (x *NoteFetchedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1664,7 +2112,7 @@ func (x *NoteFetchedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteFetchedResponse.ProtoReflect.Descriptor instead.
 func (*NoteFetchedResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 type CountFilesRequest struct {
@@ -1677,7 +2125,7 @@ type CountFilesRequest struct {
 
 func (x *CountFilesRequest) Reset() {
 	*x = CountFilesRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1689,7 +2137,7 @@ func (x *CountFilesRequest) String() string {
 func (*CountFilesRequest) ProtoMessage() {}
 
 func (x *CountFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1702,7 +2150,7 @@ func (x *CountFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountFilesRequest.ProtoReflect.Descriptor instead.
 func (*CountFilesRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *CountFilesRequest) GetIndex() uint64 {
@@ -1724,7 +2172,7 @@ type CountFilesResponse struct {
 
 func (x *CountFilesResponse) Reset() {
 	*x = CountFilesResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1736,7 +2184,7 @@ func (x *CountFilesResponse) String() string {
 func (*CountFilesResponse) ProtoMessage() {}
 
 func (x *CountFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1749,7 +2197,7 @@ func (x *CountFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountFilesResponse.ProtoReflect.Descriptor instead.
 func (*CountFilesResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *CountFilesResponse) GetMissing() uint64 {
@@ -1780,7 +2228,7 @@ type KeepFilesRequest struct {
 
 func (x *KeepFilesRequest) Reset() {
 	*x = KeepFilesRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1792,7 +2240,7 @@ func (x *KeepFilesRequest) String() string {
 func (*KeepFilesRequest) ProtoMessage() {}
 
 func (x *KeepFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1805,7 +2253,7 @@ func (x *KeepFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepFilesRequest.ProtoReflect.Descriptor instead.
 func (*KeepFilesRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *KeepFilesRequest) GetDigests() [][]byte {
@@ -1839,7 +2287,7 @@ type KeepFilesResponse struct {
 
 func (x *KeepFilesResponse) Reset() {
 	*x = KeepFilesResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1851,7 +2299,7 @@ func (x *KeepFilesResponse) String() string {
 func (*KeepFilesResponse) ProtoMessage() {}
 
 func (x *KeepFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1864,7 +2312,7 @@ func (x *KeepFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepFilesResponse.ProtoReflect.Descriptor instead.
 func (*KeepFilesResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *KeepFilesResponse) GetStored() []bool {
@@ -1882,7 +2330,7 @@ type ReadIndexRequest struct {
 
 func (x *ReadIndexRequest) Reset() {
 	*x = ReadIndexRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1894,7 +2342,7 @@ func (x *ReadIndexRequest) String() string {
 func (*ReadIndexRequest) ProtoMessage() {}
 
 func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1907,7 +2355,7 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 type ReadIndexResponse struct {
@@ -1919,7 +2367,7 @@ type ReadIndexResponse struct {
 
 func (x *ReadIndexResponse) Reset() {
 	*x = ReadIndexResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1931,7 +2379,7 @@ func (x *ReadIndexResponse) String() string {
 func (*ReadIndexResponse) ProtoMessage() {}
 
 func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1944,7 +2392,7 @@ func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
 func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadIndexResponse) GetIndex() uint64 {
@@ -1985,14 +2433,18 @@ type ReportRequest struct {
 	// Absent from an older node. It is empty on a node without devices.
 	Devices *DevicesReport `protobuf:"bytes,23,opt,name=devices,proto3" json:"devices,omitempty"`
 	// The digest of the list of users that a worker has. Absent from an older worker.
-	UsersDigest   []byte `protobuf:"bytes,24,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
+	UsersDigest []byte `protobuf:"bytes,24,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
+	// The digest of the node's trust record. Absent from an older node.
+	TrustDigest []byte `protobuf:"bytes,25,opt,name=trust_digest,json=trustDigest,proto3" json:"trust_digest,omitempty"`
+	// For a voter: the ID of the operator in its data directory, or 32 zero bytes. Empty if that is unknown.
+	Operator      []byte `protobuf:"bytes,26,opt,name=operator,proto3" json:"operator,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2004,7 +2456,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2017,7 +2469,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReportRequest) GetKeys() [][]byte {
@@ -2146,6 +2598,20 @@ func (x *ReportRequest) GetUsersDigest() []byte {
 	return nil
 }
 
+func (x *ReportRequest) GetTrustDigest() []byte {
+	if x != nil {
+		return x.TrustDigest
+	}
+	return nil
+}
+
+func (x *ReportRequest) GetOperator() []byte {
+	if x != nil {
+		return x.Operator
+	}
+	return nil
+}
+
 // DevicesReport describes the devices of a node.
 type DevicesReport struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2161,7 +2627,7 @@ type DevicesReport struct {
 
 func (x *DevicesReport) Reset() {
 	*x = DevicesReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2173,7 +2639,7 @@ func (x *DevicesReport) String() string {
 func (*DevicesReport) ProtoMessage() {}
 
 func (x *DevicesReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2186,7 +2652,7 @@ func (x *DevicesReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DevicesReport.ProtoReflect.Descriptor instead.
 func (*DevicesReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *DevicesReport) GetPreloadedMs() int64 {
@@ -2221,7 +2687,7 @@ type KeyInDevices struct {
 
 func (x *KeyInDevices) Reset() {
 	*x = KeyInDevices{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2233,7 +2699,7 @@ func (x *KeyInDevices) String() string {
 func (*KeyInDevices) ProtoMessage() {}
 
 func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2246,7 +2712,7 @@ func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyInDevices.ProtoReflect.Descriptor instead.
 func (*KeyInDevices) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *KeyInDevices) GetFingerprint() []byte {
@@ -2297,14 +2763,16 @@ type ReportResponse struct {
 	// the digest of the list of users, and the list itself if the request named another digest.
 	UsersDigest []byte `protobuf:"bytes,26,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
 	// Each entry is a digest of one user's ID, role and tenant.
-	Users         [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
+	Users [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
+	// For a worker that named the digest of its trust record. The lists of workers, users and removed members are then empty.
+	Trust         *ReadTrustResponse `protobuf:"bytes,28,opt,name=trust,proto3" json:"trust,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2316,7 +2784,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2329,7 +2797,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ReportResponse) GetKeys() []*WantedKey {
@@ -2451,6 +2919,13 @@ func (x *ReportResponse) GetUsers() [][]byte {
 	return nil
 }
 
+func (x *ReportResponse) GetTrust() *ReadTrustResponse {
+	if x != nil {
+		return x.Trust
+	}
+	return nil
+}
+
 type Assessment struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Findings      []*v1.HealthFinding    `protobuf:"bytes,1,rep,name=findings,proto3" json:"findings,omitempty"`
@@ -2460,7 +2935,7 @@ type Assessment struct {
 
 func (x *Assessment) Reset() {
 	*x = Assessment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2472,7 +2947,7 @@ func (x *Assessment) String() string {
 func (*Assessment) ProtoMessage() {}
 
 func (x *Assessment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2485,7 +2960,7 @@ func (x *Assessment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assessment.ProtoReflect.Descriptor instead.
 func (*Assessment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Assessment) GetFindings() []*v1.HealthFinding {
@@ -2505,7 +2980,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2517,7 +2992,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2530,7 +3005,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -2565,7 +3040,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2577,7 +3052,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2590,7 +3065,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -2675,7 +3150,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2687,7 +3162,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2700,7 +3175,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Peer) GetId() []byte {
@@ -2742,7 +3217,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2754,7 +3229,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2767,7 +3242,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -2801,7 +3276,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +3288,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +3301,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -2943,7 +3418,7 @@ type Fragment struct {
 
 func (x *Fragment) Reset() {
 	*x = Fragment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2955,7 +3430,7 @@ func (x *Fragment) String() string {
 func (*Fragment) ProtoMessage() {}
 
 func (x *Fragment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2968,7 +3443,7 @@ func (x *Fragment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
 func (*Fragment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Fragment) GetData() []byte {
@@ -2994,7 +3469,7 @@ type FragmentAck struct {
 
 func (x *FragmentAck) Reset() {
 	*x = FragmentAck{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3006,7 +3481,7 @@ func (x *FragmentAck) String() string {
 func (*FragmentAck) ProtoMessage() {}
 
 func (x *FragmentAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3019,7 +3494,7 @@ func (x *FragmentAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
 func (*FragmentAck) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
 }
 
 // Hello opens a session.
@@ -3057,7 +3532,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3069,7 +3544,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3082,7 +3557,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Hello) GetVersion() string {
@@ -3206,7 +3681,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3218,7 +3693,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3231,7 +3706,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -3332,7 +3807,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3344,7 +3819,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3357,7 +3832,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -3436,7 +3911,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3448,7 +3923,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3461,7 +3936,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -3515,7 +3990,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3527,7 +4002,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3540,7 +4015,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DeviceState) GetName() string {
@@ -3644,7 +4119,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3656,7 +4131,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3669,7 +4144,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -3816,7 +4291,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3828,7 +4303,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3841,7 +4316,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -3909,7 +4384,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3921,7 +4396,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3934,7 +4409,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -4026,7 +4501,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4038,7 +4513,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4051,7 +4526,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -4087,7 +4562,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4099,7 +4574,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4112,7 +4587,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -4262,7 +4737,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4274,7 +4749,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4287,7 +4762,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -4344,7 +4819,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4356,7 +4831,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4369,7 +4844,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -4437,7 +4912,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4449,7 +4924,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4462,7 +4937,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -4634,7 +5109,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4646,7 +5121,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4659,7 +5134,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -4722,7 +5197,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4734,7 +5209,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4747,7 +5222,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -4781,7 +5256,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4793,7 +5268,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4806,7 +5281,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Seat) GetDevice() string {
@@ -4865,7 +5340,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4877,7 +5352,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4890,7 +5365,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -4933,7 +5408,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4945,7 +5420,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4958,7 +5433,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -4992,7 +5467,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5004,7 +5479,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5017,7 +5492,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -5047,7 +5522,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0fTimelineRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
 	"\x10TimelineResponse\x12\x1a\n" +
-	"\btimeline\x18\x01 \x01(\fR\btimeline\"\xeb\x01\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\"\x95\x02\n" +
 	"\vJoinRequest\x12\x19\n" +
 	"\x05token\x18\x01 \x01(\tB\x03\x80\x01\x01R\x05token\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12\x12\n" +
@@ -5059,7 +5534,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"issuer_csr\x18\a \x01(\fR\tissuerCsr\x12\x1a\n" +
 	"\bstanding\x18\n" +
-	" \x01(\bR\bstanding\"\xb4\x02\n" +
+	" \x01(\bR\bstanding\x12(\n" +
+	"\x10takes_issuer_key\x18\v \x01(\bR\x0etakesIssuerKey\"\x8c\x03\n" +
 	"\fJoinResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x18\n" +
@@ -5072,7 +5548,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05seeds\x18\b \x03(\tR\x05seeds\x12\x16\n" +
 	"\x06voters\x18\t \x03(\tR\x06voters\x12%\n" +
 	"\x0esecurity_floor\x18\n" +
-	" \x01(\x01R\rsecurityFloor\" \n" +
+	" \x01(\x01R\rsecurityFloor\x12\"\n" +
+	"\n" +
+	"issuer_key\x18\v \x01(\fB\x03\x80\x01\x01R\tissuerKey\x122\n" +
+	"\x05trust\x18\f \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x05trust\" \n" +
 	"\fRenewRequest\x12\x10\n" +
 	"\x03csr\x18\x01 \x01(\fR\x03csr\";\n" +
 	"\rRenewResponse\x12\x14\n" +
@@ -5085,10 +5564,37 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\"<\n" +
 	"\x12RenewIssuerRequest\x12\x10\n" +
 	"\x03csr\x18\x01 \x01(\fR\x03csr\x12\x14\n" +
-	"\x05owner\x18\x02 \x01(\fR\x05owner\"A\n" +
+	"\x05owner\x18\x02 \x01(\fR\x05owner\"X\n" +
 	"\x13RenewIssuerResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
-	"\x05roots\x18\x02 \x03(\fR\x05roots\"^\n" +
+	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x15\n" +
+	"\x03key\x18\x03 \x01(\fB\x03\x80\x01\x01R\x03key\"\x14\n" +
+	"\x12OfferIssuerRequest\"\x15\n" +
+	"\x13OfferIssuerResponse\"\xb0\x02\n" +
+	"\vTrustRecord\x12!\n" +
+	"\frecovered_ms\x18\x01 \x01(\x03R\vrecoveredMs\x12\x14\n" +
+	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x16\n" +
+	"\x06voters\x18\x03 \x03(\fR\x06voters\x12\x18\n" +
+	"\aworkers\x18\x04 \x03(\fR\aworkers\x12\x14\n" +
+	"\x05users\x18\x05 \x03(\fR\x05users\x12\x18\n" +
+	"\aremoved\x18\x06 \x03(\fR\aremoved\x12#\n" +
+	"\rlists_workers\x18\a \x01(\bR\flistsWorkers\x12(\n" +
+	"\x10exposed_until_ms\x18\b \x01(\x03R\x0eexposedUntilMs\x12\x14\n" +
+	"\x05roots\x18\t \x03(\fR\x05roots\x12!\n" +
+	"\fissuer_chain\x18\n" +
+	" \x03(\fR\vissuerChain\"*\n" +
+	"\x10ReadTrustRequest\x12\x16\n" +
+	"\x06digest\x18\x01 \x01(\fR\x06digest\"I\n" +
+	"\x11ReadTrustResponse\x124\n" +
+	"\x06record\x18\x01 \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x06record\"H\n" +
+	"\x12ReadHistoryRequest\x12\x1a\n" +
+	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"w\n" +
+	"\x13ReadHistoryResponse\x12\x18\n" +
+	"\arecords\x18\x01 \x03(\fR\arecords\x12\x1a\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x16\n" +
+	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x12\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"^\n" +
 	"\x13StoreWitnessRequest\x12\x1d\n" +
 	"\awitness\x18\x01 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x10\n" +
@@ -5146,7 +5652,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xf4\x04\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xb3\x05\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -5169,14 +5675,16 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\x12\x16\n" +
 	"\x06status\x18\x16 \x01(\fR\x06status\x128\n" +
 	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\x12!\n" +
-	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\"\x93\x01\n" +
+	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\x12!\n" +
+	"\ftrust_digest\x18\x19 \x01(\fR\vtrustDigest\x12\x1a\n" +
+	"\boperator\x18\x1a \x01(\fR\boperator\"\x93\x01\n" +
 	"\rDevicesReport\x12!\n" +
 	"\fpreloaded_ms\x18\x01 \x01(\x03R\vpreloadedMs\x121\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1d.rpp.internal.v1.KeyInDevicesR\x04keys\x12,\n" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xaf\x06\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xe9\x06\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -5199,7 +5707,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bsessions\x18\x18 \x03(\fR\bsessions\x12l\n" +
 	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x12!\n" +
 	"\fusers_digest\x18\x1a \x01(\fR\vusersDigest\x12\x14\n" +
-	"\x05users\x18\x1b \x03(\fR\x05users\x1aF\n" +
+	"\x05users\x18\x1b \x03(\fR\x05users\x128\n" +
+	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x1aF\n" +
 	"\x18PreloadedFamiliesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"?\n" +
@@ -5456,11 +5965,14 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x14ORDER_KEEP_COMPUTING\x10\x02\x12\x16\n" +
 	"\x12ORDER_CANCEL_STALE\x10\x032R\n" +
 	"\vJoinService\x12C\n" +
-	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xe8\t\n" +
+	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xf0\v\n" +
 	"\vPeerService\x12F\n" +
 	"\x05Renew\x12\x1d.rpp.internal.v1.RenewRequest\x1a\x1e.rpp.internal.v1.RenewResponse\x12^\n" +
 	"\rAdmitOperator\x12%.rpp.internal.v1.AdmitOperatorRequest\x1a&.rpp.internal.v1.AdmitOperatorResponse\x12X\n" +
-	"\vRenewIssuer\x12#.rpp.internal.v1.RenewIssuerRequest\x1a$.rpp.internal.v1.RenewIssuerResponse\x12[\n" +
+	"\vRenewIssuer\x12#.rpp.internal.v1.RenewIssuerRequest\x1a$.rpp.internal.v1.RenewIssuerResponse\x12X\n" +
+	"\vOfferIssuer\x12#.rpp.internal.v1.OfferIssuerRequest\x1a$.rpp.internal.v1.OfferIssuerResponse\x12R\n" +
+	"\tReadTrust\x12!.rpp.internal.v1.ReadTrustRequest\x1a\".rpp.internal.v1.ReadTrustResponse\x12X\n" +
+	"\vReadHistory\x12#.rpp.internal.v1.ReadHistoryRequest\x1a$.rpp.internal.v1.ReadHistoryResponse\x12[\n" +
 	"\fStoreWitness\x12$.rpp.internal.v1.StoreWitnessRequest\x1a%.rpp.internal.v1.StoreWitnessResponse\x12[\n" +
 	"\fStoreCircuit\x12$.rpp.internal.v1.StoreCircuitRequest\x1a%.rpp.internal.v1.StoreCircuitResponse\x12L\n" +
 	"\aReceipt\x12\x1f.rpp.internal.v1.ReceiptRequest\x1a .rpp.internal.v1.ReceiptResponse\x12F\n" +
@@ -5492,7 +6004,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -5509,168 +6021,184 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*AdmitOperatorResponse)(nil), // 12: rpp.internal.v1.AdmitOperatorResponse
 	(*RenewIssuerRequest)(nil),    // 13: rpp.internal.v1.RenewIssuerRequest
 	(*RenewIssuerResponse)(nil),   // 14: rpp.internal.v1.RenewIssuerResponse
-	(*StoreWitnessRequest)(nil),   // 15: rpp.internal.v1.StoreWitnessRequest
-	(*StoreWitnessResponse)(nil),  // 16: rpp.internal.v1.StoreWitnessResponse
-	(*StoreCircuitRequest)(nil),   // 17: rpp.internal.v1.StoreCircuitRequest
-	(*StoreCircuitResponse)(nil),  // 18: rpp.internal.v1.StoreCircuitResponse
-	(*ReceiptRequest)(nil),        // 19: rpp.internal.v1.ReceiptRequest
-	(*ReceiptResponse)(nil),       // 20: rpp.internal.v1.ReceiptResponse
-	(*ChunkRequest)(nil),          // 21: rpp.internal.v1.ChunkRequest
-	(*ChunkResponse)(nil),         // 22: rpp.internal.v1.ChunkResponse
-	(*GossipKeyRequest)(nil),      // 23: rpp.internal.v1.GossipKeyRequest
-	(*GossipKeyResponse)(nil),     // 24: rpp.internal.v1.GossipKeyResponse
-	(*NoteFetchedRequest)(nil),    // 25: rpp.internal.v1.NoteFetchedRequest
-	(*NoteFetchedResponse)(nil),   // 26: rpp.internal.v1.NoteFetchedResponse
-	(*CountFilesRequest)(nil),     // 27: rpp.internal.v1.CountFilesRequest
-	(*CountFilesResponse)(nil),    // 28: rpp.internal.v1.CountFilesResponse
-	(*KeepFilesRequest)(nil),      // 29: rpp.internal.v1.KeepFilesRequest
-	(*KeepFilesResponse)(nil),     // 30: rpp.internal.v1.KeepFilesResponse
-	(*ReadIndexRequest)(nil),      // 31: rpp.internal.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),     // 32: rpp.internal.v1.ReadIndexResponse
-	(*ReportRequest)(nil),         // 33: rpp.internal.v1.ReportRequest
-	(*DevicesReport)(nil),         // 34: rpp.internal.v1.DevicesReport
-	(*KeyInDevices)(nil),          // 35: rpp.internal.v1.KeyInDevices
-	(*ReportResponse)(nil),        // 36: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 37: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 38: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 39: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 40: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 41: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 42: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 43: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 44: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 45: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 46: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 47: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 48: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 49: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 50: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 51: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 52: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 53: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 54: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 55: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 56: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 57: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 58: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 59: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 60: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 61: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 62: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 63: rpp.internal.v1.Taken
-	nil,                           // 64: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 65: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 66: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 67: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 68: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 69: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 70: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 71: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 72: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 73: rpp.v1.ProfileResponse
+	(*OfferIssuerRequest)(nil),    // 15: rpp.internal.v1.OfferIssuerRequest
+	(*OfferIssuerResponse)(nil),   // 16: rpp.internal.v1.OfferIssuerResponse
+	(*TrustRecord)(nil),           // 17: rpp.internal.v1.TrustRecord
+	(*ReadTrustRequest)(nil),      // 18: rpp.internal.v1.ReadTrustRequest
+	(*ReadTrustResponse)(nil),     // 19: rpp.internal.v1.ReadTrustResponse
+	(*ReadHistoryRequest)(nil),    // 20: rpp.internal.v1.ReadHistoryRequest
+	(*ReadHistoryResponse)(nil),   // 21: rpp.internal.v1.ReadHistoryResponse
+	(*StoreWitnessRequest)(nil),   // 22: rpp.internal.v1.StoreWitnessRequest
+	(*StoreWitnessResponse)(nil),  // 23: rpp.internal.v1.StoreWitnessResponse
+	(*StoreCircuitRequest)(nil),   // 24: rpp.internal.v1.StoreCircuitRequest
+	(*StoreCircuitResponse)(nil),  // 25: rpp.internal.v1.StoreCircuitResponse
+	(*ReceiptRequest)(nil),        // 26: rpp.internal.v1.ReceiptRequest
+	(*ReceiptResponse)(nil),       // 27: rpp.internal.v1.ReceiptResponse
+	(*ChunkRequest)(nil),          // 28: rpp.internal.v1.ChunkRequest
+	(*ChunkResponse)(nil),         // 29: rpp.internal.v1.ChunkResponse
+	(*GossipKeyRequest)(nil),      // 30: rpp.internal.v1.GossipKeyRequest
+	(*GossipKeyResponse)(nil),     // 31: rpp.internal.v1.GossipKeyResponse
+	(*NoteFetchedRequest)(nil),    // 32: rpp.internal.v1.NoteFetchedRequest
+	(*NoteFetchedResponse)(nil),   // 33: rpp.internal.v1.NoteFetchedResponse
+	(*CountFilesRequest)(nil),     // 34: rpp.internal.v1.CountFilesRequest
+	(*CountFilesResponse)(nil),    // 35: rpp.internal.v1.CountFilesResponse
+	(*KeepFilesRequest)(nil),      // 36: rpp.internal.v1.KeepFilesRequest
+	(*KeepFilesResponse)(nil),     // 37: rpp.internal.v1.KeepFilesResponse
+	(*ReadIndexRequest)(nil),      // 38: rpp.internal.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),     // 39: rpp.internal.v1.ReadIndexResponse
+	(*ReportRequest)(nil),         // 40: rpp.internal.v1.ReportRequest
+	(*DevicesReport)(nil),         // 41: rpp.internal.v1.DevicesReport
+	(*KeyInDevices)(nil),          // 42: rpp.internal.v1.KeyInDevices
+	(*ReportResponse)(nil),        // 43: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 44: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 45: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 46: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 47: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 48: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 49: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 50: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 51: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 52: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 53: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 54: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 55: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 56: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 57: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 58: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 59: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 60: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 61: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 62: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 63: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 64: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 65: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 66: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 67: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 68: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 69: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 70: rpp.internal.v1.Taken
+	nil,                           // 71: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 72: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 73: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 74: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 75: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 76: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 77: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 78: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 79: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 80: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	41, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	48, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
 	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
-	41, // 3: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	68, // 4: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	34, // 5: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	35, // 6: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	69, // 7: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	70, // 8: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	39, // 9: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	40, // 10: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	38, // 11: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	37, // 12: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	64, // 13: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	68, // 14: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	45, // 15: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	48, // 16: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	50, // 17: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	53, // 18: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	43, // 19: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	44, // 20: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	46, // 21: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	47, // 22: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	47, // 23: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	65, // 24: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	66, // 25: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	41, // 26: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	58, // 27: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	49, // 28: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	41, // 29: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	41, // 30: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	41, // 31: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	41, // 32: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 33: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	67, // 34: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	51, // 35: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	71, // 36: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	52, // 37: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	41, // 38: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	55, // 39: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	57, // 40: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	61, // 41: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	62, // 42: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	63, // 43: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	43, // 44: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	44, // 45: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	59, // 46: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	56, // 47: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	41, // 48: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 49: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	41, // 50: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	41, // 51: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	58, // 52: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	60, // 53: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	41, // 54: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	60, // 55: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	41, // 56: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	41, // 57: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	41, // 58: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	41, // 59: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 60: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 61: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 62: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 63: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 64: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	17, // 65: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	19, // 66: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	21, // 67: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	27, // 68: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	29, // 69: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	31, // 70: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	25, // 71: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	23, // 72: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	33, // 73: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 74: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	72, // 75: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	42, // 76: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 77: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 78: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 79: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 80: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 81: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 82: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	18, // 83: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	20, // 84: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	22, // 85: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	28, // 86: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	30, // 87: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	32, // 88: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	26, // 89: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	24, // 90: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	36, // 91: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 92: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	73, // 93: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	54, // 94: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 95: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	78, // [78:96] is the sub-list for method output_type
-	60, // [60:78] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
+	17, // 4: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
+	48, // 5: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	75, // 6: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	41, // 7: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	42, // 8: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	76, // 9: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	77, // 10: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	46, // 11: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	47, // 12: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	45, // 13: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	44, // 14: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	71, // 15: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	19, // 16: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	75, // 17: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	52, // 18: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	55, // 19: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	57, // 20: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	60, // 21: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	50, // 22: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	51, // 23: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	53, // 24: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	54, // 25: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	54, // 26: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	72, // 27: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	73, // 28: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	48, // 29: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	65, // 30: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	56, // 31: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	48, // 32: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	48, // 33: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	48, // 34: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	48, // 35: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 36: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	74, // 37: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	58, // 38: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	78, // 39: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	59, // 40: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	48, // 41: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	62, // 42: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	64, // 43: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	68, // 44: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	69, // 45: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	70, // 46: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	50, // 47: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	51, // 48: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	66, // 49: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	63, // 50: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	48, // 51: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 52: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	48, // 53: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	48, // 54: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	65, // 55: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	67, // 56: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	48, // 57: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	67, // 58: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	48, // 59: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	48, // 60: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	48, // 61: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	48, // 62: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 63: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 64: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 65: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 66: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 67: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 68: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 69: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 70: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 71: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 72: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 73: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 74: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 75: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 76: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 77: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 78: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 79: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 80: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	79, // 81: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	49, // 82: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 83: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 84: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 85: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 86: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 87: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 88: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 89: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 90: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 91: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 92: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 93: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 94: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 95: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 96: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 97: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 98: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 99: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	43, // 100: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 101: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	80, // 102: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	61, // 103: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 104: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	84, // [84:105] is the sub-list for method output_type
+	63, // [63:84] is the sub-list for method input_type
+	63, // [63:63] is the sub-list for extension type_name
+	63, // [63:63] is the sub-list for extension extendee
+	0,  // [0:63] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -5678,7 +6206,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[39].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[46].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
@@ -5686,7 +6214,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[51].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[58].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -5702,7 +6230,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   65,
+			NumMessages:   72,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

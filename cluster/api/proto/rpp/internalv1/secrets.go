@@ -18,6 +18,10 @@ func (x *JoinResponse) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *JoinResponse) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *JoinResponse) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
 
+func (x *RenewIssuerResponse) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
+func (x *RenewIssuerResponse) LogValue() slog.Value         { return redact.LogValue(x) }
+func (x *RenewIssuerResponse) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
+
 func (x *StoreWitnessRequest) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *StoreWitnessRequest) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *StoreWitnessRequest) MarshalJSON() ([]byte, error) { return redact.JSON(x) }

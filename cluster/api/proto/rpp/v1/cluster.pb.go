@@ -2511,7 +2511,9 @@ type RemoveRequest struct {
 	Force bool `protobuf:"varint,2,opt,name=force,proto3" json:"force,omitempty"`
 	// While the remaining voters are copying files, fail with C516-files-missing instead of waiting. The error then has
 	// a time after which to try again.
-	NoWait        bool `protobuf:"varint,3,opt,name=no_wait,json=noWait,proto3" json:"no_wait,omitempty"`
+	NoWait bool `protobuf:"varint,3,opt,name=no_wait,json=noWait,proto3" json:"no_wait,omitempty"`
+	// Do not remove the operator whose key is in the voter's data directory.
+	KeepOperator  bool `protobuf:"varint,4,opt,name=keep_operator,json=keepOperator,proto3" json:"keep_operator,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2567,12 +2569,23 @@ func (x *RemoveRequest) GetNoWait() bool {
 	return false
 }
 
+func (x *RemoveRequest) GetKeepOperator() bool {
+	if x != nil {
+		return x.KeepOperator
+	}
+	return false
+}
+
 type RemoveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// IDs of the unused tokens that the member had created, which are now revoked.
 	RevokedTokens []string `protobuf:"bytes,1,rep,name=revoked_tokens,json=revokedTokens,proto3" json:"revoked_tokens,omitempty"`
 	// No member had this ID. Its certificates are revoked anyway.
-	NotMember     bool `protobuf:"varint,2,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`
+	NotMember bool `protobuf:"varint,2,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`
+	// The name of the operator whose key is in the removed voter's data directory, if there is such an operator.
+	Operator string `protobuf:"bytes,3,opt,name=operator,proto3" json:"operator,omitempty"`
+	// Why that operator is still a member. Empty if it was removed with the voter.
+	OperatorKept  string `protobuf:"bytes,4,opt,name=operator_kept,json=operatorKept,proto3" json:"operator_kept,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2619,6 +2632,20 @@ func (x *RemoveResponse) GetNotMember() bool {
 		return x.NotMember
 	}
 	return false
+}
+
+func (x *RemoveResponse) GetOperator() string {
+	if x != nil {
+		return x.Operator
+	}
+	return ""
+}
+
+func (x *RemoveResponse) GetOperatorKept() string {
+	if x != nil {
+		return x.OperatorKept
+	}
+	return ""
 }
 
 type TransferLeadershipRequest struct {
@@ -4873,15 +4900,18 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\rDrainResponse\x12\x18\n" +
 	"\arunning\x18\x01 \x01(\rR\arunning\x12\x14\n" +
 	"\x05moved\x18\x02 \x01(\rR\x05moved\x12\x18\n" +
-	"\aunknown\x18\x03 \x01(\tR\aunknown\"R\n" +
+	"\aunknown\x18\x03 \x01(\tR\aunknown\"w\n" +
 	"\rRemoveRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05force\x18\x02 \x01(\bR\x05force\x12\x17\n" +
-	"\ano_wait\x18\x03 \x01(\bR\x06noWait\"V\n" +
+	"\ano_wait\x18\x03 \x01(\bR\x06noWait\x12#\n" +
+	"\rkeep_operator\x18\x04 \x01(\bR\fkeepOperator\"\x97\x01\n" +
 	"\x0eRemoveResponse\x12%\n" +
 	"\x0erevoked_tokens\x18\x01 \x03(\tR\rrevokedTokens\x12\x1d\n" +
 	"\n" +
-	"not_member\x18\x02 \x01(\bR\tnotMember\"/\n" +
+	"not_member\x18\x02 \x01(\bR\tnotMember\x12\x1a\n" +
+	"\boperator\x18\x03 \x01(\tR\boperator\x12#\n" +
+	"\roperator_kept\x18\x04 \x01(\tR\foperatorKept\"/\n" +
 	"\x19TransferLeadershipRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\"4\n" +
 	"\x1aTransferLeadershipResponse\x12\x16\n" +

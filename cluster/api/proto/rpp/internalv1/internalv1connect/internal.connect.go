@@ -49,6 +49,12 @@ const (
 	PeerServiceAdmitOperatorProcedure = "/rpp.internal.v1.PeerService/AdmitOperator"
 	// PeerServiceRenewIssuerProcedure is the fully-qualified name of the PeerService's RenewIssuer RPC.
 	PeerServiceRenewIssuerProcedure = "/rpp.internal.v1.PeerService/RenewIssuer"
+	// PeerServiceOfferIssuerProcedure is the fully-qualified name of the PeerService's OfferIssuer RPC.
+	PeerServiceOfferIssuerProcedure = "/rpp.internal.v1.PeerService/OfferIssuer"
+	// PeerServiceReadTrustProcedure is the fully-qualified name of the PeerService's ReadTrust RPC.
+	PeerServiceReadTrustProcedure = "/rpp.internal.v1.PeerService/ReadTrust"
+	// PeerServiceReadHistoryProcedure is the fully-qualified name of the PeerService's ReadHistory RPC.
+	PeerServiceReadHistoryProcedure = "/rpp.internal.v1.PeerService/ReadHistory"
 	// PeerServiceStoreWitnessProcedure is the fully-qualified name of the PeerService's StoreWitness
 	// RPC.
 	PeerServiceStoreWitnessProcedure = "/rpp.internal.v1.PeerService/StoreWitness"
@@ -159,8 +165,14 @@ type PeerServiceClient interface {
 	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
 	// call.
 	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
-	// RenewIssuer signs the intermediate CA key of the calling voter.
+	// RenewIssuer gives the calling voter the cluster's issuer. Before log version 8, it signs the voter's own issuer.
 	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
+	// OfferIssuer has a voter fetch and store the caller's issuer, unless the voter has a newer issuer.
+	OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error)
+	// ReadTrust returns a voter's trust record. It needs no leader.
+	ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error)
+	// ReadHistory returns the next audit records that other voters copy.
+	ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error)
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
@@ -218,6 +230,24 @@ func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			httpClient,
 			baseURL+PeerServiceRenewIssuerProcedure,
 			connect.WithSchema(peerServiceMethods.ByName("RenewIssuer")),
+			connect.WithClientOptions(opts...),
+		),
+		offerIssuer: connect.NewClient[internalv1.OfferIssuerRequest, internalv1.OfferIssuerResponse](
+			httpClient,
+			baseURL+PeerServiceOfferIssuerProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("OfferIssuer")),
+			connect.WithClientOptions(opts...),
+		),
+		readTrust: connect.NewClient[internalv1.ReadTrustRequest, internalv1.ReadTrustResponse](
+			httpClient,
+			baseURL+PeerServiceReadTrustProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("ReadTrust")),
+			connect.WithClientOptions(opts...),
+		),
+		readHistory: connect.NewClient[internalv1.ReadHistoryRequest, internalv1.ReadHistoryResponse](
+			httpClient,
+			baseURL+PeerServiceReadHistoryProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("ReadHistory")),
 			connect.WithClientOptions(opts...),
 		),
 		storeWitness: connect.NewClient[internalv1.StoreWitnessRequest, internalv1.StoreWitnessResponse](
@@ -300,6 +330,9 @@ type peerServiceClient struct {
 	renew         *connect.Client[internalv1.RenewRequest, internalv1.RenewResponse]
 	admitOperator *connect.Client[internalv1.AdmitOperatorRequest, internalv1.AdmitOperatorResponse]
 	renewIssuer   *connect.Client[internalv1.RenewIssuerRequest, internalv1.RenewIssuerResponse]
+	offerIssuer   *connect.Client[internalv1.OfferIssuerRequest, internalv1.OfferIssuerResponse]
+	readTrust     *connect.Client[internalv1.ReadTrustRequest, internalv1.ReadTrustResponse]
+	readHistory   *connect.Client[internalv1.ReadHistoryRequest, internalv1.ReadHistoryResponse]
 	storeWitness  *connect.Client[internalv1.StoreWitnessRequest, internalv1.StoreWitnessResponse]
 	storeCircuit  *connect.Client[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse]
 	receipt       *connect.Client[internalv1.ReceiptRequest, internalv1.ReceiptResponse]
@@ -327,6 +360,21 @@ func (c *peerServiceClient) AdmitOperator(ctx context.Context, req *connect.Requ
 // RenewIssuer calls rpp.internal.v1.PeerService.RenewIssuer.
 func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
 	return c.renewIssuer.CallUnary(ctx, req)
+}
+
+// OfferIssuer calls rpp.internal.v1.PeerService.OfferIssuer.
+func (c *peerServiceClient) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+	return c.offerIssuer.CallUnary(ctx, req)
+}
+
+// ReadTrust calls rpp.internal.v1.PeerService.ReadTrust.
+func (c *peerServiceClient) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+	return c.readTrust.CallUnary(ctx, req)
+}
+
+// ReadHistory calls rpp.internal.v1.PeerService.ReadHistory.
+func (c *peerServiceClient) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+	return c.readHistory.CallUnary(ctx, req)
 }
 
 // StoreWitness calls rpp.internal.v1.PeerService.StoreWitness.
@@ -397,8 +445,14 @@ type PeerServiceHandler interface {
 	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
 	// call.
 	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
-	// RenewIssuer signs the intermediate CA key of the calling voter.
+	// RenewIssuer gives the calling voter the cluster's issuer. Before log version 8, it signs the voter's own issuer.
 	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
+	// OfferIssuer has a voter fetch and store the caller's issuer, unless the voter has a newer issuer.
+	OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error)
+	// ReadTrust returns a voter's trust record. It needs no leader.
+	ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error)
+	// ReadHistory returns the next audit records that other voters copy.
+	ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error)
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
@@ -452,6 +506,24 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 		PeerServiceRenewIssuerProcedure,
 		svc.RenewIssuer,
 		connect.WithSchema(peerServiceMethods.ByName("RenewIssuer")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceOfferIssuerHandler := connect.NewUnaryHandler(
+		PeerServiceOfferIssuerProcedure,
+		svc.OfferIssuer,
+		connect.WithSchema(peerServiceMethods.ByName("OfferIssuer")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceReadTrustHandler := connect.NewUnaryHandler(
+		PeerServiceReadTrustProcedure,
+		svc.ReadTrust,
+		connect.WithSchema(peerServiceMethods.ByName("ReadTrust")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceReadHistoryHandler := connect.NewUnaryHandler(
+		PeerServiceReadHistoryProcedure,
+		svc.ReadHistory,
+		connect.WithSchema(peerServiceMethods.ByName("ReadHistory")),
 		connect.WithHandlerOptions(opts...),
 	)
 	peerServiceStoreWitnessHandler := connect.NewUnaryHandler(
@@ -534,6 +606,12 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 			peerServiceAdmitOperatorHandler.ServeHTTP(w, r)
 		case PeerServiceRenewIssuerProcedure:
 			peerServiceRenewIssuerHandler.ServeHTTP(w, r)
+		case PeerServiceOfferIssuerProcedure:
+			peerServiceOfferIssuerHandler.ServeHTTP(w, r)
+		case PeerServiceReadTrustProcedure:
+			peerServiceReadTrustHandler.ServeHTTP(w, r)
+		case PeerServiceReadHistoryProcedure:
+			peerServiceReadHistoryHandler.ServeHTTP(w, r)
 		case PeerServiceStoreWitnessProcedure:
 			peerServiceStoreWitnessHandler.ServeHTTP(w, r)
 		case PeerServiceStoreCircuitProcedure:
@@ -577,6 +655,18 @@ func (UnimplementedPeerServiceHandler) AdmitOperator(context.Context, *connect.R
 
 func (UnimplementedPeerServiceHandler) RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.RenewIssuer is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.OfferIssuer is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadTrust is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadHistory is not implemented"))
 }
 
 func (UnimplementedPeerServiceHandler) StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {

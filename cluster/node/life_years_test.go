@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -16,15 +15,14 @@ import (
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
 )
 
@@ -139,10 +137,6 @@ func (l *life) memberLeaves(d time.Duration) {
 	if l.joins%3 == 2 {
 		leaves = l.members[len(l.members)-1]
 	}
-	if leaves[0] == 'v' {
-		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, leaves) })
-		l.sign() // its issuer may stand above those of others
-	}
 	l.haunt(leaves, l.data(leaves), true)
 	l.remove(leaves)
 	l.newcomer(kindOf(leaves))
@@ -160,21 +154,13 @@ func (l *life) unseat(ctx context.Context, o *caller.Caller, name string) error 
 	return err
 }
 
-// remove takes a node out. The node may win an election or an answer may be lost in between.
+// remove takes a node out. The node may win an election in between.
 func (l *life) remove(name string) {
-	maybeRemoved := false
 	l.asOperator("removing "+name, func(ctx context.Context, o *caller.Caller) error {
 		if err := l.unseat(ctx, o, name); err != nil {
 			return err
 		}
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
-		switch {
-		case err == nil:
-		case !fault.Is(api.FromError(err), fault.CodeNoMember):
-			maybeRemoved = true
-		case maybeRemoved:
-			return nil // The probes of its ghost check that an earlier attempt has removed it.
-		}
 		return err
 	})
 	l.kill(name)
@@ -276,44 +262,28 @@ func (l *life) tend() {
 	}
 }
 
-// sign has the root's holder sign the leader's issuer. The other voters follow within a day. A
-// worker that renewed its certificate with one of them before that learns a new root a day later.
+// sign has the root's holder sign a new issuer, and waits until every node pins the root.
 func (l *life) sign() {
 	l.asOperator("signing the issuers anew", func(ctx context.Context, o *caller.Caller) error {
 		_, err := caller.SignIssuer(ctx, o, l.root)
 		return err
 	})
-	l.jump(25 * time.Hour)
-	l.settled()
 	l.followed()
-	l.jump(25 * time.Hour)
-	l.settled()
-}
-
-// issuer is a voter's.
-func (l *life) issuer(name string) *identity.CA {
-	l.t.Helper()
-	ca, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).LoadIssuer("test", l.now, rand.Reader)
-	if err != nil {
-		l.fatal(err)
+	for _, name := range l.members {
+		poll.True(l.t, name+" pins the root", func() bool { return l.node(name).identity.Keeper.Current().Roots()[0].Equal(l.root.Root()) })
 	}
-	return ca
 }
 
-// followed waits until no voter has an issuer that ends within a year while another has one
-// that lasts much longer. Voters see to that once a day: they have months between two jumps.
+func (l *life) issuer(voter string) *identity.CA { return l.node(voter).identity.Issuer() }
+
+// followed waits until all voters have the same issuer.
 func (l *life) followed() {
 	l.t.Helper()
-	l.until("the issuers of all voters follow the best", func() error {
-		var best time.Time
-		for _, name := range l.voters() {
-			if end := l.issuer(name).NotAfter(); end.After(best) {
-				best = end
-			}
-		}
-		for _, name := range l.voters() {
-			if end := l.issuer(name).NotAfter(); end.Sub(l.now()) < 364*day && best.Sub(end) > 61*day {
-				return fmt.Errorf("that of %s ends on %s, the best on %s", name, end.Format(time.DateOnly), best.Format(time.DateOnly))
+	l.until("all voters have the same issuer", func() error {
+		voters := l.voters()
+		for _, name := range voters {
+			if !l.issuer(name).Chain()[0].Equal(l.issuer(voters[0]).Chain()[0]) {
+				return fmt.Errorf("%s and %s differ", name, voters[0])
 			}
 		}
 		return nil

@@ -1,0 +1,93 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/blake3"
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/fault"
+)
+
+const (
+	// headerRequestID has a random text that is the same in all attempts of a mutation.
+	headerRequestID = "Rpp-Request-Id"
+
+	requestIDBytesMin = 16
+	requestIDBytesMax = 128
+
+	// resentSuffix ends the path of a unique call that may already have taken effect. It is not a header, because
+	// an earlier release would ignore a header and run the call twice.
+	resentSuffix = "/resent"
+)
+
+// Requests is the cluster's memory of recent mutations.
+type Requests interface {
+	// Remembers reports whether the cluster's log version has that memory.
+	Remembers() bool
+	// Began reports whether an attempt of the caller's request has had an effect.
+	Began(Caller) bool
+	// Recall fills in the answer of the caller's request, and reports whether the cluster has stored an answer.
+	Recall(caller Caller, answer proto.Message) bool
+}
+
+// cutResent returns the request with the path of its route, and reports whether the path had resentSuffix.
+func cutResent(r *http.Request) (*http.Request, bool) {
+	path, resent := strings.CutSuffix(r.URL.Path, resentSuffix)
+	if resent {
+		r = r.Clone(r.Context())
+		r.URL.Path = path
+	}
+	return r, resent
+}
+
+// identifyRequest sets Caller.Request from the request ID, the caller and the route.
+func (s *Server) identifyRequest(r *http.Request, c *call) error {
+	id := r.Header.Get(headerRequestID)
+	switch {
+	case !c.route.effect.hasRequestID(), id == "" && !c.resent:
+		return nil
+	case len(id) < requestIDBytesMin || len(id) > requestIDBytesMax:
+		return badField(headerRequestID, "has %d bytes, but must have %d to %d", len(id), requestIDBytesMin, requestIDBytesMax)
+	case c.resent && (s.Requests == nil || !s.Requests.Remembers()):
+		return fault.New(fault.CodeNotFinalised, "the cluster does not recognise a repeated request until its upgrade is finalised")
+	case s.Requests != nil:
+		c.caller.Request = blake3.Sum256(slices.Concat(c.caller.ID[:], []byte(c.route.action), []byte{0}, []byte(id)))
+	}
+	return nil
+}
+
+// callerWith binds the caller's request to a message, so that an ID that is used for another message is another request.
+func callerWith(ctx context.Context, message any) Caller {
+	c := CallerOf(ctx)
+	if m, ok := message.(proto.Message); ok && c.Request != [32]byte{} {
+		encoded, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m) // The message was decoded, so it is valid.
+		c.Request = blake3.Sum256(slices.Concat(c.Request[:], encoded))
+	}
+	return c
+}
+
+// actOnce runs a call, unless the cluster has stored the answer of an earlier attempt.
+func actOnce[Res any](s *Server, c Caller, act func(Caller) (*Res, error)) (*Res, error) {
+	if c.Request == [32]byte{} {
+		return act(c)
+	}
+	stored := new(Res)
+	recall := func() bool { return s.Requests.Recall(c, any(stored).(proto.Message)) }
+	if recall() {
+		return stored, nil
+	}
+	res, err := act(c)
+	switch {
+	case err == nil:
+		return res, nil
+	case recall(): // An earlier attempt was committed while this attempt ran.
+		return stored, nil
+	case promisesNoEffect(fault.Of(err)) && s.Requests.Began(c):
+		return nil, fault.New(fault.CodeNoQuorum, "the call has begun, but was interrupted: %s", fault.Of(err).Message)
+	}
+	return nil, err
+}

@@ -1,0 +1,54 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+)
+
+func TestEarlierReleaseDoesNotRunAUniqueCallTwice(t *testing.T) {
+	runs := 0
+	earlier := &answers{answer: func(_ string, w http.ResponseWriter, r *http.Request) error {
+		if routes[r.URL.Path] == nil {
+			http.NotFound(w, r)
+			return nil
+		}
+		runs++
+		return io.ErrUnexpectedEOF
+	}}
+	virtual(t, earlier, false, func(c *Client) {
+		_, err := c.Keys.Rotate(context.Background(), connect.NewRequest(&rppv1.RotateRequest{}))
+		if runs != 1 || !fault.Is(err, fault.CodeUnreachable) || !errors.Is(err, ErrUncertain) {
+			t.Errorf("%v after %d runs", err, runs)
+		}
+	})
+}
+
+func TestDoubtOutlastsLaterRefusals(t *testing.T) {
+	ids := map[string]bool{}
+	a := &answers{}
+	a.answer = func(_ string, w http.ResponseWriter, r *http.Request) error {
+		ids[r.Header.Get(headerRequestID)] = true
+		code := fault.CodeNoLeader
+		if len(a.asked) == 1 {
+			code = fault.CodeNoQuorum
+		}
+		return connect.NewErrorWriter().Write(w, r, toWire(fault.New(code, "x"), ""))
+	}
+	virtual(t, a, false, func(c *Client) {
+		req := connect.NewRequest(&rppv1.DrainRequest{})
+		for i, want := range []fault.Code{fault.CodeNoQuorum, fault.CodeNoLeader} {
+			_, err := c.Cluster.Drain(context.Background(), req)
+			if !fault.Is(err, want) || errors.Is(err, ErrUncertain) != (i == 0) || len(ids) != i+1 {
+				t.Errorf("call %d: %v, with the IDs %v", i, err, ids)
+			}
+		}
+	})
+}

@@ -1,0 +1,114 @@
+package trust
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+)
+
+// Record is an immutable trust record.
+type Record struct {
+	message *internalv1.TrustRecord
+	digest  fsm.Digest
+
+	voters, workers, users, removed set
+}
+
+type set map[[32]byte]bool
+
+func setOf(entries [][]byte) set {
+	s := make(set, len(entries))
+	for _, entry := range entries {
+		if len(entry) == 32 {
+			s[[32]byte(entry)] = true
+		}
+	}
+	return s
+}
+
+// New returns the record of a message, which must not be modified afterwards.
+func New(m *internalv1.TrustRecord) *Record {
+	content := proto.CloneOf(m)
+	content.Index = 0
+	return &Record{
+		message: m,
+		digest:  fsm.DigestOf(marshal(content)),
+		voters:  setOf(m.Voters),
+		workers: setOf(m.Workers),
+		users:   setOf(m.Users),
+		removed: setOf(m.Removed),
+	}
+}
+
+func marshal(m *internalv1.TrustRecord) []byte {
+	encoded, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m) // Only text fields can be invalid, and there are none.
+	return encoded
+}
+
+// Of derives the record of a replicated state, at an index of the log.
+func Of(s *fsm.State, index uint64) *Record {
+	issuer := s.Issuer()
+	m := &internalv1.TrustRecord{RecoveredMs: s.RecoveredMS(), Index: index, ListsWorkers: true, Roots: issuer.Roots, IssuerChain: issuer.Chain}
+	for _, member := range s.Members() {
+		switch member.Role {
+		case fsm.RoleVoter:
+			m.Voters = append(m.Voters, member.ID[:])
+		case fsm.RoleWorker:
+			m.Workers = append(m.Workers, member.ID[:])
+		default:
+			entry := userEntry(member.ID, member.Role, member.Tenant)
+			m.Users = append(m.Users, entry[:])
+		}
+	}
+	lastRemovalMS := s.RecoveredMS()
+	for _, r := range s.Revocations() {
+		m.Removed = append(m.Removed, r.ID[:])
+		lastRemovalMS = max(lastRemovalMS, r.AtMS)
+	}
+	switch {
+	case len(m.Voters) == 0: // The first voter has not registered itself yet, so it has shared no key.
+		for _, id := range s.Voters() {
+			m.Voters = append(m.Voters, id[:])
+		}
+	case s.CommandVersion() >= fsm.IssuerVersion && lastRemovalMS != 0:
+		m.ExposedUntilMs = max(lastRemovalMS, issuer.SignedMS)
+	}
+	return New(m)
+}
+
+// userEntry stands for a user. It is a digest, so that the record does not reveal the cluster's tenants to workers.
+func userEntry(id fsm.NodeID, role fsm.Role, tenant string) fsm.Digest {
+	return fsm.DigestOf(slices.Concat(id[:], []byte{byte(role)}, []byte(tenant)))
+}
+
+// Message returns the record for an API message. The caller must not modify it.
+func (r *Record) Message() *internalv1.TrustRecord { return r.message }
+
+// Digest is equal for records that differ only in their index.
+func (r *Record) Digest() fsm.Digest { return r.digest }
+
+// Update returns the answer to a node whose record has that digest.
+func (r *Record) Update(digest []byte) *internalv1.ReadTrustResponse {
+	if slices.Equal(digest, r.digest[:]) {
+		return &internalv1.ReadTrustResponse{}
+	}
+	return &internalv1.ReadTrustResponse{Record: r.message}
+}
+
+// Version orders records. A recovery begins a new log, whose indexes may be lower than those of the lost log.
+type Version struct {
+	RecoveredMS int64
+	Index       uint64
+}
+
+// Version returns the record's version.
+func (r *Record) Version() Version { return Version{r.message.RecoveredMs, r.message.Index} }
+
+// Before reports whether v is older than w.
+func (v Version) Before(w Version) bool {
+	return cmp.Or(cmp.Compare(v.RecoveredMS, w.RecoveredMS), cmp.Compare(v.Index, w.Index)) < 0
+}

@@ -1,0 +1,81 @@
+package pki
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/peerapi"
+	"rpp-node/cluster/internal/trust"
+	"rpp-node/cluster/transport"
+)
+
+// ReadTrust implements the call of PeerService.
+func (auth *Authority) ReadTrust(_ context.Context, _ api.Caller, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
+	return auth.View.Trust().Update(req.Digest), nil
+}
+
+// KeepTrust keeps the trust record current until ctx is done. The record normally comes from the leader, but a node
+// that was away may need a newer record before it accepts that leader.
+func (auth *Authority) KeepTrust(ctx context.Context) {
+	var pinned *trust.Record
+	for {
+		if !auth.ReachesLeader() {
+			auth.fetchTrust(ctx)
+		} else if auth.Raft != nil && !auth.View.TrustIsDerived() && auth.Commit.CatchUp(ctx) == nil {
+			auth.View.DeriveTrust(auth.Raft.AppliedIndex())
+		}
+		auth.View.SaveTrust()
+		if r := auth.View.Trust(); r != pinned {
+			pinned = r
+			if err := auth.Identity.pinRoots(r); err != nil { // The next certificate brings the roots too.
+				auth.Self.Log.Warn("cannot pin the cluster's roots", "error", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-auth.Tasks.Next(trustPause):
+		}
+	}
+}
+
+// fetchTrust asks every voter that the present record admits for a newer record.
+func (auth *Authority) fetchTrust(ctx context.Context) {
+	held := auth.View.Trust()
+	var reached atomic.Bool
+	// The connections are new, so that they are checked against the present record.
+	http := auth.Peers.Dialer.HTTPClient(func(id identity.Identity) error {
+		if err := transport.WantRole(identity.Voter)(id); err != nil {
+			return err
+		}
+		if held.Decide(id, false) == trust.Admitted {
+			reached.Store(true)
+		}
+		return nil
+	})
+	defer http.CloseIdleConnections()
+	ctx, cancel := context.WithTimeout(ctx, trustTimeout)
+	defer cancel()
+	digest := held.Digest()
+	var asking sync.WaitGroup
+	for _, address := range auth.Peers.VoterHints() {
+		if address == auth.Self.APIAddress {
+			continue
+		}
+		client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: []string{address}, Rand: auth.Self.NewRand(), Once: true})
+		asking.Go(func() {
+			resp, err := client.Peer.ReadTrust(ctx, connect.NewRequest(&internalv1.ReadTrustRequest{Digest: digest[:]}))
+			if err == nil && resp.Msg.Record != nil {
+				auth.View.OfferTrust(trust.New(resp.Msg.Record))
+			}
+		})
+	}
+	asking.Wait()
+	auth.View.SetStranded(!reached.Load())
+}
