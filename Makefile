@@ -276,8 +276,9 @@ gate-tenants: ## prove 10,000 circuits once each within bounded space, and relea
 		stealing-day ./cluster/test/sim TestStealingHoursGate \
 		outage ./cluster/test/process TestOutageGate
 
-gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery
-	@.ci/gate $@ years ./cluster/node TestYearsGate
+gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery, and 300 seeded lives of a cluster
+	@.ci/gate $@ years ./cluster/node TestYearsGate \
+		life ./cluster/node TestLifeGate
 
 gate-runbook: ## follow docs/runbook.md on a new cluster, causing and resolving each incident (needs root)
 	@.ci/gate $@ runbook ./cluster/test/process TestRunbookGate

@@ -28,6 +28,9 @@ var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "e
 // circuitsSince is the log version that introduced registered circuits.
 const circuitsSince = 5
 
+// replacementsSince is the log version of the first release whose workers accept users after the founder's removal.
+const replacementsSince = 7
+
 // releases returns the releases that the documentation lists.
 func releases(t *testing.T) []string {
 	t.Helper()
@@ -76,6 +79,7 @@ func TestUpgradeGate(t *testing.T) {
 func upgrade(t *testing.T, release, today string) {
 	old, former := build(t, release), logVersions[release]
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
+	r.replacesFounder = former >= replacementsSince
 	r.found(old)
 	ctx, stop := context.WithCancel(t.Context())
 	var load sync.WaitGroup
@@ -111,6 +115,9 @@ func upgrade(t *testing.T, release, today string) {
 			if round == 0 { // the leader may run either program
 				r.refused(today, code, remedy, register)
 			}
+		}
+		if r.replacesFounder && round == 0 { // The release must be able to use the issuers that today's program stores.
+			r.run(old, "root", "sign", "d/root.sealed", "--passphrase-file", "passphrase", "--data", "a")
 		}
 	}
 	var s struct {
@@ -149,6 +156,9 @@ func upgrade(t *testing.T, release, today string) {
 	if former >= circuitsSince { // The release's client gets the proof too, and verifies it.
 		r.run(old, append(submit, "--retry", "--timeout", "2m", "-o", "old.proof")...)
 	}
+	if r.replacesFounder {
+		r.wantOneIssuerAndHistory(today)
+	}
 	time.Sleep(2 * time.Second) // and goes on
 	stop()
 	load.Wait()
@@ -186,11 +196,13 @@ type roll struct {
 	group int // the process group of all commands
 	nodes map[string]*exec.Cmd
 
+	replacesFounder bool // The voter d founds the cluster, and the voter a replaces it.
+
 	mu           sync.Mutex
 	proved, lost int // guarded by mu
 }
 
-func hostOf(name string) string { return "127.62.0." + fmt.Sprint(1+strings.Index("abcwxy", name)) }
+func hostOf(name string) string { return "127.62.0." + fmt.Sprint(1+strings.Index("abcwxyd", name)) }
 
 func (r *roll) command(program string, args ...string) *exec.Cmd {
 	c := exec.Command(program, args...)
@@ -233,8 +245,12 @@ func (r *roll) found(program string) {
 			}
 		}
 	})
-	r.run(program, "init", "--data", "a", "--name", "a", "--listen", hostOf("a")+":7400")
-	r.start(program, "a")
+	if r.replacesFounder {
+		r.replaceFounder(program)
+	} else {
+		r.run(program, "init", "--data", "a", "--name", "a", "--listen", hostOf("a")+":7400")
+		r.start(program, "a")
+	}
 	for name, role := range map[string]string{"b": "voter", "c": "voter", "w": "worker"} {
 		r.run(program, "join", r.token(program, role), "--data", name, "--name", name, "--listen", hostOf(name)+":7400")
 		r.start(program, name)

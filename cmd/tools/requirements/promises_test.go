@@ -122,6 +122,7 @@ var promises = map[string][]string{
 		"cluster/transport",
 		"cluster/api",
 	},
+	"A command takes effect once, and is audited":             {"make gate-years", "cluster/node.TestEveryMutationSurvivesALostAnswer"},
 	"Certificate expiry never locks a member out permanently": {"make gate-years", "cluster/node.TestBackAfterAHundredDays"},
 	"Stored witnesses are encrypted":                          {"cluster/local.TestWitnessWithoutLease", "store/artifact"},
 	"Restoring a backup does not undo a revocation": {
