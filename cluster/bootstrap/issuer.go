@@ -45,6 +45,9 @@ func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() t
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
+	if err := certs.CheckNewestRoot(ca, roots, now()); err != nil {
+		return caller.SignedIssuer{}, err
+	}
 	leafCSR, err := identity.NewCSR(own.Key())
 	if err != nil {
 		return caller.SignedIssuer{}, err

@@ -32,8 +32,8 @@ func (c *SetOperator) apply(t *change) *fault.Error {
 type RemoveVoter struct {
 	Header
 	Voter, Operator NodeID
-	// KeepTokens makes the actor the creator of the operator's tokens, which otherwise end with the operator.
-	KeepTokens bool
+	// KeepPoolTokens makes the actor the creator of the operator's pool tokens, which otherwise end with the operator.
+	KeepPoolTokens bool
 }
 
 func (*RemoveVoter) kind() kind { return kindRemoveVoter }
@@ -41,7 +41,7 @@ func (*RemoveVoter) kind() kind { return kindRemoveVoter }
 func (c *RemoveVoter) walk(w *wire.Coder) {
 	w.Fixed(c.Voter[:], "voter")
 	w.Fixed(c.Operator[:], "operator")
-	w.Bool(&c.KeepTokens, "keep tokens")
+	w.Bool(&c.KeepPoolTokens, "keep tokens")
 }
 
 func (c *RemoveVoter) apply(t *change) *fault.Error {
@@ -55,16 +55,16 @@ func (c *RemoveVoter) apply(t *change) *fault.Error {
 	if operator == nil || operator.Role != RoleOperator {
 		return nil
 	}
-	if c.KeepTokens {
-		t.takeOverTokens(c.Operator)
+	if c.KeepPoolTokens {
+		t.takeOverPoolTokens(c.Operator)
 	}
 	t.removeMember(operator)
 	return nil
 }
 
-func (t *change) takeOverTokens(from NodeID) {
+func (t *change) takeOverPoolTokens(from NodeID) {
 	for id, k := range t.tokens { // any order
-		if creator, ok := k.Creator(); ok && creator == from {
+		if creator, ok := k.Creator(); ok && creator == from && k.Pool != "" {
 			next := *k
 			next.CreatedBy = t.actor
 			t.tokens[id] = &next

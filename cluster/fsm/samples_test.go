@@ -159,7 +159,7 @@ func callSamples() []Command {
 	return append(announce(8, 0, 1, 2), &Finalise{Version: 8},
 		&SetIssuer{Issuer: Issuer{Chain: [][]byte{[]byte("issuer")}, Roots: [][]byte{[]byte("new"), []byte("old")}, SignedMS: 900_000}},
 		&SetOperator{Voter: n(0), Operator: NodeID{7}},
-		&RemoveVoter{Voter: n(3), Operator: NodeID{8}, KeepTokens: true},
+		&RemoveVoter{Voter: n(3), Operator: NodeID{8}, KeepPoolTokens: true},
 		&Call{ID: d(60), Leader: n(0), Term: 3},
 		&Call{
 			ID: d(61), Leader: n(0), Term: 3, Note: NewNote("node.drain", "node-2", "undo", "false"),

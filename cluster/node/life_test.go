@@ -39,6 +39,7 @@ type story struct {
 
 func newStory(t *testing.T, seed uint64) *story {
 	s := &story{life: newLife(t, 3, 1), random: rand.New(rand.NewPCG(seed, 0)), audit: map[string]int{}}
+	slices.Reverse(s.members[:3]) // The founder is replaced first.
 	s.pool, _ = s.newToken(&rppv1.CreateTokenRequest{Role: "worker", Pool: "spot", Limit: 9, TtlMs: (365 * day).Milliseconds()})
 	s.admin, _ = s.user("operator")
 	s.validator("acme").Close()
@@ -218,7 +219,7 @@ func (s *story) replaceAllSlowly() {
 func (s *story) takeSnapshots() {
 	s.backup()
 	for _, name := range s.running() {
-		if s.chance(2) {
+		if !s.chance(4) {
 			_, _, _ = s.node(name).raft.Snapshot(s.ctx) // A voter that is catching up refuses.
 		}
 	}
@@ -242,7 +243,16 @@ func (s *story) changeRoot() {
 	s.start(leader)
 }
 
-func (s *story) restartAll() { s.off(0) }
+// restartAll is a power cut, after which any two voters must elect a leader.
+func (s *story) restartAll() {
+	for _, name := range s.members {
+		s.kill(name)
+	}
+	late := pick(s, s.voters())
+	s.start(slices.DeleteFunc(slices.Clone(s.members), func(name string) bool { return name == late })...)
+	s.awaitLeader()
+	s.start(late)
+}
 
 // absence has a node miss a replacement and another event.
 func (s *story) absence() {

@@ -149,7 +149,6 @@ func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clon
 		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1),
 		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, View: n.view,
 	}
-	s.authority.ReachesLeader = s.reporter.ReachesLeader
 	s.responder = &reporting.Responder{
 		Self: n.self, Machine: n.machine, Reports: s.reports, Clones: clones, Instance: instance, Telemetry: n.telemetry,
 		Keyring: s.keyring, Manager: s.members, View: n.view,

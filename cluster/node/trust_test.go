@@ -62,10 +62,13 @@ func TestRecoveryWithANewRootLocksNobodyOut(t *testing.T) {
 		l.validator("acme").Close()
 		_, user := l.user("auditor")
 		l.world.remove(user)
+		replaced := l.root
 		check(t, l.replaceRoot())
+		_, err := caller.SignIssuer(l.ctx, l.op, replaced)
+		wantCode(t, "signing with the replaced root", err, fault.CodeIssuer)
 		time.Sleep(3 * time.Second)
 		l.disaster()
-		_, err := caller.Renew(l.ctx, l.calling(l.tenants["acme"]))
+		_, err = caller.Renew(l.ctx, l.calling(l.tenants["acme"]))
 		check(t, err)
 	})
 }
@@ -85,6 +88,7 @@ func TestOperatorLeavesWithItsVoter(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := newLife(t, 3, 0)
 				token, _ := l.poolToken()
+				unused := l.token("operator", "")
 				admin, _ := l.user("operator")
 				if c.self {
 					admin = l.operatorDir()
@@ -98,8 +102,11 @@ func TestOperatorLeavesWithItsVoter(t *testing.T) {
 				if (err == nil) != c.operator || resp.Msg.Operator == "" || (resp.Msg.OperatorKept != "") != c.operator {
 					t.Errorf("the operator: %v, after the answer %v", err, resp.Msg)
 				}
+				if err := join(l.ctx, l.joining(unused, "")); (err == nil) != c.operator {
+					t.Errorf("its operator token: %v", err)
+				}
 				if err := join(l.ctx, l.joining(token, "spot-1")); (err == nil) != c.token {
-					t.Errorf("its token: %v", err)
+					t.Errorf("its pool token: %v", err)
 				}
 			})
 		})

@@ -86,3 +86,13 @@ func SignedIssuer(cluster string, key ed25519.PrivateKey, chain, pinned, offered
 	}
 	return ca, roots, nil
 }
+
+// CheckNewestRoot refuses an issuer whose root has been replaced, because it would undo the replacement.
+func CheckNewestRoot(issuer *identity.CA, roots []*x509.Certificate, now time.Time) error {
+	if newest := roots[0]; issuer.Root().Equal(newest) || now.Before(newest.NotBefore) {
+		return nil
+	}
+	err := fault.New(fault.CodeIssuer, "this root was replaced on %s", identity.SignedAt(roots[0]).Format(time.DateOnly))
+	err.Remedy = "sign with the file that 'rpp-node root replace' wrote; if that file is lost, replace this root again"
+	return err
+}

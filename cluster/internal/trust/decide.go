@@ -65,10 +65,9 @@ func (r *Record) sponsors(id identity.Identity) bool {
 
 // isExposed reports whether a former voter may have the key of one of the issuers.
 func (r *Record) isExposed(l identity.Lineage) bool {
-	if until := r.message.ExposedUntilMs; until != 0 {
-		return l.SignedMS <= until
+	if until := r.message.ExposedUntilMs; until != 0 && l.SignedMS <= until {
+		return true
 	}
-	// Each voter has its own issuer, or no member has left yet.
 	owners := l.Owners[:l.Depth]
 	lost := l.Depth > 0 && l.SignedMS <= r.message.RecoveredMs && !r.voters[owners[l.Depth-1]]
 	return lost || slices.ContainsFunc(owners, r.HasRemoved)

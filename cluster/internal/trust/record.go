@@ -1,7 +1,6 @@
 package trust
 
 import (
-	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -99,16 +98,20 @@ func (r *Record) Update(digest []byte) *internalv1.ReadTrustResponse {
 	return &internalv1.ReadTrustResponse{Record: r.message}
 }
 
-// Version orders records. A recovery begins a new log, whose indexes may be lower than those of the lost log.
-type Version struct {
-	RecoveredMS int64
-	Index       uint64
+// Index returns the log index of the record.
+func (r *Record) Index() uint64 { return r.message.Index }
+
+// Continues reports whether r can be a later record of the same log. No later record undoes a removal.
+func (r *Record) Continues(earlier *Record) bool {
+	for id := range earlier.removed {
+		if !r.removed[id] {
+			return false
+		}
+	}
+	return r.message.RecoveredMs == earlier.message.RecoveredMs && r.Index() > earlier.Index()
 }
 
-// Version returns the record's version.
-func (r *Record) Version() Version { return Version{r.message.RecoveredMs, r.message.Index} }
-
-// Before reports whether v is older than w.
-func (v Version) Before(w Version) bool {
-	return cmp.Or(cmp.Compare(v.RecoveredMS, w.RecoveredMS), cmp.Compare(v.Index, w.Index)) < 0
+// CountsEqual reports whether two records have the same numbers of voters, users and removed members.
+func (r *Record) CountsEqual(other *Record) bool {
+	return len(r.voters) == len(other.voters) && len(r.users) == len(other.users) && len(r.removed) == len(other.removed)
 }

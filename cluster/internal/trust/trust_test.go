@@ -114,6 +114,7 @@ func TestDecide(t *testing.T) {
 		"a voter that a removed voter sponsors":       {shared, stolen, stranger, through(voter, removed, 11), false, Unknown},
 		"a voter that a worker sponsors":              {shared, stolen, stranger, through(worker), false, Unknown},
 		"a voter with another voter's sponsorship":    {shared, stolen, 11, through(voter), false, Unknown},
+		"a stranger under a postdated, stolen issuer": {shared, issuer(root, removed), stranger, as(identity.Operator), false, Unknown},
 		"a retired worker":                            {shared, fresh, stranger, as(identity.Worker), false, Unknown},
 		"a stranger under a lost voter":               {recovered, lost, stranger, as(identity.Operator), false, Unknown},
 		"a stranger under a new child of its issuer":  {recovered, issuer(lost, voter), stranger, as(identity.Operator), false, Unknown},
@@ -125,6 +126,22 @@ func TestDecide(t *testing.T) {
 		id := must(identity.NewVerifier(identity.Trust{Cluster: cluster, Roots: root.Chain(), Now: clock}).Client(chain))
 		if got := New(c.record).Decide(id, c.expected); got != c.want {
 			t.Errorf("%s: verdict %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestContinues(t *testing.T) {
+	for name, edit := range map[string]func(*internalv1.TrustRecord){
+		"later":             func(*internalv1.TrustRecord) {},
+		"not later":         func(m *internalv1.TrustRecord) { m.Index-- },
+		"of another log":    func(m *internalv1.TrustRecord) { m.RecoveredMs = 1 },
+		"without a removal": func(m *internalv1.TrustRecord) { m.Removed = nil },
+	} {
+		next := sample()
+		next.Index++
+		edit(next)
+		if got := New(next).Continues(New(sample())); got != (name == "later") {
+			t.Errorf("a record that is %s continues the record: %t", name, got)
 		}
 	}
 }

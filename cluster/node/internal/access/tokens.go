@@ -116,10 +116,10 @@ func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why str
 }
 
 // RevokeTokensOf revokes the tokens of a member that is being removed.
-func (ctl *Control) RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID) ([]string, error) {
+func (ctl *Control) RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID, keepPoolTokens bool) ([]string, error) {
 	return ctl.revokeTokens(ctx, caller, "its creator is removed", func(t fsm.Token) bool {
 		creator, ok := t.Creator()
-		return ok && creator == member
+		return ok && creator == member && (t.Pool == "" || !keepPoolTokens)
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 // Access is the part of access.Control that this package uses.
 type Access interface {
 	self.Approver
-	RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID) ([]string, error)
+	RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID, keepPoolTokens bool) ([]string, error)
 }
 
 // Authority is the part of pki.Authority that this package uses.

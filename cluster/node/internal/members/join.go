@@ -157,7 +157,7 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 		return nil, err
 	}
 	resp.GossipKeys, resp.GossipVersion = g.Keys, g.Version
-	resp.Trust = adm.View.Trust().Message()
+	resp.Trust = adm.View.OwnTrust().Message()
 	resp.Seeds = view.Seeds(append([]string{adm.Self.GossipAddress}, adm.Discovery.GossipSeeds()...))
 	if role != identity.Voter {
 		return resp, nil

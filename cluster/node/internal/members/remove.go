@@ -75,6 +75,7 @@ func (mgr *Manager) endMembership(ctx context.Context, caller api.Caller, m *fsm
 	}
 	var remove fsm.Command = &fsm.RemoveMember{NodeID: m.ID}
 	tokensOf := m.ID
+	keepPoolTokens := false
 	if operator := mgr.operatorOf(m); operator != nil {
 		resp.Operator = operator.Name
 		resp.OperatorKept = mgr.reasonToKeep(caller, m.ID, operator.ID)
@@ -82,15 +83,13 @@ func (mgr *Manager) endMembership(ctx context.Context, caller api.Caller, m *fsm
 			resp.OperatorKept = "you asked to keep that operator"
 		}
 		if resp.OperatorKept == "" {
-			// A routine replacement must not stop an autoscaler that uses one of the operator's tokens.
-			remove = &fsm.RemoveVoter{Voter: m.ID, Operator: operator.ID, KeepTokens: !req.Force}
+			tokensOf = operator.ID      // A voter cannot create tokens.
+			keepPoolTokens = !req.Force // A routine replacement must not stop an autoscaler.
+			remove = &fsm.RemoveVoter{Voter: m.ID, Operator: operator.ID, KeepPoolTokens: keepPoolTokens}
 			note = note.With("operator", operator.Name)
-			if req.Force {
-				tokensOf = operator.ID
-			}
 		}
 	}
-	if resp.RevokedTokens, err = mgr.Access.RevokeTokensOf(ctx, caller, tokensOf); err != nil {
+	if resp.RevokedTokens, err = mgr.Access.RevokeTokensOf(ctx, caller, tokensOf, keepPoolTokens); err != nil {
 		return nil, err
 	}
 	_, err = mgr.Commit.Finish(ctx, caller, remove, note, resp)

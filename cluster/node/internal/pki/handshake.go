@@ -58,9 +58,11 @@ func (own *Identity) refreshView() (ok, shared bool) {
 
 // admit decides a handshake.
 func (own *Identity) admit(id identity.Identity) error {
-	// A worker's refresh is a report, and the handshake with a voter may be part of a report.
+	known := func() bool { return own.View.Decide(id) != trust.Unknown }
 	if id.Role != identity.Voter || own.Self.Role == identity.Voter {
-		own.confirm(func() bool { return own.View.Decide(id) != trust.Unknown })
+		own.confirm(known)
+	} else if !known() { // A worker's refresh is a report, and this handshake may be part of a report.
+		own.metStranger.Store(true)
 	}
 	return own.View.Admit(id)
 }

@@ -35,7 +35,8 @@ type Identity struct {
 	issuer  atomic.Pointer[identity.CA] // changes only within Keeper.Update
 	refresh atomic.Pointer[func(context.Context) bool]
 
-	refreshing atomic.Pointer[refreshCall] // nil unless a refresh is running
+	refreshing  atomic.Pointer[refreshCall] // nil unless a refresh is running
+	metStranger atomic.Bool                 // this worker has refused an unknown voter
 }
 
 // Open loads the credentials and the trust record from the identity directory, and sets the ID and the key of Self.

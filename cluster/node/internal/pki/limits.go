@@ -19,9 +19,9 @@ const (
 	issuerPatience = 2 * time.Second
 	// offerTimeout is how long another voter may take to fetch and store a new issuer.
 	offerTimeout = 5 * time.Second
-	// trustPause is the time between two requests for the trust record while a node does not reach the leader.
+	// trustPause is the time between two checks whether the trust record must be fetched or saved.
 	trustPause = 2 * time.Second
-	// trustTimeout limits such a request.
+	// trustTimeout limits a request for the record.
 	trustTimeout = 5 * time.Second
 	// rootNotice is how long before its expiry health reports a certificate that only the root key can
 	// renew.

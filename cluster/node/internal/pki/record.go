@@ -17,17 +17,20 @@ import (
 
 // ReadTrust implements the call of PeerService.
 func (auth *Authority) ReadTrust(_ context.Context, _ api.Caller, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
-	return auth.View.Trust().Update(req.Digest), nil
+	return auth.View.OwnTrust().Update(req.Digest), nil
 }
 
 // KeepTrust keeps the trust record current until ctx is done. The record normally comes from the leader, but a node
 // that was away may need a newer record before it accepts that leader.
 func (auth *Authority) KeepTrust(ctx context.Context) {
+	defer auth.View.SaveTrust()
 	var pinned *trust.Record
 	for {
-		if !auth.ReachesLeader() {
+		leader, _ := auth.View.RaftLeader()
+		switch isVoter := auth.Raft != nil; {
+		case isVoter && leader == "", auth.Identity.metStranger.Swap(false): // A fleet must not call during every election.
 			auth.fetchTrust(ctx)
-		} else if auth.Raft != nil && !auth.View.TrustIsDerived() && auth.Commit.CatchUp(ctx) == nil {
+		case isVoter && !auth.View.TrustIsDerived() && auth.Commit.CatchUp(ctx) == nil:
 			auth.View.DeriveTrust(auth.Raft.AppliedIndex())
 		}
 		auth.View.SaveTrust()
@@ -47,22 +50,13 @@ func (auth *Authority) KeepTrust(ctx context.Context) {
 
 // fetchTrust asks every voter that the present record admits for a newer record.
 func (auth *Authority) fetchTrust(ctx context.Context) {
-	held := auth.View.Trust()
 	var reached atomic.Bool
 	// The connections are new, so that they are checked against the present record.
-	http := auth.Peers.Dialer.HTTPClient(func(id identity.Identity) error {
-		if err := transport.WantRole(identity.Voter)(id); err != nil {
-			return err
-		}
-		if held.Decide(id, false) == trust.Admitted {
-			reached.Store(true)
-		}
-		return nil
-	})
+	http := auth.Peers.Dialer.HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
 	ctx, cancel := context.WithTimeout(ctx, trustTimeout)
 	defer cancel()
-	digest := held.Digest()
+	digest := auth.View.Trust().Digest()
 	var asking sync.WaitGroup
 	for _, address := range auth.Peers.VoterHints() {
 		if address == auth.Self.APIAddress {
@@ -71,7 +65,11 @@ func (auth *Authority) fetchTrust(ctx context.Context) {
 		client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: []string{address}, Rand: auth.Self.NewRand(), Once: true})
 		asking.Go(func() {
 			resp, err := client.Peer.ReadTrust(ctx, connect.NewRequest(&internalv1.ReadTrustRequest{Digest: digest[:]}))
-			if err == nil && resp.Msg.Record != nil {
+			if err != nil {
+				return
+			}
+			reached.Store(true)
+			if resp.Msg.Record != nil {
 				auth.View.OfferTrust(trust.New(resp.Msg.Record))
 			}
 		})

@@ -35,9 +35,6 @@ type Authority struct {
 	Peers    *peers.Pool
 	Recorder self.Recorder
 	View     *view.View
-
-	// ReachesLeader reports whether this node leads, or the leader has answered its latest report.
-	ReachesLeader func() bool
 }
 
 // Renewer returns the source of this node's certificates.

@@ -80,6 +80,9 @@ func (auth *Authority) installIssuer(chain, offered []*x509.Certificate) error {
 		if err != nil {
 			return nil, err
 		}
+		if err := certs.CheckNewestRoot(ca, roots, auth.Self.Now()); err != nil {
+			return nil, err
+		}
 		if !identity.Supersedes(chain, auth.Identity.issuerChain(), auth.Self.Now()) {
 			err := fault.New(fault.CodeIssuer, "the certificate is dated %s, so it is not valid now, or not newer than the present issuer",
 				identity.SignedAt(chain[0]).Format(time.RFC3339))
@@ -105,7 +108,7 @@ func (auth *Authority) checkTokens(chain, roots []*x509.Certificate) error {
 		usable := at >= 0 && !k.Spent && now.UnixMilli() < k.ExpiresMS && now.Before(roots[at].NotAfter)
 		if usable && !identity.LeadsTo(chain, roots[at]) {
 			err := fault.New(fault.CodeIssuer, "token %s pins a root that the new certificate does not lead to", k.ID)
-			err.Remedy = "sign with the newest root; if this is the newest root, replace and revoke the token first"
+			err.Remedy = "create a new token for its users, revoke this token, and sign again"
 			return err
 		}
 	}

@@ -64,6 +64,9 @@ func (auth *Authority) OfferIssuer(ctx context.Context, caller api.Caller, _ *in
 	if err != nil {
 		return nil, api.FromError(err)
 	}
+	if !ca.Valid(auth.Self.Now()) {
+		return nil, fault.New(fault.CodeIssuer, "the issuer is not valid according to the clock of %s", auth.Self.Name)
+	}
 	return &internalv1.OfferIssuerResponse{}, auth.Identity.replaceIssuer(ca, roots)
 }
 

@@ -51,8 +51,8 @@ type Reporter struct {
 	// Turn has one place. ReportNow holds it, so that the responses are applied in order.
 	Turn chan struct{}
 
-	began time.Time   // the start of the latest report; guarded by Turn
-	ok    atomic.Bool // whether the leader answered that report
+	began time.Time // the start of the latest report; guarded by Turn
+	ok    bool      // whether the leader answered that report; guarded by Turn
 
 	leaving atomic.Bool // the node is shutting down
 }
@@ -241,13 +241,10 @@ func (rp *Reporter) ReportNow(ctx context.Context) bool {
 	}
 	if !rp.began.After(asked) {
 		rp.began = time.Now()
-		rp.ok.Store(rp.Send(ctx))
+		rp.ok = rp.Send(ctx)
 	}
-	return rp.ok.Load()
+	return rp.ok
 }
-
-// ReachesLeader reports whether this node leads, or the leader has answered its latest report.
-func (rp *Reporter) ReachesLeader() bool { return rp.ok.Load() }
 
 // ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it.
 func (rp *Reporter) ReportShutdown() {

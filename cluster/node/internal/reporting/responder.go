@@ -58,7 +58,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	resp := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
-		rs.View.Trust().Answer(req, resp)
+		rs.View.OwnTrust().Answer(req, resp)
 	}
 	rs.Machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {

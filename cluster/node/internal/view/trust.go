@@ -13,14 +13,23 @@ import (
 
 // trustCopy is this node's copy of the trust record.
 type trustCopy struct {
-	record atomic.Pointer[trust.Record]
-	// derived says that the record comes from this voter's present state, and not from its disk or from another voter.
+	mu sync.Mutex // held while a record is replaced
+	// own comes from this node's disk, from its state or from the leader.
+	own atomic.Pointer[trust.Record]
+	// inUse is own, or a later record that another voter has offered. That voter may have been removed since.
+	inUse atomic.Pointer[trust.Record]
+	// derived says that inUse comes from this voter's present state.
 	derived atomic.Bool
-	// stranded says that no voter of the record answers this worker.
+	// stranded says that no voter gives this worker a record.
 	stranded atomic.Bool
 
-	mu      sync.Mutex // held while the record is replaced
-	unsaved bool       // guarded by mu
+	saving sync.Mutex
+	saved  fsm.Digest // guarded by saving
+}
+
+func (t *trustCopy) set(r *trust.Record) {
+	t.own.Store(r)
+	t.inUse.Store(r)
 }
 
 // LoadTrust reads the stored record. A damaged record is replaced when the node reaches the cluster.
@@ -29,11 +38,15 @@ func (vw *View) LoadTrust() {
 	if err != nil {
 		vw.Self.Log.Error("cannot load the trust record", "error", err)
 	}
-	vw.trust.record.Store(r)
+	vw.trust.set(r)
+	vw.trust.saved = r.Digest()
 }
 
 // Trust returns this node's trust record.
-func (vw *View) Trust() *trust.Record { return vw.trust.record.Load() }
+func (vw *View) Trust() *trust.Record { return vw.trust.inUse.Load() }
+
+// OwnTrust returns the record that this node stores and passes on.
+func (vw *View) OwnTrust() *trust.Record { return vw.trust.own.Load() }
 
 // Decide judges the holder of a verified certificate.
 func (vw *View) Decide(id identity.Identity) trust.Verdict {
@@ -56,66 +69,65 @@ func (vw *View) ExpectsVoter(id identity.NodeID) bool {
 	return vw.Machine == nil && vw.Told() == nil && !finalised && vw.trust.stranded.Load()
 }
 
-// SetStranded notes whether all voters of the record have failed to answer.
+// SetStranded notes whether the latest request for a record has failed on all voters.
 func (vw *View) SetStranded(stranded bool) { vw.trust.stranded.Store(stranded) }
 
 // TrustIsDerived reports whether this voter's state has reached its record.
 func (vw *View) TrustIsDerived() bool { return vw.trust.derived.Load() }
 
-// DeriveTrust takes the record from this voter's state, unless that state is older than the record.
-// If the leader has confirmed the state at an index, the state counts whatever the record's version claims.
+// DeriveTrust takes the record from this voter's state, unless that state is older than the record. If the leader has
+// confirmed the state at an index, the state counts whatever index the record claims.
 func (vw *View) DeriveTrust(confirmed uint64) {
-	vw.replaceTrust(func(r *trust.Record) *trust.Record {
-		vw.Machine.View(func(s *fsm.State) {
-			own := trust.Version{RecoveredMS: s.RecoveredMS(), Index: max(s.AppliedIndex(), confirmed)}
-			current := confirmed > 0 || !own.Before(r.Version())
-			vw.trust.derived.Store(current)
-			if current {
-				r = trust.Of(s, own.Index)
-			}
-		})
-		return r
+	t := &vw.trust
+	t.mu.Lock()
+	before := t.own.Load()
+	vw.Machine.View(func(s *fsm.State) {
+		current := confirmed > 0 || s.AppliedIndex() >= vw.Trust().Index()
+		t.derived.Store(current)
+		if current {
+			t.set(trust.Of(s, max(s.AppliedIndex(), confirmed)))
+		}
 	})
+	t.mu.Unlock()
+	if !t.own.Load().CountsEqual(before) { // Pool workers come and go too often for the log to wait for a sync.
+		vw.SaveTrust()
+	}
 }
 
-// OfferTrust takes a voter's record if it is newer than this node's record.
+// OfferTrust uses another voter's record if that record is later.
 func (vw *View) OfferTrust(offered *trust.Record) {
-	vw.replaceTrust(func(r *trust.Record) *trust.Record {
-		if !r.Version().Before(offered.Version()) {
-			return r
-		}
-		vw.trust.derived.Store(false)
-		return offered
-	})
+	t := &vw.trust
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if offered.Continues(vw.Trust()) {
+		t.inUse.Store(offered)
+		t.derived.Store(false)
+	}
 }
 
 // AdoptTrust takes the leader's answer to a report that described the record asked. If the record has changed since
 // then, the answer may be out of date.
 func (vw *View) AdoptTrust(asked, answered *trust.Record) {
-	vw.replaceTrust(func(r *trust.Record) *trust.Record {
-		if r == asked || r.Version().Before(answered.Version()) {
-			return answered
-		}
-		return r
-	})
-}
-
-// SaveTrust stores the record if an earlier write has failed.
-func (vw *View) SaveTrust() { vw.replaceTrust(func(r *trust.Record) *trust.Record { return r }) }
-
-func (vw *View) replaceTrust(choose func(*trust.Record) *trust.Record) {
 	t := &vw.trust
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	old := t.record.Load()
-	next := choose(old)
-	t.record.Store(next)
-	if next.Digest() == old.Digest() && !t.unsaved {
+	if held := vw.Trust(); held == asked || answered.Continues(held) {
+		t.set(answered)
+	}
+}
+
+// SaveTrust stores the record if it has changed.
+func (vw *View) SaveTrust() {
+	t := &vw.trust
+	t.saving.Lock()
+	defer t.saving.Unlock()
+	r := t.own.Load()
+	if r.Digest() == t.saved {
 		return
 	}
-	err := next.Save(vw.Self.Disk, vw.Self.Dir.TrustFile())
-	if err != nil && !t.unsaved {
+	if err := r.Save(vw.Self.Disk, vw.Self.Dir.TrustFile()); err != nil {
 		vw.Self.Log.Error("cannot save the trust record", "error", err)
+		return
 	}
-	t.unsaved = err != nil
+	t.saved = r.Digest()
 }

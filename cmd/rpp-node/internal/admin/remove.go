@@ -29,7 +29,7 @@ type clusterRemoveCmd struct {
 func (c *clusterRemoveCmd) Help() string {
 	return "Before it removes a voter, the command waits until its files are safe on the other voters. That wait has no limit " +
 		"unless you give --timeout.\n\n" +
-		"The operator in a voter's data directory is removed with the voter, unless you call as that operator. Its tokens " +
+		"The operator in a voter's data directory is removed with the voter, unless you call as that operator. Its pool tokens " +
 		"become your tokens, unless you give --force.\n\n" +
 		"A removed node can join again only with a new token and an empty data directory. Removing an operator " +
 		"also revokes the unused tokens that the operator created, including pool tokens. With --json, the command" +

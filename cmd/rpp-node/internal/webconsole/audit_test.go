@@ -1,6 +1,8 @@
 package webconsole
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -11,7 +13,7 @@ import (
 func TestRoutineRecordsDisplaceNoOthers(t *testing.T) {
 	var tail auditTail
 	add := func(action string, detail map[string]string) {
-		r := audit.Record{Sequence: tail.next}
+		r := audit.Record{Sequence: tail.next, Digest: sha256.Sum256(fmt.Append(nil, tail.next))}
 		r.Action, r.Detail = action, audit.Details(detail)
 		if err := tail.add(r); err != nil {
 			t.Fatal(err)
@@ -22,11 +24,15 @@ func TestRoutineRecordsDisplaceNoOthers(t *testing.T) {
 	for range 3 * auditKept {
 		add("proof.verify", map[string]string{"code": ""})
 	}
-	found := tail.find("a", &consolev1.AuditQuery{}, nil)
+	shown := map[audit.Digest]bool{}
+	found := tail.find("a", &consolev1.AuditQuery{}, nil, shown)
 	if len(found) != 2 || found[0].Detail != "code=V101" || found[1].Action != "node.drain" || len(tail.routine) != auditKept {
 		t.Errorf("%v, with %d routine records kept", found, len(tail.routine))
 	}
-	if found := tail.find("a", &consolev1.AuditQuery{Routine: true, Search: "PROOF"}, nil); len(found) != 1+auditShown {
+	if again := tail.find("b", &consolev1.AuditQuery{}, nil, shown); len(again) > 0 {
+		t.Errorf("another voter's records of the same events are shown too: %v", again)
+	}
+	if found := tail.find("a", &consolev1.AuditQuery{Routine: true, Search: "PROOF"}, nil, map[audit.Digest]bool{}); len(found) != 1+auditShown {
 		t.Errorf("%d records with the routine ones, want %d", len(found), 1+auditShown)
 	}
 }

@@ -1085,9 +1085,10 @@ func (*OfferIssuerResponse) Descriptor() ([]byte, []int) {
 // TrustRecord lists the members and the certificate authorities of a cluster (docs/formats/trust.md).
 type TrustRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Records are ordered by the time of the cluster's latest recovery, and then by the log index.
-	RecoveredMs int64  `protobuf:"varint,1,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
-	Index       uint64 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
+	// The time of the cluster's latest recovery, which began a new log.
+	RecoveredMs int64 `protobuf:"varint,1,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
+	// The version of the record: an index of that log.
+	Index uint64 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
 	// IDs of nodes.
 	Voters  [][]byte `protobuf:"bytes,3,rep,name=voters,proto3" json:"voters,omitempty"`
 	Workers [][]byte `protobuf:"bytes,4,rep,name=workers,proto3" json:"workers,omitempty"`
