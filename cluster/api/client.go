@@ -202,9 +202,9 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		scheme, host = "https", address
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
-	if try.requestID != "" && r.Header.Get(headerRequestID) == "" {
+	if try.requestID != "" && r.Header.Get(HeaderRequestID) == "" {
 		r.Header = r.Header.Clone() // The caller may use its request again, for a new call.
-		r.Header.Set(headerRequestID, try.requestID)
+		r.Header.Set(HeaderRequestID, try.requestID)
 	}
 	if try.resent {
 		r.URL.Path += resentSuffix

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// headerRequestID has a random text that is the same in all attempts of a mutation.
-	headerRequestID = "Rpp-Request-Id"
+	// HeaderRequestID has a random text that is the same in all attempts of a mutation. A Client sets it, unless
+	// the request has it.
+	HeaderRequestID = "Rpp-Request-Id"
 
 	requestIDBytesMin = 16
 	requestIDBytesMax = 128
@@ -46,12 +47,12 @@ func cutResent(r *http.Request) (*http.Request, bool) {
 
 // identifyRequest sets Caller.Request from the request ID, the caller and the route.
 func (s *Server) identifyRequest(r *http.Request, c *call) error {
-	id := r.Header.Get(headerRequestID)
+	id := r.Header.Get(HeaderRequestID)
 	switch {
 	case !c.route.effect.hasRequestID(), id == "" && !c.resent:
 		return nil
 	case len(id) < requestIDBytesMin || len(id) > requestIDBytesMax:
-		return badField(headerRequestID, "has %d bytes, but must have %d to %d", len(id), requestIDBytesMin, requestIDBytesMax)
+		return badField(HeaderRequestID, "has %d bytes, but must have %d to %d", len(id), requestIDBytesMin, requestIDBytesMax)
 	case c.resent && (s.Requests == nil || !s.Requests.Remembers()):
 		return fault.New(fault.CodeNotFinalised, "the cluster does not recognise a repeated request until its upgrade is finalised")
 	case s.Requests != nil:

@@ -35,7 +35,7 @@ func TestDoubtOutlastsLaterRefusals(t *testing.T) {
 	ids := map[string]bool{}
 	a := &answers{}
 	a.answer = func(_ string, w http.ResponseWriter, r *http.Request) error {
-		ids[r.Header.Get(headerRequestID)] = true
+		ids[r.Header.Get(HeaderRequestID)] = true
 		code := fault.CodeNoLeader
 		if len(a.asked) == 1 {
 			code = fault.CodeNoQuorum

@@ -120,7 +120,10 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 		if ctx.Err() != nil || !r.again(e, err) {
 			return cause
 		}
-		if failures == 1 || time.Since(sent) > retrySpan { // A node has worked on such a long attempt.
+		switch {
+		case failures == 1 && neverSent(err):
+			firstFailure = sent
+		case failures == 1, time.Since(sent) > retrySpan: // A node has worked on such a long attempt.
 			firstFailure = time.Now()
 		}
 		if r.watching { // The time for which a stream has worked does not count.
@@ -143,15 +146,16 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 // ErrUncertain is in the chain of an error if a mutation has failed, but may have taken effect.
 var ErrUncertain = errors.New("the call may have taken effect")
 
-// report returns the error of a call whose last attempt has failed with last. A refusal that comes before the leader
-// has looked at the request says nothing about an earlier attempt.
+// report returns the error of a call whose last attempt has failed with last. Some refusals say nothing about
+// an earlier attempt.
 func (r *retry) report(last *fault.Error) *fault.Error {
 	if r.doubt == nil {
 		return last
 	}
 	e := *r.doubt
 	switch last.Code {
-	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload:
+	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload,
+		fault.CodeApproval, fault.CodeFilesMissing:
 		e = *last
 	case fault.CodeNoLeader, fault.CodeStarting:
 		e = *fault.New(fault.CodeNoQuorum, "%s", last.Message)

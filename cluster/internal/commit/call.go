@@ -65,9 +65,14 @@ func (l *Log) commitCall(ctx context.Context, call *fsm.Call) (*fsm.Result, erro
 	}
 	r, err := l.propose(ctx, call)
 	if err == nil && r.Repeated && l.outcome(call.ID).Answer.Known {
-		return nil, fault.New(fault.CodeNoQuorum, "another attempt has completed the call") // The API returns its answer instead.
+		return nil, Completed()
 	}
 	return r, err
+}
+
+// Completed returns the error that ends an attempt of a call with a stored answer. The API returns that answer instead.
+func Completed() error {
+	return fault.New(fault.CodeNoQuorum, "another attempt has completed the call")
 }
 
 func (l *Log) version() (v uint32) {

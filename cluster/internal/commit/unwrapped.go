@@ -2,10 +2,12 @@ package commit
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/raft"
 )
 
 // unwrappedMax bounds the calls that wait for their log entries. Most of them wait for milliseconds.
@@ -63,7 +65,11 @@ func (l *Log) commitUnwrapped(ctx context.Context, call *fsm.Call) (*fsm.Result,
 	if _, frequent := call.Command.(*fsm.SubmitJob); !frequent {
 		defer l.Audit.Flush() // After a crash, the log cannot supply the record again.
 	}
-	return l.propose(ctx, call.Command)
+	r, err := l.propose(ctx, call.Command)
+	if r == nil && !errors.Is(err, raft.ErrUncertain) { // The command is not in the log.
+		l.unwrapped.take(entry)
+	}
+	return r, err
 }
 
 // AuditEntry writes the audit record of an entry that this voter has applied, if the entry has a record.

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/view"
@@ -79,6 +80,8 @@ func (h *History) copyFromAll(ctx context.Context) {
 
 func (h *History) copyFrom(ctx context.Context, voter *fsm.Member) {
 	more, err := h.copyPage(ctx, voter.ID)
+	// A voter that has answered, or is only busy, is worth waiting for.
+	answers := more || fault.Is(err, fault.CodeOverload)
 	for more && err == nil {
 		h.settled.Delete(voter.ID)
 		more, err = h.copyPage(ctx, voter.ID)
@@ -86,7 +89,7 @@ func (h *History) copyFrom(ctx context.Context, voter *fsm.Member) {
 	if err != nil {
 		h.rec.Self.Log.Debug("cannot copy audit records", "voter", voter.Name, "error", err)
 	}
-	if ctx.Err() == nil {
+	if err == nil || !answers && ctx.Err() == nil {
 		h.settled.Store(voter.ID, true)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/raft"
 )
 
@@ -86,7 +87,7 @@ func (bs *Service) replaceState(ctx context.Context, caller api.Caller, backup, 
 		return nil, err
 	}
 	if bs.Commit.Outcome(caller).Done {
-		return nil, fault.New(fault.CodeNoQuorum, "another attempt has completed the restore")
+		return nil, commit.Completed()
 	}
 	bs.restoring = restoring{caller: caller, digest: digest}
 	if err := bs.Raft.Restore(ctx, bytes.NewReader(backup)); err != nil {

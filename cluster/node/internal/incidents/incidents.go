@@ -109,6 +109,9 @@ func (svc *Service) ListIncidents(ctx context.Context, _ api.Caller, _ *rppv1.Li
 	return resp, nil
 }
 
+// storedSuspects keeps the answer for later attempts within fsm.MaxAnswerBytes.
+const storedSuspects = 256
+
 // Lift lifts an incident. Under dual control, lifting an open incident needs approval.
 func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.LiftRequest) (*rppv1.LiftResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
@@ -132,6 +135,7 @@ func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.Lift
 		after.LiftedBy = commit.Actor(caller)
 		after.LiftedMS = svc.Self.Now().UnixMilli()
 	}
+	after.Check.Suspects = after.Check.Suspects[:min(len(after.Check.Suspects), storedSuspects)]
 	resp := &rppv1.LiftResponse{Incident: svc.message(&after)}
 	if _, err := svc.Commit.Finish(ctx, caller, c, fsm.NewNote("incident.lift", req.Id, "family", before.Family), resp); err != nil {
 		return nil, err

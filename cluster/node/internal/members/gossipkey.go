@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/secrets"
 	"rpp-node/cluster/node/internal/peers"
@@ -163,6 +164,9 @@ func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *r
 	r, err := rot.nextRotation()
 	if err != nil {
 		return nil, err
+	}
+	if rot.Commit.Outcome(caller).Done {
+		return nil, commit.Completed()
 	}
 	resp := &rppv1.RotateGossipKeyResponse{Version: r.version}
 	for _, s := range []struct {

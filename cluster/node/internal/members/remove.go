@@ -63,7 +63,11 @@ func (mgr *Manager) tryRemove(ctx context.Context, caller api.Caller, req *rppv1
 			return nil, err
 		}
 	}
-	return mgr.endMembership(ctx, caller, m, req)
+	resp, err := mgr.endMembership(ctx, caller, m, req)
+	if m.Role == fsm.RoleVoter && fault.Is(err, fault.CodeNoLeader) {
+		return nil, fault.New(fault.CodeNoQuorum, "%s has lost its vote, but is still a member: %s", m.Name, fault.Of(err).Message)
+	}
+	return resp, err
 }
 
 // endMembership commits the removal of a member, and of the operator in a voter's data directory.

@@ -2,12 +2,14 @@ package admin
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"time"
 
 	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -38,26 +40,31 @@ func (c *clusterRemoveCmd) Help() string {
 }
 
 func (c *clusterRemoveCmd) Run(e *cli.Env, line *kong.Context) error {
+	call := c.CallMany
+	if cli.HasFlag(line, "timeout") {
+		call = c.Call
+	}
 	for _, name := range append([]string{c.Node}, c.More...) {
-		if err := c.removeWhenCopied(e, name, cli.HasFlag(line, "timeout")); err != nil {
+		if err := call(func(ctx context.Context, to *caller.Caller) error { return c.remove(ctx, e, to, name) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// removeWhenCopied repeats the removal while the voters are copying files, and shows their progress.
-func (c *clusterRemoveCmd) removeWhenCopied(e *cli.Env, name string, limited bool) error {
-	ctx, stop := cli.SignalContext()
-	defer stop()
+// remove repeats one request while the voters are copying files, and shows their progress.
+func (c *clusterRemoveCmd) remove(ctx context.Context, e *cli.Env, to *caller.Caller, name string) error {
+	req := connect.NewRequest(&rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true, KeepOperator: c.KeepOperator})
+	req.Header().Set(api.HeaderRequestID, rand.Text())
 	var shown string
-	for began := time.Now(); ; {
-		err := c.remove(e, name)
-		if !fault.Is(err, fault.CodeFilesMissing) {
-			return err
+	for {
+		resp, err := to.Cluster.Remove(ctx, req)
+		if err == nil {
+			return c.report(e, name, resp.Msg)
 		}
 		obstacle := fault.Of(err)
-		if obstacle.RetryAfter == 0 || limited && time.Since(began)+obstacle.RetryAfter > c.Timeout {
+		deadline, limited := ctx.Deadline()
+		if obstacle.Code != fault.CodeFilesMissing || obstacle.RetryAfter == 0 || limited && time.Until(deadline) < 2*obstacle.RetryAfter {
 			return err
 		}
 		if obstacle.Message != shown {
@@ -67,22 +74,16 @@ func (c *clusterRemoveCmd) removeWhenCopied(e *cli.Env, name string, limited boo
 		select {
 		case <-time.After(obstacle.RetryAfter):
 		case <-ctx.Done():
-			return remote.ContextError(ctx, err)
+			return err
 		}
 	}
 }
 
-func (c *clusterRemoveCmd) remove(e *cli.Env, name string) error {
-	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true, KeepOperator: c.KeepOperator}))
-		if err != nil {
-			return err
-		}
-		if resp.Msg.NotMember {
-			return c.Show(e, resp.Msg, "no member has the ID %s; any certificate with that ID is revoked", name)
-		}
-		return c.Show(e, resp.Msg, "%s is removed%s%s", name, revokedTokens(resp.Msg.RevokedTokens), describeOperator(resp.Msg))
-	})
+func (c *clusterRemoveCmd) report(e *cli.Env, name string, r *rppv1.RemoveResponse) error {
+	if r.NotMember {
+		return c.Show(e, r, "no member has the ID %s; any certificate with that ID is revoked", name)
+	}
+	return c.Show(e, r, "%s is removed%s%s", name, revokedTokens(r.RevokedTokens), describeOperator(r))
 }
 
 // describeOperator returns a further line about the operator in a removed voter's data directory, or "".
