@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/transport"
 	"rpp-node/store/audit"
@@ -75,6 +76,9 @@ func (l *life) serves(node string, as *identity.Credential) error {
 	client, done := l.clientAt(l.node(node), as)
 	defer done()
 	_, err := client.Cluster.Status(l.ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	if fault.Is(err, fault.CodeNoLeader) { // A worker has admitted a validator, and refers it to the leader.
+		return nil
+	}
 	return err
 }
 
