@@ -67,9 +67,20 @@ func runStory(t *testing.T, seed uint64) bool {
 	})
 }
 
+// TestLife has the most dangerous order of events, which only some seeds choose.
 func TestLife(t *testing.T) {
 	testenv.Long(t)
-	runStory(t, 0)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStory(t, 0)
+		s.replaceAllAt(14 << 10)
+		s.fetchProofs()
+		s.takeSnapshots()
+		s.replaceVoter()
+		for _, late := range s.voters() {
+			s.restartWithout(late)
+		}
+		s.judge()
+	})
 }
 
 // TestLifeGate begins with the seed in the variable SEED.
@@ -207,9 +218,11 @@ func (s *story) replaceVoter() {
 }
 
 // replaceAllSlowly uses a link on which a proof takes longer than a new voter needs for the log.
-func (s *story) replaceAllSlowly() {
+func (s *story) replaceAllSlowly() { s.replaceAllAt(40 << 10) }
+
+func (s *story) replaceAllAt(bytesPerSecond int64) {
 	s.fetchProofs()
-	s.rate.Store(40 << 10)
+	s.rate.Store(bytesPerSecond)
 	defer s.rate.Store(0)
 	for range 3 {
 		s.replaceVoter()
@@ -244,11 +257,12 @@ func (s *story) changeRoot() {
 }
 
 // restartAll is a power cut, after which any two voters must elect a leader.
-func (s *story) restartAll() {
+func (s *story) restartAll() { s.restartWithout(pick(s, s.voters())) }
+
+func (s *story) restartWithout(late string) {
 	for _, name := range s.members {
 		s.kill(name)
 	}
-	late := pick(s, s.voters())
 	s.start(slices.DeleteFunc(slices.Clone(s.members), func(name string) bool { return name == late })...)
 	s.awaitLeader()
 	s.start(late)
