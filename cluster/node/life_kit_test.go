@@ -17,6 +17,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
@@ -46,7 +47,7 @@ func newLife(t *testing.T, voters, workers int) *life {
 			t.Log(failure)
 		}
 	})
-	_, l.world = start(t, voters, workers)
+	_, l.world = start(t, voters, workers, func(c *config.Config) { c.Limits.WaitForWorker = config.Duration(7 * day) })
 	var cancel context.CancelFunc
 	l.ctx, cancel = context.WithTimeout(t.Context(), time.Hour)
 	t.Cleanup(cancel)

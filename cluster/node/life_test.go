@@ -275,11 +275,17 @@ func (s *story) absence() {
 	s.replaceVoter()
 	pick(s, []func(){s.job, s.removeUser, s.addUser, s.changeRoot, s.daysPass})()
 	s.start(absent)
+	s.until(absent+" has stored the address of the new voter", func() error {
+		if known := s.node(absent).Membership().Voters; !slices.Contains(known, s.node(s.voters()[0]).APIAddress()) {
+			return fmt.Errorf("it knows %v", known)
+		}
+		return nil
+	})
 }
 
 // daysPass lets the certificates of all nodes expire.
 func (s *story) daysPass() {
-	s.jump(2 * day)
+	s.jump(day + time.Hour)
 	s.settled()
 	s.renewUsers()
 }
@@ -298,12 +304,12 @@ func (s *story) fetchProofs() {
 	ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
 	defer cancel()
 	for _, id := range s.jobs {
-		_, err := watch(ctx, v, id)
+		job, err := watch(ctx, v, id)
 		if err == nil {
 			_, err = v.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
 		}
 		if err != nil {
-			s.fail("proof: job %x: %v", id[:8], err)
+			s.fail("proof: job %x (%s %s): %v", id[:8], job.GetCode(), job.GetReason(), err)
 		}
 	}
 }

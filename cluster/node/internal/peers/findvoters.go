@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fsm"
@@ -99,12 +100,34 @@ func (fd *Finder) identify(ctx context.Context, address string) {
 	}
 }
 
+// KeepAddresses keeps the voters' addresses in the data directory up to date, until ctx is done. It stores a change of the
+// voters at once, because the node may stop soon and return when the former voters are gone.
+func (fd *Finder) KeepAddresses(ctx context.Context) {
+	var stored []string
+	var storedAt time.Time
+	for {
+		if known := fd.View.VoterAddresses(); !slices.Equal(known, stored) || time.Since(storedAt) >= keepPause {
+			fd.storeVoterAddresses()
+			stored = known
+			storedAt = time.Now()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-fd.Tasks.Next(addressesPause):
+		}
+	}
+}
+
 // storeVoterAddresses writes the current voters into the data directory and the first operator's directory.
 // Commands on this machine can then reach the other voters while this node is down, and this node finds them after
 // a restart.
 func (fd *Finder) storeVoterAddresses() {
 	var voters, seeds []string
 	if fd.Machine != nil {
+		if !fd.View.TrustIsDerived() { // The state is older than the stored addresses.
+			return
+		}
 		fd.Machine.View(func(s *fsm.State) {
 			for _, m := range s.Members() {
 				if m.Role == fsm.RoleVoter && m.APIAddress != "" {

@@ -2,21 +2,14 @@ package peers
 
 import (
 	"context"
-	"time"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 )
 
-// JoinGossip joins the gossip network, and joins again whenever this node sees no other live node. It also keeps
-// the voters' addresses in the data directory up to date.
+// JoinGossip joins the gossip network, and joins again whenever this node sees no other live node.
 func (fd *Finder) JoinGossip(ctx context.Context) {
-	var kept time.Time
 	for {
-		if now := fd.Self.Now(); now.Sub(kept) >= keepPause {
-			kept = now
-			fd.storeVoterAddresses()
-		}
 		others := 0
 		for _, m := range fd.Gossip.Members() {
 			if m.Liveness == gossip.Alive && m.Meta.ID != gossip.ID(fd.Self.ID) {

@@ -20,6 +20,8 @@ const (
 	meetPause = 2 * time.Second
 	// seekPause is the time between two searches for voters while there is no leader.
 	seekPause = time.Second
-	// keepPause is the time between two updates of the voters' addresses in the data directory.
+	// addressesPause is the time between two checks whether the voters have changed.
+	addressesPause = 500 * time.Millisecond
+	// keepPause is the longest time between two updates of the voters' addresses in the data directory.
 	keepPause = 5 * time.Second
 )
