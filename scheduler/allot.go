@@ -50,8 +50,10 @@ type jobAllotment struct {
 
 // ordinary tells whether the job goes where an allotment says.
 func (s *Scheduler) ordinary(j *job) bool {
-	return !j.blame.alone && !j.attached() && j.checks.wanted == 1 && len(j.blame.avoided) == 0 && j.group.last == nil &&
-		j.Priority == 0 && j.owner.limits.Devices == 0 && (j.allotment.passed.IsZero() || s.arrived.Sub(j.allotment.passed) < passedFor)
+	if j.special() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.owner.limits.Devices > 0 {
+		return false
+	}
+	return j.allotment.passed.IsZero() || s.arrived.Sub(j.allotment.passed) < passedFor
 }
 
 // left is how many more such jobs the device is to have; nil if the allotment does not say.
@@ -131,13 +133,13 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 		}
 		least, most := durationMax, time.Duration(0)
 		for _, d := range a.devices {
-			if s.suits(d, j) {
+			if s.allows(forLater, j, d) {
 				least, most = min(least, d.run(j)), max(most, d.run(j))
 			}
 		}
 		for i, d := range a.devices {
 			each := d.run(j)
-			if !s.suits(d, j) || j.Class == Consensus && each > least+urgentLoss {
+			if !s.allows(forLater, j, d) || j.Class == Consensus && each > least+urgentLoss {
 				each = durationMax
 			}
 			a.shares[i].each[len(a.lots)] = float64(each)

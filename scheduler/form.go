@@ -65,16 +65,12 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 		free time.Time
 	}
 	var list []candidate
-	for _, d := range p.s.devices {
-		k := p.heldFor(d)
-		if !p.s.usable(d) || d.reserved != nil || k != nil && k != j || !d.worker.reclaimAt.IsZero() {
-			continue
-		}
+	for _, d := range p.s.filter(j, forGather).among(p.s.devices) {
 		c := candidate{d, rankBusy, p.emptyAt(d)}
 		switch troubled := p.s.now.Before(d.excludedUntil) || j.blame.avoids(d); {
 		case !troubled && d.held() == 0:
 			c.rank = rankEmpty
-		case k == j && j == p.forming:
+		case p.heldFor(d) == j && j == p.forming:
 			c.rank = rankHeld
 		case troubled:
 			c.rank = rankTroubled
@@ -212,7 +208,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.splittable(j) || len(j.leases)+len(j.group.helpers) > 0 || p.s.now.Before(j.group.retryAt) {
 		return false
 	}
-	idle := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !p.canJoin(d, j) || d.fits(j) || j.blame.avoids(d) })
+	idle := slices.DeleteFunc(p.s.filter(j, forSeat).among(p.s.devices), func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	devices := p.firstWithRoom(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices()))
 	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {
 		return false
@@ -222,7 +218,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 		g = p.enlarge(j, p.withIdle(j, devices), g, g.share*(1-SeatGain))
 	}
 	for _, d := range p.s.devices {
-		if p.s.usable(d) && d.fits(j) {
+		if p.s.responsive(d) && p.s.allows(forCapacity, j, d) {
 			wait = min(wait, p.s.finish(d, j).Sub(p.s.now))
 		}
 	}

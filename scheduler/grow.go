@@ -125,7 +125,7 @@ func (p *groups) settled(c *lease, idle []*device) []*device {
 	if p.s.now.Before(c.roster.growAt) || !urgent && (p.s.now.Before(p.joinableAt(c)) || p.starvesOwnGroup(j)) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(idle), func(d *device) bool { return !p.canJoin(d, j) || !urgent && p.s.now.Before(p.joinsAt[d.id]) })
+	return slices.DeleteFunc(p.s.filter(j, forSeat).among(idle), func(d *device) bool { return !urgent && p.s.now.Before(p.joinsAt[d.id]) })
 }
 
 // leaseEnded keeps a device that has had a short job free for a while, because further short jobs are likely to follow.
@@ -140,12 +140,10 @@ func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *gro
 	j, members := c.job, devicesOf(c.members())
 	size = min(size, p.sizeMax(j.DevicesMax), len(members)+p.spareFor(c), len(members)+SeatsMax-1-len(j.group.helpers),
 		len(members)+PositionsMax-len(c.roster.seats))
-	if size <= len(members) || len(candidates) == 0 {
+	if size <= len(members) || len(candidates) == 0 || j.Shape.Blocks < 2 {
 		return nil
 	}
-	candidates = slices.DeleteFunc(candidates, func(d *device) bool {
-		return !d.worker.link.grows || j.blame.avoids(d) || j.Shape.Blocks < 2 || p.roomOf(d, &j.Job) == 0
-	})
+	candidates = p.s.filter(j, forJoin).among(candidates)
 	devices := p.withinLimits(j, c.roster, p.withCandidates(j, members, candidates), len(members))
 	left, share := c.left(p.s.now), p.shareOf(c)
 	if share >= stuckShare {

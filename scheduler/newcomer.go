@@ -63,7 +63,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 		return false
 	}
 	for _, d := range s.devices {
-		if s.trusted(d) && d.standing() && s.suits(d, l.job) && !l.job.blame.avoids(d) {
+		if s.trusted(d) && s.allows(forLater, l.job, d) && !l.job.blame.avoids(d) {
 			return true
 		}
 	}

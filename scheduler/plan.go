@@ -42,8 +42,8 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 		return kept("an attempt has failed")
 	case j.group.moreComing || p.othersWait(j):
 		return kept("other jobs are waiting")
-	case !p.canJoin(first, j):
-		return kept(p.whyNoSeat(first, j))
+	case !p.s.allows(forSeat, j, first):
+		return kept(p.s.filter(j, forSeat).why(first))
 	}
 	idle := p.withIdle(j, []*device{first})
 	if len(idle) == 1 {
@@ -56,50 +56,37 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 	return g, fmt.Sprintf("%s, split over %d devices: %s instead of %s; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
 }
 
-// whyNoSeat says why the device cannot coordinate a group now.
-func (p *groups) whyNoSeat(d *device, j *job) string {
-	switch {
-	case d.held() > 0:
-		return "the device is still busy"
-	case p.roomOf(d, &j.Job) == 0:
-		return p.whyNoRoom(d, &j.Job)
-	case p.s.now.Before(d.excludedUntil):
-		return "the device has recently failed in a group"
-	case !d.worker.reclaimAt.IsZero():
-		return "the worker will soon be reclaimed"
-	}
-	return "the device cannot take part in a split of this job"
-}
-
 // whyNoHelper says why no idle device can help a coordinator. It names no device if all others are busy or take no work.
 func (p *groups) whyNoHelper(coordinator *device, j *job) string {
 	const none = "no idle device can help"
+	seat := p.s.filter(j, forSeat)
 	for _, d := range p.s.devices {
-		switch {
-		case d == coordinator:
-		case d.held() == 0 && d.standing() && p.s.now.Before(d.restUntil):
-			return fmt.Sprintf("%s: %s is pausing after a failure", none, d.id)
-		case !p.s.idle(d):
-		case p.roomOf(d, &j.Job) == 0:
-			return none + ": " + p.whyNoRoom(d, &j.Job)
-		case d.build != coordinator.build:
-			return fmt.Sprintf("%s: %s runs another build", none, d.worker.id)
-		case !p.linked(coordinator.worker, d.worker):
-			return fmt.Sprintf("%s: %s and %s could not connect", none, coordinator.worker.id, d.worker.id)
-		case p.s.now.Before(d.excludedUntil):
-			return fmt.Sprintf("%s: %s has recently failed in a group", none, d.id)
-		case !d.worker.reclaimAt.IsZero():
-			return fmt.Sprintf("%s: %s will soon be reclaimed", none, d.worker.id)
-		case d.sharesGPU(coordinator):
-			return fmt.Sprintf("%s: %s is a slot of the same GPU", none, d.id)
+		if d == coordinator || d.held() > 0 || !d.standing() {
+			continue
+		}
+		if why := cmp.Or(seat.why(d), p.whyIncompatible(coordinator, d)); why != "" {
+			return none + ": " + why
 		}
 	}
 	return none
 }
 
+// whyIncompatible says why two devices cannot share a proof, or returns "".
+func (p *groups) whyIncompatible(coordinator, d *device) string {
+	switch {
+	case d.build != coordinator.build:
+		return fmt.Sprintf("%s runs another build", d.worker.id)
+	case !p.linked(coordinator.worker, d.worker):
+		return fmt.Sprintf("%s and %s could not connect", coordinator.worker.id, d.worker.id)
+	case d.sharesGPU(coordinator):
+		return fmt.Sprintf("%s is a slot of the same GPU", d.id)
+	}
+	return ""
+}
+
 // withIdle appends the idle devices that could help the first device, beginning with the fastest and largest.
 func (p *groups) withIdle(j *job, devices []*device) []*device {
-	return p.withCandidates(j, devices, slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !p.canJoin(d, j) }))
+	return p.withCandidates(j, devices, p.s.filter(j, forSeat).among(p.s.devices))
 }
 
 // withCandidates is withIdle for any candidates.
@@ -215,14 +202,8 @@ func (p *groups) othersWait(j *job) bool {
 		}
 	}
 	return slices.ContainsFunc(others, func(k *job) bool {
-		return k.owner.spareDevices() > 0 && (len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, func(d *device) bool { return d.fits(k) }))
+		return k.owner.spareDevices() > 0 && (len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows))
 	})
-}
-
-// canJoin reports whether the device can join the job's group now.
-func (p *groups) canJoin(d *device, j *job) bool {
-	return d.held() == 0 && d.reserved == nil && (p.heldFor(d) == nil || d.hold.job == j) && p.s.usable(d) && d.worker.reclaimAt.IsZero() &&
-		p.roomOf(d, &j.Job) > 0 && !p.s.now.Before(d.excludedUntil)
 }
 
 func (d *device) room(j *job) int { return j.roomOn(d) }

@@ -129,9 +129,9 @@ func (p *preemption) preempt(j *job) bool {
 	sure, likely := durationMax, durationMax
 	var pause, kill *lease
 	helperYields := false
-	picky := p.s.picky(j)
+	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
-		if !p.s.usable(d) || !p.s.suits(d, j) || !j.owner.mayUse(d) || picky(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() || p.crowdedOut(d) {
+		if !feasible.allows(d) {
 			continue
 		}
 		l, wait := p.longHead(d), p.s.freeAt(d).Sub(p.s.now)

@@ -28,13 +28,10 @@ func (p *groups) waitingJobs() (jobs []*job) {
 
 // wants reports whether a waiting job would be granted the device if that were idle.
 func (p *groups) wants(j *job, d *device) bool {
-	if !d.fits(j) || !j.owner.mayUse(d) || j.on(d) || j.attached() && !p.s.attachments.mayFeed(j) {
+	if !p.s.allows(forDisplace, j, d) || j.attached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
-	if k := p.heldFor(d); k != nil && k != j && j.Class != Consensus || p.starvesOwnGroup(j) || p.awaitsCoordinator(j) || p.awaitsTakeOver(j) {
-		return false
-	}
-	return p.s.suits(d, j) && !p.s.picky(j)(d) && !j.meetsSuspect(d.worker) && d.inTime(p.s.now.Add(d.run(j)))
+	return !p.starvesOwnGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
 }
 
 // helperOn returns the live helper that is first on the device, or nil.

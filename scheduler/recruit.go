@@ -77,7 +77,7 @@ func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 		}
 	}
 	helpers = slices.DeleteFunc(p.surplusOf(claims), func(h *lease) bool {
-		return p.roomOf(h.device, &j.Job) == 0 || !p.compatible(idle[0], h.device)
+		return !p.s.allows(forJoin, j, h.device) || !p.compatible(idle[0], h.device)
 	})
 	return helpers, min(quota, j.owner.spareDevices())
 }

@@ -107,7 +107,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 func (p *groups) successors(j *job) (devices []*device) {
 	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), SeatsMax-len(j.group.helpers))
 	for _, id := range j.group.heirs {
-		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.canJoin(d, j) && (devices == nil || p.compatible(devices[0], d)) {
+		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.s.allows(forSeat, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
 		}
 	}
@@ -150,5 +150,5 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
 	return j.group.spoiled && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
-		!j.blame.alone && j.checks.wanted == 1 && p.canJoin(d, j) && d.room(j) == j.Shape.Blocks
+		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forSeat, j, d) && d.room(j) == j.Shape.Blocks
 }

@@ -1,0 +1,272 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// This file is the only definition of where a job may run. Every decision asks a filter (filter.go) for the devices
+// that its purpose allows, and then only ranks them. A rule applies to every purpose that it does not waive.
+
+// purpose says why a job is compared with a device. Purposes can be combined into a set.
+type purpose uint16
+
+const (
+	forCapacity purpose = 1 << iota // The device could hold the whole job, even if another device is better.
+	forLater                        // It could prove the job, now or after a while.
+	forQueue                        // The job could wait for the parts that it has.
+	forGrant                        // It gets the job now.
+	forSteal                        // It takes the unstarted job from another device.
+	forHedge                        // It makes a second attempt.
+	forReserve                      // It is emptied for a suspected job.
+	forPreempt                      // Its long part is paused or killed for the job.
+	forDisplace                     // Its helper is paused or recalled for the job.
+	forGather                       // It is held for the group of a job that fits no single device.
+	forSeat                         // It begins a part in a group now.
+	forJoin                         // It could help with the running proof, once it is empty.
+
+	// outlooks ignore the conditions that end by themselves.
+	outlooks = forCapacity | forLater
+	// inGroup are the purposes that give the device only a share of the proof.
+	inGroup = forGather | forSeat | forJoin
+)
+
+// allBut is for a rule that only some purposes need.
+func allBut(p purpose) purpose { return ^p }
+
+// rule is one condition that keeps a job off a device.
+type rule struct {
+	name   string // as in the manual's table
+	waived purpose
+	// concerns, which may be nil, reports whether the rule applies to the job at all.
+	concerns func(*job) bool
+	rejects  func(*Scheduler, *job, *device) bool
+	reason   func(*Scheduler, *job, *device) string
+}
+
+// says returns a reason that consists of the device's name and a text.
+func says(text string) func(*Scheduler, *job, *device) string {
+	return func(_ *Scheduler, _ *job, d *device) string { return string(d.id) + " " + text }
+}
+
+// rules has at most 64 entries. The first rule that rejects a device gives the reason.
+var rules []rule
+
+// Some rules ask whether another device is allowed, so the table cannot be the variable's initial value.
+func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
+
+// deviceRules are about the device's condition and abilities.
+func deviceRules() []rule {
+	return []rule{{
+		name:    "in service",
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.standing() },
+		reason: func(s *Scheduler, _ *job, d *device) string {
+			return fmt.Sprintf("%s takes no work (%s)", d.id, s.standingReason(d))
+		},
+	}, {
+		name:    "whole proof",
+		waived:  inGroup, // See the rule "share of a proof".
+		rejects: func(_ *Scheduler, j *job, d *device) bool { return !d.fits(j) },
+		reason:  says("lacks the memory or the software version for the job"),
+	}, {
+		name:    "responsive",
+		waived:  outlooks,
+		rejects: func(s *Scheduler, _ *job, d *device) bool { return !s.responsive(d) },
+		reason: func(s *Scheduler, _ *job, d *device) string {
+			if s.now.Before(d.restUntil) {
+				return fmt.Sprintf("%s is pausing after a failure", d.id)
+			}
+			return fmt.Sprintf("%s does not answer", d.id)
+		},
+	}, {
+		name:    "hardware",
+		waived:  forCapacity | inGroup, // A slow member of a group gets fewer shards.
+		rejects: (*Scheduler).outclassed,
+		reason:  says("lacks a feature that the circuit needs, or would exceed the time limit"),
+	}, {
+		name:     "free GPU",
+		waived:   allBut(forQueue | forGrant | forPreempt),
+		concerns: func(j *job) bool { return j.Class == Consensus },
+		rejects:  func(s *Scheduler, _ *job, d *device) bool { return s.preemption.crowdedOut(d) },
+		reason:   says("is a slot of a GPU that a long job needs for itself"),
+	}, {
+		name:   "ends in time",
+		waived: outlooks | forPreempt | inGroup, // See the next rule.
+		rejects: func(s *Scheduler, j *job, d *device) bool {
+			return !d.worker.reclaimAt.IsZero() && !d.inTime(s.finishWithoutHelper(d, j))
+		},
+		reason: says("will be reclaimed before the job would finish"),
+	}, {
+		name:    "not reclaimed",
+		waived:  allBut(forPreempt | inGroup), // Only these put other work at risk.
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.reclaimAt.IsZero() },
+		reason:  func(_ *Scheduler, _ *job, d *device) string { return string(d.worker.id) + " will soon be reclaimed" },
+	}}
+}
+
+// jobRules are about the job's tenant and its other attempts.
+func jobRules() []rule {
+	hasFailed := func(j *job) bool { return len(j.blame.avoided) > 0 }
+	return []rule{{
+		name:     "tenant's limit",
+		waived:   outlooks | inGroup, // The limit bounds the size of a group instead.
+		concerns: func(j *job) bool { return j.owner.limits.Devices > 0 },
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return !j.owner.mayUse(d) },
+		reason:   says("would exceed the tenant's limit on devices"),
+	}, {
+		name:     "one attempt",
+		waived:   outlooks | inGroup, // The members of a group share one attempt.
+		concerns: func(j *job) bool { return len(j.leases)+len(j.checks.round) > 0 },
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.on(d) },
+		reason:   says("cannot check the proof of its own worker"),
+	}, {
+		name:    "other worker",
+		waived:  allBut(forHedge), // The cause of a delay is often the machine.
+		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.with(d.worker) },
+		reason:  says("belongs to the worker that is late"),
+	}, {
+		name:     "best retry",
+		waived:   outlooks | inGroup | forSteal | forHedge, // A group ranks such devices last.
+		concerns: hasFailed,
+		rejects:  (*Scheduler).worseRetry,
+		reason:   says("is likely to repeat the failure of an earlier attempt"),
+	}, {
+		name:     "no failure",
+		waived:   allBut(forSteal | forHedge | forJoin), // The job can do without these, so it takes no risk.
+		concerns: hasFailed,
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
+		reason:   says("belongs to a worker on which the job has failed"),
+	}, {
+		name:     "suspects apart",
+		waived:   outlooks | inGroup | forSteal | forHedge | forPreempt,
+		concerns: (*job).killsWorkers,
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.meetsSuspect(d.worker) },
+		reason:   says("belongs to a worker with another job that is suspected of killing workers"),
+	}}
+}
+
+// groupMemberRules apply only to the members of groups.
+func groupMemberRules() []rule {
+	return []rule{{
+		name:    "share of a proof",
+		waived:  allBut(forSeat | forJoin),
+		rejects: func(s *Scheduler, j *job, d *device) bool { return s.groups.roomOf(d, &j.Job) == 0 },
+		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoRoom(d, &j.Job) },
+	}, {
+		name:    "reliable member",
+		waived:  allBut(forSeat), // A job that needs a group may have no other devices.
+		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
+		reason:  says("has recently failed in a group"),
+	}, {
+		name:    "can join",
+		waived:  allBut(forJoin),
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.grows },
+		reason:  says("runs a release that cannot join a running proof"),
+	}}
+}
+
+// occupancyRules are about the other jobs that have the device, or wait for it.
+func occupancyRules() []rule {
+	held := says("is held for the group of another job")
+	return []rule{{
+		name:    "not reserved",
+		waived:  outlooks | forQueue | forReserve | forDisplace | forJoin, // An older suspected job takes a reservation over.
+		rejects: func(_ *Scheduler, j *job, d *device) bool { return d.reserved != nil && d.reserved != j },
+		reason:  says("is being emptied for a suspected job"),
+	}, {
+		name:    "not held",
+		waived:  allBut(inGroup), // Whole jobs may use a held device, within the next two rules.
+		rejects: (*Scheduler).heldForAnother,
+		reason:  held,
+	}, {
+		name:     "urgent on held",
+		waived:   allBut(forReserve | forDisplace), // The group would lose the device.
+		concerns: func(j *job) bool { return j.Class != Consensus },
+		rejects:  (*Scheduler).heldForAnother,
+		reason:   held,
+	}, {
+		name:    "backfill",
+		waived:  outlooks | inGroup | forQueue | forPreempt | forDisplace, // These add nothing to the end of the device's queue.
+		rejects: func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
+		reason:  held,
+	}, {
+		name:    "room in queue",
+		waived:  allBut(forGrant | forSteal), // Only these queue the job behind other parts.
+		rejects: func(s *Scheduler, j *job, d *device) bool { return d.held() > 0 && !s.queuesBehind(j, d) },
+		reason:  says("is busy"),
+	}, {
+		name:    "empty",
+		waived:  allBut(forHedge | forSeat), // These parts must begin at once.
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
+		reason:  says("is still busy"),
+	}}
+}
+
+func (s *Scheduler) heldForAnother(j *job, d *device) bool {
+	k := s.groups.heldFor(d)
+	return k != nil && k != j
+}
+
+// queuesBehind reports whether the job may wait behind the device's parts. A device that is late takes no job that another
+// device could prove, because relieve would ask for that job back at once.
+func (s *Scheduler) queuesBehind(j *job, d *device) bool {
+	if j.blame.alone || !s.open(d) {
+		return false
+	}
+	return !(s.behind(d) && s.elsewhere(j, d)) && s.attachments.roomFor(d, j)
+}
+
+// finishWithoutHelper is like finish, but assumes that a helper makes way for the job.
+func (s *Scheduler) finishWithoutHelper(d *device, j *job) time.Time {
+	if helperOn(d) != nil {
+		return s.now.Add(d.run(j))
+	}
+	return s.finish(d, j)
+}
+
+// supports reports whether the device's own hardware has every feature that the job needs.
+func (d *device) supports(j *job) bool { return j.Needs&^d.features == 0 }
+
+// outclassed reports whether the device lacks a feature, or would reach the longest time limit, while another device does
+// not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet of GPUs strands no job.
+func (s *Scheduler) outclassed(j *job, d *device) bool {
+	if d.supports(j) && !s.tooSlow(d, j) {
+		return false
+	}
+	capable := s.filter(j, forCapacity)
+	return slices.ContainsFunc(s.devices, func(e *device) bool {
+		if !e.supports(j) || !capable.allows(e) || j.blame.avoids(e) {
+			return false
+		}
+		return !d.supports(j) || s.trusted(e) && !s.tooSlow(e, j)
+	})
+}
+
+// worseRetry reports whether a job that has failed has a better device than this device. It first avoids the devices with no
+// more memory than it has exhausted, then the workers on which it has failed, and at last only the very devices.
+func (s *Scheduler) worseRetry(j *job, d *device) bool {
+	small := func(e *device) bool { return e.memory <= j.blame.outgrown }
+	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
+	switch {
+	case j.blame.outgrown > 0 && s.hasAlternative(j, small):
+		return small(d)
+	case !j.blame.avoids(d):
+		return false
+	}
+	return s.another(j) || failed(d) && s.hasAlternative(j, failed)
+}
+
+// hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.
+func (s *Scheduler) hasAlternative(j *job, excluded func(*device) bool) bool {
+	later := s.filter(j, forLater)
+	return slices.ContainsFunc(s.devices, func(d *device) bool { return !excluded(d) && !j.on(d) && later.allows(d) })
+}
+
+// another reports whether the job has an alternative on a worker on which it has not failed.
+func (s *Scheduler) another(j *job) bool { return s.hasAlternative(j, j.blame.avoids) }
+
+// elsewhere is like another, but also excludes one device.
+func (s *Scheduler) elsewhere(j *job, this *device) bool {
+	return s.hasAlternative(j, func(d *device) bool { return d == this || j.blame.avoids(d) })
+}

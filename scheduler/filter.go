@@ -1,0 +1,60 @@
+package scheduler
+
+import "math/bits"
+
+// filter applies the rules of feasible.go to one job. It is valid until the job changes.
+type filter struct {
+	s      *Scheduler
+	j      *job
+	active uint64 // has a bit for each index of rules
+}
+
+// filter selects the rules that concern the job, and that the purpose does not waive.
+func (s *Scheduler) filter(j *job, p purpose) filter {
+	f := filter{s: s, j: j}
+	for i := range rules {
+		if r := &rules[i]; r.waived&p == 0 && (r.concerns == nil || r.concerns(j)) {
+			f.active |= 1 << i
+		}
+	}
+	return f
+}
+
+// allows reports whether the job may use the device for the purpose.
+func (s *Scheduler) allows(p purpose, j *job, d *device) bool { return s.filter(j, p).allows(d) }
+
+// beyond leaves out the rules that another filter has already checked.
+func (f filter) beyond(checked filter) filter {
+	f.active &^= checked.active
+	return f
+}
+
+// obstacle returns the first rule that keeps the job off the device, or nil.
+func (f filter) obstacle(d *device) *rule {
+	for left := f.active; left != 0; left &= left - 1 {
+		if r := &rules[bits.TrailingZeros64(left)]; r.rejects(f.s, f.j, d) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (f filter) allows(d *device) bool { return f.obstacle(d) == nil }
+
+// among returns the allowed devices of a list, in a new slice.
+func (f filter) among(devices []*device) (allowed []*device) {
+	for _, d := range devices {
+		if f.allows(d) {
+			allowed = append(allowed, d)
+		}
+	}
+	return allowed
+}
+
+// why says what keeps the job off the device. It returns "" if nothing does.
+func (f filter) why(d *device) string {
+	if r := f.obstacle(d); r != nil {
+		return r.reason(f.s, f.j, d)
+	}
+	return ""
+}
