@@ -83,7 +83,7 @@ func (s *Scheduler) allot() {
 		}
 		a.devices = append(a.devices, d)
 		for _, l := range d.queue {
-			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) && (l.revoking || l.job.allotment.moves < movesMax) {
+			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) && (l.revoking() || l.job.allotment.moves < movesMax) {
 				ahead = append(ahead, l)
 			}
 		}
@@ -102,7 +102,7 @@ func (s *Scheduler) allot() {
 	}
 	loosen := func(shares []share, revoking bool) {
 		for _, l := range ahead {
-			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking == revoking {
+			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking() == revoking {
 				shares[slices.Index(a.devices, l.device)].end -= float64(l.device.run(l.job))
 				counts[k]++
 			}
@@ -156,7 +156,7 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 func (s *Scheduler) reallot(ahead []*lease) {
 	for _, l := range ahead {
 		switch left := s.left(l.device, l.job); {
-		case l.revoking:
+		case l.revoking():
 		case *left > 0:
 			*left--
 		default:

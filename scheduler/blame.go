@@ -71,7 +71,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 		reason += ": " + clip(said)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		if l.running && !l.over && !l.split() && l.paused == 0 { // A guest has a process of its own.
+		if l.running() && !l.over() && !l.split() && l.paused == 0 { // A guest has a process of its own.
 			p.isolate(l.job)
 			l.job.blame.addWorker(d.worker.id)
 			p.s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})

@@ -14,7 +14,7 @@ const waitingForCaller = "waiting for the caller, which has the traces"
 // attachments is the policy for attached jobs. It follows their callers (this file) and the feeds of their witnesses
 // (feed.go).
 //
-// It owns a job's caller, and a lease's fed and feeding. These invariants hold after each step:
+// It owns a job's caller. These invariants hold after each step:
 //
 //   - callers has exactly the attached jobs that have not ended.
 //   - A job whose caller is absent is not in the queue.

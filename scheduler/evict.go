@@ -33,10 +33,10 @@ func (s *Scheduler) evict(w *worker) {
 		}
 		at := s.now
 		for _, l := range d.queue {
-			if l.over {
+			if l.over() {
 				continue
 			}
-			if l.begun {
+			if l.begun() {
 				at = at.Add(l.remaining(s.now))
 			} else {
 				at = at.Add(d.run(l.job))
@@ -45,7 +45,7 @@ func (s *Scheduler) evict(w *worker) {
 			if why == "" && !d.inTime(at) {
 				why = "the node will be reclaimed before the job would finish"
 			}
-			if why == "" || l.running || l.revoking || l.fed || l.feeding || l.preempts {
+			if why == "" || l.running() || l.revoking() || l.feed != feedAwaited || l.preempts() {
 				continue
 			}
 			s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})
@@ -58,7 +58,7 @@ func (s *Scheduler) evict(w *worker) {
 // again at once.
 func (s *Scheduler) purge(d *device, reason string) {
 	for _, l := range slices.Clone(d.queue) {
-		if !l.over {
+		if !l.over() {
 			s.cancel(l, reason)
 			s.again(l.job, reason)
 		}

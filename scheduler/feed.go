@@ -16,7 +16,7 @@ const feedRateMin = 4 << 20
 // too many at once would all be ended as too slow.
 const tenantFeedsMax = 2
 
-func (l *lease) unfed() bool { return l.job.attached() && !l.fed && !l.over }
+func (l *lease) unfed() bool { return l.job.attached() && !l.fed() && !l.over() }
 
 // unfed is the device's lease that waits for its witness, or nil.
 func (d *device) unfed() *lease {
@@ -39,7 +39,7 @@ func (p *attachments) mayFeed(j *job) bool {
 		}
 	}
 	for _, d := range p.s.devices {
-		if l := d.unfed(); l != nil && !l.helps && l.job.owner == j.owner {
+		if l := d.unfed(); l != nil && !l.helps() && l.job.owner == j.owner {
 			feeds++
 		}
 	}
@@ -83,9 +83,6 @@ func (p *attachments) roomFor(d *device, j *job) bool {
 	return d.fitsBeside(j) && d.crowded != p.s.pass
 }
 
-// feedBegan records that the worker keeps a part because its witness is already arriving.
-func (p *attachments) feedBegan(l *lease) { l.feeding = true }
-
 // fed records that the worker has the witness of an attached part.
 func (p *attachments) fed(l *lease) {
 	if !l.unfed() {
@@ -94,7 +91,7 @@ func (p *attachments) fed(l *lease) {
 	p.s.fairness.chargeFeed(l)
 	d := l.device
 	p.s.fairness.meter(d)
-	l.fed = true
+	l.advanceFeed(feedComplete)
 	p.s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.push(l)
@@ -114,10 +111,10 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 		switch held := p.s.now.Sub(l.granted); {
 		case l.unfed() && held > p.feedLimit(l.job):
 			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, brief(held))
-			if p.s.cancel(l, reason); !l.helps {
+			if p.s.cancel(l, reason); !l.helps() {
 				p.stalled(l, reason)
 			}
-		case l.fed && l == d.head() && p.s.now.Sub(l.start) > l.timeLimit+2*p.s.config.Lease:
+		case l.fed() && l == d.head() && p.s.now.Sub(l.start) > l.timeLimit+2*p.s.config.Lease:
 			p.s.blame.overran(l)
 		}
 	}

@@ -173,7 +173,7 @@ func (p *groups) clearHeld(devices []*device) {
 		return l.backfills && l.unfed() && p.s.now.Sub(l.granted) > l.job.feedTime()
 	}
 	for _, d := range devices {
-		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over && !overdue(l) }) {
+		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() && !overdue(l) }) {
 			return
 		}
 	}

@@ -100,12 +100,11 @@ func (g *jobGroup) endSplitting() { g.closed, g.heirs = true, nil }
 
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
-	// coordinates is false for the only seat of an open group, until a helper has joined.
-	coordinates, helps bool
-	roster             *roster
-	position           int
-	warmAt             time.Time // for a helper that has joined: when it should own its shards
-	firstShards        int       // with which it began; 0 if that is unknown
+	function    function
+	roster      *roster
+	position    int
+	warmAt      time.Time // for a helper that has joined: when it should own its shards
+	firstShards int       // with which it began; 0 if that is unknown
 	// share is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
 	// if the group has changed.
 	share       float64
@@ -115,13 +114,11 @@ type role struct {
 	progress    progress
 }
 
-func (r role) split() bool { return r.coordinates || r.helps }
-
 // open reports whether the lease belongs to a group that can grow.
-func (r role) open() bool { return r.roster != nil && r.roster.open }
+func (r *role) open() bool { return r.roster != nil && r.roster.open }
 
 // whole converts the time of a part to the time that its device would have taken alone. It returns 0 if that is unknown.
-func (r role) whole(took time.Duration) time.Duration {
+func (r *role) whole(took time.Duration) time.Duration {
 	switch {
 	case !r.split():
 		return took
@@ -181,7 +178,11 @@ func allGrow(devices []*device) bool {
 func (p *groups) seatAll(j *job, r *roster, devices []*device, shares []int) (leases []*lease) {
 	j.group.last, j.group.heirs = r, nil
 	for i, d := range devices {
-		leases = append(leases, p.seat(j, d, role{coordinates: i == 0, helps: i > 0, roster: r, share: r.share}, shares[i]))
+		as := role{function: asHelper, roster: r, share: r.share}
+		if i == 0 {
+			as.promote()
+		}
+		leases = append(leases, p.seat(j, d, as, shares[i]))
 	}
 	return leases
 }
@@ -201,9 +202,9 @@ func (p *groups) announce(leases []*lease, resumes bool, reason string) {
 // leaseLost updates a group after one of its leases has ended without a result.
 func (p *groups) leaseLost(l *lease, reason string) {
 	switch {
-	case l.helps:
+	case l.helps():
 		p.helperLost(l)
-	case l.coordinates:
+	case l.coordinates():
 		if l.job.need() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
@@ -216,7 +217,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
 	at := &l.roster.seats[l.position]
-	if l.roster.disturbed, at.Left = true, at.missing.IsZero(); l.job.attached() && !l.fed { // It has nothing to take over with.
+	if l.roster.disturbed, at.Left = true, at.missing.IsZero(); l.job.attached() && !l.fed() { // It has nothing to take over with.
 		l.job.group.disinherit(l.device.id)
 	}
 	c := l.job.coordinator(l.roster)
@@ -224,7 +225,8 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	if !c.open() { // It may take as long as it would alone.
-		c.share, c.predicted = 0, c.device.run(c.job)
+		c.share = 0
+		c.startClock(c.start, c.device.run(c.job))
 		return
 	}
 	p.excuseStall(c, l)

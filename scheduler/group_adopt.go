@@ -34,12 +34,12 @@ func (j *job) rosterOf(r Resident) *roster {
 
 // hasHelpers reports whether the job has live helpers with this roster.
 func (j *job) hasHelpers(r *roster) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over && l.roster == r })
+	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster == r })
 }
 
 // hasOtherGroup reports whether the job has live helpers with another roster.
 func (j *job) hasOtherGroup(r *roster) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over && l.roster != r })
+	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster != r })
 }
 
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
@@ -84,8 +84,13 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	} else if r.Conducts && j.group.last != known {
 		j.group.last, j.group.heirs = known, nil
 	}
-	// A helper may have joined a coordinator that has not heard of it yet.
-	as := role{helps: r.Helps, coordinates: r.Conducts || !r.Helps && j.group.last == known, roster: known, position: r.Position}
+	does := asWhole
+	if r.Helps {
+		does = asHelper
+	} else if r.Conducts || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
+		does = asCoordinator
+	}
+	as := role{function: does, roster: known, position: r.Position}
 	as.peakBytes = seatBytes(j, d, known.division, at.Shards)
 	l := p.s.attach(j, d, as)
 	if known.share = 0; r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {

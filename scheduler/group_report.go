@@ -155,14 +155,14 @@ func (p *groups) setback(r *roster) {
 func (p *groups) orphaned(l *lease) {
 	j := l.job
 	switch c := j.coordinator(l.roster); {
-	case c != nil && !l.running && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running }):
+	case c != nil && !l.running() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running() }):
 		c.roster.severed = true // A newcomer that was never called says nothing about the helpers that are at work.
 	case c != nil:
 		c.unreachable, c.roster.severed = true, true
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.releaseWorker(c.device.worker)
-	case l.roster == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over }):
+	case l.roster == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() }):
 		j.group.deserted = l.roster
 	}
 }

@@ -93,7 +93,7 @@ func (p *groups) survey() (running []*lease, idle []*device) {
 // mayGrow reports whether the lease is the coordinator of an open group that can admit devices now.
 func (p *groups) mayGrow(c *lease) bool {
 	j, r := c.job, c.roster
-	if !c.open() || c.helps || c.finished || c.unreachable || len(j.leases) > 1 || !p.s.usable(c.device) || c.device.worker.outbound {
+	if !c.open() || c.helps() || c.finished || c.unreachable || len(j.leases) > 1 || !p.s.usable(c.device) || c.device.worker.outbound {
 		return false
 	}
 	if j.checks.wanted > 1 || !p.oversized(j) && !p.splittable(j) {
@@ -130,7 +130,7 @@ func (p *groups) settled(c *lease, idle []*device) []*device {
 
 // leaseEnded keeps a device that has had a short job free for a while, because further short jobs are likely to follow.
 func (p *groups) leaseEnded(l *lease) {
-	if l.roster == nil && !l.preempts && l.predict() < joinableFrom {
+	if l.roster == nil && !l.preempts() && l.predict() < joinableFrom {
 		p.joinsAt[l.device.id] = p.s.now.Add(settleFor)
 	}
 }
@@ -246,7 +246,7 @@ func (p *groups) shareOf(c *lease) float64 {
 
 // rework predicts how long the members of a group need to extend the blocks of a lost helper again.
 func (p *groups) rework(c, lost *lease) time.Duration {
-	if !lost.begun || p.s.now.Before(lost.warmAt) {
+	if !lost.begun() || p.s.now.Before(lost.warmAt) {
 		return 0
 	}
 	j, r := c.job, c.roster
@@ -261,7 +261,7 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 	before := cmp.Or(c.roster.share, 1)
 	c.share, c.roster.share = 0, 0
 	after := p.shareOf(c)
-	if !c.begun {
+	if !c.begun() {
 		return
 	}
 	left := c.left(p.s.now)
@@ -269,8 +269,8 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 		left = warmUp + scale(float64(left-warmUp)*after/before)
 	}
 	for _, l := range c.members() {
-		if l.share = 0; l.begun {
-			l.predicted, l.earlier = p.s.now.Sub(l.start)+left+rework, 0
+		if l.share = 0; l.begun() {
+			l.expectEnd(p.s.now.Add(left + rework))
 		}
 	}
 }
@@ -278,8 +278,8 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 // add grants the new members of a group their seats, and tells the other members.
 func (p *groups) add(c *lease, g *growth) {
 	j, r, old := c.job, c.roster, c.members()
-	if !c.coordinates {
-		c.coordinates = true
+	if !c.coordinates() {
+		c.promote()
 		p.s.counters.Splits++
 	}
 	for i, l := range old {
@@ -287,7 +287,7 @@ func (p *groups) add(c *lease, g *growth) {
 	}
 	var added []*lease
 	for i := len(old); i < len(g.devices); i++ {
-		added = append(added, p.seat(j, g.devices[i], role{helps: true, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp)}, g.cut.Shares[i]))
+		added = append(added, p.seat(j, g.devices[i], role{function: asHelper, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp)}, g.cut.Shares[i]))
 	}
 	p.repace(c, g.warmUp, 0)
 	left := c.left(p.s.now)

@@ -367,8 +367,8 @@ func TestPausesOfHelpersDoNotHideAHungCoordinator(t *testing.T) {
 		l.prove(2 + id)
 	}
 	l.pass(limit / 3)
-	if pauses := l.View().Counters.Pauses; pauses != 3 || !coordinator.over {
-		t.Errorf("after %d pauses, the coordinator's lease has ended: %t", pauses, coordinator.over)
+	if pauses := l.View().Counters.Pauses; pauses != 3 || !coordinator.over() {
+		t.Errorf("after %d pauses, the coordinator's lease has ended: %t", pauses, coordinator.over())
 	}
 }
 
@@ -378,12 +378,13 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	l.pass(3 * time.Second)
 	coordinator := l.jobs[JobID{1}].leases[0]
 	for _, h := range coordinator.members()[1:] {
-		h.device.queue = append(h.device.queue, &lease{preempts: true})
+		h.device.queue = append(h.device.queue, &lease{role: role{function: asGuest}})
 		coordinator.awaitStep(time.Minute)
-		h.device.queue, h.over = h.device.queue[:1], true
+		h.device.queue = h.device.queue[:1]
+		h.markCancelled("")
 	}
-	if seen := coordinator.progress; seen.stepless != 3*time.Minute || seen.paused != time.Minute {
-		t.Errorf("after three helpers were paused and have left, %v of %v are excused", seen.paused, seen.stepless)
+	if seen := coordinator.progress; seen.stepless != 3*time.Minute || seen.excused != time.Minute {
+		t.Errorf("after three helpers were paused and have left, %v of %v are excused", seen.excused, seen.stepless)
 	}
 }
 

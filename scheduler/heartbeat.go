@@ -42,11 +42,11 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		}
 	}
 	s.attachments.followFeeds(d, state)
-	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over {
+	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over() {
 		s.started(l, state.RunningFor)
 		s.keep(l, "the job had already started")
 		if l.adopted {
-			l.earlier = min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit)
+			l.ranEarlier(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.blame.overran(l)
@@ -55,11 +55,11 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 	}
 	s.preemption.watchConsensus(d)
 	for i, l := range d.queue {
-		if i > 0 && !l.over && slices.Contains(state.Waiting, l.fence) {
-			l.begun, l.running = false, false // taken for running too early
+		if i > 0 && !l.over() && slices.Contains(state.Waiting, l.fence) {
+			l.stillWaits()
 		}
 		// What was revoked and not yet answered is not renewed: it ends in any case.
-		if l.listed && !l.over && !l.revoking {
+		if l.listed && !l.over() && !l.revoking() {
 			if !l.dismissed {
 				s.extend(l)
 			}
@@ -79,12 +79,10 @@ func (s *Scheduler) extend(l *lease) {
 func (s *Scheduler) started(l *lease, runningFor time.Duration) {
 	s.fairness.meter(l.device)
 	start := s.now.Add(-min(max(runningFor, 0), durationMax))
-	if !l.begun {
+	if !l.begun() {
 		s.begun(l, start)
-	} else if !l.running {
-		l.start = start
 	}
-	l.running = true
+	l.confirmRunning(start)
 	d := l.device
 	if at := slices.Index(d.queue, l); at > 0 {
 		d.queue = slices.Insert(slices.Delete(d.queue, at, at+1), 0, l)

@@ -31,8 +31,8 @@ func checkAll(s *Scheduler) {
 		tenants[j.Tenant]++
 		leases += len(j.leases)
 		for _, l := range j.group.helpers {
-			must(l.job == j && l.helps && s.leases[l.fence] == l, "job %s has a foreign helper", id)
-			if !l.over {
+			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
+			if !l.over() {
 				leases++
 				at := l.roster.seats[l.position]
 				must((l.roster == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
@@ -51,7 +51,7 @@ func checkAll(s *Scheduler) {
 			must(j.position.flow.jobs.items[j.position.flowAt] == j && s.classes[j.Class].jobs.items[j.position.classAt] == j, "job %s is not where it says", id)
 			must(j.position.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
 		}
-		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed && j.leases[1].fed
+		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed() && j.leases[1].fed()
 		must(!j.attached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
 		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
@@ -66,7 +66,7 @@ func checkAll(s *Scheduler) {
 			must(j.reserved.reserved == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reserved.id)
 		}
 		for _, l := range j.leases {
-			must(l.job == j && !l.over, "job %s holds a foreign lease", id)
+			must(l.job == j && !l.over(), "job %s holds a foreign lease", id)
 			if l.hedge {
 				hedges++
 			}
@@ -83,7 +83,7 @@ func checkAll(s *Scheduler) {
 		held := map[*device]int{}
 		var prepaid, consensusPrepaid time.Duration
 		for _, l := range s.leases {
-			if !l.over && l.job.owner == t {
+			if !l.over() && l.job.owner == t {
 				held[l.device]++
 				if prepaid += l.prepaid; l.job.Class == Consensus {
 					consensusPrepaid += l.prepaid
@@ -217,17 +217,17 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 		first := true
 		for _, l := range d.queue {
 			must(l.device == d && s.leases[l.fence] == l, "device %s holds a foreign lease", d.id)
-			if l.over {
+			if l.over() {
 				continue
 			}
 			live++
 			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.group.helpers, l)), "lease %s of no job", l.fence)
-			must(!first || l.begun || l.unfed() || d.queue[0].over, "device %s: the first part has not begun", d.id)
+			must(!first || l.begun() || l.unfed() || d.queue[0].over(), "device %s: the first part has not begun", d.id)
 			must(!l.alone || d.held() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false
 		}
 		for _, l := range d.incoming {
-			must(l.thief == d && l.revoking && !l.over && l.device != d, "device %s: incoming %s", d.id, l.fence)
+			must(l.thief == d && l.revoking() && !l.over() && l.device != d, "device %s: incoming %s", d.id, l.fence)
 		}
 		if d.reserved != nil {
 			must(d.reserved.reserved == d, "device %s is reserved for a job that does not know", d.id)

@@ -102,8 +102,8 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 
 // resumes tells whether a resident part goes on under its lease.
 func (s *Scheduler) resumes(l *lease, w *worker, r Resident) bool {
-	return !l.over && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
-		!l.device.quarantined && (!l.revoking || r.Started || r.Finished)
+	return !l.over() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
+		!l.device.quarantined && (!l.revoking() || r.Started || r.Finished)
 }
 
 // direct answers one resident part, and tells whether it is kept.
@@ -157,7 +157,9 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	s.extend(l)
 	s.fairness.meter(l.device)
-	l.listed, l.finished, l.preempts = true, r.Finished, r.guestOn(l.device, l.job)
+	l.listed = true
+	l.finished = r.Finished
+	l.setGuest(r.guestOn(l.device, l.job))
 	if r.Fed || r.Finished {
 		s.attachments.fed(l)
 	}
@@ -210,7 +212,7 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the device already has the job"
 	case !d.mayFit(j) && !(r.grouped() && s.groups.roomOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
-	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.blame.alone && d.held() > 0 && !r.Started:
+	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
 		return "the device's queue is full"
 	case !r.Finished && !j.attached() && !(r.guestOn(d, j) && d.guest() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"

@@ -313,7 +313,7 @@ func (w *world) connect(x *modelWorker) {
 		maps.Copy(rates, d.byKey)
 		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
-			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps, Conducts: p.coordinates})
+			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps(), Conducts: p.coordinates()})
 		}
 	}
 	w.tell(x, e)
@@ -357,7 +357,13 @@ func (w *world) beat(x *modelWorker) {
 func (w *world) take(x *modelWorker, g Grant) {
 	d := x.device(g.Device)
 	conducts := g.Crew != nil && g.Crew[0].Fence == g.Fence
-	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit, role: role{coordinates: conducts, helps: g.Crew != nil && !conducts}})
+	var as role
+	if conducts {
+		as.function = asCoordinator
+	} else if g.Crew != nil {
+		as.function = asHelper
+	}
+	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit, role: as})
 	w.next(x, d)
 }
 
@@ -396,7 +402,7 @@ func (w *world) ended(x *modelWorker, d *modelDevice, p *modelPart, o Outcome, t
 	if d.liar {
 		digest = wrong(p.job, d.id)
 	}
-	if o == Proved && p.helps {
+	if o == Proved && p.helps() {
 		o = Helped
 	}
 	if o == Proved {

@@ -59,7 +59,7 @@ func (l *lease) costly() bool { return max(l.predicted, l.earlier) > longPart }
 // replaceable tells whether the part is with a device that is not trusted, and a trusted device could have it.
 // A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.helps || l.job.attached() {
+	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.helps() || l.job.attached() {
 		return false
 	}
 	for _, d := range s.devices {
@@ -74,7 +74,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 // had for longer than it should take. Its next proof says better.
 func (s *Scheduler) doubt(l *lease) {
 	d, ran := l.device, s.now.Sub(l.start)
-	if s.trusted(d) || !l.begun || l.helps || ran <= l.predicted {
+	if s.trusted(d) || !l.begun() || l.helps() || ran <= l.predicted {
 		return
 	}
 	d.setCellTime(l.job.rate, float64(ran)/float64(l.job.Cells))

@@ -19,7 +19,9 @@ var owners = map[string][]string{
 	"quarantine": {"quarantine"}, "quarantined": {"quarantine"},
 	"fairness": {"fairness"}, "limits": {"fairness"}, "tag": {"fairness"}, "consensusTag": {"fairness"}, "consensusPaid": {"fairness"},
 	"prepaid": {"fairness"}, "consensusPrepaid": {"fairness"}, "used": {"fairness"}, "promoted": {"fairness"},
-	"attachments": {"attachments"}, "caller": {"attachments"}, "fed": {"attachments"}, "feeding": {"attachments"},
+	"attachments": {"attachments"}, "caller": {"attachments"},
+	"function": {"role"}, "phase": {"lease"}, "revocation": {"lease"}, "thief": {"lease"}, "feed": {"lease"},
+	"start": {"leaseClock"}, "predicted": {"leaseClock"}, "paused": {"leaseClock"}, "earlier": {"leaseClock"},
 	"killed": {"preemption"},
 }
 

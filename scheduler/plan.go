@@ -191,7 +191,7 @@ func (p *groups) othersWait(j *job) bool {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.over && !l.begun && !l.preempts && !l.helps && !l.job.attached() || l == d.head() && p.s.disbelieved(l) {
+			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.attached() || l == d.head() && p.s.disbelieved(l) {
 				others = append(others, l.job)
 			}
 		}

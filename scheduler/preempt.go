@@ -28,15 +28,9 @@ const (
 // below twice the length of an attempt.
 type preemption struct{ s *Scheduler }
 
-// ran is how long a begun part has run, also under earlier leaders.
-func (l *lease) ran(now time.Time) time.Duration { return now.Sub(l.start) + l.earlier }
-
-// left is like remaining, but knows what the part has done under earlier leaders.
-func (l *lease) left(now time.Time) time.Duration { return (l.predicted - l.ran(now)).Abs() }
-
 // longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
 func (p *preemption) longHead(d *device) *lease {
-	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps && !l.finished && max(l.predicted, l.ran(p.s.now)) > longPart {
+	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && max(l.predicted, l.ran(p.s.now)) > longPart {
 		return l
 	}
 	return nil
@@ -46,7 +40,7 @@ func (p *preemption) longHead(d *device) *lease {
 func (d *device) guest() *lease {
 	if len(d.queue) > 1 {
 		if head := d.head(); head != nil {
-			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts && !l.over && l != head }); at >= 0 {
+			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
 				return d.queue[at]
 			}
 		}
@@ -93,7 +87,7 @@ func (l *lease) loss(now time.Time) time.Duration {
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) killable(now time.Time) bool {
 	return l.job.killed < l.length(now) && !l.job.caller.absent && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
-		return other != l && !other.over && (other.job.attached() || other.job.Class == Consensus)
+		return other != l && !other.over() && (other.job.attached() || other.job.Class == Consensus)
 	})
 }
 
@@ -136,7 +130,7 @@ func (p *preemption) preempt(j *job) bool {
 		}
 		l, wait := p.longHead(d), p.s.freeAt(d).Sub(p.s.now)
 		switch head := d.head(); {
-		case head != nil && head.helps:
+		case head != nil && head.helps():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
 		case l == nil:
 			if p.s.groups.admitsDespiteHold(d, j) {
@@ -157,7 +151,7 @@ func (p *preemption) preempt(j *job) bool {
 		}
 	}
 	switch {
-	case pause != nil && sure > pauseAfter && !(helperYields && pause.coordinates):
+	case pause != nil && sure > pauseAfter && !(helperYields && pause.coordinates()):
 		p.pauseFor(j, pause)
 	case kill != nil && !helperYields && min(sure, likely) > longPart:
 		p.killFor(j, kill)
@@ -174,7 +168,7 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	p.s.fairness.takeTurn(j)
 	p.s.counters.Pauses++
 	l := p.s.attach(j, d, role{})
-	l.preempts = true
+	l.setGuest(true)
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
 	p.s.countWait(j, p.s.now)
@@ -187,13 +181,13 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.takeTurn(j)
 	p.s.counters.Preemptions++
-	if victim.job.killed += victim.loss(p.s.now); victim.coordinates && !victim.open() {
+	if victim.job.killed += victim.loss(p.s.now); victim.coordinates() && !victim.open() {
 		victim.job.group.endSplitting()
 	}
 	p.s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: d.id, Fence: victim.fence, Reason: fmt.Sprintf("%s after %s", reason, brief(victim.ran(p.s.now)))})
 	p.s.fairness.compensate(victim, j)
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
-		if !l.over {
+		if !l.over() {
 			p.s.cancel(l, reason)
 			p.s.again(l.job, reason)
 		}
@@ -218,7 +212,7 @@ func (p *preemption) watchConsensus(d *device) {
 		return
 	}
 	for _, l := range d.queue {
-		if l.job.Class == Consensus && l.unstarted() && !l.revoking {
+		if l.job.Class == Consensus && l.unstarted() && !l.revoking() {
 			const reason = "a long job holds up this consensus job"
 			p.s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			p.s.withdraw(l, nil, reason)

@@ -133,7 +133,7 @@ func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 		}
 		staying := slices.DeleteFunc(c.members(), func(l *lease) bool { return slices.Contains(helpers, l) })
 		warmUp := max(h.warmAt.Sub(p.s.now), 0)
-		if h.begun && warmUp == 0 {
+		if h.begun() && warmUp == 0 {
 			delay += h.ran(p.s.now) / time.Duration(len(staying))
 		}
 		if c.job.owner != to.owner || slices.ContainsFunc(helpers[:i], func(l *lease) bool { return l.roster == h.roster }) {

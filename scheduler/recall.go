@@ -40,7 +40,7 @@ func helperOn(d *device) *lease {
 	if l == nil {
 		l = d.unfed()
 	}
-	if l == nil || !l.helps || l.dismissed {
+	if l == nil || !l.helps() || l.dismissed {
 		return nil
 	}
 	return l
@@ -97,7 +97,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.over || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) {
+		if h.over() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) {
 			continue
 		}
 		cost := len(h.job.group.helpers)
@@ -148,11 +148,11 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 // displaces reports whether a waiting job should get a helper's device. A helper that is about to finish makes way only
 // for a more urgent job.
 func (p *groups) displaces(j *job, helper *lease) bool {
-	if helper.over || helper.job == j || helper.device.held() > 1 || !p.spares(helper, j.Class == Consensus) {
+	if helper.over() || helper.job == j || helper.device.held() > 1 || !p.spares(helper, j.Class == Consensus) {
 		return false
 	}
 	left := helper.remaining(p.s.now)
-	return (j.Class < helper.job.Class || !helper.begun || left > min(helper.predicted/2, longPart)) && p.wants(j, helper.device) &&
+	return (j.Class < helper.job.Class || !helper.begun() || left > min(helper.predicted/2, longPart)) && p.wants(j, helper.device) &&
 		!p.s.awaitsWorker(j, helper.device)
 }
 
@@ -168,7 +168,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
 		for _, h := range l.job.group.helpers {
-			if !h.over {
+			if !h.over() {
 				live++
 			}
 		}
@@ -182,7 +182,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 func (p *groups) spares(helper *lease, urgent bool) bool {
 	j, room := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.group.helpers) {
-		if l != helper && l.roster == helper.roster && !l.over {
+		if l != helper && l.roster == helper.roster && !l.over() {
 			room += l.device.room(j)
 		}
 	}
@@ -199,7 +199,7 @@ func (p *groups) recallForHedge(helpers []*lease) {
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if !h.over && e.held() == 1 && e.run(j) < l.remaining(p.s.now) && h.remaining(p.s.now) > longPart && !j.with(e.worker) && !j.blame.avoids(e) &&
+			if !h.over() && e.held() == 1 && e.run(j) < l.remaining(p.s.now) && h.remaining(p.s.now) > longPart && !j.with(e.worker) && !j.blame.avoids(e) &&
 				p.spares(h, false) && p.wants(j, e) {
 				p.recall(h, "a late job needs the device for a second attempt")
 				return

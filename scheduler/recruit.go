@@ -36,7 +36,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 
 // freeing reports whether the device has nothing but a helper that was recalled.
 func (p *groups) freeing(d *device) bool {
-	return d.held() == 1 && len(d.queue) == 1 && d.queue[0].helps && d.queue[0].over && p.s.usable(d)
+	return d.held() == 1 && len(d.queue) == 1 && d.queue[0].helps() && d.queue[0].over() && p.s.usable(d)
 }
 
 // recallShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
@@ -68,7 +68,7 @@ func (p *groups) recallShare(j *job, first *device) bool {
 // tenants have beyond their quotas. idle has the devices that the job gets anyway.
 func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 	running, _ := p.survey()
-	prospect := &lease{job: j, device: idle[0], start: p.s.now, predicted: idle[0].run(j)}
+	prospect := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].run(j)}}
 	claims := p.claims(append(running, prospect), len(idle)-1)
 	quota = claims[slices.IndexFunc(claims, func(c *claim) bool { return c.lease == prospect })].quota
 	for _, c := range claims {

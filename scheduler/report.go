@@ -21,25 +21,25 @@ func (s *Scheduler) report(r Report) {
 		s.fairness.addDeviceTime(j, s.believable(l, r.Wall))
 	}
 	s.free(l)
-	if s.groups.measureLink(d.worker, r.LinkRate); l.helps {
+	if s.groups.measureLink(d.worker, r.LinkRate); l.helps() {
 		s.groups.noteHelperLink(l, r)
 	}
 	if r.Wrong { // a worker's word is enough against its own device
 		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))
 	}
-	if l.over {
-		if r.Outcome == Proved && !l.helps {
+	if l.over() {
+		if r.Outcome == Proved && !l.helps() {
 			s.checks.compare(j, resultOf(l, r))
 		}
 		s.discard(r.Fence, "late: "+l.overReason)
 		return
 	}
-	if l.helps {
+	if l.helps() {
 		s.groups.helperReported(l, r)
 		return
 	}
 	s.counters.Reports++
-	if l.coordinates && s.groups.coordinatorReported(l, r) {
+	if l.coordinates() && s.groups.coordinatorReported(l, r) {
 		return
 	}
 	if j.sampling() && r.Outcome != Proved { // nothing is held against a job that has a proof
@@ -53,7 +53,7 @@ func (s *Scheduler) report(r Report) {
 		if l.unfed() { // the proof came before the next heartbeat
 			s.counters.Feeds++
 		}
-		if !l.preempts { // A guest also starts a process and loads its key.
+		if !l.preempts() { // A guest also starts a process and loads its key.
 			s.learn(d, j, l.whole(s.believable(l, r.Wall)))
 		}
 		s.checks.proved(j, resultOf(l, r))
@@ -75,7 +75,7 @@ func (s *Scheduler) report(r Report) {
 func resultOf(l *lease, r Report) result {
 	d := l.device
 	made := result{device: d.id, worker: d.worker.id, build: d.build, fence: r.Fence, digest: r.ProofDigest}
-	if l.coordinates {
+	if l.coordinates() {
 		made.split, made.helpers = true, l.roster.helpers()
 	}
 	return made

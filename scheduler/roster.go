@@ -101,7 +101,7 @@ func (j *job) coordinator(r *roster) *lease {
 func (l *lease) members() []*lease {
 	members := []*lease{l}
 	for _, h := range l.job.group.helpers {
-		if !h.over && h.roster == l.roster {
+		if !h.over() && h.roster == l.roster {
 			members = append(members, h)
 		}
 	}

@@ -20,17 +20,17 @@ type progress struct {
 	// silent and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
 	// heartbeats do not count.
 	silent, stepless time.Duration
-	// paused is the part of the coordinator's stepless time for which a helper was paused. The coordinator's own field
+	// excused is the part of the coordinator's stepless time for which a helper was paused. The coordinator's own field
 	// has the longest such time, also of helpers that have left.
-	paused time.Duration
+	excused time.Duration
 }
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
 func (p *groups) watch(l *lease, state DeviceState) {
-	if l.roster == nil || l.over {
+	if l.roster == nil || l.over() {
 		return
 	}
-	if l.helps {
+	if l.helps() {
 		p.reached(l)
 		p.endIfAbandoned(l.job)
 	} else {
@@ -38,7 +38,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 			p.unreached(l, position)
 		}
 	}
-	if l.over {
+	if l.over() {
 		return
 	}
 	if !l.open() {
@@ -62,12 +62,12 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	}
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job)) {
+		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job)) {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, brief(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
-	case l.coordinates && seen.stepless-seen.paused > p.stepLimit(l):
+	case l.coordinates() && seen.stepless-seen.excused > p.stepLimit(l):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
 	}
 }
@@ -75,26 +75,26 @@ func (p *groups) watch(l *lease, state DeviceState) {
 // awaitStep adds to a coordinator's time without a step. The helpers work in parallel, so the pauses of different helpers
 // do not add up.
 func (l *lease) awaitStep(elapsed time.Duration) {
-	if l.helps {
+	if l.helps() {
 		return
 	}
 	l.progress.stepless += elapsed
 	for _, h := range l.members()[1:] {
 		if h.device.guest() != nil {
-			h.progress.paused += elapsed
+			h.progress.excused += elapsed
 		}
-		l.progress.paused = max(l.progress.paused, h.progress.paused)
+		l.progress.excused = max(l.progress.excused, h.progress.excused)
 	}
 }
 
 // limitStall forgets the pauses of a coordinator's helpers, and its other time without a step beyond the given time.
 func (l *lease) limitStall(most time.Duration) {
-	if l.helps {
+	if l.helps() {
 		return
 	}
-	l.progress.stepless = min(l.progress.stepless-l.progress.paused, most)
+	l.progress.stepless = min(l.progress.stepless-l.progress.excused, most)
 	for _, m := range l.members() {
-		m.progress.paused = 0
+		m.progress.excused = 0
 	}
 }
 
@@ -118,11 +118,11 @@ func (p *groups) hung(l *lease, reason string) {
 	j, d := l.job, l.device
 	p.s.cancel(l, reason)
 	switch {
-	case l.helps:
+	case l.helps():
 		p.s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		j.group.disinherit(d.id)
 		p.exclude(d.id)
-	case l.coordinates:
+	case l.coordinates():
 		p.coordinatorFailed(l, reason)
 	default:
 		p.s.blame.suspect(j, d, Crashed, reason)
@@ -134,7 +134,7 @@ func (p *groups) hung(l *lease, reason string) {
 // one more lease period, because a first prediction can be far off.
 func (p *groups) disbandIfLate(l *lease) {
 	j, d := l.job, l.device
-	if !l.coordinates || !p.s.late(l) || !d.fits(j) {
+	if !l.coordinates() || !p.s.late(l) || !d.fits(j) {
 		return
 	}
 	if p.s.now.Sub(l.start) > p.s.patience(d.run(j))+p.s.config.Lease && p.s.idleFor(j) == nil {

@@ -24,7 +24,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 	}
 	for _, id := range j.group.heirs {
 		d := p.s.byID[id]
-		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.preempts }) {
+		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.preempts() }) {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {

@@ -142,7 +142,7 @@ func (p *fairness) countJob(j *job, n int) {
 		j.owner.parkedNodes += n
 	}
 	for _, l := range slices.Concat(j.leases, j.group.helpers) {
-		if !l.over {
+		if !l.over() {
 			j.owner.hold(l.device, n)
 		}
 	}

@@ -34,7 +34,7 @@ func (p *blame) overran(l *lease) {
 	if l.split() {
 		l.job.group.endSplitting()
 		l.job.blame.noteTimeout()
-		if l.coordinates {
+		if l.coordinates() {
 			p.s.groups.attemptFailed(l, "the coordinator exceeded its time limit")
 		}
 		return

@@ -130,7 +130,7 @@ func (p *fairness) credit(j *job, d time.Duration) {
 // settle closes the accounts of a lease that is about to end. The time of a feed is not device time, but it costs
 // turns.
 func (p *fairness) settle(l *lease) {
-	if p.meter(l.device); l.over {
+	if p.meter(l.device); l.over() {
 		return
 	}
 	p.chargeFeed(l)
@@ -146,7 +146,7 @@ func (p *fairness) meter(d *device) {
 	switch head, guest := d.head(), d.guest(); {
 	case head == nil || elapsed <= 0:
 	case guest != nil:
-		head.start, head.paused = head.start.Add(elapsed), head.paused+elapsed
+		head.addPause(elapsed)
 		p.use(guest, elapsed)
 	case !head.finished:
 		p.use(head, elapsed)
@@ -169,11 +169,11 @@ func (p *fairness) addDeviceTime(j *job, d time.Duration) { p.deviceTime[j.Tenan
 // compensate moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
 func (p *fairness) compensate(victim *lease, j *job) {
 	lost := []*lease{victim}
-	if victim.coordinates {
+	if victim.coordinates() {
 		lost = append(lost, victim.job.group.helpers...)
 	}
 	for _, l := range lost {
-		if !l.over {
+		if !l.over() {
 			p.meter(l.device)
 			p.charge(j, l.used)
 			p.credit(l.job, l.used)

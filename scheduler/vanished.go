@@ -15,12 +15,12 @@ const isolateAfter = 2
 // During a pause, it counts against the guest and not against the paused part.
 func (p *blame) workerVanished(l *lease, reason string) {
 	j, d, w := l.job, l.device, l.device.worker
-	ran := l.running || l.begun && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
-	if guest := d.guest(); guest != nil {                  // The two leases end separately, and the pause ends with the first.
+	ran := l.running() || l.begun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
+	if guest := d.guest(); guest != nil {                      // The two leases end separately, and the pause ends with the first.
 		d.head().wasHost, guest.wasGuest = true, true
 	}
-	counts := (ran || l.wasGuest) && !l.wasHost && !l.over && !l.revoking && !l.helps && !l.finished && !w.leaving() && !j.sampling()
-	if l.helps && !l.over {
+	counts := (ran || l.wasGuest) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.sampling()
+	if l.helps() && !l.over() {
 		p.s.groups.helperVanished(l)
 	}
 	p.s.lose(l, reason)

@@ -118,7 +118,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 		}
 	}
 	for _, l := range j.group.helpers {
-		if !l.over {
+		if !l.over() {
 			v.Helpers = append(v.Helpers, l.device.id)
 		}
 	}
@@ -191,10 +191,10 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	}
 	for _, l := range d.queue {
 		switch {
-		case l.over:
+		case l.over():
 		case l == d.guest():
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
-		case l.begun:
+		case l.begun():
 			v.Running, v.Left = l.job.ID, l.remaining(s.now)
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)

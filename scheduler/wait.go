@@ -45,7 +45,7 @@ func (s *Scheduler) predictWait(a Ask) time.Duration {
 
 // unused tells whether the device has no live lease, and is not kept for a job.
 func (d *device) unused() bool {
-	return d.reserved == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over })
+	return d.reserved == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() })
 }
 
 // queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
@@ -113,8 +113,8 @@ func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Durati
 	for i, d := range devices {
 		for _, l := range d.queue {
 			switch {
-			case l.over || l.job.owner != t || l.job.Class > c || l.helps:
-			case l.begun:
+			case l.over() || l.job.owner != t || l.job.Class > c || l.helps():
+			case l.begun():
 				busy[i] += l.remaining(s.now)
 			default:
 				busy[i] += l.predict()

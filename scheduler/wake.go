@@ -47,7 +47,7 @@ func (s *Scheduler) wake() {
 			sooner(s.disbelieveAt(l), "a new device is late")
 		}
 		if idle {
-			if l := d.head(); l != nil && l.open() && !l.helps {
+			if l := d.head(); l != nil && l.open() && !l.helps() {
 				sooner(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
 			// hedgeAt looks at all devices, and is never earlier than lateAt.
