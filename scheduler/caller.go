@@ -9,8 +9,6 @@ import (
 // Only the caller of an attached job has the witness. The job therefore waits outside the queue while its
 // caller is absent, and fails if the caller stays absent. A new term knows no caller, and waits anew.
 
-const waitingForCaller = "waiting for the caller, which has the traces"
-
 // attachments is the policy for attached jobs. It follows their callers (this file) and the feeds of their witnesses
 // (feed.go).
 //
@@ -93,7 +91,7 @@ func (p *attachments) excuseCaller(j *job, most time.Duration) {
 // withdrawExcuse is for a job whose helpers cannot take over. It leaves the queue in the next step.
 func (p *attachments) withdrawExcuse(j *job) {
 	p.checkCallerAt(j, p.s.now)
-	j.decision = waitingForCaller
+	j.decision = waiting(WaitCaller)
 }
 
 // checkCallers takes the jobs of absent callers out of the queue, and fails those that have waited too long.
@@ -106,7 +104,7 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, j.caller.seen.Add(wait))
 			if j.queued {
 				p.s.dequeue(j)
-				j.decision = waitingForCaller
+				j.decision = waiting(WaitCaller)
 			}
 			if len(j.group.helpers) > 0 && len(j.leases) > 0 && j.leases[0].unfed() { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"

@@ -176,7 +176,7 @@ func (p *checks) judge(j *job) bool {
 		return true
 	}
 	p.s.setState(j, JobDisputed)
-	j.decision = "two devices disagree: a reference proof will decide"
+	j.decision = decided("two devices disagree: a reference proof will decide")
 	if !p.askReference(j, a, b) {
 		p.conclude(j, j.likelier())
 	}

@@ -117,9 +117,9 @@ func (p *groups) place(j *job) bool {
 		j.decision = p.whyNoGroup(j)
 	case p.s.now.Before(j.group.retryAt):
 		p.endHolds(j)
-		j.decision = "waiting briefly, because the last group has lost its helpers"
+		j.decision = waiting(WaitGroupRetry)
 	case len(j.group.helpers) > 0:
-		j.decision = "waiting for the helpers of the last attempt to stop"
+		j.decision = waiting(WaitOldHelpers)
 		for _, l := range j.group.helpers {
 			if !l.dismissed { // The journal of a dismissed helper may show who has spoiled the proof.
 				p.s.cancel(l, "the job starts again")
@@ -131,7 +131,7 @@ func (p *groups) place(j *job) bool {
 		p.releaseDevices(j)
 		p.gather(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
-		j.decision = fmt.Sprintf("waiting until the tenant's limits allow a group of %d devices, because no single device has the %d MiB", len(devices), j.bytesOn(devices[0])>>20)
+		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
 	case !slices.ContainsFunc(devices, func(d *device) bool { return d.held() > 0 }):
 		p.grantOversized(j, devices)
 		return true
@@ -139,23 +139,11 @@ func (p *groups) place(j *job) bool {
 		p.holdDevices(j, devices)
 		p.gather(j, len(devices))
 		p.clearHeld(devices)
-		j.decision = fmt.Sprintf("waiting for a group of %d devices, because no single device has the %d MiB", len(devices), j.bytesOn(devices[0])>>20)
+		j.decision = waitingForGroup(WaitGroup, j, devices)
 	default:
-		j.decision = fmt.Sprintf("waiting: no single device has the memory, and devices are being held for the group of job %s", p.forming.ID)
+		j.decision = p.behindForming()
 	}
 	return false
-}
-
-// whyNoGroup says why no devices can be held for an oversized job now.
-func (p *groups) whyNoGroup(j *job) string {
-	const prefix = "waiting: no single device has the memory, and "
-	if n := p.need(&j.Job); n.Obstacles != 0 {
-		return "waiting: " + n.Reason
-	}
-	if p.forming != nil && p.forming != j {
-		return fmt.Sprintf("%sdevices are being held for the group of job %s", prefix, p.forming.ID)
-	}
-	return prefix + "too few devices are available for a group"
 }
 
 // optionalHelper returns the device's only lease if that is a helper which its group can do without, and otherwise nil.

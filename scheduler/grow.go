@@ -291,12 +291,13 @@ func (p *groups) add(c *lease, g *growth) {
 	}
 	p.repace(c, g.warmUp, 0)
 	left := c.left(p.s.now)
-	j.decision = fmt.Sprintf("%s, split over %d devices: %s joined the running proof, whose predicted remaining time fell from %s to %s",
+	reason := fmt.Sprintf("%s, split over %d devices: %s joined the running proof, whose predicted remaining time fell from %s to %s",
 		kind(j.RateKey, j.Class), len(g.devices), plural(len(added), "device"), brief(left+g.gain), brief(left))
+	j.decision = decided(reason)
 	for _, l := range added {
 		p.s.counters.Joins++
-		p.s.note(Decision{Kind: "join", Job: j.ID, Device: l.device.id, From: c.device.id, Fence: l.fence, Reason: j.decision})
-		grant := p.s.grantOf(l, j.decision)
+		p.s.note(Decision{Kind: "join", Job: j.ID, Device: l.device.id, From: c.device.id, Fence: l.fence, Reason: reason})
+		grant := p.s.grantOf(l, reason)
 		grant.Joins, grant.Resumes, grant.Predicted = true, true, left
 		p.s.do(grant)
 	}

@@ -52,7 +52,7 @@ type job struct {
 	reserved    *device
 	allotment   jobAllotment
 	waitCounted bool
-	decision    string
+	decision    explanation
 
 	// The policies own the remaining fields.
 	group  jobGroup

@@ -148,7 +148,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		l.hedge, why = true, "this attempt began before the job's other attempt"
 		s.hedges++
 	}
-	j.decision = "adopted from " + string(d.id)
+	j.decision = decided("adopted from " + string(d.id))
 	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
 	s.resume(l, r, "adopted, because "+why)
 	return true

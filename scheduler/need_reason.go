@@ -1,10 +1,8 @@
 package scheduler
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
-	"time"
 )
 
 // namedMax bounds the workers, or pairs of workers, that one reason names.
@@ -104,78 +102,4 @@ func abridged(names []string) string {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:namedMax], ", "), more)
 	}
 	return strings.Join(names, ", ")
-}
-
-// whyWaiting returns the present reason why a queued job has no device. A step does not look at a job that no free
-// device could take, so the job's latest decision may be older than that reason.
-func (p *groups) whyWaiting(j *job) string {
-	if j.state != JobQueued || j.caller.absent || !j.stranded.IsZero() {
-		return j.decision
-	}
-	n, t := p.need(&j.Job), j.owner
-	switch {
-	case n.Obstacles == NoDevice && j.decision == arrival(j):
-		return "waiting for a worker: " + n.Reason
-	case n.Obstacles == NoDevice: // Workers may be about to reconnect. The survey reports it if they do not.
-		return j.decision
-	case n.Obstacles != 0:
-		return "waiting: " + n.Reason
-	case len(j.group.helpers) > 0:
-		return j.decision
-	case t.limits.Devices > 0 && t.spareDevices() < n.Devices:
-		return fmt.Sprintf("waiting for the tenant's limit of %s: its other jobs use %d, and this job needs %d", plural(t.limits.Devices, "device"), len(t.devices), n.Devices)
-	case n.Devices == 1 && (j.decision == arrival(j) || j.decision == waitingInQueue):
-		return cmp.Or(p.whyBusy(j), j.decision)
-	case n.Devices == 1:
-		return j.decision
-	case p.forming != nil && p.forming != j:
-		return fmt.Sprintf("waiting behind job %s, for whose group devices are being held: %s", p.forming.ID, n.describeGroup(n.Devices))
-	case j.grants == 0 && j.group.needs == 0:
-		return "waiting for devices to become free: " + n.describeGroup(n.Devices)
-	}
-	return j.decision
-}
-
-// waitingInQueue is the decision about a job that was stranded, and has a suitable device again.
-const waitingInQueue = "waiting in the queue"
-
-// arrival is the first decision about a job.
-func arrival(j *job) string { return "queued as " + kind(j.RateKey, j.Class) }
-
-// whyBusy says when the first device that can hold the job should be free, or returns "" if such a device is available. The
-// time is in whole minutes, because each change of the reason is sent to the job's watchers.
-func (p *groups) whyBusy(j *job) string {
-	var first *device
-	var firstAt time.Time
-	busy, reserved := 0, 0
-	for _, d := range p.s.devices {
-		if !p.s.usable(d) || !d.fits(j) {
-			continue
-		}
-		if d.held() == 0 {
-			if p.admitsDespiteHold(d, j) {
-				return ""
-			}
-			reserved++
-			continue
-		}
-		busy++
-		if at := p.s.freeAt(d); first == nil || at.Before(firstAt) {
-			first, firstAt = d, at
-		}
-	}
-	if reserved > 0 {
-		return fmt.Sprintf("waiting for a free device: another job needs a group, and has reserved %s", plural(reserved, "idle device"))
-	}
-	if first == nil {
-		return ""
-	}
-	when := "within a minute"
-	if wait := firstAt.Sub(p.s.now); wait > time.Minute {
-		when = "in about " + plural(int(wait.Round(time.Minute).Minutes()), "minute")
-	}
-	if busy == 1 {
-		return fmt.Sprintf("waiting for a free device: %s is busy with other jobs, which should end %s", first.id, when)
-	}
-	return fmt.Sprintf("waiting for a free device: all %d suitable devices are busy, and the first should be free %s", busy, when)
 }

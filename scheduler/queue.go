@@ -95,7 +95,7 @@ func (j *job) lane() *lane {
 
 // enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
 // absent stays out of the queue until the caller is seen, and a parked job until a device can hold it.
-func (s *Scheduler) enqueue(j *job, reason string) {
+func (s *Scheduler) enqueue(j *job, reason explanation) {
 	j.decision = reason
 	if len(j.leases) == 0 {
 		s.setState(j, JobQueued)
@@ -104,7 +104,7 @@ func (s *Scheduler) enqueue(j *job, reason string) {
 		return
 	}
 	if j.caller.absent {
-		j.decision = waitingForCaller
+		j.decision = waiting(WaitCaller)
 		return
 	}
 	c, l := s.classes[j.Class], j.lane()

@@ -37,7 +37,7 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 	if !s.orphanDue.After(s.now) || until.Before(s.orphanDue) {
 		s.orphanDue = until
 	}
-	j.decision = "waiting briefly for a worker that may still be proving the job"
+	j.decision = waiting(WaitEarlierWorker)
 	return true
 }
 

@@ -30,7 +30,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 	if p.s.now.Sub(j.group.recruited) > p.s.config.AheadTime+recruitWait || first.held() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
 		return false
 	}
-	j.decision = "waiting briefly for the devices of its group"
+	j.decision = waiting(WaitRecruits)
 	return true
 }
 

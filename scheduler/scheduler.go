@@ -206,7 +206,7 @@ func (s *Scheduler) end(j *job, reason string) {
 	s.groups.disband(j, reason)
 	s.attachments.forget(j)
 	s.setState(j, JobEnded)
-	j.decision = reason
+	j.decision = decided(reason)
 }
 
 func plural(n int, one string) string {

@@ -36,10 +36,10 @@ func (s *Scheduler) findStranded(e Event) {
 		s.park(j, lack != "" && anyDevice && len(j.checks.round) == 0 && len(j.group.helpers) == 0 && !s.groups.awaitsTakeOver(j))
 		if lack == "" {
 			j.stranded = time.Time{}
-			s.enqueue(j, waitingInQueue)
+			s.enqueue(j, waiting(WaitTurn))
 			continue
 		}
-		s.enqueue(j, "waiting for a worker: "+lack)
+		s.enqueue(j, explanation{WaitWorker, lack})
 		j.stranded = cmp.Or(j.stranded, s.now)
 		if wait := s.config.DeviceWait; wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
 			failed++

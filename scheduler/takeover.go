@@ -77,7 +77,7 @@ func (p *groups) endIfAbandoned(j *job) {
 // takeOver grants a job whose coordinator is lost to its helpers. The job waits until they have released their former leases.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if p.endIfAbandoned(j); p.awaitsCoordinator(j) {
-		j.decision = "waiting briefly for a coordinator that may still be proving the job"
+		j.decision = waiting(WaitCoordinator)
 		return false, true
 	}
 	if !p.mayTakeOver(j) {

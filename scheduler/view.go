@@ -98,6 +98,7 @@ type JobView struct {
 	Attempts   int        // leases granted
 	Alone      bool
 	Decision   string // the latest about it, or the present reason why it waits
+	Wait       Wait   // the kind of that reason
 	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
 	// zero if no lease waits.
 	Unfed   Fence
@@ -110,7 +111,8 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	if j == nil {
 		return JobView{}, false
 	}
-	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: s.groups.whyWaiting(j)}
+	why := s.whyWaiting(j)
+	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 		if l.unfed() {

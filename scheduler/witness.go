@@ -46,11 +46,11 @@ func (p *checks) askAboutWitness(j *job, d *device, reason string) {
 	p.s.dequeue(j)
 	p.s.cancelAll(j, "a voter is checking whether the witness is invalid")
 	p.s.setState(j, JobDisputed)
-	j.decision = reason + "; a voter will check the witness, because there is no other worker"
+	j.decision = decided(reason + "; a voter will check the witness, because there is no other worker")
 	p.disputes[j.ID] = &dispute{witness: reason}
 	p.s.counters.Disputes++
-	p.s.note(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision})
-	p.s.do(RunReference{Job: j.ID, Reason: j.decision})
+	p.s.note(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision.String()})
+	p.s.do(RunReference{Job: j.ID, Reason: j.decision.String()})
 }
 
 // witnessJudged handles the voter's answer about a witness.

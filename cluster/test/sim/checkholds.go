@@ -2,7 +2,6 @@ package sim
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"rpp-node/cluster/fsm"
@@ -47,7 +46,7 @@ func (s *watch) checkHolds(v scheduler.View) {
 
 func (s *watch) forms(id scheduler.JobID) bool {
 	job, _ := s.Job(id)
-	return job.State == scheduler.JobQueued && strings.HasPrefix(job.Decision, "waiting for a group of")
+	return job.State == scheduler.JobQueued && job.Wait == scheduler.WaitGroup
 }
 
 // checkHeldGrant says that a held device takes only consensus jobs, and jobs that end before the last held device is free.

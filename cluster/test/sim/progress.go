@@ -127,7 +127,8 @@ func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
 	live := s.t.v.state.LiveJobs()
 	for _, j := range live {
 		job, _ := s.Job(scheduler.JobID(j.ID))
-		if strings.HasPrefix(job.Decision, "waiting: the busy") || strings.HasPrefix(job.Decision, "waiting briefly") || strings.Contains(job.Decision, "more suitable") {
+		switch job.Wait {
+		case scheduler.WaitFasterDevice, scheduler.WaitAllottedDevice, scheduler.WaitEarlierWorker, scheduler.WaitCoordinator, scheduler.WaitGroupRetry, scheduler.WaitRecruits:
 			patient[job.Tenant] = true
 		}
 		// A job that has failed may avoid a device, also after a later attempt was pre-empted. Only the mixed runs know

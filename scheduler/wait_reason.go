@@ -1,0 +1,205 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
+
+// Wait says what a queued job waits for. Code compares this value, and never the text of a reason.
+type Wait uint8
+
+// The reasons for waiting. See waitTexts for their texts.
+const (
+	WaitNone Wait = iota // The job is not queued, or no reason is recorded.
+	WaitNew
+	WaitRetry
+	WaitTurn
+	WaitCaller
+	WaitFeed
+	WaitWorker
+	WaitBlocked
+	WaitDevice
+	WaitFasterDevice
+	WaitAllottedDevice
+	WaitEmptyDevice
+	WaitEarlierWorker
+	WaitCoordinator
+	WaitTenantLimit
+	WaitOwnGroup
+	WaitOtherGroup
+	WaitGroup
+	WaitGroupDevices
+	WaitGroupLimit
+	WaitGroupRetry
+	WaitOldHelpers
+	WaitRecruits
+)
+
+// waitTexts has the beginning of each reason, which the detail continues.
+var waitTexts = [...]string{
+	WaitNew:            "queued as ",
+	WaitRetry:          "queued again: ",
+	WaitTurn:           "waiting in the queue",
+	WaitCaller:         "waiting for the caller, which has the traces",
+	WaitFeed:           "waiting until the traces of another job of this tenant have reached their worker",
+	WaitWorker:         "waiting for a worker: ",
+	WaitBlocked:        "waiting: ",
+	WaitDevice:         "waiting for a free device: ",
+	WaitFasterDevice:   "waiting: the busy devices will finish this job and all other waiting jobs before a free device would finish it",
+	WaitAllottedDevice: "waiting for a more suitable device",
+	WaitEmptyDevice:    "waiting for ",
+	WaitEarlierWorker:  "waiting briefly for a worker that may still be proving the job",
+	WaitCoordinator:    "waiting briefly for a coordinator that may still be proving the job",
+	WaitTenantLimit:    "waiting for the tenant's limit of ",
+	WaitOwnGroup:       "waiting: the tenant's limit on devices is needed for the group of an earlier job",
+	WaitOtherGroup:     "waiting behind ",
+	WaitGroup:          "waiting for ",
+	WaitGroupDevices:   "waiting for devices to become free: ",
+	WaitGroupLimit:     "waiting until the tenant's limits allow ",
+	WaitGroupRetry:     "waiting briefly, because the last group has lost its helpers",
+	WaitOldHelpers:     "waiting for the helpers of the last attempt to stop",
+	WaitRecruits:       "waiting briefly for the devices of its group",
+}
+
+// explanation is the latest decision about a job, or the reason why it waits.
+type explanation struct {
+	wait   Wait
+	detail string
+}
+
+func (e explanation) String() string { return waitTexts[e.wait] + e.detail }
+
+// and appends a further clause, unless that is empty.
+func (e explanation) and(clause string) explanation {
+	if clause != "" {
+		e.detail += "; " + clause
+	}
+	return e
+}
+
+func decided(text string) explanation { return explanation{detail: text} }
+func waiting(w Wait) explanation      { return explanation{wait: w} }
+
+func waitingf(w Wait, format string, args ...any) explanation {
+	return explanation{w, fmt.Sprintf(format, args...)}
+}
+
+// arrival is the first decision about a job.
+func arrival(j *job) explanation { return explanation{WaitNew, kind(j.RateKey, j.Class)} }
+
+// waitingForGroup is for an oversized job whose devices are chosen.
+func waitingForGroup(w Wait, j *job, devices []*device) explanation {
+	return waitingf(w, "a group of %d devices, because no single device has the %d MiB", len(devices), j.bytesOn(devices[0])>>20)
+}
+
+// whyWaiting returns the present reason why a queued job has no device. A step does not look at a job that no free
+// device could take, so the job's latest decision may be older than that reason.
+func (s *Scheduler) whyWaiting(j *job) explanation {
+	if j.state != JobQueued || j.caller.absent || !j.stranded.IsZero() {
+		return j.decision
+	}
+	n, t := s.groups.need(&j.Job), j.owner
+	switch forming := s.groups.forming; {
+	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
+		return explanation{WaitWorker, n.Reason}
+	case n.Obstacles == NoDevice: // Workers may be about to reconnect. The survey reports it if they do not.
+		return j.decision
+	case n.Obstacles != 0:
+		return explanation{WaitBlocked, n.Reason}
+	case len(j.group.helpers) > 0:
+		return j.decision
+	case t.limits.Devices > 0 && t.spareDevices() < n.Devices:
+		return waitingf(WaitTenantLimit, "%s: its other jobs use %d, and this job needs %d", plural(t.limits.Devices, "device"), len(t.devices), n.Devices)
+	case n.Devices == 1:
+		return s.whyNoGrant(j)
+	case forming != nil && forming != j:
+		return waitingf(WaitOtherGroup, "job %s, for whose group devices are being held: %s", forming.ID, n.describeGroup(n.Devices))
+	case j.grants == 0 && j.group.needs == 0:
+		return explanation{WaitGroupDevices, n.describeGroup(n.Devices)}.and(s.whyNotGathered(j))
+	}
+	return j.decision
+}
+
+// whyNotGathered names a rule that keeps a working device out of the job's group, or returns "".
+func (s *Scheduler) whyNotGathered(j *job) string {
+	feasible := s.filter(j, forGather)
+	for _, d := range s.devices {
+		if d.standing() && s.groups.roomOf(d, &j.Job) > 0 && !feasible.allows(d) {
+			return feasible.why(d)
+		}
+	}
+	return ""
+}
+
+// whyNoGrant is whyWaiting for a job that some device holds. It names the rule that keeps the job off an idle device, or
+// off all devices.
+func (s *Scheduler) whyNoGrant(j *job) explanation {
+	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
+		return j.decision
+	}
+	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
+	var busy []*device
+	var refusing *device
+	held := 0
+	for _, d := range s.devices {
+		switch {
+		case !d.standing() || !d.fits(j):
+		case eligible.allows(d) && d.held() > 0:
+			busy = append(busy, d)
+		case grantable.allows(d):
+			return j.decision
+		case eligible.allows(d) && s.heldForAnother(j, d):
+			held++
+		case refusing == nil || d.held() < refusing.held():
+			refusing = d
+		}
+	}
+	obstacle := ""
+	if refusing != nil && (refusing.held() == 0 || len(busy) == 0) {
+		obstacle = cmp.Or(eligible.why(refusing), grantable.why(refusing))
+	}
+	switch {
+	case j.decision.wait == WaitRetry:
+		return j.decision.and(obstacle)
+	case held > 0:
+		return waitingf(WaitDevice, "another job needs a group, and has reserved %s", plural(held, "idle device")).and(obstacle)
+	case len(busy) > 0:
+		return s.whenFree(busy).and(obstacle)
+	case obstacle != "":
+		return explanation{WaitBlocked, obstacle}
+	}
+	return j.decision
+}
+
+// whenFree says when the first of some busy devices should be free. The time is in whole minutes, because each change of
+// the reason is sent to the job's watchers.
+func (s *Scheduler) whenFree(busy []*device) explanation {
+	wait := durationMax
+	for _, d := range busy {
+		wait = min(wait, s.freeAt(d).Sub(s.now))
+	}
+	when := "within a minute"
+	if wait > time.Minute {
+		when = "in about " + plural(int(wait.Round(time.Minute).Minutes()), "minute")
+	}
+	if len(busy) == 1 {
+		return waitingf(WaitDevice, "%s is busy with other jobs, which should end %s", busy[0].id, when)
+	}
+	return waitingf(WaitDevice, "all %d suitable devices are busy, and the first should be free %s", len(busy), when)
+}
+
+// whyNoGroup says why no devices can be held for an oversized job now.
+func (p *groups) whyNoGroup(j *job) explanation {
+	if n := p.need(&j.Job); n.Obstacles != 0 {
+		return explanation{WaitBlocked, n.Reason}
+	}
+	if p.forming != nil && p.forming != j {
+		return p.behindForming()
+	}
+	return waitingf(WaitBlocked, "no single device has the memory, and too few devices are available for a group").and(p.s.whyNotGathered(j))
+}
+
+func (p *groups) behindForming() explanation {
+	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of job %s", p.forming.ID)
+}
