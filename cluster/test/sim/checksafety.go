@@ -39,10 +39,10 @@ type hold struct {
 func (h *hold) length(coordinator *member) time.Duration {
 	c := coordinator.crew
 	for _, m := range c.parts {
-		if coordinator.hang.kind == stopped || m.gone() || !m.part.Helps() || m.clock() == 0 {
+		if coordinator.hang.kind == stopped || m.gone() || !m.part.Helps() || m.Clock() == 0 {
 			continue
 		}
-		offset := c.w.now - m.clock()
+		offset := c.w.now - m.Clock()
 		if _, seen := h.offsets[m]; !seen {
 			h.offsets[m] = offset
 		}
@@ -74,7 +74,7 @@ func (s *watch) checkHung(v scheduler.View) {
 func (m *member) hangLimit() time.Duration {
 	limit := 3 * m.crew.w.config.Lease
 	if m.hang.kind == stepless {
-		limit += 2 * m.whole
+		limit += 2 * m.Whole
 	}
 	return limit
 }

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/splitmodel"
 )
 
 // The oracle's rule that no device stays idle while a running proof would finish clearly sooner with it. The oracle
@@ -21,7 +22,7 @@ const (
 // outlook is the state of a running proof.
 type outlook struct {
 	job    *spec
-	shape  workShape
+	shape  splitmodel.Shape
 	lead   *worker
 	device *slot // of the coordinator
 	step   int
@@ -41,15 +42,15 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	}
 	sp := w.spec(p.Job)
 	if m := o.members[p]; m != nil {
-		return m.crew.outlook(), m.works() && m.crew.begun && m.crew.ending.err == nil
+		return m.crew.outlook(), m.works() && m.crew.proof.Begun() && m.crew.ending.err == nil
 	}
 	if p != d.part || d.ending.err != nil {
 		return outlook{}, false
 	}
 	whole := d.ending.result.Usage.Wall
 	at := outlook{job: sp, shape: sp.workShape(5), lead: o, device: d, seats: 1, witnesses: 1, fastest: whole, slowest: whole}
-	for done := 1 - float64(d.ends-w.now)/float64(whole); at.step < queryStep; at.step++ {
-		part := at.part(at.step, 1)
+	for done := 1 - float64(d.ends-w.now)/float64(whole); at.step < splitmodel.QueryStep; at.step++ {
+		part := at.shape.EvenPart(at.step, 1)
 		if at.left = 1 - done/part; done < part {
 			break
 		}
@@ -60,39 +61,33 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 
 func (c *crew) outlook() outlook {
 	at := outlook{
-		job: c.job, shape: c.shape, lead: c.lead.worker, device: c.lead.slot, step: c.step, left: 1 - float64(c.done.count())/float64(c.shape.shards),
-		witnesses: max(len(c.lead.part.Seats()), len(c.witnesses)), fastest: c.lead.whole,
+		job: c.job, shape: c.proof.Shape, lead: c.lead.worker, device: c.lead.slot,
+		witnesses: max(len(c.lead.part.Seats()), len(c.witnesses)), fastest: c.lead.Whole,
 	}
+	at.step, at.left = c.proof.Progress()
 	for _, m := range c.parts {
 		if !m.gone() {
-			whole := cmp.Or(m.whole, c.lead.whole)
+			whole := cmp.Or(m.Whole, c.lead.Whole)
 			at.seats, at.fastest, at.slowest = at.seats+1, min(at.fastest, whole), max(at.slowest, whole)
 		}
 	}
 	return at
 }
 
-// part is the fraction of the whole proof's time that a step takes if so many devices share it evenly.
-func (at *outlook) part(step, seats int) float64 {
-	return at.shape.part(proofSteps[step], true, divideUp(at.shape.blocks, seats), divideUp(at.shape.shards, seats))
-}
-
-func divideUp(a, b int) int { return (a + b - 1) / b }
-
 // remaining is how long the proof takes with more devices, the slowest of which needs whole for the whole proof.
 // They own shards from the first step that begins after they have warmed up.
 func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
 	seats, slowest := at.seats+more, float64(max(whole, at.slowest))
 	warm := float64(transferTime(at.job.statement.WitnessBytes))
-	warm += slowest * (at.shape.repeated + at.shape.extension*float64(divideUp(at.shape.blocks, seats))/float64(at.shape.blocks))
-	total := float64(at.fastest) * at.left * at.part(at.step, at.seats)
+	warm += slowest * (at.shape.Repeated + at.shape.Extension*float64(divideUp(at.shape.Blocks, seats))/float64(at.shape.Blocks))
+	total := float64(at.fastest) * at.left * at.shape.EvenPart(at.step, at.seats)
 	shared := false
-	for step := at.step + 1; step < queryStep; step++ {
-		shared = shared || total >= warm && step < settledStep
+	for step := at.step + 1; step < splitmodel.QueryStep; step++ {
+		shared = shared || total >= warm && step < splitmodel.SettledStep
 		if more > 0 && shared {
-			total += slowest * at.part(step, seats)
+			total += slowest * at.shape.EvenPart(step, seats)
 		} else {
-			total += float64(at.fastest) * at.part(step, at.seats)
+			total += float64(at.fastest) * at.shape.EvenPart(step, at.seats)
 		}
 	}
 	return time.Duration(total)
@@ -145,7 +140,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	for more = 1; more <= min(most, len(able)); more++ {
 		roomy := 0
 		for _, d := range able {
-			if sp.blocksOn(d) < divideUp(at.shape.blocks, at.seats+more) {
+			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.seats+more) {
 				continue
 			}
 			if roomy++; roomy < more {

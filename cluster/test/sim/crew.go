@@ -8,11 +8,12 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler/splitmodel"
 )
 
 // A model of the devices that share a proof. This file has the connections between them: the coordinator calls its helpers,
-// and each side notices when the other is gone. barrier.go has the steps, shards.go the owners of the shards, and work.go
-// the time that a participant needs. None of them uses the scheduler's predictions.
+// and each side notices when the other is gone. Package splitmodel has the steps, the owners of the shards and
+// the time that a participant needs. It does not use the scheduler's predictions.
 
 const (
 	// callTimeout is how long a coordinator tries to reach a helper, and callRetry how often it looks for the helper's grant.
@@ -21,21 +22,20 @@ const (
 
 // crew is the group of one attempt, from its grant until its coordinator ends.
 type crew struct {
-	w     *world
-	job   *spec
-	shape workShape
-	lead  *member // nil until the coordinator has its grant
-	calls []dial  // by position
-	// members are the coordinator and the helpers that it is connected to. parts also has all other parts that were granted.
-	members, parts []*member
-	witnesses      []*worker // that have had the witness in this attempt
-	timer          timer
-	barrier
+	w         *world
+	job       *spec
+	proof     *splitmodel.Proof // Its members are the coordinator and the helpers that it is connected to.
+	lead      *member           // nil until the coordinator has its grant
+	calls     []dial            // by position
+	parts     []*member         // all that were granted
+	witnesses []*worker         // that have had the witness in this attempt
+	timer     timer
 
 	ending    ending // of the coordinator, if the last step ends
 	ended     bool
 	dismissed bool   // it has ended in order
 	liar      uint32 // the position of a helper whose rows are false
+	spoiled   bool   // a false result has been used
 }
 
 // dial is a coordinator's attempt to connect to a seat.
@@ -59,7 +59,7 @@ type member struct {
 	// silent and leadSilent are since when the coordinator has not heard this helper, and the reverse. They are zero otherwise.
 	silent, leadSilent time.Duration
 	hang
-	labour
+	splitmodel.Member
 }
 
 // seat adds a new part to its group.
@@ -68,15 +68,19 @@ func (w *worker) seat(p *workerstate.Part) {
 	c := world.crews[f]
 	if c == nil {
 		sp := world.spec(p.Job)
-		c = &crew{w: world, job: sp, shape: sp.workShape(int(p.Crew.LogShards))}
+		c = &crew{w: world, job: sp}
+		c.proof = splitmodel.New(sp.workShape(int(p.Crew.LogShards)), c)
+		c.proof.Open = p.Crew.Open
+		c.proof.Wire = transferTime(sp.demand.Shape.WireBytes)
 		world.crews[f] = c
 	}
 	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + workerstate.ConductorWait}
-	m.room, m.results = c.job.blocksOn(s), w.keptResults(p, c.shape)
+	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: w.keptResults(p, c.proof.Shape)}
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
-		c.lead, c.members = m, []*member{m}
-		c.wake(0)
+		c.lead = m
+		c.proof.Join(&m.Member)
+		c.Wake(0)
 	}
 }
 
@@ -109,11 +113,11 @@ func (m *member) works() bool {
 // begin starts a member's part on its device. The part ends at its time limit, unless the group ends it earlier.
 func (m *member) begin() {
 	w, c, p := m.worker, m.crew, m.part
-	m.running, m.whole = true, w.wholeTime(p)
+	m.running, m.Whole = true, w.wholeTime(p)
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)
 	if !p.Helps() {
-		if c.ending = w.compute(p, m.whole); c.ending.err != nil {
+		if c.ending = w.compute(p, m.Whole); c.ending.err != nil {
 			course = c.ending
 		}
 	} else {
@@ -121,7 +125,7 @@ func (m *member) begin() {
 			c.liar, w.w.oracle.lied[m.slot.name] = p.Crew.Seat, true
 		}
 		if w.w.chance(m.slot.faults.crash) {
-			course = failing(w.w.upTo(m.whole), device.Crashed)
+			course = failing(w.w.upTo(m.Whole), device.Crashed)
 		}
 	}
 	w.plan(p, course)
@@ -133,10 +137,11 @@ func (m *member) wake() {
 	if m.part.Helps() && !m.gone() {
 		m.timer.within(m.worker.node, 0, m.follow)
 	}
-	m.crew.wake(0)
+	m.crew.Wake(0)
 }
 
-func (c *crew) wake(after time.Duration) {
+// Wake has the coordinator look at the group again after at most that time.
+func (c *crew) Wake(after time.Duration) {
 	if c.lead != nil && !c.ended {
 		c.timer.within(c.lead.worker.node, after, c.advance)
 	}
@@ -147,7 +152,7 @@ func (m *member) leave() {
 	c := m.crew
 	delete(m.worker.members, m.part)
 	if m.running = false; m != c.lead {
-		c.wake(0)
+		c.Wake(0)
 		return
 	}
 	c.ended = true
@@ -171,7 +176,9 @@ func (c *crew) connect() (settled bool) {
 		o := w.reach(seat)
 		if o != nil {
 			if m := o.members[o.books.Seat(w.nodeID, workerstate.FenceOf(seat.Fence))]; m != nil {
-				call.over, m.called, c.members = true, true, append(c.members, m)
+				call.over = true
+				m.called = true
+				c.proof.Join(&m.Member)
 				c.readShares()
 				continue
 			}
@@ -179,7 +186,7 @@ func (c *crew) connect() (settled bool) {
 		switch {
 		case c.w.now < call.deadline:
 			settled = false
-			c.wake(max(callRetry, (callTimeout-call.deadline+c.w.now)/2))
+			c.Wake(max(callRetry, (callTimeout-call.deadline+c.w.now)/2))
 		case o == nil:
 			c.w.hit(seenUnreached)
 			call.over, call.unreached = true, true
@@ -197,11 +204,12 @@ func (c *crew) connect() (settled bool) {
 // dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.
 func (c *crew) dropLost() {
 	seats := c.lead.part.Seats()
-	for _, m := range slices.Backward(c.members[1:]) {
+	for _, joined := range slices.Backward(c.proof.Members()[1:]) {
+		m := joined.Device.(*member)
 		heard := c.lead.worker.hears(m.worker)
 		if c.w.timedOut(&m.silent, heard) || seats[m.part.Crew.Seat].Left || m.gone() && (heard || !m.worker.up) {
 			c.w.hit(seenHelperLost)
-			c.drop(m)
+			c.proof.Leave(joined)
 			m.lost = true
 			m.wake()
 		}

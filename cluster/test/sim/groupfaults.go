@@ -77,13 +77,13 @@ func (w *world) hangDevice() {
 
 func (m *member) hangs(kind hangKind) {
 	w := m.crew.w
-	m.hang.since, m.hang.kind = m.clock(), kind
+	m.hang.since, m.hang.kind = m.Clock(), kind
 	m.slot.troubled, m.slot.hung = true, true
 	m.crew.job.mishaps++
 	w.hit(seenDeviceHung)
 	w.tracef("fault: %s hangs, stopped: %v", m.slot.name, m.hang.kind == stopped)
 	w.plan(event{at: w.swarm.healAt, do: func() {
-		m.hang = hang{lasted: m.hang.lasted + m.clock() - m.hang.since}
+		m.hang = hang{lasted: m.hang.lasted + m.Clock() - m.hang.since}
 		m.wake()
 	}})
 }

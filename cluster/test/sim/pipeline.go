@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler/splitmodel"
 )
 
 // A model of how a witness passes through a group. See cluster/worker/pipeline.go.
@@ -22,7 +23,7 @@ type keptWitness struct {
 	job     [32]byte
 	life    uint32
 	until   time.Duration
-	results *results
+	results *splitmodel.Results
 }
 
 // keeps reports whether the part's device still has what an earlier part of its job has left.
@@ -32,17 +33,17 @@ func (w *worker) keeps(p *workerstate.Part) bool {
 }
 
 // keptResults returns the results with which a part of a group begins.
-func (w *worker) keptResults(p *workerstate.Part, shape workShape) *results {
-	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Crew.Resumes && r.shape == shape {
+func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.Shape) *splitmodel.Results {
+	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Crew.Resumes && r.Shape == shape {
 		return r
 	}
-	return &results{shape: shape}
+	return &splitmodel.Results{Shape: shape}
 }
 
 // keepWitness is for a part that ends without a proof.
 func (w *worker) keepWitness(p *workerstate.Part) {
 	if m, a := w.members[p], w.arrivals[p]; m != nil && a != nil && a.complete && p.Helps() {
-		m.slot.kept = keptWitness{p.Job, w.life, w.w.now + witnessKept, m.results}
+		m.slot.kept = keptWitness{p.Job, w.life, w.w.now + witnessKept, m.Results}
 	}
 }
 

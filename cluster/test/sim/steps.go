@@ -1,0 +1,73 @@
+package sim
+
+import (
+	"time"
+
+	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler/splitmodel"
+)
+
+// A group is the host of a splitmodel.Proof, and its members are that model's devices.
+
+// advance is the coordinator's loop. It runs whenever a task may be due, and whenever something happens to a participant.
+func (c *crew) advance() {
+	if c.ended {
+		return
+	}
+	if settled := c.connect(); !c.lead.works() || !c.proof.Begun() && !settled { // The worker calls, whatever its device does.
+		return
+	}
+	c.dropLost()
+	members := len(c.proof.Members())
+	if !c.proof.Begun() {
+		c.readShares()
+		c.proof.Begin(c.lead.part.Crew.Resumes || members < len(c.calls))
+	}
+	switch state := c.proof.Advance(c.w.now); {
+	case state == splitmodel.Finished:
+		if c.ending.err == nil { // Otherwise its device fails at the time that was drawn for it.
+			c.lead.end(c.ending)
+		}
+	case state == splitmodel.GivenUp:
+		c.w.hit(seenTooFew)
+		c.lead.end(failing(0, device.Declined))
+	case state == splitmodel.Short, members > 1:
+		poll, _ := c.w.pace()
+		c.Wake(poll)
+	}
+}
+
+// readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.
+func (c *crew) readShares() {
+	for _, m := range c.proof.Members() {
+		m.Share = max(int(c.lead.part.Seats()[m.Seat].Shards), 1)
+	}
+}
+
+// Observe counts the steps that heartbeats report, and notes the use of a false result.
+func (c *crew) Observe(e splitmodel.Event, m *splitmodel.Member) {
+	switch e {
+	case splitmodel.TaskDone:
+		m.Device.(*member).part.Steps.Add(1)
+	case splitmodel.ResultUsed:
+		c.spoiled = c.spoiled || m.Seat > 0 && m.Seat == int(c.liar)
+		c.lead.part.Steps.Add(1)
+	case splitmodel.ShardsStolen:
+		c.w.hit(seenShardMoved)
+	case splitmodel.ShardHedged:
+		c.w.hit(seenShardHedged)
+	}
+}
+
+func (m *member) Running() bool     { return m.running }
+func (m *member) Answers() bool     { return m.works() && m.crew.lead.worker.hears(m.worker) }
+func (m *member) Slowdown() float64 { return m.slot.slow }
+
+// Clock is how long the member's device has worked on its part.
+func (m *member) Clock() time.Duration {
+	ran := m.worker.ran[m.part] - m.hang.lasted
+	if m.slot.working == m.part {
+		ran += m.crew.w.now - m.slot.since
+	}
+	return ran
+}

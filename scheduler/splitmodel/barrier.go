@@ -1,0 +1,163 @@
+package splitmodel
+
+import (
+	"slices"
+	"time"
+)
+
+// A model of a coordinator's steps. A step ends when every shard has a result, so a participant that stands still holds up
+// the whole group, until another participant has computed its shards. See prover/split.
+
+const (
+	// hedgeSlack is how long an idle participant waits for a shard, beyond the time in which it could compute the shard itself.
+	hedgeSlack = time.Second
+	// If a member's part of a step takes longer than longStep, each request has only 1/requestParts of its remaining shards.
+	longStep, requestParts = 2 * time.Second, 4
+)
+
+// beginStep starts a step. The results that participants have from an earlier coordinator cost nothing.
+func (p *Proof) beginStep(step int) {
+	p.step = step
+	p.done = 0
+	for _, m := range p.members {
+		if m.Device.Answers() {
+			p.done |= m.made[step]
+		}
+		m.idle = 0
+	}
+	for _, m := range p.members {
+		m.trim()
+		if step < QueryStep || m.Device.Answers() {
+			continue
+		}
+		for k := range proofSteps { // A query waits for the participant that has built the subtree.
+			p.give(m.made[k]&p.unanswered(k, p.members[0]), m)
+		}
+	}
+}
+
+// unanswered returns the shards whose subtree of a step neither this member nor any answering member has.
+func (p *Proof) unanswered(step int, asker *Member) set {
+	if !proofSteps[step].commits {
+		return 0
+	}
+	missing := p.Shape.everyShard() &^ asker.made[step]
+	for _, m := range p.members {
+		if missing&m.made[step] != 0 && m.Device.Answers() {
+			missing &^= m.made[step]
+		}
+	}
+	return missing
+}
+
+// collect takes the results of the tasks that are due.
+func (p *Proof) collect() {
+	for _, m := range p.members {
+		t := m.task
+		if t.shards == 0 || !m.Device.Answers() || m.Device.Clock() < t.due {
+			continue
+		}
+		m.complete()
+		if t.kind == warming {
+			if p.step < SettledStep {
+				p.host.Observe(ShardsStolen, m)
+				p.give(t.shards, m)
+			}
+		} else if first := t.shards &^ p.done; t.step == p.step && first != 0 {
+			p.take(m, first, t.kind)
+		}
+	}
+}
+
+// take keeps the first results of some shards. A hedged shard stays with the member that has computed it.
+func (p *Proof) take(m *Member, shards set, kind taskKind) {
+	if kind == hedged {
+		for _, late := range p.members {
+			if late.owned&shards != 0 {
+				late.wasLate()
+			}
+		}
+		p.give(shards, m)
+	}
+	p.done |= shards
+	p.host.Observe(ResultUsed, m)
+}
+
+// inWork returns the shards on which other members than m work in this step, for that reason.
+func (p *Proof) inWork(m *Member, kind taskKind) (shards set) {
+	for _, other := range p.members {
+		if t := other.task; other != m && t.step == p.step && t.kind == kind && (kind == requested || other.Device.Answers()) {
+			shards |= t.shards
+		}
+	}
+	return shards
+}
+
+// pending returns the shards whose results this step expects from a member.
+func (p *Proof) pending(m *Member) set {
+	shards := m.owned &^ p.done
+	if shards != 0 {
+		shards &^= p.inWork(m, requested)
+	}
+	if t := m.task; t.step == p.step && t.kind == requested {
+		shards |= t.shards &^ p.done
+	}
+	return shards
+}
+
+// dispatch gives an idle member a task, and has the coordinator look again when the member's task is due.
+func (p *Proof) dispatch(m *Member) {
+	if !m.Device.Running() {
+		return
+	}
+	if m.task.shards == 0 {
+		if shards := p.pending(m); shards != 0 {
+			m.assign(p.nextRequest(m, shards), requested)
+		} else if shards = p.spareShards(m); shards != 0 {
+			m.assign(shards, warming)
+		} else {
+			p.hedge(m)
+		}
+	}
+	if m.task.shards != 0 && m.Device.Answers() {
+		p.host.Wake(m.task.due - m.Device.Clock())
+	}
+}
+
+// nextRequest returns the first of a member's pending shards, so that the later shards can still move.
+func (p *Proof) nextRequest(m *Member, shards set) set {
+	count := shards.count()
+	if p.step == 0 {
+		count = 1
+	} else if p.step < SettledStep && p.Open && m.cost(shards, 0, requested) > longStep {
+		count = divideUp(count, requestParts)
+	}
+	for shards.count() > count {
+		shards &^= 1 << shards.last()
+	}
+	return shards
+}
+
+// hedge lets an idle member compute a shard of a helper, once it has waited for as long as it needs for that helper's shards.
+func (p *Proof) hedge(m *Member) {
+	if m.idle == 0 {
+		m.idle = p.now
+	}
+	for _, late := range slices.Backward(p.members[1:]) {
+		owed := p.pending(late)
+		if late == m || owed == 0 {
+			continue
+		}
+		if wait := m.idle + m.cost(late.owned|owed, 0, hedged) + hedgeSlack - p.now; wait > 0 {
+			p.host.Wake(wait)
+			continue
+		}
+		for i := range (owed &^ p.inWork(m, hedged)).all() {
+			if p.fits(m, 1<<i, overload) {
+				p.host.Observe(ShardHedged, m)
+				m.assign(1<<i, hedged)
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,199 @@
+package splitmodel
+
+import (
+	"cmp"
+	"iter"
+	"math/bits"
+	"time"
+)
+
+// The time that a participant of a group needs. Every participant does the repeated work of all steps so far, and extends
+// each block of which it computes a shard. A participant that comes late, or gets another's shards, therefore catches up first.
+
+// proofStep is one step's fraction of a proof's repeated work, of its extension, and of the work on its shards.
+type proofStep struct {
+	repeated, extension, shards float64
+	commits                     bool // It builds Merkle subtrees, which the queries need.
+}
+
+var proofSteps = [...]proofStep{
+	{0.60, 0.65, 0.35, true}, // the traces
+	{0.20, 0.15, 0.10, true}, // the lookup columns
+	{0.05, 0, 0.25, false},   // the quotient's values
+	{0.10, 0.20, 0.10, true}, // the quotient
+	{0.05, 0, 0.15, false},   // the openings
+	{0, 0, 0.05, true},       // FRI
+	{},                       // the queries
+}
+
+const (
+	// wireStep is the step before which the quotient travels.
+	wireStep = 3
+	// SettledStep is the first step in which shards no longer move to newcomers.
+	SettledStep = 4
+	// QueryStep is the last step.
+	QueryStep = len(proofSteps) - 1
+
+	shardsMost = 32
+)
+
+// set is a set of shards or of blocks.
+type set uint32
+
+func (s set) count() int { return bits.OnesCount32(uint32(s)) }
+func (s set) first() int { return bits.TrailingZeros32(uint32(s)) }
+func (s set) last() int  { return bits.Len32(uint32(s)) - 1 }
+
+func (s set) all() iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for ; s != 0 && yield(s.first()); s &= s - 1 {
+		}
+	}
+}
+
+// Shape is how a proof's work really divides. The fractions are of the whole proof's time.
+type Shape struct {
+	Blocks, Shards      int
+	Repeated, Extension float64
+}
+
+func (h Shape) everyShard() set { return set(uint64(1)<<h.Shards - 1) }
+
+// blocksOf returns the blocks in which the shards lie.
+func (h Shape) blocksOf(shards set) (blocks set) {
+	for i := range shards.all() {
+		blocks |= 1 << (i * h.Blocks / h.Shards)
+	}
+	return blocks
+}
+
+// shardsOf returns the shards that lie in the blocks.
+func (h Shape) shardsOf(blocks set) (shards set) {
+	each := h.Shards / h.Blocks
+	for b := range blocks.all() {
+		shards |= set(uint64(1)<<each-1) << (b * each)
+	}
+	return shards
+}
+
+// part is the fraction of the whole proof's time that a step takes on a participant with so many blocks and shards.
+func (h Shape) part(step proofStep, repeats bool, blocks, shards int) float64 {
+	share := h.Extension*step.extension*float64(blocks)/float64(h.Blocks) + (1-h.Repeated-h.Extension)*step.shards*float64(shards)/float64(h.Shards)
+	if repeats {
+		share += h.Repeated * step.repeated
+	}
+	return share
+}
+
+// EvenPart is the fraction of the whole proof's time that a step takes if so many equal devices share it.
+func (h Shape) EvenPart(step, devices int) float64 {
+	return h.part(proofSteps[step], true, divideUp(h.Blocks, devices), divideUp(h.Shards, devices))
+}
+
+func divideUp(a, b int) int { return (a + b - 1) / b }
+
+// Results are what a participant has computed. They outlast a coordinator.
+type Results struct {
+	Shape    Shape
+	repeated int                  // the number of steps whose repeated work is done
+	extended [len(proofSteps)]set // by step, the blocks
+	made     [len(proofSteps)]set // by step, the shards
+}
+
+// taskKind is why a participant works on some shards.
+type taskKind uint8
+
+const (
+	requested taskKind = iota
+	hedged             // Another participant is late with them.
+	warming            // It extends their blocks, and then owns them. The step does not wait for it.
+)
+
+// task is what a participant works on.
+type task struct {
+	shards set // empty if there is no task
+	blocks set // that it extends
+	kind   taskKind
+	step   int
+	due    time.Duration // by the participant's clock
+}
+
+// wanted returns the shards for which the participant is warming up.
+func (m *Member) wanted() set {
+	if m.task.kind != warming {
+		return 0
+	}
+	return m.task.shards
+}
+
+// cost is how long the member needs for the shards in the present step, and to extend the blocks of further shards.
+// To warm up, it computes only one of the shards.
+func (m *Member) cost(shards, further set, kind taskKind) time.Duration {
+	p, share := m.proof, 0.0
+	if p.step == QueryStep {
+		for k := range proofSteps {
+			if missing := shards & p.unanswered(k, m); missing != 0 {
+				share += p.Shape.part(proofSteps[k], k >= m.repeated, (p.Shape.blocksOf(missing) &^ m.extended[k]).count(), missing.count())
+			}
+		}
+		return m.time(share)
+	}
+	blocks := p.Shape.blocksOf(shards | further)
+	for k := range p.step + 1 {
+		count := 0
+		if k == p.step && kind == warming {
+			count = 1
+		} else if k == p.step {
+			count = shards.count()
+		}
+		share += p.Shape.part(proofSteps[k], k >= m.repeated, (blocks &^ m.extended[k]).count(), count)
+	}
+	return m.time(share)
+}
+
+func (m *Member) time(share float64) time.Duration {
+	return time.Duration(float64(m.Whole) * m.Device.Slowdown() * share)
+}
+
+// assign gives the member a task.
+func (m *Member) assign(shards set, kind taskKind) {
+	p := m.proof
+	extends := shards
+	if p.step == 0 && kind == requested { // All blocks of a participant share one interpolation.
+		extends |= p.pending(m)
+	}
+	took := m.cost(shards, extends, kind)
+	if p.step >= wireStep && m.repeated <= wireStep && len(p.members) > 1 {
+		took += p.Wire
+	}
+	m.task = task{shards, p.Shape.blocksOf(extends), kind, p.step, m.Device.Clock() + took}
+	if kind != hedged {
+		m.idle = 0
+	}
+}
+
+// complete records the results of the member's task.
+func (m *Member) complete() {
+	t := m.task
+	m.task = task{}
+	m.repeated = max(m.repeated, t.step+1)
+	for k := range t.step + 1 {
+		m.extended[k] |= t.blocks
+	}
+	if t.kind != warming {
+		m.made[t.step] |= t.shards
+	}
+	m.proof.host.Observe(TaskDone, m)
+}
+
+// trim drops the blocks for which the member has no room, beginning with those of which it has no shard. It extends
+// such a block again in each step that needs it.
+func (m *Member) trim() {
+	kept, needed := m.extended[0], m.Shape.blocksOf(m.owned|m.wanted())
+	for kept.count() > m.Room {
+		kept &^= 1 << cmp.Or(kept&^needed, kept).last()
+	}
+	for k := range m.extended {
+		m.extended[k] &= kept
+	}
+}
