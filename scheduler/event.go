@@ -107,7 +107,7 @@ type DeviceState struct {
 	Fed           []Fence
 	ResidentBytes uint64
 	// If the running part belongs to a group, Pulses grows while the device's process runs, and Steps grows with each
-	// result. Both are zero unless the worker has WorkerJoined.Grows.
+	// result. Both are zero if the worker has WorkerJoined.NoJoins.
 	Pulses, Steps uint64
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
@@ -174,11 +174,12 @@ type WorkerJoined struct {
 
 	Build    string
 	Level    uint32 // of its release: jobs of a higher one pass it over
-	Shares   bool   // it takes seats in proofs that are split
-	Grows    bool   // it can join running proofs, and its own proofs can be joined
 	Devices  []Device
 	Resident []Resident
 	Draining bool
+	// NoSplits and NoJoins are limitations of older releases. The first worker takes no seat in a group. The second neither
+	// joins a running proof, nor lets others join its own.
+	NoSplits, NoJoins bool
 	// OtherRelease says that the worker runs another release than the leader, and one that can form groups by itself.
 	// Any other worker whose build is not the leader's gets whole jobs only.
 	OtherRelease bool

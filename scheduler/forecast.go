@@ -45,7 +45,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
-		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Shares: true, Devices: []Device{offer}})
+		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Devices: []Device{offer}})
 		s.groups.measureLink(s.workers[id], c.SplitBandwidth)
 	}
 	return s
@@ -53,7 +53,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 
 func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	j := s.jobs[grant.Job]
-	if len(grant.Crew) == 0 {
+	if len(grant.Crew) <= 1 {
 		return Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(s.byID[grant.Device]), Computing: 1}
 	}
 	var devices []*device

@@ -131,7 +131,7 @@ func TestGPUJoinsTheProofOfACPU(t *testing.T) {
 		l.step(lengthy(1, "t"))
 		l.pass(after)
 		card := Device{ID: "b/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 2 << 30, Rates: map[string]float64{"": 2e8}}
-		l.workers["b"] = &liveWorker{hello: WorkerJoined{Worker: "b", Shares: true, Grows: true, Devices: []Device{card}}}
+		l.workers["b"] = &liveWorker{hello: WorkerJoined{Worker: "b", Devices: []Device{card}}}
 		l.step(l.workers["b"].hello)
 		if g := l.grants[len(l.grants)-1]; g.Joins != joins || joins && (g.Crew[1].Shards < 28 || g.Division.Accelerated) {
 			t.Errorf("after %v: %+v", after, g)

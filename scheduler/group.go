@@ -15,7 +15,7 @@ const (
 // groups is the policy that splits proofs. It leases the devices of a group, and the coordinator decides which device
 // has which shard. A failure in a group does not count against a job that one device can prove.
 //
-// A group of workers with WorkerJoined.Grows is open: idle devices join it (grow.go), and its helpers make way for other
+// A group of workers without WorkerJoined.NoJoins is open: idle devices join it (grow.go), and its helpers make way for other
 // jobs (recall.go). A long proof on one such worker is an open group with one seat. It is treated as a whole proof
 // until its first helper joins.
 //

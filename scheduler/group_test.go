@@ -19,7 +19,7 @@ func newFleet(workers int, change func(*Config, *WorkerJoined)) *fleet {
 	var joins []WorkerJoined
 	for i := range workers {
 		w := string(rune('a' + i))
-		e := WorkerJoined{Worker: WorkerID(w), Shares: true, Devices: []Device{{ID: DeviceID(w + "/0"), Threads: 1, MemoryBytes: 2 << 30}}}
+		e := WorkerJoined{Worker: WorkerID(w), Devices: []Device{{ID: DeviceID(w + "/0"), Threads: 1, MemoryBytes: 2 << 30}}}
 		if change != nil && i > 0 {
 			change(&c, &e)
 		}
@@ -75,7 +75,7 @@ func TestPlan(t *testing.T) {
 		{4, 2, 40e6, "split over 2", func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 }},
 		{4, 1, 560e3, "not split: the job has 560000 cells of work, and limits.split_cells is 8388608", nil},
 		{1, 1, 40e6, "no idle device", nil},
-		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Shares = false }},
+		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.NoSplits = true }},
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Build = "other" }},
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Devices[0].MemoryBytes = 1 << 30 }},
 		{2, 1, 40e6, "cancel the gain", func(c *Config, _ *WorkerJoined) { c.SplitBandwidth = 12.5e6 }},
@@ -181,7 +181,7 @@ func TestCrewIsAdopted(t *testing.T) {
 	crew := []Seat{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
-		f.step(WorkerJoined{Worker: w, Shares: true, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
+		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
 			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Crew: crew, Position: 1 - i},
 		}})
 		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
@@ -194,7 +194,7 @@ func TestCrewIsAdopted(t *testing.T) {
 
 // A conductor that beats and never ends can't keep all devices from hedging it.
 func TestStalledConductorIsHedged(t *testing.T) {
-	f := newFleet(2, nil)
+	f := newFleet(2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
 	crew := f.step(cuttable(1, State, 40e6))
 	var next []Grant
 	for next == nil && f.at.Sub(start) < 20*time.Second {
@@ -222,7 +222,7 @@ func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
 func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
 	f := newFleet(3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
 	f.step(Heartbeat{Worker: "c", OutboundOnly: true})
-	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || grants[0].Crew != nil {
+	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || len(grants[0].Crew) > 1 {
 		t.Errorf("grants %v, want one for the whole job", grants)
 	}
 	f = newFleet(2, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = true })

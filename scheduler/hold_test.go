@@ -45,7 +45,7 @@ func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
 }
 
 func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "e" })
+	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "e" })
 	f.limit("t", 5)
 	f.step(whole(10, State, time.Minute))
 	f.step(heavy(1, "t"))
@@ -55,7 +55,7 @@ func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
 }
 
 func TestFormingGroupKeepsAFeed(t *testing.T) {
-	f := newFleet(6, func(c *Config, w *WorkerJoined) { patient(c, w); c.CallerWait, w.Shares = time.Hour, w.Worker < "e" })
+	f := newFleet(6, func(c *Config, w *WorkerJoined) { patient(c, w); c.CallerWait, w.NoSplits = time.Hour, w.Worker >= "e" })
 	busy := f.step(whole(10, State, time.Minute))
 	var fed []Grant
 	for _, e := range []JobAccepted{heavy(1, "t"), owned("t", whole(2, State, time.Second)), owned("t", whole(3, State, time.Second))} {
@@ -96,7 +96,7 @@ func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "b" })
+	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
 	busy := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, State, time.Hour))
 	f.step(heavy(1, "t"))
@@ -116,7 +116,7 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.Shares = w.Worker != "b" })
+	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
 	first := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, Consensus, time.Hour))
 	for id := range byte(3) {
@@ -248,7 +248,7 @@ func TestRejectedProofOfAnOversizedJobIsBlamed(t *testing.T) {
 
 func TestNoVoterChecksTheWitnessOfAnOversizedJob(t *testing.T) {
 	f := newFleet(0, nil)
-	e := WorkerJoined{Worker: "a", Shares: true}
+	e := WorkerJoined{Worker: "a"}
 	for _, id := range []DeviceID{"a/0", "a/1", "a/2", "a/3"} {
 		e.Devices = append(e.Devices, Device{ID: id, Threads: 1, MemoryBytes: 2 << 30})
 	}

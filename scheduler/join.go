@@ -23,7 +23,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	s.blame.workerReappeared(workerProcess{w.id, e.Process})
 	w.connected, w.level, w.otherRelease, w.seen = true, e.Level, e.OtherRelease, s.now
 	s.groups.workerJoined(w, e)
-	w.shares, w.outbound, w.identity, w.newcomer = e.Shares, e.OutboundOnly, e.Identity, e.Newcomer
+	w.shares, w.outbound, w.identity, w.newcomer = !e.NoSplits, e.OutboundOnly, e.Identity, e.Newcomer
 	w.keepsWitness = e.KeepsWitness
 	s.offer(w, e)
 

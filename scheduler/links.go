@@ -18,7 +18,7 @@ const (
 
 // link is what is known about a worker's connections to other workers.
 type link struct {
-	grows bool // see WorkerJoined.Grows
+	grows bool // the opposite of WorkerJoined.NoJoins
 	// rate is the bytes per second that the worker has sent to other workers, as of measured.
 	rate     float64
 	measured time.Time
@@ -110,7 +110,7 @@ func (p *groups) unreachable() (pairs []Unreachable) {
 // workerJoined has the worker's devices offered to the groups at once. If its process is new, the failures to connect to
 // the worker are forgotten, because the old process may have been dead.
 func (p *groups) workerJoined(w *worker, e WorkerJoined) {
-	w.link.grows = e.Grows
+	w.link.grows = !e.NoJoins
 	p.reviewNow()
 	if e.Process == w.process {
 		return

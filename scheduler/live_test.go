@@ -45,7 +45,7 @@ func newLive(t *testing.T, workers int) *live {
 
 func (l *live) join(id WorkerID, memory uint64) {
 	device := Device{ID: DeviceID(id + "/0"), Threads: 1, MemoryBytes: memory, Pauses: true}
-	l.workers[id] = &liveWorker{hello: WorkerJoined{Worker: id, Shares: true, Grows: true, Devices: []Device{device}}}
+	l.workers[id] = &liveWorker{hello: WorkerJoined{Worker: id, Devices: []Device{device}}}
 	l.step(l.workers[id].hello)
 }
 

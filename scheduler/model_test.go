@@ -12,6 +12,8 @@ import (
 // that deliver late or break, voters who verify, Raft that answers. One goroutine, one
 // queue of what will happen, and a source of choices: equal choices, equal runs.
 type world struct {
+	older int // So many workers, from the first, cannot join running proofs.
+
 	s       *Scheduler
 	config  Config
 	term    uint64
@@ -203,6 +205,7 @@ func (w *world) act(a Action) {
 			}
 		})
 	case DrainDevice, Discard, Lost:
+	case Regroup: // The time of a part does not depend on its group here.
 	default:
 		panic(fmt.Sprintf("unknown action %T", a))
 	}
@@ -307,7 +310,7 @@ func (w *world) add(id WorkerID, devices ...*modelDevice) *modelWorker {
 func (w *world) connect(x *modelWorker) {
 	x.sessions++
 	x.session = x.sessions
-	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining, Shares: true}
+	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining, NoJoins: slices.Index(w.workers, x) < w.older}
 	for _, d := range x.devices {
 		rates := map[string]float64{"k": d.offers}
 		maps.Copy(rates, d.byKey)

@@ -34,9 +34,9 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 		},
 		"dialling out":  {workers: 4, fleet: outbound, want: OutboundOnly, needed: 4, more: 2, reason: "cannot connect to b, d, which"},
 		"another build": {workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.Build = "x" }, want: OtherBuild, needed: 4, more: 3, reason: "the build of b, c, d differs"},
-		"no splits":     {workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.Shares = e.Worker != "c" }, want: NoSplits, needed: 4, more: 1, reason: "not available on c:"},
+		"no splits":     {workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.NoSplits = e.Worker == "c" }, want: NoSplits, needed: 4, more: 1, reason: "not available on c:"},
 		"workers that keep the witness": {
-			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.KeepsWitness, e.Grows = true, true }, job: func(j *Job) { j.KeptBytes = 400 << 20 },
+			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.KeepsWitness = true }, job: func(j *Job) { j.KeptBytes = 400 << 20 },
 			want: TooFewWorkers, needed: 5, more: 1, reason: "a group of 5 devices",
 		},
 		"a feature": {workers: 4, job: func(j *Job) { j.Needs = 1 }, want: MissingFeature, reason: "lacks a feature"},
@@ -129,7 +129,7 @@ func TestAutoscalerRebuildsAGroup(t *testing.T) {
 
 func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
 	f, job := newFleet(0, nil), heavy(1, "t").Job
-	f.step(WorkerJoined{Worker: "a", Shares: true, Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}, {ID: "a/1", MemoryBytes: 2 << 30}}})
+	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}, {ID: "a/1", MemoryBytes: 2 << 30}}})
 	if n := f.groups.need(&job); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
 		t.Errorf("%+v", n)
 	}

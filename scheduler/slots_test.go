@@ -9,7 +9,7 @@ import (
 
 // withCards is the hello of worker a. Each of its GPUs has two slots, and the first slots come first.
 func withCards(uuids ...string) WorkerJoined {
-	e := WorkerJoined{Worker: "a", Shares: true}
+	e := WorkerJoined{Worker: "a"}
 	for i := range 2 * len(uuids) {
 		card := i % len(uuids)
 		e.Devices = append(e.Devices, Device{

@@ -45,7 +45,7 @@ func (r *Recorder) joined(now time.Time, e scheduler.WorkerJoined) {
 			r.devices[o.ID] = &device{worker: e.Worker, came: now}
 		}
 		r.devices[o.ID].Device = load.Device{
-			Name: string(o.ID), Kernels: o.Kind, Threads: o.Threads, MemoryBytes: o.MemoryBytes, Splits: e.Shares, Rates: o.Reported,
+			Name: string(o.ID), Kernels: o.Kind, Threads: o.Threads, MemoryBytes: o.MemoryBytes, Splits: !e.NoSplits, Rates: o.Reported,
 		}
 	}
 	for _, o := range e.Devices {

@@ -13,7 +13,7 @@ import (
 func TestJobOfAGroupIsRecorded(t *testing.T) {
 	r := newRig()
 	for _, w := range []scheduler.WorkerID{"a", "b"} {
-		r.after(0, scheduler.WorkerJoined{Worker: w, Shares: true, Devices: []scheduler.Device{{ID: scheduler.DeviceID(w + "/0"), Threads: 1, MemoryBytes: 100}}})
+		r.after(0, scheduler.WorkerJoined{Worker: w, Devices: []scheduler.Device{{ID: scheduler.DeviceID(w + "/0"), Threads: 1, MemoryBytes: 100}}})
 	}
 	shape := scheduler.Shape{Blocks: 2, BlockBytes: 100, WireBytes: 1 << 30}
 	r.prove(r.after(0, scheduler.JobAccepted{Job: scheduler.Job{

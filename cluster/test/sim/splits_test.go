@@ -134,7 +134,7 @@ func withoutSeats(e scheduler.Event, _ bool) scheduler.Event {
 // withoutGrowth hides from the scheduler that workers can join running proofs.
 func withoutGrowth(e scheduler.Event, _ bool) scheduler.Event {
 	if j, ok := e.(scheduler.WorkerJoined); ok {
-		j.Grows = false
+		j.NoJoins = true
 		return j
 	}
 	return e

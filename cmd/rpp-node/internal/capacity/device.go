@@ -42,7 +42,7 @@ func (r *run) hire(s stint) {
 	r.devices, r.named[d.id] = append(r.devices, d), d
 	r.changes = max(r.changes, s.from+patience/4)
 	r.at(s.from, func() {
-		r.step(scheduler.WorkerJoined{Worker: d.worker, Shares: d.splits, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
+		r.step(scheduler.WorkerJoined{Worker: d.worker, NoSplits: !d.splits, NoJoins: true, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
 	})
 	if s.until > 0 {
 		r.at(s.until, func() { r.step(scheduler.Drain{Worker: d.worker, On: true}) })
