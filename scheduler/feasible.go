@@ -85,11 +85,10 @@ func deviceRules() []rule {
 		rejects: (*Scheduler).outclassed,
 		reason:  says("lacks a feature that the circuit needs, or would exceed the time limit"),
 	}, {
-		name:     "free GPU",
-		waived:   allBut(forQueue | forGrant | forPreempt),
-		concerns: func(j *job) bool { return j.Class == Consensus },
-		rejects:  func(s *Scheduler, _ *job, d *device) bool { return s.preemption.crowdedOut(d) },
-		reason:   says("is a slot of a GPU that a long job needs for itself"),
+		name:    "free GPU",
+		waived:  outlooks | forGather, // A group that is being gathered waits for busy devices anyway.
+		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.crowdedOut(d) },
+		reason:  says("is a slot of a GPU that a long job needs for itself"),
 	}, {
 		name:   "ends in time",
 		waived: outlooks | forPreempt | inGroup, // See the next rule.
@@ -127,7 +126,7 @@ func jobRules() []rule {
 		reason:  says("belongs to the worker that is late"),
 	}, {
 		name:     "best retry",
-		waived:   outlooks | inGroup | forSteal | forHedge, // A group ranks such devices last.
+		waived:   outlooks | inGroup, // A group ranks such devices last.
 		concerns: hasFailed,
 		rejects:  (*Scheduler).worseRetry,
 		reason:   says("is likely to repeat the failure of an earlier attempt"),
@@ -139,7 +138,7 @@ func jobRules() []rule {
 		reason:   says("belongs to a worker on which the job has failed"),
 	}, {
 		name:     "suspects apart",
-		waived:   outlooks | inGroup | forSteal | forHedge | forPreempt,
+		waived:   outlooks,
 		concerns: (*job).killsWorkers,
 		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.meetsSuspect(d.worker) },
 		reason:   says("belongs to a worker with another job that is suspected of killing workers"),
@@ -150,14 +149,19 @@ func jobRules() []rule {
 func groupMemberRules() []rule {
 	return []rule{{
 		name:    "share of a proof",
-		waived:  allBut(forSeat | forJoin),
+		waived:  allBut(inGroup),
 		rejects: func(s *Scheduler, j *job, d *device) bool { return s.groups.roomOf(d, &j.Job) == 0 },
 		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoRoom(d, &j.Job) },
 	}, {
 		name:    "reliable member",
-		waived:  allBut(forSeat), // A job that needs a group may have no other devices.
+		waived:  allBut(forSeat | forJoin), // A job that needs a group may have no other devices.
 		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
 		reason:  says("has recently failed in a group"),
+	}, {
+		name:    "whole GPU",
+		waived:  allBut(forSeat | forJoin), // The predicted end of a whole job includes this wait.
+		rejects: func(s *Scheduler, j *job, d *device) bool { return s.waitForGPU(d, j) > 0 },
+		reason:  says("would wait for a long job on another slot of its GPU"),
 	}, {
 		name:    "can join",
 		waived:  allBut(forJoin),
@@ -171,7 +175,7 @@ func occupancyRules() []rule {
 	held := says("is held for the group of another job")
 	return []rule{{
 		name:    "not reserved",
-		waived:  outlooks | forQueue | forReserve | forDisplace | forJoin, // An older suspected job takes a reservation over.
+		waived:  outlooks | forQueue | forReserve, // An older suspected job takes a reservation over.
 		rejects: func(_ *Scheduler, j *job, d *device) bool { return d.reserved != nil && d.reserved != j },
 		reason:  says("is being emptied for a suspected job"),
 	}, {
@@ -197,7 +201,7 @@ func occupancyRules() []rule {
 		reason:  says("is busy"),
 	}, {
 		name:    "empty",
-		waived:  allBut(forHedge | forSeat), // These parts must begin at once.
+		waived:  allBut(forSeat), // The other members would wait for it.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
 		reason:  says("is still busy"),
 	}}

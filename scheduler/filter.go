@@ -42,7 +42,8 @@ func (f filter) obstacle(d *device) *rule {
 func (f filter) allows(d *device) bool { return f.obstacle(d) == nil }
 
 // among returns the allowed devices of a list, in a new slice.
-func (f filter) among(devices []*device) (allowed []*device) {
+func (f filter) among(devices []*device) []*device {
+	allowed := make([]*device, 0, len(devices))
 	for _, d := range devices {
 		if f.allows(d) {
 			allowed = append(allowed, d)

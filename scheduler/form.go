@@ -64,7 +64,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 		rank int
 		free time.Time
 	}
-	var list []candidate
+	list := make([]candidate, 0, len(p.s.devices))
 	for _, d := range p.s.filter(j, forGather).among(p.s.devices) {
 		c := candidate{d, rankBusy, p.emptyAt(d)}
 		switch troubled := p.s.now.Before(d.excludedUntil) || j.blame.avoids(d); {
@@ -81,6 +81,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 		list = append(list, c)
 	}
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, a.free.Compare(b.free)) })
+	devices = make([]*device, 0, len(list))
 	for _, c := range list {
 		if devices = append(devices, c.device); c.rank == rankEmpty {
 			empty++

@@ -1,9 +1,11 @@
 package scheduler
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
+	"time"
 )
 
 // IsGPU tells whether a device of that kind is one.
@@ -17,7 +19,36 @@ const UUIDPrefix = "GPU-"
 // sharesGPU tells whether two devices are slots of one GPU. They then have the same worker, so they never check
 // each other: hedges, samples and disputes all ask another worker.
 func (d *device) sharesGPU(e *device) bool {
-	return d.worker == e.worker && d.kind == e.kind && IsGPU(d.kind)
+	return d.gpu && d.worker == e.worker && d.kind == e.kind
+}
+
+// longNeighbour returns the long part that runs on e, if e is another slot of the device's GPU. Otherwise it returns nil.
+func (s *Scheduler) longNeighbour(d, e *device) *lease {
+	if e == d || !d.sharesGPU(e) {
+		return nil
+	}
+	if l := e.head(); l != nil && !l.finished && max(l.predicted, l.ran(s.now)) > longPart {
+		return l
+	}
+	return nil
+}
+
+// crowdedOut reports whether the device is a slot of a GPU that a long part on another slot needs for itself.
+func (s *Scheduler) crowdedOut(d *device) bool {
+	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		l := s.longNeighbour(d, e)
+		return l != nil && cmp.Or(l.peakBytes, l.job.MemoryBytes) > d.memory
+	})
+}
+
+// waitForGPU predicts how long a job that needs the device's whole GPU waits for the long parts of the other slots.
+func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
+	for _, e := range d.worker.devices {
+		if l := s.longNeighbour(d, e); l != nil && j.MemoryBytes > e.memory {
+			wait = max(wait, l.left(s.now))
+		}
+	}
+	return wait
 }
 
 // card names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker

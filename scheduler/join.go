@@ -90,6 +90,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		}
 		d.kind, d.build, d.threads, d.memory, d.uuid, d.aside = o.Kind, build, o.Threads, o.MemoryBytes, o.UUID, o.SetAside
 		d.failures, d.restUntil, d.pauses = 0, time.Time{}, o.Pauses
+		d.gpu = IsGPU(o.Kind)
 		s.calibrate(d, o)
 	}
 	for _, d := range slices.Clone(w.devices) {

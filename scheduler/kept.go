@@ -23,7 +23,7 @@ func (j *Job) roomOn(d *device) int {
 // allBlocksSavingOn is the job's AllBlocksSaving if that applies to the device. GPUs and older releases predict their
 // memory in other ways.
 func (j *Job) allBlocksSavingOn(d *device) uint64 {
-	if !d.worker.link.grows || IsGPU(d.kind) {
+	if !d.worker.link.grows || d.gpu {
 		return 0
 	}
 	return min(j.AllBlocksSaving, uint64(j.Shape.Blocks)*j.Shape.BlockBytes)

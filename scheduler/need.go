@@ -139,6 +139,9 @@ func workersOf(devices []*device) (workers []*worker) {
 // blockingPairs returns the failed connections between the devices' workers, if they leave no coordinator a group
 // that holds the job.
 func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
+	if !slices.ContainsFunc(devices, func(d *device) bool { return len(d.worker.link.cutOff) > 0 }) {
+		return nil
+	}
 	able := map[WorkerID]bool{}
 	for _, d := range devices {
 		able[d.worker.id] = able[d.worker.id] || p.roomOf(d, j) > 0

@@ -208,4 +208,4 @@ func (p *groups) othersWait(j *job) bool {
 
 func (d *device) room(j *job) int { return j.roomOn(d) }
 
-func (d *device) accelerated() bool { return IsGPU(d.kind) && !d.aside }
+func (d *device) accelerated() bool { return d.gpu && !d.aside }

@@ -48,13 +48,6 @@ func (d *device) guest() *lease {
 	return nil
 }
 
-// crowdedOut reports whether the device is a slot of a GPU that a long part on another slot needs for itself.
-func (p *preemption) crowdedOut(d *device) bool {
-	return slices.ContainsFunc(d.worker.devices, func(e *device) bool {
-		return e != d && d.sharesGPU(e) && p.longHead(e) != nil && e.head().job.MemoryBytes > d.memory
-	})
-}
-
 // pausableFor tells whether the part's device could run the job while the part is paused.
 func (l *lease) pausableFor(j *job) bool {
 	d := l.device
@@ -128,7 +121,7 @@ func (p *preemption) preempt(j *job) bool {
 		if !feasible.allows(d) {
 			continue
 		}
-		l, wait := p.longHead(d), p.s.freeAt(d).Sub(p.s.now)
+		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
 		switch head := d.head(); {
 		case head != nil && head.helps():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)

@@ -199,8 +199,10 @@ func (p *groups) recallForHedge(helpers []*lease) {
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if !h.over() && e.held() == 1 && e.run(j) < l.remaining(p.s.now) && h.remaining(p.s.now) > longPart && !j.with(e.worker) && !j.blame.avoids(e) &&
-				p.spares(h, false) && p.wants(j, e) {
+			if h.over() || e.held() > 1 || h.remaining(p.s.now) <= longPart || !p.spares(h, false) {
+				continue
+			}
+			if e.run(j) < l.remaining(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
 				p.recall(h, "a late job needs the device for a second attempt")
 				return
 			}

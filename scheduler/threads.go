@@ -21,7 +21,7 @@ func (SavingsKnown) event() {}
 // bytesOn is the memory that the whole proof needs on the device. A GPU offers its memory as that of a job with any number
 // of threads, and so saves nothing.
 func (j *Job) bytesOn(d *device) uint64 {
-	if d.threads < 1 || IsGPU(d.kind) {
+	if d.threads < 1 || d.gpu {
 		return j.MemoryBytes
 	}
 	return j.MemoryBytes - min(j.Savings[min(d.threads, threadsMax)-1], j.MemoryBytes) + j.keptOn(d)

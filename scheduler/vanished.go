@@ -60,10 +60,10 @@ func (p *blame) workerReappeared(process workerProcess) {
 // killsWorkers reports whether the job is suspected of killing its workers.
 func (j *job) killsWorkers() bool { return len(j.blame.lostWorkers) >= isolateAfter }
 
-// meetsSuspect tells whether the job is suspected of killing workers, and the worker holds another such job. The two
+// meetsSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs
 // stay apart, so that an innocent job does not fail together with the cause.
 func (j *job) meetsSuspect(w *worker) bool {
-	return j.killsWorkers() && slices.ContainsFunc(w.devices, func(d *device) bool {
+	return slices.ContainsFunc(w.devices, func(d *device) bool {
 		return slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && l.job.killsWorkers() })
 	})
 }
