@@ -24,6 +24,10 @@ type jobChecks struct {
 	assembled result
 	// rejected has the digests of the proofs that the voters have refused. A second entry fails the job.
 	rejected [][32]byte
+	// rejectedFrom is the worker that made the first of those proofs.
+	rejectedFrom WorkerID
+	// verified is set once the voters have released the assembled proof.
+	verified bool
 	// repeatedOnce is set if a single attempt repeats a rejected proof. The release of a different proof then shows
 	// which device to blame.
 	repeatedOnce bool
@@ -108,7 +112,14 @@ func (p *checks) released(j *job) {
 		d.verified = true
 	}
 	p.blameFalseAlarms(j)
-	if j.checks.repeatedOnce && j.state == JobAssembled && !slices.Contains(j.checks.rejected, j.checks.assembled.digest) {
+	if j.state != JobAssembled || slices.Contains(j.checks.rejected, j.checks.assembled.digest) {
+		return
+	}
+	j.checks.verified = true
+	if j.checks.repeatedOnce {
 		p.blameRejected(j, j.checks.assembled)
+	}
+	for _, r := range j.checks.results {
+		p.judgeOtherBuild(j, r)
 	}
 }

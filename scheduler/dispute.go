@@ -6,8 +6,8 @@ import (
 )
 
 // A part's output is a pure function of the job, so two different digests mean that a device computes wrongly. If both
-// devices run the same build, the reference device of a voter decides. Otherwise the device with the other build is
-// drained, and no device is blamed.
+// devices run the same build, the reference device of a voter decides. Otherwise nothing happens to either device
+// until the voters have verified one of the proofs.
 
 // dispute is a question that waits for a reference result. It outlives its job.
 type dispute struct {
@@ -18,30 +18,46 @@ type dispute struct {
 // compare compares a new result with the job's earlier results, and remembers it.
 func (p *checks) compare(j *job, r result) {
 	for _, old := range j.checks.results {
-		if old.digest != r.digest && !slices.Contains(j.checks.rejected, old.digest) {
-			p.differ(j, old, r)
+		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejected, old.digest) {
+			p.askReference(j, old, r)
 		}
+	}
+	if j.checks.verified {
+		p.judgeOtherBuild(j, r)
 	}
 	j.checks.remember(r)
 }
 
-// differ handles two different proofs of one job.
-func (p *checks) differ(j *job, a, b result) {
-	if a.build != b.build {
-		odd := p.foreign(a, b)
-		p.s.quarantine.drainDevice(odd, "the device runs a different build and made a different proof for the same job: install the cluster's build")
-		return
+// judgeOtherBuild compares a result with the released proof, if another build has made that proof.
+func (p *checks) judgeOtherBuild(j *job, r result) {
+	released, rejected := j.checks.assembled, slices.Contains(j.checks.rejected, r.digest)
+	switch {
+	case r.build == released.build || r.digest == released.digest:
+	case r.build == p.s.config.Build:
+		if rejected {
+			p.s.quarantine.accuse(r.device, r.worker, "the voters rejected its proof, and released the proof of another device")
+		}
+	case rejected:
+		p.s.quarantine.drainDevice(r, "the device runs a different build, and the voters rejected its proof")
+	default:
+		p.s.quarantine.drainDevice(r, "the device runs a different build and made a different proof for the same job: install the cluster's build")
 	}
-	p.askReference(j, a, b)
 }
 
-// foreign returns the result that is not from the cluster's build. If neither or both are, it returns b, the later
-// result.
-func (p *checks) foreign(a, b result) result {
-	if a.build != p.s.config.Build && b.build == p.s.config.Build {
-		return a
+// likelier returns the proof of this round that goes to the voters if no reference proof decides. It distrusts a worker
+// whose proof was rejected, then a build that is not the cluster's, and then the GPU whose proof is sampled.
+func (p *checks) likelier(j *job) result {
+	first, last := j.checks.round[0], j.checks.round[len(j.checks.round)-1]
+	if j.sampling() {
+		first, last = last, first
 	}
-	return b
+	switch {
+	case first.digest == last.digest, last.worker == j.checks.rejectedFrom:
+		return first
+	case first.worker == j.checks.rejectedFrom, first.build != p.s.config.Build && last.build == p.s.config.Build:
+		return last
+	}
+	return first
 }
 
 // askReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
@@ -93,7 +109,7 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 	if e.Err != "" {
 		p.s.note(Decision{Kind: "reference", Job: e.Job, Reason: "no reference proof was made, so no device is blamed: " + clip(e.Err)})
 		if waiting {
-			p.conclude(j, j.likelier())
+			p.conclude(j, p.likelier(j))
 		}
 		return
 	}
@@ -125,7 +141,7 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 }
 
 // rejected handles a proof that the voters have refused. The job runs again on two devices at once, and their proofs
-// show which device is at fault. A second rejection fails the job.
+// show which device is at fault. The rejection of a second worker's proof fails the job.
 func (p *checks) rejected(e ProofRejected) {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
@@ -137,6 +153,11 @@ func (p *checks) rejected(e ProofRejected) {
 	}
 	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, clip(e.Code), clip(e.Reason))
 	p.s.note(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
+	if len(j.checks.rejected) == 0 {
+		j.checks.rejectedFrom = j.checks.assembled.worker
+	} else if p.retryElsewhere(j, j.checks.assembled, reason) {
+		return
+	}
 	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
 	if len(j.checks.rejected) > 1 {
 		p.s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
@@ -153,6 +174,24 @@ func (p *checks) rejected(e ProofRejected) {
 	p.newRound(j, 2, reason)
 }
 
+// retryElsewhere queues the job for another worker if all its invalid proofs, of which r is the latest, come from one
+// worker. It reports whether it has done so.
+func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
+	if r.worker != j.checks.rejectedFrom {
+		return false
+	}
+	if d := p.s.byID[r.device]; d != nil {
+		j.blame.avoid(d)
+	}
+	j.checks.round = nil
+	if !p.s.another(j) && !p.s.groups.oversized(j) || p.s.blame.countAttempt(j) {
+		return false
+	}
+	j.checks.repeatOnce()
+	p.newRound(j, 1, reason)
+	return true
+}
+
 // judge compares the proofs of a round that repeats a rejected or sampled proof. It returns false while a second proof
 // may still arrive.
 func (p *checks) judge(j *job) bool {
@@ -162,23 +201,18 @@ func (p *checks) judge(j *job) bool {
 	p.s.dequeue(j)
 	p.s.cancelAll(j, "the comparison is done")
 	if len(j.checks.round) < 2 || j.checks.round[0].digest == j.checks.round[1].digest {
-		p.conclude(j, j.likelier())
+		p.conclude(j, p.likelier(j))
 		return true
 	}
 	a, b := j.checks.round[0], j.checks.round[1]
 	if a.build != b.build {
-		odd := p.foreign(a, b)
-		p.differ(j, a, b)
-		if odd.fence == a.fence {
-			a = b
-		}
-		p.conclude(j, a)
+		p.conclude(j, p.likelier(j))
 		return true
 	}
 	p.s.setState(j, JobDisputed)
 	j.decision = decided("two devices disagree: a reference proof will decide")
 	if !p.askReference(j, a, b) {
-		p.conclude(j, j.likelier())
+		p.conclude(j, p.likelier(j))
 	}
 	return true
 }
@@ -197,7 +231,11 @@ func (p *checks) conclude(j *job, r result) {
 	}
 	j.checks.wanted = 1
 	if slices.Contains(j.checks.rejected, r.digest) {
-		p.s.fail(j, CodeProofRejected, fmt.Sprintf("%s made the same proof that the voters rejected", r.device))
+		reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
+		confirmed := slices.ContainsFunc(j.checks.round, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
+		if confirmed || !p.retryElsewhere(j, r, reason) {
+			p.s.fail(j, CodeProofRejected, reason)
+		}
 		return
 	}
 	p.blameRejected(j, r)
@@ -208,15 +246,11 @@ func (p *checks) conclude(j *job, r result) {
 	p.assemble(j, r, reason)
 }
 
-// blameRejected blames the devices whose proofs the voters rejected, given the different proof r.
+// blameRejected blames the devices whose proofs the voters rejected, given the different proof r of the same build.
 func (p *checks) blameRejected(j *job, r result) {
 	for _, old := range j.checks.results {
-		switch {
-		case !slices.Contains(j.checks.rejected, old.digest):
-		case old.build == r.build:
+		if old.build == r.build && slices.Contains(j.checks.rejected, old.digest) {
 			p.s.quarantine.accuse(old.device, old.worker, "the voters rejected its proof, and the same build made a different proof on another device")
-		default:
-			p.s.quarantine.drainDevice(old, "the device runs a different build, and the voters rejected its proof")
 		}
 	}
 }

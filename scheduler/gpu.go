@@ -76,11 +76,3 @@ func (p *checks) sampled(j *job, r result) bool {
 
 // sampling tells whether the job has a proof, and is only being repeated.
 func (j *job) sampling() bool { return j.checks.wanted > 1 && len(j.checks.rejected) == 0 }
-
-// likelier is the proof to go by where the reference does not say: of a sample, not the GPU's.
-func (j *job) likelier() result {
-	if j.sampling() {
-		return j.checks.round[len(j.checks.round)-1]
-	}
-	return j.checks.round[0]
-}

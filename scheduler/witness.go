@@ -86,7 +86,7 @@ func (p *checks) blameFalseAlarms(j *job) {
 		d := p.s.byID[id]
 		switch {
 		case d == nil:
-		case d.build == j.checks.assembled.build:
+		case d.build == j.checks.assembled.build, d.build == p.s.config.Build:
 			p.s.quarantine.accuse(d.id, d.worker.id, "it reported a witness as invalid, but a proof from that witness was released")
 		default:
 			p.s.quarantine.drainDevice(result{device: d.id, worker: d.worker.id, build: d.build}, "the device runs a different build and reported a witness as invalid, but a proof from that witness was released")
