@@ -164,6 +164,45 @@ func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 	})
 }
 
+func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
+	for name, c := range map[string]struct{ takeover, runs, displaced bool }{
+		"a takeover waits":  {takeover: true, runs: true},
+		"nothing waits":     {runs: true, displaced: true},
+		"its process hangs": {takeover: true, displaced: true},
+	} {
+		withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+			const step = 5 * time.Minute
+			first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
+			first.Crew.Open = true
+			takeover.Crew.Resumes = true
+			task := seatHelper(r, leader, first)
+			r.dev.set(func() { r.dev.stopsAfter = step })
+			leader.revoke(workerstate.FenceOf(first.Fence), false)
+			synctest.Wait()
+			r.dev.set(func() { r.dev.stopsAfter = 0 })
+			if c.takeover {
+				seatHelper(r, leader, takeover)
+			}
+			for range step/time.Second - 1 {
+				time.Sleep(time.Second)
+				if c.runs {
+					task.Progress(0)
+				}
+			}
+			displaced := false
+			select {
+			case <-task.Displaced:
+				displaced = true
+			default:
+			}
+			if fed := leader.lastBeat(r.t).Devices[0].Fed; displaced != c.displaced || (len(fed) == 1) != c.takeover {
+				r.t.Errorf("%s: displaced=%t, and the parts %v count as fed", name, displaced, fed)
+			}
+			time.Sleep(2 * time.Second)
+		})
+	}
+}
+
 func TestLargeStoredWitnessComesInAMemoryFile(t *testing.T) {
 	withGroup(t, &earlierSeats{}, func(r *rig, leader *conn) {
 		witness := bytes.Repeat([]byte{7}, registered.MaxInlineBytes+1)

@@ -2,13 +2,12 @@ package worker
 
 import (
 	"context"
-	"time"
 
 	"rpp-node/cluster/internal/workerstate"
 )
 
 // witnessKept is how long a helper keeps its witness for the coordinator that may follow a lost coordinator.
-const witnessKept = 15 * time.Second
+const witnessKept = workerstate.TakeoverWait
 
 // keptWitness is the witness of a helper whose part has ended without a proof.
 type keptWitness struct {

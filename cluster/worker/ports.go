@@ -139,8 +139,8 @@ type Task struct {
 	Joins <-chan Joiner
 	// Progress, if set, is called whenever the device shows that it runs, with a number that grows with each step.
 	Progress func(steps uint64)
-	// Displaced is closed if the task's context has ended, and another job waits for the device. A helper then
-	// does not end its step.
+	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until
+	// then, a helper may end its step.
 	Displaced <-chan struct{}
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte

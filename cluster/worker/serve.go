@@ -1,6 +1,10 @@
 package worker
 
-import "rpp-node/cluster/internal/workerstate"
+import (
+	"time"
+
+	"rpp-node/cluster/internal/workerstate"
+)
 
 // announce tells a device that runs a part of the one after it, so that the device need not wait
 // in between.
@@ -15,7 +19,7 @@ func (w *Worker) announce(d *workerstate.Device) {
 		if p != nil && p.inputs.err == nil && !p.Alone {
 			next = p.inputs
 		}
-		if busy != nil && busy.ctx.Err() != nil && p != nil && p.Job != busy.Job {
+		if busy != nil && d.Displaced() {
 			busy.displace()
 		}
 		if busy != nil && busy.inputs == told {
@@ -39,6 +43,28 @@ func (w *Worker) announce(d *workerstate.Device) {
 	}
 }
 
+// limitLastStep displaces a helper that has been stopped, as soon as its step is no longer worth waiting for.
+func (w *Worker) limitLastStep(p *part) {
+	defer p.displace()
+	select {
+	case <-p.ctx.Done():
+	case <-p.displaced:
+	}
+	for patient := true; patient; {
+		pulses := p.Pulses.Load()
+		select {
+		case <-time.After(workerstate.TakeoverWait):
+		case <-p.displaced:
+			return
+		case <-w.ctx.Done():
+			return
+		}
+		w.mu.Lock()
+		patient = p.MayEndStep(pulses)
+		w.mu.Unlock()
+	}
+}
+
 // attempt runs a part, as a guest if the device's running part is to be paused.
 func (w *Worker) attempt(p *part, guest bool) {
 	dev := w.cfg.Devices[p.Device.Index]
@@ -49,6 +75,10 @@ func (w *Worker) attempt(p *part, guest bool) {
 		task.Pauses = true
 		result, err = dev.Run(p.ctx, &task, func(string) {})
 	} else if err == nil {
+		if p.Helps() {
+			defer p.displace()
+			w.tasks.Go(func() { w.limitLastStep(p) })
+		}
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {
 			if !p.begun { // written here only
 				w.update(func() { p.begun = true })

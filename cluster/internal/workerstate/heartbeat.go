@@ -39,13 +39,13 @@ func (b *Books) snapshot() *snapshot {
 			} else {
 				d.waiting = append(d.waiting, f)
 			}
-			if p.feed == fed {
+			if p.hasWitness() {
 				d.fed = append(d.fed, f)
 			}
 		}
 		for _, p := range dev.queue {
 			d.waiting = append(d.waiting, p.fence)
-			if p.feed == fed {
+			if p.hasWitness() {
 				d.fed = append(d.fed, p.fence)
 			}
 		}

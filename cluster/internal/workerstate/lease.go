@@ -86,7 +86,7 @@ func (b *Books) Deadline() (next time.Time, some bool) {
 
 // outlivesLease tells whether a part continues while no leader answers. Its progress or its attached witness would be
 // expensive to replace, so the next leader decides about it. Its time limit still applies.
-func (p *Part) outlivesLease() bool { return p.state == running || p.feed == fed }
+func (p *Part) outlivesLease() bool { return p.state == running || p.hasWitness() }
 
 // until is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
 func (b *Books) until(p *Part) (at time.Time, ends bool) {

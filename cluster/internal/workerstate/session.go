@@ -72,7 +72,7 @@ func (b *Books) Open() *Session {
 		}
 		*list = append(*list, &internalv1.Resident{
 			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
-			Epoch: p.epoch, Crew: p.presentCrew(), Fed: p.feed == fed, Preempts: p.preempts,
+			Epoch: p.epoch, Crew: p.presentCrew(), Fed: p.hasWitness(), Preempts: p.preempts,
 		})
 	}
 	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}

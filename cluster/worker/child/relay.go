@@ -13,10 +13,7 @@ import (
 const (
 	// flushTimeout is how long the last pieces of a task may take to leave.
 	flushTimeout = 200 * time.Millisecond
-	// helperGrace is how long a helper that is stopped may take to end its step. To kill it would cost
-	// its keys, and what the next conductor can use.
-	helperGrace = 10 * time.Second
-	// displacedGrace replaces helperGrace once another job waits for the device.
+	// displacedGrace is how long a displaced helper may still take to end its step. To kill it would cost its keys.
 	displacedGrace = 200 * time.Millisecond
 )
 
@@ -125,13 +122,11 @@ func (r *relay) end() {
 	}
 }
 
-// graceful is a context that ends helperGrace after ctx, or soon after displaced is closed.
+// graceful is a context that ends soon after ctx has ended and displaced is closed.
 func graceful(ctx context.Context, displaced <-chan struct{}) (context.Context, context.CancelFunc) {
 	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		select {
-		case <-time.After(helperGrace):
-			cancel()
 		case <-displaced:
 			time.AfterFunc(displacedGrace, cancel)
 		case <-later.Done():

@@ -1,0 +1,37 @@
+package workerstate
+
+import (
+	"slices"
+	"time"
+)
+
+// A helper that is stopped first ends its step, because to kill its process would lose the traces and the results with
+// which it may take over. A step can take many minutes.
+
+// TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
+const TakeoverWait = 15 * time.Second
+
+// succeeds reports whether the part continues the work of the stopped helper that its device still runs.
+func (p *Part) succeeds() bool {
+	old := p.Device.busy
+	if old == nil || !old.given || !old.Helps() {
+		return false
+	}
+	return p.Crew.GetResumes() && p.Job == old.Job
+}
+
+// hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
+func (p *Part) hasWitness() bool { return p.feed == fed || p.succeeds() && p.Device.busy.feed == fed }
+
+// Displaced reports whether the device's running part has been stopped, and another job is ready for the device.
+func (d *Device) Displaced() bool {
+	next := d.Next()
+	return d.busy != nil && d.busy.given && next != nil && next.Job != d.busy.Job
+}
+
+// MayEndStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
+// part's pulses from the beginning of that time. A takeover must be waiting, and the process must run or be paused.
+func (p *Part) MayEndStep(pulses uint64) bool {
+	d := p.Device
+	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (p.Pulses.Load() != pulses || d.guest != nil)
+}

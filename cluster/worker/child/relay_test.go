@@ -1,0 +1,27 @@
+package child
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestStoppedHelperRunsUntilItIsDisplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stopped, stop := context.WithCancel(t.Context())
+		displaced := make(chan struct{})
+		ctx, cancel := graceful(stopped, displaced)
+		defer cancel()
+		stop()
+		time.Sleep(time.Hour)
+		if ctx.Err() != nil {
+			t.Error("the helper is killed before it is displaced")
+		}
+		close(displaced)
+		time.Sleep(2 * displacedGrace)
+		if ctx.Err() == nil {
+			t.Error("the displaced helper is not killed")
+		}
+	})
+}
