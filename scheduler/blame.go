@@ -126,6 +126,7 @@ func (p *blame) outOfMemory(j *job, d *device, said string) {
 	}
 	p.s.counters.Shortages++
 	p.s.note(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
+	j.group.endSplitting() // A proof that can be joined needs more memory.
 	j.blame.outgrown = max(j.blame.outgrown, d.memory)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -108,7 +109,9 @@ func (p *attachments) checkCallers() {
 			}
 			if len(j.group.helpers) > 0 && len(j.leases) > 0 && j.leases[0].unfed() { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
-				j.group.startOver() // The helpers have no results, so they do not take over.
+				if l.roster == nil || !l.roster.resumed {
+					j.group.startOver() // The helpers have no results, so they do not take over.
+				}
 				p.s.cancel(l, reason)
 				p.stalled(l, reason)
 			}
@@ -125,7 +128,10 @@ func (p *attachments) checkCallers() {
 
 // needsCaller tells whether an attached job has neither a proof nor a worker with its witness.
 func (j *job) needsCaller() bool {
-	return j.state.unproved() && (len(j.leases) == 0 || j.leases[0].unfed())
+	if len(j.leases) > 0 {
+		return j.state.unproved() && j.leases[0].unfed()
+	}
+	return j.state.unproved() && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return h.fed() && !h.over() })
 }
 
 // waitsForCaller tells whether the job is held up by its caller, and not by the cluster.

@@ -184,7 +184,8 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 		j.blame.avoid(d)
 	}
 	j.checks.round = nil
-	if !p.s.another(j) && !p.s.groups.oversized(j) || p.s.blame.countAttempt(j) {
+	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
+	if !others && !p.s.groups.oversized(j) || p.s.blame.countAttempt(j) {
 		return false
 	}
 	j.checks.repeatOnce()

@@ -35,6 +35,7 @@ const (
 func (p *groups) earliest(j *job) []*device {
 	candidates, empty := p.candidates(j)
 	group := p.earliestOf(j, candidates, empty)
+	p.chooseCoordinator(j, group)
 	if group == nil || p.connected(group) {
 		return group
 	}
@@ -52,6 +53,22 @@ func (p *groups) earliest(j *job) []*device {
 	return nil
 }
 
+// chooseCoordinator moves a device to the front if the others could not compute its blocks. If such a helper hung, the
+// coordinator would make no step either, and would be blamed.
+func (p *groups) chooseCoordinator(j *job, group []*device) {
+	room := roomOfAll(j, group)
+	for i, d := range group {
+		if overload*(room-d.room(j)) < j.Shape.Blocks && !p.troubled(j, d) {
+			group[0], group[i] = d, group[0]
+		}
+	}
+}
+
+// troubled reports whether the device has recently failed in a group, or with this job.
+func (p *groups) troubled(j *job, d *device) bool {
+	return p.s.now.Before(d.excludedUntil) || j.blame.avoids(d)
+}
+
 func (p *groups) connected(group []*device) bool {
 	return !slices.ContainsFunc(group, func(d *device) bool { return !p.compatible(group[0], d) })
 }
@@ -67,7 +84,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	list := make([]candidate, 0, len(p.s.devices))
 	for _, d := range p.s.filter(j, forGather).among(p.s.devices) {
 		c := candidate{d, rankBusy, p.emptyAt(d)}
-		switch troubled := p.s.now.Before(d.excludedUntil) || j.blame.avoids(d); {
+		switch troubled := p.troubled(j, d); {
 		case !troubled && d.held() == 0:
 			c.rank = rankEmpty
 		case p.heldFor(d) == j && j == p.forming:
@@ -189,37 +206,6 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 			p.recall(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
-}
-
-// placeOnSmall grants a job whose suitable devices are all busy to a group of smaller, idle devices, if that group would
-// finish clearly earlier.
-func (p *groups) placeOnSmall(j *job) bool {
-	if !p.splittable(j) || len(j.leases)+len(j.group.helpers) > 0 || p.s.now.Before(j.group.retryAt) {
-		return false
-	}
-	idle := slices.DeleteFunc(p.s.filter(j, forSeat).among(p.s.devices), func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
-	devices := p.firstWithRoom(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices()))
-	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {
-		return false
-	}
-	g, wait := p.divide(j, devices), durationMax
-	if !p.othersWait(j) {
-		g = p.enlarge(j, p.withIdle(j, devices), g, g.share*(1-SeatGain))
-	}
-	for _, d := range p.s.devices {
-		if p.s.responsive(d) && p.s.allows(forCapacity, j, d) {
-			wait = min(wait, p.s.finish(d, j).Sub(p.s.now))
-		}
-	}
-	if float64(g.time(j)) > (1-SplitGain)*float64(wait) {
-		return false
-	}
-	p.s.fairness.takeTurn(j)
-	p.s.fairness.served(j.Class)
-	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: %s; %s",
-		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, brief(g.time(j)), p.explain(j, g)))
-	p.s.dequeue(j)
-	return true
 }
 
 // placeBehind is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it

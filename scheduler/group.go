@@ -57,8 +57,8 @@ type jobGroup struct {
 	heirs []DeviceID
 	// needs is the number of devices that the group needs while the job is in groups.gathering, and otherwise 0.
 	needs int
-	// failures counts the coordinators that have crashed or hung. It only grows.
-	failures int
+	// failures counts the coordinators that have crashed or hung, and crashes only the former. Both only grow.
+	failures, crashes int
 	// shortages counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
 	shortages int
 	retryAt   time.Time
@@ -130,7 +130,7 @@ func (r *role) whole(took time.Duration) time.Duration {
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) splittable(j *job) bool {
-	return p.sizeLimit(&j.Job) > 1 && j.Shape.Blocks > 1 && !j.group.closed && !j.blame.alone && j.checks.wanted == 1
+	return p.sizeLimit(&j.Job) > 1 && j.Shape.Blocks > 1 && !j.group.closed && j.checks.wanted == 1
 }
 
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long

@@ -28,6 +28,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	}
 	switch {
 	case r.Outcome == Crashed && !r.Spoiled:
+		j.group.crashes++
 		p.coordinatorFailed(l, reason)
 	case r.Outcome == Declined && lostHelper && !l.roster.faulted:
 		p.lackedHelpers(l, reason)
@@ -35,6 +36,9 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 		p.groupFailed(l, r, reason)
 	case r.Outcome == Declined, r.Outcome == InvalidWitness:
 		j.group.endSplitting()
+		return false
+	case l.roster.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
+		p.holdHeirs(j, 2*p.s.config.Lease)
 		return false
 	default:
 		j.group.heirs = nil
@@ -82,7 +86,8 @@ func (p *groups) lackedHelpers(c *lease, reason string) {
 // coordinatorFailed handles a coordinator that has crashed or hung. The helpers take over, unless that has happened too often.
 func (p *groups) coordinatorFailed(l *lease, reason string) {
 	j := l.job
-	if j.group.failures++; j.group.failures >= failuresMax {
+	j.group.failures++
+	if j.group.crashes >= crashesMax || j.group.failures >= p.s.config.AttemptsMax {
 		j.group.endSplitting()
 	}
 	p.holdHeirs(j, 2*p.s.config.Lease)
@@ -171,7 +176,7 @@ func (p *groups) orphaned(l *lease) {
 // it to expire.
 func (p *groups) endIfUnreachable(l *lease) {
 	if l.unreachable && !l.device.worker.connected {
-		p.s.lose(l, "neither the leader nor any helper can reach the coordinator")
+		p.s.blame.workerVanished(l, "neither the leader nor any helper can reach the coordinator")
 	}
 }
 

@@ -20,6 +20,8 @@ const (
 	joinDivisor = 20
 	// settleFor is how long a device stays free for other jobs, after a short job or after it was recalled.
 	settleFor = 5 * time.Second
+	// settleFactor times the short job's time replaces settleFor on a device that can pause, if that is less.
+	settleFactor = 2
 	// gainMin is the least time that a change of a group must save.
 	gainMin = 500 * time.Millisecond
 	// joinGain is the least fraction of the remaining time that a join must save. It exceeds SeatGain, because a device
@@ -93,7 +95,10 @@ func (p *groups) survey() (running []*lease, idle []*device) {
 // mayGrow reports whether the lease is the coordinator of an open group that can admit devices now.
 func (p *groups) mayGrow(c *lease) bool {
 	j, r := c.job, c.roster
-	if !c.open() || c.helps() || c.finished || c.unreachable || len(j.leases) > 1 || !p.s.usable(c.device) || c.device.worker.outbound {
+	if !c.open() || c.helps() || c.finished || c.progress.overdue {
+		return false
+	}
+	if w := c.device.worker; c.unreachable || w.outbound || !w.connected || !p.s.responsive(c.device) {
 		return false
 	}
 	if j.checks.wanted > 1 || !p.oversized(j) && !p.splittable(j) {
@@ -128,10 +133,18 @@ func (p *groups) settled(c *lease, idle []*device) []*device {
 	return slices.DeleteFunc(p.s.filter(j, forSeat).among(idle), func(d *device) bool { return !urgent && p.s.now.Before(p.joinsAt[d.id]) })
 }
 
-// leaseEnded keeps a device that has had a short job free for a while, because further short jobs are likely to follow.
+// leaseEnded keeps a device that has had a short job free for a while, because further short jobs are likely to follow. A
+// device that can pause a helper stays free only if such jobs take much of its time.
 func (p *groups) leaseEnded(l *lease) {
-	if l.roster == nil && !l.preempts() && l.predict() < joinableFrom {
-		p.joinsAt[l.device.id] = p.s.now.Add(settleFor)
+	if l.roster != nil || l.preempts() || l.predict() >= joinableFrom {
+		return
+	}
+	wait := settleFor
+	if l.device.pauses {
+		wait = min(wait, settleFactor*l.used)
+	}
+	if at := p.s.now.Add(wait); at.After(p.joinsAt[l.device.id]) {
+		p.joinsAt[l.device.id] = at
 	}
 }
 
@@ -141,6 +154,9 @@ func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *gro
 	size = min(size, p.sizeMax(j.DevicesMax), len(members)+p.spareFor(c), len(members)+SeatsMax-1-len(j.group.helpers),
 		len(members)+PositionsMax-len(c.roster.seats))
 	if size <= len(members) || len(candidates) == 0 || j.Shape.Blocks < 2 {
+		return nil
+	}
+	if j.hasOtherGroup(c.roster) { // The other attempt of a hedged job has just got helpers.
 		return nil
 	}
 	candidates = p.s.filter(j, forJoin).among(candidates)
@@ -278,6 +294,7 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 // add grants the new members of a group their seats, and tells the other members.
 func (p *groups) add(c *lease, g *growth) {
 	j, r, old := c.job, c.roster, c.members()
+	p.keepStepLimit(c)
 	if !c.coordinates() {
 		c.promote()
 		p.s.counters.Splits++

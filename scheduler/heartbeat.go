@@ -53,6 +53,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		}
 		s.groups.watch(l, state)
 	}
+	s.groups.watchSuccessor(d)
 	s.preemption.watchConsensus(d)
 	for i, l := range d.queue {
 		if i > 0 && !l.over() && slices.Contains(state.Waiting, l.fence) {

@@ -14,7 +14,7 @@ func (j *Job) keptOn(d *device) uint64 {
 // roomOn is the number of the job's blocks that fit the device's memory.
 func (j *Job) roomOn(d *device) int {
 	h := j.shapeOn(d)
-	if h.Bytes(h.Blocks, d.threads)-j.allBlocksSavingOn(d) <= d.memory {
+	if j.AllBlocksSaving > 0 && h.Bytes(h.Blocks, d.threads)-j.allBlocksSavingOn(d) <= d.memory {
 		return h.Blocks
 	}
 	return h.Room(d.memory, d.threads)

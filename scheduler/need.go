@@ -61,7 +61,7 @@ func (p *groups) need(j *Job) Need {
 	}
 	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memory, b.memory) })
 	n := Need{MemoryBytes: j.bytesOn(largest)}
-	slices.SortStableFunc(present, func(a, b *device) int { return b.capacity(j) - a.capacity(j) })
+	sortByCapacity(j, present)
 	if group := p.firstWithRoom(j, present, p.sizeLimit(j)); group != nil {
 		n.Devices, n.Workers = len(group), len(workersOf(group))
 		if pairs := p.blockingPairs(j, present); pairs != nil {
@@ -97,6 +97,22 @@ func (p *groups) need(j *Job) Need {
 	n.Reason = p.describeRules(j, n, groupWithout(n.Obstacles))
 	n.upgrading = n.Obstacles == OtherBuild && p.fitsAfterUpgrade(j, present)
 	return n
+}
+
+// sortByCapacity puts the devices that hold the most blocks first.
+func sortByCapacity(j *Job, devices []*device) {
+	type ranked struct {
+		*device
+		blocks int
+	}
+	list := make([]ranked, len(devices))
+	for i, d := range devices {
+		list[i] = ranked{d, d.capacity(j)}
+	}
+	slices.SortStableFunc(list, func(a, b ranked) int { return b.blocks - a.blocks })
+	for i := range list {
+		devices[i] = list[i].device
+	}
 }
 
 // fitsAfterUpgrade reports whether the devices would hold the job if all had one release. It does not count the workers
@@ -250,7 +266,7 @@ func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, lim
 		}
 		at := slices.IndexFunc(selections, func(s selection) bool { return s.build == d.build || waived&OtherBuild != 0 })
 		if at < 0 {
-			at, selections = len(selections), append(selections, selection{build: d.build})
+			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, SeatsMax), rooms: make([]int, 0, SeatsMax)})
 		}
 		s := &selections[at]
 		if s.add(d, room, j.Shape.Blocks, limit); s.total >= j.Shape.Blocks {

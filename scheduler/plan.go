@@ -28,47 +28,50 @@ type group struct {
 // plan chooses the devices that should share a job which would otherwise be granted to first. The group is nil if the
 // job stays whole. The text is for the grant's reason.
 func (p *groups) plan(j *job, first *device) (_ *group, why string) {
-	kept := func(reason string) (*group, string) { return nil, "; not split: " + reason }
 	switch {
 	case p.s.config.SplitMax < 2 || j.Shape.Blocks < 2:
 		return nil, ""
 	case j.DevicesMax == 1:
-		return kept("its tenant allows only one worker")
+		return nil, "its tenant allows only one worker"
 	case j.owner.spareDevices() < 2:
-		return kept(fmt.Sprintf("the tenant's limit on devices is %d", j.owner.limits.Devices))
+		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.owner.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
-		return kept(fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells))
+		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
 	case j.group.closed || j.blame.alone || j.checks.wanted > 1 || len(j.blame.avoided) > 0 || len(j.group.helpers) > 0:
-		return kept("an attempt has failed")
+		return nil, "an attempt has failed"
 	case j.group.moreComing || p.othersWait(j):
-		return kept("other jobs are waiting")
+		return nil, "other jobs are waiting"
 	case !p.s.allows(forSeat, j, first):
-		return kept(p.s.filter(j, forSeat).why(first))
+		return nil, p.s.filter(j, forSeat).why(first)
 	}
 	idle := p.withIdle(j, []*device{first})
 	if len(idle) == 1 {
-		return kept(p.whyNoHelper(first, j))
+		if why := p.whyNoHelper(first, j, forSeat); why != "" {
+			return nil, noHelper + ": " + why
+		}
+		return nil, noHelper
 	}
 	g := p.enlarge(j, idle, &group{devices: idle[:1]}, 1-SplitGain)
 	if len(g.devices) == 1 {
-		return kept(fmt.Sprintf("the job takes %s, and %s, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j)))
+		return nil, fmt.Sprintf("the job takes %s, and %s, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
 	}
 	return g, fmt.Sprintf("%s, split over %d devices: %s instead of %s; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
 }
 
-// whyNoHelper says why no idle device can help a coordinator. It names no device if all others are busy or take no work.
-func (p *groups) whyNoHelper(coordinator *device, j *job) string {
-	const none = "no idle device can help"
-	seat := p.s.filter(j, forSeat)
+const noHelper = "no idle device can help"
+
+// whyNoHelper names an idle device that cannot help a coordinator, and says why. It returns "" if there is none.
+func (p *groups) whyNoHelper(coordinator *device, j *job, as purpose) string {
+	seat := p.s.filter(j, as)
 	for _, d := range p.s.devices {
 		if d == coordinator || d.held() > 0 || !d.standing() {
 			continue
 		}
 		if why := cmp.Or(seat.why(d), p.whyIncompatible(coordinator, d)); why != "" {
-			return none + ": " + why
+			return why
 		}
 	}
-	return none
+	return ""
 }
 
 // whyIncompatible says why two devices cannot share a proof, or returns "".

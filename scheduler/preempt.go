@@ -18,6 +18,8 @@ const (
 	pauseAfter = 500 * time.Millisecond
 	// A part may be paused for as long as it has run, and for at least pausedMin.
 	pausedMin = time.Minute
+	// guestMax is the longest job of another class for which a helper is paused, because no job can pre-empt a guest.
+	guestMax = time.Minute
 	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
 	killMin = time.Second
 	// guestMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
@@ -60,7 +62,7 @@ func (l *lease) pausableFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.pauses && !l.alone && (!l.split() || l.open()) && need <= d.memory-d.memory/guestMargin
+	return d.pauses && !l.job.blame.alone && (!l.split() || l.open()) && need <= d.memory-d.memory/guestMargin
 }
 
 // length is how long the whole part takes, as far as is known.
@@ -88,7 +90,7 @@ func (l *lease) killable(now time.Time) bool {
 func (p *preemption) mayPause(l *lease) bool { return l.paused < max(pausedMin, l.ran(p.s.now)) }
 
 // mayHost reports whether a helper may be paused for the job. A pause holds the whole group up. For jobs other than
-// consensus jobs, a helper is therefore paused only briefly, and only while that costs less than to do without the helper.
+// consensus jobs, a helper is therefore paused only while that costs less than to do without it and to repeat its work.
 func (p *preemption) mayHost(helper *lease, j *job) bool {
 	d := helper.device
 	if helper != d.head() || d.held() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
@@ -98,7 +100,20 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 		return p.mayPause(helper)
 	}
 	members := time.Duration(len(helper.job.group.helpers) + 1)
-	return d.run(j)+j.feedTime() <= longPart && helper.paused < max(longPart, helper.ran(p.s.now)/members)
+	lost := helper.lostByRecall(p.s.now)
+	longest := min(max(longPart, lost), guestMax)
+	if p.s.groups.joinable(j, d) { // No helper can join a guest.
+		longest = min(longest, recruitFrom)
+	}
+	return d.run(j)+j.feedTime() <= longest && helper.paused < max(longPart, helper.ran(p.s.now)/members)+lost
+}
+
+// lostByRecall predicts the work that a helper would have to repeat if it were recalled, and joined again.
+func (l *lease) lostByRecall(now time.Time) time.Duration {
+	h, r := l.job.Shape, l.roster
+	blocks := max(float64(r.seats[l.position].Shards)/float64(int(1)<<r.division.LogShards), 1/float64(max(h.Blocks, 1)))
+	worked := max(l.ran(now)+l.paused-l.progress.heldUp, 0)
+	return min(scale(float64(l.device.run(l.job))*(h.Repeated+h.Extension*blocks)), worked)
 }
 
 // preemptible reports whether some consensus job might pre-empt the device's running part.

@@ -28,7 +28,12 @@ func (p *groups) waitingJobs() (jobs []*job) {
 
 // wants reports whether a waiting job would be granted the device if that were idle.
 func (p *groups) wants(j *job, d *device) bool {
-	if !p.s.allows(forDisplace, j, d) || j.attached() && !p.s.attachments.mayFeed(j) {
+	return p.s.allows(forDisplace, j, d) && p.ready(j)
+}
+
+// ready reports whether a waiting job lacks nothing but devices.
+func (p *groups) ready(j *job) bool {
+	if j.attached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
 	return !p.starvesOwnGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
@@ -80,10 +85,14 @@ func (p *groups) makeWay() {
 	if len(freeing) == 0 {
 		p.recallForHedge(helpers)
 	}
+	recalling := slices.ContainsFunc(p.s.devices, p.freeing)
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
 		if p.forming == nil && j.group.needs == 0 && p.needed(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
 			p.s.place(j)
+		}
+		if !recalling && j.queued {
+			recalling = p.recallForSmall(j, helpers)
 		}
 	}
 }
@@ -145,15 +154,17 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 	return freeing
 }
 
-// displaces reports whether a waiting job should get a helper's device. A helper that is about to finish makes way only
-// for a more urgent job.
+// displaces reports whether a waiting job should get a helper's device.
 func (p *groups) displaces(j *job, helper *lease) bool {
 	if helper.over() || helper.job == j || helper.device.held() > 1 || !p.spares(helper, j.Class == Consensus) {
 		return false
 	}
-	left := helper.remaining(p.s.now)
-	return (j.Class < helper.job.Class || !helper.begun() || left > min(helper.predicted/2, longPart)) && p.wants(j, helper.device) &&
-		!p.s.awaitsWorker(j, helper.device)
+	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.awaitsWorker(j, helper.device)
+}
+
+// yieldsTo is false if the helper is about to finish, unless the job is more urgent.
+func (p *groups) yieldsTo(helper *lease, j *job) bool {
+	return j.Class < helper.job.Class || !helper.begun() || helper.remaining(p.s.now) > min(helper.predicted/2, longPart)
 }
 
 // prefersToWait reports whether the job would wait for a faster device even if this device were idle.

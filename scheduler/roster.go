@@ -13,6 +13,7 @@ import (
 type roster struct {
 	division Division
 	open     bool // seats may be added
+	resumed  bool // its first members continue the work of an earlier group
 	seats    []seat
 	// confirmed is false while the seats are known only from a helper's word.
 	confirmed bool

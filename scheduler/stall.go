@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -23,6 +24,14 @@ type progress struct {
 	// excused is the part of the coordinator's stepless time for which a helper was paused. The coordinator's own field
 	// has the longest such time, also of helpers that have left.
 	excused time.Duration
+	// heldUp is how long any helper of the group has been paused, since this helper joined.
+	heldUp time.Duration
+	// work is the longest predicted time of the groups that have had the present step. longest is the longest time that a
+	// step is known to have taken, which shows a proof that is slower than predicted.
+	work, longest time.Duration
+	// unaided says that the present step began before any helper had joined. overdue says that such a step has
+	// exceeded its limit, so that the proof is treated as a whole proof until its next step.
+	unaided, overdue bool
 }
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
@@ -57,8 +66,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		seen.pulses, seen.silent = state.Pulses, 0
 	}
 	if state.Steps != seen.steps || seen.pulses == 0 {
-		seen.steps, seen.steppedAt = state.Steps, p.s.now
-		l.limitStall(0)
+		l.stepped(state.Steps, p.s.now)
 	}
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
@@ -67,8 +75,49 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
-	case l.coordinates() && seen.stepless-seen.excused > p.stepLimit(l):
+	case !l.coordinates() || seen.stepless-seen.excused <= p.stepLimit(l):
+	case seen.unaided: // Without helpers, nothing but the time limit would have ended this step.
+		seen.overdue = true
+		for _, h := range l.members()[1:] {
+			p.recall(h, "the coordinator has made no step since its first helper joined")
+		}
+	default:
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
+	}
+}
+
+// stepped begins the wait for the next step.
+func (l *lease) stepped(steps uint64, now time.Time) {
+	seen := &l.progress
+	seen.steps = steps
+	seen.steppedAt = now
+	seen.longest = max(seen.longest, seen.stepless-seen.excused)
+	seen.work = 0
+	seen.unaided = false
+	seen.overdue = false
+	l.limitStall(0)
+}
+
+// keepStepLimit is called before a group grows, because the new members do not shorten the step that is under way.
+func (p *groups) keepStepLimit(c *lease) {
+	seen := &c.progress
+	seen.work = p.stepWork(c)
+	if !c.coordinates() {
+		seen.unaided = true
+		seen.longest = max(seen.longest, seen.stepless)
+		c.limitStall(0)
+	}
+}
+
+// stepWork is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
+func (p *groups) stepWork(c *lease) time.Duration {
+	return max(scale(float64(c.device.run(c.job))*min(p.shareOf(c), 1)), c.progress.work, c.progress.longest)
+}
+
+// watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part.
+func (p *groups) watchSuccessor(d *device) {
+	if l := d.head(); l != nil && l.coordinates() && l.roster.resumed && !l.running() {
+		p.watch(l, DeviceState{})
 	}
 }
 
@@ -79,7 +128,12 @@ func (l *lease) awaitStep(elapsed time.Duration) {
 		return
 	}
 	l.progress.stepless += elapsed
-	for _, h := range l.members()[1:] {
+	helpers := l.members()[1:]
+	heldUp := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.guest() != nil })
+	for _, h := range helpers {
+		if heldUp {
+			h.progress.heldUp += elapsed
+		}
 		if h.device.guest() != nil {
 			h.progress.excused += elapsed
 		}
@@ -98,11 +152,10 @@ func (l *lease) limitStall(most time.Duration) {
 	}
 }
 
-// stepLimit is the longest time between two steps of a coordinator. One step may be most of the group's work, and the
-// coordinator may wait for a lost helper. The limit doubles with each failure, in case the prediction is wrong.
+// stepLimit is the longest time between two steps of a coordinator. The coordinator may also wait for a lost helper.
+// The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
-	work := scale(float64(c.device.run(c.job)) * min(p.shareOf(c), 1))
-	return backoff(p.s.patience(work)+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.patience(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of a lost

@@ -39,7 +39,7 @@ func (s *Scheduler) findStranded(e Event) {
 			s.enqueue(j, waiting(WaitTurn))
 			continue
 		}
-		s.enqueue(j, explanation{WaitWorker, lack})
+		s.enqueue(j, explanation{wait: WaitWorker, detail: lack})
 		j.stranded = cmp.Or(j.stranded, s.now)
 		if wait := s.config.DeviceWait; wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
 			failed++

@@ -8,12 +8,13 @@ import (
 // The helpers of a lost coordinator have most of the results, so they take over. A coordinator whose lease has only
 // expired may still be proving. Its helpers keep their leases for as long as a whole job would wait for its worker.
 
-// failuresMax is the number of crashed or hung coordinators after which no helper takes over.
-const failuresMax = 2
+// crashesMax is the number of crashed coordinators after which no helper takes over, because the split may be the cause.
+// A hang is more often a wrong prediction or a sick machine, so its limit is Config.AttemptsMax.
+const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
 func (p *groups) mayTakeOver(j *job) bool {
-	return len(j.group.heirs) > 0 && !j.blame.alone && j.checks.wanted == 1
+	return len(j.group.heirs) > 0 && j.checks.wanted == 1
 }
 
 // holdHeirs keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
@@ -135,7 +136,7 @@ func roomOfAll(j *job, devices []*device) (blocks int) {
 // An open group remembers the workers of the last group, because they have seen the same witness.
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	last := j.group.last
-	r, shares := &roster{division: last.division, open: open, confirmed: true}, make([]int, len(devices))
+	r, shares := &roster{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
 	if g := p.redivide(j, devices, r.division); g != nil && open {
 		shares = g.cut.Shares
 	}

@@ -111,7 +111,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	if j == nil {
 		return JobView{}, false
 	}
-	why := s.whyWaiting(j)
+	why := s.explain(j)
 	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
@@ -172,6 +172,7 @@ func (s *Scheduler) View() View {
 		})
 	}
 	s.viewParked(&v)
+	v.Devices = slices.Grow(v.Devices, len(s.devices))
 	v.Unreachable = s.groups.unreachable()
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))

@@ -64,11 +64,17 @@ var waitTexts = [...]string{
 
 // explanation is the latest decision about a job, or the reason why it waits.
 type explanation struct {
-	wait   Wait
-	detail string
+	wait    Wait
+	detail  string
+	unsplit string // why a proof has begun on one device
 }
 
-func (e explanation) String() string { return waitTexts[e.wait] + e.detail }
+func (e explanation) String() string {
+	if e.unsplit != "" {
+		return e.detail + "; not split: " + e.unsplit
+	}
+	return waitTexts[e.wait] + e.detail
+}
 
 // and appends a further clause, unless that is empty.
 func (e explanation) and(clause string) explanation {
@@ -82,31 +88,62 @@ func decided(text string) explanation { return explanation{detail: text} }
 func waiting(w Wait) explanation      { return explanation{wait: w} }
 
 func waitingf(w Wait, format string, args ...any) explanation {
-	return explanation{w, fmt.Sprintf(format, args...)}
+	return explanation{wait: w, detail: fmt.Sprintf(format, args...)}
 }
 
 // arrival is the first decision about a job.
-func arrival(j *job) explanation { return explanation{WaitNew, kind(j.RateKey, j.Class)} }
+func arrival(j *job) explanation { return explanation{wait: WaitNew, detail: kind(j.RateKey, j.Class)} }
 
 // waitingForGroup is for an oversized job whose devices are chosen.
 func waitingForGroup(w Wait, j *job, devices []*device) explanation {
 	return waitingf(w, "a group of %d devices, because no single device has the %d MiB", len(devices), j.bytesOn(devices[0])>>20)
 }
 
+// explain returns what a job's view shows. The reason why a proof has no helpers can change while it runs.
+func (s *Scheduler) explain(j *job) explanation {
+	if j.state == JobQueued {
+		return s.whyWaiting(j)
+	}
+	e := j.decision
+	if e.unsplit != "" && len(j.leases) == 1 {
+		e.unsplit = cmp.Or(s.groups.whyNotJoined(j.leases[0]), e.unsplit)
+	}
+	return e
+}
+
+// whyNotJoined says what keeps the idle devices out of a long proof on one device. It returns "" if it finds nothing.
+func (p *groups) whyNotJoined(l *lease) string {
+	j, d := l.job, l.device
+	switch {
+	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predict() < joinableFrom || !p.s.anyIdle():
+		return ""
+	case p.exclusions(d, &j.Job) != 0:
+		return p.whyNoRoom(d, &j.Job)
+	case !d.worker.link.grows:
+		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
+	case !l.open() && d.room(j) < j.Shape.Blocks:
+		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks, as in frugal mode", d.id)
+	}
+	if why := p.whyNoHelper(d, j, forJoin); why != "" {
+		return noHelper + ": " + why
+	}
+	return ""
+}
+
 // whyWaiting returns the present reason why a queued job has no device. A step does not look at a job that no free
 // device could take, so the job's latest decision may be older than that reason.
 func (s *Scheduler) whyWaiting(j *job) explanation {
-	if j.state != JobQueued || j.caller.absent || !j.stranded.IsZero() {
+	if j.caller.absent || !j.stranded.IsZero() {
 		return j.decision
 	}
 	n, t := s.groups.need(&j.Job), j.owner
 	switch forming := s.groups.forming; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
-		return explanation{WaitWorker, n.Reason}
+		return explanation{wait: WaitWorker, detail: n.Reason}
 	case n.Obstacles == NoDevice: // Workers may be about to reconnect. The survey reports it if they do not.
 		return j.decision
 	case n.Obstacles != 0:
-		return explanation{WaitBlocked, n.Reason}
+		return explanation{wait: WaitBlocked, detail: n.Reason}
 	case len(j.group.helpers) > 0:
 		return j.decision
 	case t.limits.Devices > 0 && t.spareDevices() < n.Devices:
@@ -116,7 +153,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 	case forming != nil && forming != j:
 		return waitingf(WaitOtherGroup, "job %s, for whose group devices are being held: %s", forming.ID, n.describeGroup(n.Devices))
 	case j.grants == 0 && j.group.needs == 0:
-		return explanation{WaitGroupDevices, n.describeGroup(n.Devices)}.and(s.whyNotGathered(j))
+		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.and(s.whyNotGathered(j))
 	}
 	return j.decision
 }
@@ -167,7 +204,7 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 	case len(busy) > 0:
 		return s.whenFree(busy).and(obstacle)
 	case obstacle != "":
-		return explanation{WaitBlocked, obstacle}
+		return explanation{wait: WaitBlocked, detail: obstacle}
 	}
 	return j.decision
 }
@@ -192,7 +229,7 @@ func (s *Scheduler) whenFree(busy []*device) explanation {
 // whyNoGroup says why no devices can be held for an oversized job now.
 func (p *groups) whyNoGroup(j *job) explanation {
 	if n := p.need(&j.Job); n.Obstacles != 0 {
-		return explanation{WaitBlocked, n.Reason}
+		return explanation{wait: WaitBlocked, detail: n.Reason}
 	}
 	if p.forming != nil && p.forming != j {
 		return p.behindForming()

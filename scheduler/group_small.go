@@ -1,0 +1,89 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A job whose suitable devices are all busy may finish earlier on a group of smaller devices.
+
+// mayUseSmall reports whether such a group may begin the job now.
+func (p *groups) mayUseSmall(j *job) bool {
+	return p.splittable(j) && len(j.leases)+len(j.group.helpers) == 0 && !p.s.now.Before(j.group.retryAt)
+}
+
+// smallGroup returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
+func (p *groups) smallGroup(j *job, candidates []*device, most int) *group {
+	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
+	devices := p.firstWithRoom(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
+	p.chooseCoordinator(j, devices)
+	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {
+		return nil
+	}
+	return p.divide(j, devices)
+}
+
+// beatsWaiting reports whether a group that needs so much time finishes clearly before any single device would.
+func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
+	capable := p.s.filter(j, forCapacity)
+	return !slices.ContainsFunc(p.s.devices, func(d *device) bool {
+		return capable.allows(d) && p.s.responsive(d) && float64(takes) > (1-SplitGain)*float64(p.s.finish(d, j).Sub(p.s.now))
+	})
+}
+
+// placeOnSmall grants the job to a group of smaller, idle devices, if that beats waiting.
+func (p *groups) placeOnSmall(j *job) bool {
+	if !p.mayUseSmall(j) {
+		return false
+	}
+	g := p.smallGroup(j, p.s.filter(j, forSeat).among(p.s.devices), j.owner.spareDevices())
+	if g == nil {
+		return false
+	}
+	if !p.othersWait(j) {
+		g = p.enlarge(j, p.withIdle(j, g.devices), g, g.share*(1-SeatGain))
+	}
+	if !p.beatsWaiting(j, g.time(j)) {
+		return false
+	}
+	p.s.fairness.takeTurn(j)
+	p.s.fairness.served(j.Class)
+	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: %s; %s",
+		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, brief(g.time(j)), p.explain(j, g)))
+	p.s.dequeue(j)
+	return true
+}
+
+// recallForSmall recalls the helpers that placeOnSmall lacks for the job, and reports whether there are enough.
+func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
+	if !p.mayUseSmall(j) || p.oversized(j) || !p.ready(j) {
+		return false
+	}
+	feasible := p.s.filter(j, forJoin)
+	candidates := slices.DeleteFunc(feasible.among(p.s.devices), func(d *device) bool { return d.held() > 0 })
+	spare := map[*roster]int{} // the blocks for which a group has room beyond its own
+	for _, h := range helpers {
+		d, c := h.device, h.job.coordinator(h.roster)
+		if c == nil || d.fits(j) || p.optionalHelper(d) != h || !feasible.allows(d) {
+			continue
+		}
+		if _, known := spare[h.roster]; !known {
+			spare[h.roster] = roomOfAll(h.job, devicesOf(c.members())) - h.job.Shape.Blocks
+		}
+		if room := d.room(h.job); room <= spare[h.roster] && p.yieldsTo(h, j) {
+			spare[h.roster] -= room
+			candidates = append(candidates, d)
+		}
+	}
+	g := p.smallGroup(j, candidates, j.owner.spareDevices())
+	if g == nil || !p.beatsWaiting(j, g.time(j)+recruitWait) {
+		return false
+	}
+	for _, d := range g.devices {
+		if h := helperOn(d); h != nil {
+			p.recall(h, "another job needs a group, because every device that holds it is busy")
+		}
+	}
+	return true
+}
