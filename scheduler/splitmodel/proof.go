@@ -53,6 +53,21 @@ type Member struct {
 	regainAt time.Duration
 }
 
+// TaskLeft is how long the member's device still needs for its present task.
+func (m *Member) TaskLeft() time.Duration {
+	if m.task.shards == 0 {
+		return 0
+	}
+	return max(m.task.due-m.Device.Clock(), 0)
+}
+
+// EndTask adds the present task to the results of a member whose proof no longer advances.
+func (m *Member) EndTask() {
+	if m.task.shards != 0 {
+		m.complete()
+	}
+}
+
 // Proof is the progress of one attempt of a group.
 type Proof struct {
 	Shape Shape

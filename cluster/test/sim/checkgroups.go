@@ -38,7 +38,9 @@ func (s *watch) oneBuildHolds(sp *spec, devices []*slot, most int) bool {
 	for _, d := range devices {
 		name, _, _ := strings.Cut(d.name, "/")
 		b := s.builds[scheduler.WorkerID(name)]
-		memories[b] = append(memories[b], uint64(d.memory))
+		if !d.gpu {
+			memories[b] = append(memories[b], uint64(d.memory))
+		}
 	}
 	return sp.groupHolds(memories[build], most) || sp.groupHolds(memories[olderBuild], most)
 }
@@ -193,6 +195,15 @@ func (o *oracle) audited(e scheduler.Audited) {
 func (s *watch) checkGroupAction(action scheduler.Action) {
 	w := s.t.w
 	switch a := action.(type) {
+	case scheduler.Grant:
+		s.checkGPU(a)
+		if a.Open && len(a.Crew) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).frugal {
+			w.violate("%s: %s is to let others join job %x, but has the memory only for frugal mode", s.t.v.name, a.Device, a.Job[:4])
+		}
+	case scheduler.DrainDevice:
+		if !s.slot(a.Device).liar {
+			w.violate("%s: %s is drained, but has never lied: %s", s.t.v.name, a.Device, a.Reason)
+		}
 	case scheduler.QuarantineDevice:
 		if !s.slot(a.Device).liar {
 			w.violate("%s: %s is blamed, but has never lied: %s", s.t.v.name, a.Device, a.Reason)
@@ -206,7 +217,7 @@ func (s *watch) checkGroupAction(action scheduler.Action) {
 			s.noteLoss(a.Fence)
 		}
 	case scheduler.RunReference:
-		if sp := w.spec(fsm.JobID(a.Job)); sp.demand.MemoryBytes > slices.Max(w.memories()) {
+		if sp := w.spec(fsm.JobID(a.Job)); sp.demand.MemoryBytes > w.largestMemory() {
 			w.violate("%s: a voter repeats job %x, which no device holds: %s", s.t.v.name, a.Job[:4], a.Reason)
 		}
 	}

@@ -25,7 +25,7 @@ func (s *watch) checkHolds(v scheduler.View) {
 		return
 	}
 	for _, d := range devices {
-		if s.forms(d.HeldFor) { // Other devices are held for a takeover.
+		if len(s.held) > 0 && d.HeldFor == s.forming || s.forms(d.HeldFor) { // Other devices are held for a takeover.
 			s.held, s.forming = append(s.held, d.ID), d.HeldFor
 		}
 	}
@@ -142,7 +142,7 @@ func (s *watch) idleGroupFor(v scheduler.View, idle []scheduler.DeviceView, j ea
 			return false
 		}
 	}
-	if sp.demand.MemoryBytes <= slices.Max(w.memories()) && s.oversized(v, sp) { // The large device may return.
+	if sp.demand.MemoryBytes <= w.largestMemory() && s.oversized(v, sp) { // The large device may return.
 		return false
 	}
 	spare := s.spareDevices(v, j.tenant)

@@ -15,8 +15,25 @@ import (
 // checkFailure says that each attempt that counts against a good job has had a cause other than the links between workers.
 func (s *watch) checkFailure(f scheduler.Fail) {
 	w := s.t.w
+	if f.Code == scheduler.CodeProofRejected {
+		s.checkRejection(f)
+	}
 	if sp := w.spec(fsm.JobID(f.Job)); f.Code == scheduler.CodeAttempts && sp.mishaps < w.config.AttemptsMax {
 		w.violate("%s: the network fails job %x, whose devices have had only %d faults: %s", s.t.v.name, f.Job[:4], sp.mishaps, f.Reason)
+	}
+}
+
+// checkRejection says that the false proofs of one worker fail no job that another worker could prove.
+func (s *watch) checkRejection(f scheduler.Fail) {
+	sp := s.t.w.spec(fsm.JobID(f.Job))
+	if len(sp.forgers) != 1 {
+		return
+	}
+	for _, d := range s.available(s.View()) {
+		if !slices.Contains(sp.forgers[0].slots, d) && uint64(d.memory) >= sp.demand.MemoryBytes {
+			s.t.w.violate("%s: the false proofs of %s fail job %x, which %s could prove: %s", s.t.v.name, sp.forgers[0].name, f.Job[:4], d.name, f.Reason)
+			return
+		}
 	}
 }
 

@@ -37,14 +37,14 @@ type outlook struct {
 // part, or if something holds the proof up that more devices would not change.
 func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	p := d.working
-	if p == nil || p.Helps() || p.Alone || !o.alive() || !o.grows || o.reclaimed || d.slow > 1 {
+	if p == nil || p.Helps() || !o.alive() || !o.grows || o.reclaimed || d.slow > 1 {
 		return outlook{}, false
 	}
 	sp := w.spec(p.Job)
 	if m := o.members[p]; m != nil {
 		return m.crew.outlook(), m.works() && m.crew.proof.Begun() && m.crew.ending.err == nil
 	}
-	if p != d.part || d.ending.err != nil {
+	if p != d.part || d.ending.err != nil || sp.frugal {
 		return outlook{}, false
 	}
 	whole := d.ending.result.Usage.Wall
@@ -100,22 +100,39 @@ func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 	if len(idle) == 0 || w.mixed == nil {
 		return
 	}
-	for _, d := range v.Devices {
-		if d.Running == (scheduler.JobID{}) || d.Standing != "" {
-			continue
-		}
-		at, ok := w.outlookOf(s.t.joined[d.Worker], s.slot(d.ID))
-		if !ok || at.job.id != fsm.JobID(d.Running) {
-			continue
-		}
+	for _, at := range s.leadingAttempts(v) {
 		if more, with := s.helpFor(v, idle, &at); more > 0 {
 			since := cmp.Or(before[at.job.id], w.now)
 			if s.understaffed[at.job.id] = since; w.now-since > w.config.JoinGrace+w.config.Lease {
 				w.violate("%s: %d devices stay idle, though job %x on %s would end in %v with them, instead of %v",
-					s.t.v.name, more, at.job.id[:4], d.ID, with.Round(time.Second), at.remaining(0, 0).Round(time.Second))
+					s.t.v.name, more, at.job.id[:4], at.device.name, with.Round(time.Second), at.remaining(0, 0).Round(time.Second))
 			}
 		}
 	}
+}
+
+// leadingAttempts returns an outlook for each running job whose worker the leader hears. Only one attempt of a job can have
+// helpers, so a hedged job is judged by that attempt, or else by the attempt that ends first.
+func (s *watch) leadingAttempts(v scheduler.View) (list []outlook) {
+	for _, d := range v.Devices {
+		o := s.t.joined[d.Worker]
+		if d.Running == (scheduler.JobID{}) || !o.hasSession() {
+			continue
+		}
+		at, ok := s.t.w.outlookOf(o, s.slot(d.ID))
+		if !ok || at.job.id != fsm.JobID(d.Running) {
+			continue
+		}
+		if job, _ := s.Job(d.Running); len(job.Devices) > 1 && len(job.Helpers) > 0 && at.seats == 1 {
+			continue
+		}
+		if i := slices.IndexFunc(list, func(other outlook) bool { return other.job == at.job }); i < 0 {
+			list = append(list, at)
+		} else if at.remaining(0, 0) < list[i].remaining(0, 0) {
+			list[i] = at
+		}
+	}
+	return list
 }
 
 // helpFor returns how many of the idle devices would let the proof finish clearly sooner, and its time with them. It returns 0 if
@@ -123,7 +140,7 @@ func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlook) (more int, with time.Duration) {
 	w, sp, alone := s.t.w, at.job, at.remaining(0, 0)
 	job, _ := s.Job(scheduler.JobID(sp.id))
-	if alone < savingMin || sp.blocksOn(at.device) == 0 || len(job.Devices) != 1 || job.Alone || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
+	if alone < savingMin || sp.blocksOn(at.device) == 0 || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
 		return 0, 0
 	}
 	most := min(w.config.SplitMax-at.seats, s.spareDevices(v, job.Tenant)-s.keptForGroups(v, job.Tenant))
@@ -133,7 +150,11 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	var able []*slot
 	for _, d := range idle {
 		if o := s.t.joined[d.Worker]; o.grows && o.build == at.lead.build && s.dependable(d.ID) && s.connects(at.lead, o) {
-			able = append(able, s.slot(d.ID))
+			x := s.slot(d.ID)
+			// A second slot adds no speed to a proof that already has the GPU.
+			if !x.gpu || x == o.slots[0] && o.neighbour(x) == nil {
+				able = append(able, x)
+			}
 		}
 	}
 	slices.SortStableFunc(able, func(a, b *slot) int { return cmp.Compare(b.rate/b.slow, a.rate/a.slow) })

@@ -31,7 +31,7 @@ func (w *world) replaceWorker() {
 		nodeID: fsm.NodeIDOf(key), build: build, nosy: w.chance(0.5), pauses: !old.pauses,
 	}
 	for k, s := range old.slots {
-		next.slots = append(next.slots, &slot{name: name + "/" + strconv.Itoa(k), memory: s.memory, rate: s.rate, slow: 1})
+		next.slots = append(next.slots, &slot{name: name + "/" + strconv.Itoa(k), gpu: s.gpu, memory: s.memory, rate: s.rate, slow: 1})
 	}
 	w.tracef("fault: %s is replaced by a new %s", old.name, name)
 	if old.gone = true; old.up && w.chance(0.7) {

@@ -75,7 +75,7 @@ func (w *worker) seat(p *workerstate.Part) {
 		world.crews[f] = c
 	}
 	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + workerstate.ConductorWait}
-	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: w.keptResults(p, c.proof.Shape)}
+	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
 		c.lead = m

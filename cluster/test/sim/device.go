@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -49,6 +50,8 @@ type spec struct {
 	// asked is when it was submitted in a mixed run. started and released are zero until that has happened.
 	asked, started, released time.Duration
 
+	frugal     bool      // no device has the memory for normal mode, so its whole proof cannot be joined
+	forgers    []*worker // whose devices have made a false proof of it
 	mishaps    int       // how many of its parts have ended by a fault, other than one of the links between workers
 	distrusted bool      // a proof of it was invalid, so it may be proved whole
 	witnesses  []*worker // of its latest group
@@ -156,6 +159,9 @@ func (w *worker) compute(p *workerstate.Part, whole time.Duration) ending {
 	case fails(s.faults.flip):
 		world.hit(faultWrongProof)
 		file[world.rng.IntN(len(file))] ^= 1 << world.rng.IntN(8)
+	}
+	if !slices.Equal(file, proofOf(p.Job)) && !slices.Contains(sp.forgers, w) {
+		sp.forgers = append(sp.forgers, w)
 	}
 	return ending{took: took, result: &workerstate.Result{ProofFile: file, Usage: device.Usage{Wall: took, Cells: sp.demand.Cells}}}
 }

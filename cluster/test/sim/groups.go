@@ -31,6 +31,7 @@ func (w *world) drawGroups() *mix {
 	}
 	m.setUp = func(w *world) {
 		w.sizeGroupWorkers()
+		w.addGPUs()
 		w.drawOlderWorkers()
 		w.swarm.every = m.length / time.Duration(3+w.rng.IntN(20))
 		for _, f := range append([]func(*world){
@@ -77,11 +78,13 @@ func (w *world) drawOlderWorkers() {
 	}
 }
 
-// memories lists the memory of every device.
+// memories lists the memory of every CPU device. A GPU holds no share of a proof that it cannot hold whole.
 func (w *world) memories() (list []uint64) {
 	for _, o := range w.workers {
 		for _, s := range o.slots {
-			list = append(list, uint64(s.memory))
+			if !s.gpu {
+				list = append(list, uint64(s.memory))
+			}
 		}
 	}
 	return list
@@ -132,11 +135,12 @@ func (w *world) askShaped() {
 	}
 	s.workersMax = pick(w, []uint8{0, 0, 0, 0, 1, 2, 3, 6})
 	holds := func() bool {
-		return s.demand.MemoryBytes <= slices.Max(w.memories()) || s.groupHolds(w.memories(), limit)
+		return s.demand.MemoryBytes <= w.largestMemory() || s.groupHolds(w.memories(), limit)
 	}
 	for tries := 0; tries == 0 || tries < 3 && !holds(); tries++ {
 		s.shape(2<<w.rng.IntN(5), pick(w, []uint64{2, 6, 12, 17, 20, 24, 32, 48, 64})<<30)
 	}
+	w.mayBeFrugal(s)
 	q := w.request(c.tenant, s)
 	if !holds() {
 		w.client.after(w.swarm.healAt-w.now+clientTries*(clientTimeout+time.Second), func() { w.cancel(q, clientTries) })

@@ -130,6 +130,10 @@ const (
 	seenShardHedged
 	seenJoin
 	seenShardMoved
+	seenLongLastStep
+	seenLostTraces
+	seenGPUGrant
+	seenFrugal
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -183,6 +187,8 @@ var hitNames = [hitsCount]string{
 	seenKeptTraces: "traces kept for the next coordinator", seenOutvoted: "liars outvoted without a voter",
 	seenPeersCut: "links between workers cut", seenDeviceHung: "participants hung", seenOutage: "outages of all voters during a split",
 	seenShardHedged: "shards of late helpers computed again", seenJoin: "seats added to running proofs", seenShardMoved: "shards moved to newcomers",
+	seenLongLastStep: "long steps that a takeover waits for", seenLostTraces: "helpers killed with their traces",
+	seenGPUGrant: "parts granted to GPUs", seenFrugal: "frugal proofs",
 }
 
 func (h hit) String() string { return hitNames[h] }

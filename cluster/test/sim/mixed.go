@@ -57,6 +57,7 @@ func (w *world) drawMix() *mix {
 		for _, o := range w.workers {
 			o.pauses = w.chance(0.6)
 		}
+		w.addGPUs()
 		w.drawOlderWorkers()
 		w.every(m.length/20, func() { w.ask("modest", 1+w.rng.IntN(3), w.upTo(5*time.Second), 1<<30) })
 		w.every(m.length/5, func() {
@@ -161,5 +162,6 @@ func (w *world) greedySpec(c *circuit) *spec {
 	if s.shape(blocks, 36<<30); !w.chance(0.1) || !s.groupHolds(w.memories(), 0) {
 		s.shape(blocks, gib<<30)
 	}
+	w.mayBeFrugal(s)
 	return s
 }

@@ -11,12 +11,8 @@ import (
 
 // A model of how a witness passes through a group. See cluster/worker/pipeline.go.
 
-const (
-	// sourceWait is how long a helper looks for a seat that has its part.
-	sourceWait = 10 * time.Second
-	// witnessKept is how long a helper keeps the traces and its results for the next coordinator.
-	witnessKept = 15 * time.Second
-)
+// sourceWait is how long a helper looks for a seat that has its part.
+const sourceWait = 10 * time.Second
 
 // keptWitness is what a device has left of a helper's part.
 type keptWitness struct {
@@ -43,7 +39,7 @@ func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.Shape) *split
 // keepWitness is for a part that ends without a proof.
 func (w *worker) keepWitness(p *workerstate.Part) {
 	if m, a := w.members[p], w.arrivals[p]; m != nil && a != nil && a.complete && p.Helps() {
-		m.slot.kept = keptWitness{p.Job, w.life, w.w.now + witnessKept, m.Results}
+		m.slot.kept = keptWitness{p.Job, w.life, w.w.now + workerstate.TakeoverWait, m.Results}
 	}
 }
 
@@ -52,8 +48,24 @@ func (w *worker) fetch(p *workerstate.Part) {
 	if p.Crew != nil {
 		w.seat(p)
 	}
+	w.arrivals[p] = &arrival{}
+	w.getWitness(p)
+}
+
+// getWitness first waits until the device has left an earlier part whose work this part resumes.
+func (w *worker) getWitness(p *workerstate.Part) {
+	if w.arrivals[p] == nil {
+		return
+	}
+	if old := p.Device.Busy(); p.Crew.GetResumes() && old != nil && old.Job == p.Job {
+		w.after(feedStep, func() { w.getWitness(p) })
+		return
+	}
+	if m := w.members[p]; m != nil {
+		m.Results = w.keptResults(p, m.Shape)
+	}
 	kept := w.keeps(p)
-	w.arrivals[p], w.slots[p.Device.Index].kept = &arrival{}, keptWitness{}
+	w.slots[p.Device.Index].kept = keptWitness{}
 	switch {
 	case p.Attached != nil && kept && w.books.AwaitsFeed(p):
 		w.w.hit(seenKeptTraces)

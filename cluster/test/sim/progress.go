@@ -59,8 +59,13 @@ func (s *watch) idleFor(v scheduler.View, d scheduler.DeviceView, tenant string,
 		return false
 	}
 	limit := int(s.t.v.state.LimitsOf(tenant).Devices)
-	return !slices.ContainsFunc(v.Tenants, func(t scheduler.TenantView) bool { return t.Name == tenant && limit > 0 && t.Devices >= limit }) &&
-		slices.ContainsFunc(s.t.joined[d.Worker].slots, func(x *slot) bool { return x.name == string(d.ID) && uint64(x.memory) >= memory })
+	if limit > 0 && devicesOf(v, tenant) >= limit {
+		return false
+	}
+	o := s.t.joined[d.Worker]
+	return slices.ContainsFunc(o.slots, func(x *slot) bool {
+		return x.name == string(d.ID) && uint64(x.memory) >= memory && !o.blocked(x, memory)
+	})
 }
 
 // checkProgress applies the rules that need a view of the whole cluster.

@@ -36,6 +36,8 @@ func (s *spec) blocks() int {
 // blocksOn is how many of the job's blocks a device can keep.
 func (s *spec) blocksOn(d *slot) int {
 	switch {
+	case d.gpu && s.demand.MemoryBytes > uint64(d.memory):
+		return 0
 	case s.shaped():
 		return s.room(uint64(d.memory))
 	case proving.SeatBytes(int64(s.demand.MemoryBytes), s.demand.Cells) <= d.memory:

@@ -51,6 +51,7 @@ type worker struct {
 type slot struct {
 	name   string
 	memory int64
+	gpu    bool    // it is one of the two slots of its worker's GPU
 	rate   float64 // cells a second, when nothing is wrong
 	claims float64 // what its worker says, if not that
 	slow   float64 // how many times slower it is now
@@ -60,6 +61,7 @@ type slot struct {
 	hung     bool // it has hung at some time
 	liar     bool // it makes false rows and proofs until the repair, in a run with groups
 	kept     keptWitness
+	stopping *member // a stopped helper that is ending its step
 
 	course  // of the part that runs or is paused
 	guest   course
@@ -90,8 +92,9 @@ func (w *worker) open() {
 		c.AggregateSet = aggregateSet[:]
 	}
 	for _, s := range w.slots {
-		c.Devices = append(c.Devices, workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory, Pauses: w.pauses})
+		c.Devices = append(c.Devices, w.infoOf(s))
 		s.guest.part, s.paused = nil, false
+		s.stopping = nil
 	}
 	var err error
 	if w.books, err = workerstate.New(c); err != nil {
@@ -143,6 +146,7 @@ func (w *worker) input(give func()) {
 			w.stopPart(e)
 		}
 	}
+	w.displace()
 	if at, some := w.books.Deadline(); some {
 		w.timer.within(w.node, at.Sub(w.wall()), w.expire)
 	}
@@ -162,12 +166,9 @@ func (w *worker) run(p *workerstate.Part) {
 	if m := w.members[p]; m != nil {
 		m.begin()
 	} else {
-		w.plan(p, w.compute(p, w.wholeTime(p)))
+		w.plan(p, w.compute(p, w.w.frugalTime(w.w.spec(p.Job), w.wholeTime(p))))
 	}
 }
-
-// displacedGrace is how long a helper may try to end its step although another part waits for its device.
-const displacedGrace = 200 * time.Millisecond
 
 // stopPart ends a part that has left the books. Stopping a device takes a moment.
 func (w *worker) stopPart(e workerstate.Stop) {
@@ -179,8 +180,8 @@ func (w *worker) stopPart(e workerstate.Stop) {
 		w.work(s, s.working)
 		w.w.oracle.checkDiscard(w, p)
 		took := w.w.upTo(100 * time.Millisecond)
-		if p.Helps() {
-			took += displacedGrace
+		if m := w.members[p]; m != nil && p.Helps() {
+			took += m.beginLastStep()
 		}
 		w.plan(p, ending{took: took, err: context.Canceled})
 	}
@@ -221,6 +222,7 @@ func (w *worker) plan(p *workerstate.Part, e ending) {
 				m.wake()
 			}
 		}
+		w.endLastStep(p)
 		w.ended[p] = w.w.now
 		e := w.conclude(p, e)
 		delete(w.arrivals, p)

@@ -19,6 +19,8 @@ import (
 
 // world is one run.
 type world struct {
+	varied bool // see hardware.go
+
 	rng   *rand.Rand
 	now   time.Duration
 	seq   uint64
