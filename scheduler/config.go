@@ -94,6 +94,10 @@ type Config struct {
 	SplitCells     uint64
 	SplitBandwidth float64
 
+	// RebalanceGain is the time that a proof must save by taking another proof's helpers, and the least time between two
+	// such moves for it. Zero means Lease.
+	RebalanceGain time.Duration
+
 	// An attempt may take TimeLimitFactor times its prediction, within the bounds.
 	TimeLimitFactor            float64
 	TimeLimitMin, TimeLimitMax time.Duration
@@ -166,6 +170,7 @@ func (c Config) Validate() error {
 		{"JoinGrace", c.JoinGrace, 0, time.Hour},
 		{"DeviceWait", c.DeviceWait, 0, durationMax},
 		{"CallerWait", c.callerWait(), 100 * time.Millisecond, time.Hour},
+		{"RebalanceGain", c.RebalanceGain, 0, time.Hour},
 		{"HedgeSlack", c.HedgeSlack, 0, time.Hour},
 		{"TimeLimitMin", c.TimeLimitMin, time.Second, durationMax},
 		{"TimeLimitMax", c.TimeLimitMax, c.TimeLimitMin, durationMax},

@@ -52,6 +52,8 @@ func (p *groups) claims(running []*lease, idle int) []*claim {
 	return claims
 }
 
+func (c *Config) rebalanceGain() time.Duration { return cmp.Or(c.RebalanceGain, c.Lease) }
+
 // rebalance recalls helpers of groups above their quota for one group below its quota. The helpers join that group in a
 // later review. The gain must be worth more than the delay of their present groups.
 func (p *groups) rebalance(claims []*claim) {
@@ -68,14 +70,14 @@ func (p *groups) rebalance(claims []*claim) {
 			continue
 		}
 		gain := min(g.gain, p.gainOverWaiting(c, g, claims))
-		if gain < p.s.config.Lease {
+		if gain < p.s.config.rebalanceGain() {
 			continue
 		}
 		moved := slices.DeleteFunc(slices.Clone(surplus), func(h *lease) bool { return !slices.Contains(g.devices, h.device) })
 		if p.costOfMove(moved, c.job) > gain {
 			continue
 		}
-		c.roster.promisedUntil = p.s.now.Add(p.s.config.Lease)
+		c.roster.promisedUntil = p.s.now.Add(p.s.config.rebalanceGain())
 		for _, h := range moved {
 			p.recall(h, "another proof has less than its share of the devices")
 			h.roster.growAt = c.roster.promisedUntil

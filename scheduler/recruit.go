@@ -21,7 +21,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 	if first.run(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.group.helpers)+len(j.blame.avoided) > 0 {
 		return false
 	}
-	if p.s.now.Sub(j.group.recruited) > p.s.config.Lease {
+	if p.s.now.Sub(j.group.recruited) > p.s.config.rebalanceGain() {
 		if j.group.moreComing || p.othersWait(j) || !p.recallShare(j, first) {
 			return false
 		}

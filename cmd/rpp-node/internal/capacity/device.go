@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/splitmodel"
 )
 
 // device is a worker with one device, which does its parts in the order of their grants. A part whose traces are
@@ -17,6 +18,8 @@ type device struct {
 	id        scheduler.DeviceID
 	worker    scheduler.WorkerID
 	running   *part
+	paused    *part // while the running part pre-empts it
+	former    *part // the last helper that was revoked, whose results a takeover can use
 	queue     []*part
 	reporting []*part       // done, and their reports on the way
 	mail      time.Duration // when the last message to it arrives: none overtakes another
@@ -24,11 +27,15 @@ type device struct {
 
 type part struct {
 	scheduler.Grant
-	job         *job
-	share       float64 // of the whole proof's time
-	seats       int     // of a conductor: how many still work on it
-	fed         bool    // the device has the witness
-	began, ends time.Duration
+	job    *job
+	device *device
+	whole  time.Duration // for the whole proof on its device
+	fed    bool          // the device has the witness
+	// ran is its time on the device before since, which is when it last began or continued.
+	ran, since time.Duration
+
+	group  *group // nil for a proof that nobody can join
+	member splitmodel.Member
 }
 
 func (p *part) helps() bool { return len(p.Crew) > 0 && p.Crew[0].Fence != p.Fence }
@@ -42,7 +49,7 @@ func (r *run) hire(s stint) {
 	r.devices, r.named[d.id] = append(r.devices, d), d
 	r.changes = max(r.changes, s.from+patience/4)
 	r.at(s.from, func() {
-		r.step(scheduler.WorkerJoined{Worker: d.worker, NoSplits: !d.splits, NoJoins: true, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
+		r.step(scheduler.WorkerJoined{Worker: d.worker, NoSplits: !d.splits, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
 	})
 	if s.until > 0 {
 		r.at(s.until, func() { r.step(scheduler.Drain{Worker: d.worker, On: true}) })
@@ -57,11 +64,17 @@ func (d *device) post(after time.Duration, do func()) {
 
 func (d *device) granted(g scheduler.Grant) {
 	r := d.run
-	p := &part{Grant: g, job: r.jobs[g.Job], share: cmp.Or(r.scheduler.Share(g.Fence), 1), seats: len(g.Crew)}
-	if !p.helps() && p.seats > 0 {
-		p.job.coordinator = p
+	p := &part{Grant: g, job: r.jobs[g.Job], device: d}
+	t := &d.times[p.job.shape]
+	p.whole = duration(t.mean)
+	if r.luck.service {
+		p.whole = duration(t.draw(p.job.luck, r.off))
 	}
-	feed := d.times[p.job.shape].feedTo(p.seats, &p.job.job, r.limits.SplitBytes)
+	feed := t.feedTo(len(g.Crew), &p.job.job, r.limits.SplitBytes)
+	if g.Crew != nil {
+		r.seat(p)
+		feed = p.witnessSeconds(feed)
+	}
 	fedAt := r.now + p.way() + time.Duration(min(feed, proofMax.Seconds())*1e9)
 	r.changes = max(r.changes, r.now+patience/4)
 	d.post(p.way(), func() {
@@ -100,97 +113,101 @@ const revoking = time.Millisecond
 
 func (d *device) revoked(a scheduler.Revoke) {
 	d.post(revoking, func() {
-		meant := func(p *part) bool { return p != nil && p.Fence == a.Fence }
-		started := meant(d.running) || slices.ContainsFunc(d.reporting, meant)
-		if i := slices.IndexFunc(d.queue, meant); i >= 0 {
-			d.run.desert(d.queue[i])
-			d.queue = slices.Delete(d.queue, i, i+1)
-		}
-		if p := d.running; meant(p) && !a.IfUnstarted {
-			d.stop()
-			d.run.desert(p)
+		p := d.find(a.Fence)
+		started := p != nil && p.Running() || slices.ContainsFunc(d.reporting, func(p *part) bool { return p.Fence == a.Fence })
+		if p != nil && !(started && a.IfUnstarted) {
+			if p.helps() && p.fed {
+				d.former = p
+			}
+			d.remove(p)
 		}
 		d.run.step(scheduler.Dropped{Worker: d.worker, Fence: a.Fence, Started: started})
 	})
 }
 
-func (d *device) begin() {
-	next := slices.IndexFunc(d.queue, func(p *part) bool { return p.fed })
-	if d.running != nil || next < 0 {
-		return
+// find returns the unfinished part with that fence, or nil.
+func (d *device) find(f scheduler.Fence) *part {
+	for _, p := range append([]*part{d.running, d.paused}, d.queue...) {
+		if p != nil && p.Fence == f {
+			return p
+		}
 	}
-	r, p := d.run, d.queue[next]
-	d.running, d.queue, p.began = p, slices.Delete(d.queue, next, next+1), r.now
-	if !p.job.begun {
-		p.job.begun = true
-		r.tally.wait(-1)
-	}
-	if d.pulse(p); p.helps() {
-		return // until its conductor is done
-	}
-	t := &d.times[p.job.shape]
-	took := t.mean
-	if r.luck.service {
-		took = t.draw(p.job.luck, r.off)
-	}
-	d.endIn(p, duration(took*p.share))
+	return nil
 }
 
-func (d *device) endIn(p *part, rest time.Duration) {
+// remove takes a part off the device and out of its group. The paused part then continues, or the next part begins.
+func (d *device) remove(p *part) {
+	d.queue = slices.DeleteFunc(d.queue, func(q *part) bool { return q == p })
+	switch p {
+	case d.paused:
+		d.paused = nil
+	case d.running:
+		d.switchTo(d.paused)
+		d.paused = nil
+	}
+	if p.group != nil {
+		p.group.leave(p)
+	}
+	d.run.review()
+	d.begin()
+}
+
+// begin starts the next part if the device is free, and a part that pre-empts even if it is not.
+func (d *device) begin() {
+	next := slices.IndexFunc(d.queue, func(p *part) bool { return p.fed && p.Preempts })
+	if next < 0 && d.running == nil {
+		next = slices.IndexFunc(d.queue, func(p *part) bool { return p.fed })
+	}
+	if next < 0 || d.running != nil && d.running.Preempts {
+		return
+	}
+	p := d.queue[next]
+	d.queue = slices.Delete(d.queue, next, next+1)
+	if !p.job.begun {
+		p.job.begun = true
+		d.run.tally.wait(-1)
+	}
+	d.paused = d.running
+	d.pulse(p)
+	d.switchTo(p)
+}
+
+// switchTo stops the clock of the running part, and lets the device work on p, which may be nil.
+func (d *device) switchTo(p *part) {
 	r := d.run
-	p.ends = r.now + rest
-	r.at(p.ends, func() {
-		if d.running != p || p.ends != r.now {
-			return
-		}
-		d.report(p.Fence, scheduler.Proved)
-		for _, seat := range p.Crew[min(1, len(p.Crew)):] {
-			helper := r.named[seat.Device]
-			helper.post(0, func() { helper.report(seat.Fence, scheduler.Helped) })
+	if old := d.running; old != nil {
+		old.ran = old.Clock()
+		r.tally.busy += (r.now - old.since).Seconds()
+	}
+	d.running = p
+	if p == nil {
+		return
+	}
+	p.since = r.now
+	if p.group != nil {
+		p.group.Wake(0)
+		return
+	}
+	r.after(p.whole-p.ran, func() {
+		if d.running == p && p.Clock() >= p.whole {
+			d.report(p.Fence, scheduler.Proved)
 		}
 	})
 }
 
-// desert leaves the rest of a helper's work to the others.
-func (r *run) desert(helper *part) {
-	p := helper.job.coordinator
-	if !helper.helps() || p.Fence != helper.Crew[0].Fence {
-		return
-	}
-	before := p.share
-	p.share = shareWithoutOne(p.job.job.Shape, p.seats, before)
-	p.seats--
-	if d := r.named[p.Device]; d.running == p {
-		d.endIn(p, duration((p.ends-r.now).Seconds()*p.share/before))
-	}
-}
-
-// shareWithoutOne is the share of the whole proof's time that a group takes after it has lost one of its seats. The group's
-// saving shrinks as that of equal devices does, so a coordinator that is left alone takes the time of a whole proof.
-func shareWithoutOne(h scheduler.Shape, seats int, share float64) float64 {
-	kept := ratio(1-h.EvenCut(seats-1).Time, 1-h.EvenCut(seats).Time)
-	return max(share, 1-(1-share)*min(kept, 1))
-}
-
-func (d *device) stop() {
-	d.run.tally.busy += (d.run.now - d.running.began).Seconds()
-	d.running = nil
-	d.begin()
-}
-
 func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
-	r, p := d.run, d.running
-	if p == nil || p.Fence != f {
+	r, p := d.run, d.find(f)
+	if p == nil {
 		return
 	}
 	e := scheduler.Report{
-		Worker: d.worker, Device: d.id, Job: p.Job, Fence: f, Outcome: o, ProofDigest: p.Job, Wall: r.now - p.began, Cells: p.job.job.Cells,
+		Worker: d.worker, Device: d.id, Job: p.Job, Fence: f, Outcome: o, ProofDigest: p.Job, Wall: p.Clock(), Cells: p.job.job.Cells,
 	}
-	if len(p.Crew) > 0 {
+	if p.group != nil && len(p.group.parts) > 1 {
 		e.LinkRate = r.linkRate
 	}
 	d.reporting = append(d.reporting, p)
-	d.stop()
+	d.remove(p)
 	r.after(p.way(), func() {
 		d.reporting = slices.DeleteFunc(d.reporting, func(q *part) bool { return q == p })
 		r.step(e)
@@ -200,8 +217,8 @@ func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
 
 // pulse beats while a part runs: after a second, and then ever more rarely, since nothing new is said.
 func (d *device) pulse(p *part) {
-	d.run.after(min(max(time.Second, d.run.now-p.began), patience/4), func() {
-		if d.running == p {
+	d.run.after(min(max(time.Second, p.Clock()), patience/4), func() {
+		if p.Running() {
 			d.beat()
 			d.run.rollCall()
 			d.pulse(p)
@@ -211,10 +228,17 @@ func (d *device) pulse(p *part) {
 
 func (d *device) beat() {
 	s := scheduler.DeviceState{Device: d.id}
-	if p := d.running; p != nil {
-		s.Running, s.RunningFor = p.Fence, d.run.now-p.began
+	if p := cmp.Or(d.paused, d.running); p != nil {
+		s.Running = p.Fence
+		s.RunningFor = p.Clock()
+		s.Pulses = uint64(d.run.now) // No device hangs here, so both counters always grow.
+		s.Steps = s.Pulses
 	}
-	for _, p := range slices.Concat(d.reporting, d.queue) {
+	waiting := slices.Concat(d.reporting, d.queue)
+	if d.paused != nil {
+		waiting = append(waiting, d.running)
+	}
+	for _, p := range waiting {
 		if s.Waiting = append(s.Waiting, p.Fence); p.fed && p.job.job.AttachedBytes > 0 {
 			s.Fed = append(s.Fed, p.Fence)
 		}

@@ -45,16 +45,6 @@ func TestFamiliesHaveTheirOwnShapes(t *testing.T) {
 	}
 }
 
-func TestDesertedGroupIsNoSlowerThanOneDevice(t *testing.T) {
-	h := scheduler.Shape{Blocks: 16, Repeated: 0.2, Extension: 0.3}
-	share := h.EvenCut(16).Time
-	for seats := 16; seats > 1; seats-- {
-		share = shareWithoutOne(h, seats, share)
-		near(t, fmt.Sprintf("the share of %d devices", seats-1), share, h.EvenCut(seats-1).Time, 1e-9)
-	}
-	near(t, "the share of the coordinator alone", share, 1, 1e-9)
-}
-
 // Large groups form and lose helpers among other jobs, with short and long feeds, and every job is released.
 func TestEveryJobOfAGroupEnds(t *testing.T) {
 	c := circuitOf(t, shapetest.A)

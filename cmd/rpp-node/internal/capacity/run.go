@@ -2,8 +2,10 @@ package capacity
 
 import (
 	"cmp"
+	"container/heap"
 	"context"
 	"encoding/binary"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -52,19 +54,20 @@ type run struct {
 	devices   []*device
 	named     map[scheduler.DeviceID]*device
 	jobs      map[scheduler.JobID]*job
-	open      int           // jobs that have not ended, those to come included
-	woken     int           // counts the WakeAts: only the last holds
-	heard     time.Duration // when all workers last beat
-	changes   time.Duration // until when a device may still join, or a grant may be on its way
+	groups    map[scheduler.Fence]*group // by the fence of the coordinator
+	reviewed  time.Duration              // the last tick that review has planned
+	open      int                        // jobs that have not ended, those to come included
+	woken     int                        // counts the WakeAts: only the last holds
+	heard     time.Duration              // when all workers last beat
+	changes   time.Duration              // until when a device may still join, or a grant may be on its way
 	tally     tally
 }
 
 type job struct {
 	arrival
 	delays
-	luck        float64 // the same on every device, as that of grinding is
-	begun       bool
-	coordinator *part // of its latest group
+	luck  float64 // the same on every device, as that of grinding is
+	begun bool
 }
 
 // play makes one run. Under one seed a job has the same luck on every fleet, so that fleets differ by
@@ -73,11 +76,12 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	c := s.limits.Config()
 	// It is a cluster that has been running: its term is not new, and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
+	c.RebalanceGain = c.Lease
 	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = patience, patience, patience, 2*proofMax, 2*proofMax
 	c.CallerWait, c.RepeatEvery = patience, 0
 	r := &run{
 		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
-		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{},
+		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{}, groups: map[scheduler.Fence]*group{},
 	}
 	for _, st := range s.stints {
 		r.hire(st)
@@ -130,6 +134,7 @@ func (r *run) submit(a arrival, number int) {
 	r.tally.wait(1)
 	r.after(j.commit.Duration(), func() {
 		r.step(scheduler.JobAccepted{Job: s, Reservation: v.Reservation})
+		r.review()
 		if s.AttachedBytes > 0 {
 			r.attend(s.ID)
 		}
@@ -180,6 +185,16 @@ func (r *run) step(e scheduler.Event) {
 					r.step(scheduler.Tick{})
 				}
 			})
+		case scheduler.Lost:
+			for _, d := range r.devices {
+				if p := d.find(a.Fence); p != nil {
+					d.remove(p)
+				}
+			}
+		case scheduler.Regroup: // The grants and revocations of the helpers say the same.
+		case scheduler.Renew, scheduler.Directive, scheduler.Discard: // No lease expires, and no worker reconnects.
+		default:
+			panic(fmt.Sprintf("capacity: the model of a worker does not know the action %T", a))
 		}
 	}
 }
@@ -192,4 +207,56 @@ func (r *run) rollCall() {
 			d.beat()
 		}
 	}
+}
+
+// clock is virtual: it jumps to what happens next.
+type clock struct {
+	now    time.Duration
+	count  int
+	events events
+}
+
+type event struct {
+	at    time.Duration
+	order int
+	do    func()
+}
+
+type events []event
+
+func (e events) Len() int      { return len(e) }
+func (e events) Swap(i, j int) { e[i], e[j] = e[j], e[i] }
+func (e *events) Push(x any)   { *e = append(*e, x.(event)) }
+
+func (e events) Less(i, j int) bool {
+	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].order < e[j].order
+}
+
+func (e *events) Pop() any {
+	last := (*e)[len(*e)-1]
+	*e = (*e)[:len(*e)-1]
+	return last
+}
+
+// epoch is any time but the zero one, which means never to a scheduler.
+var epoch = time.Unix(1e9, 0)
+
+func (c *clock) time() time.Time { return epoch.Add(c.now) }
+
+func (c *clock) at(t time.Duration, do func()) {
+	c.count++
+	heap.Push(&c.events, event{max(t, c.now), c.count, do})
+}
+
+func (c *clock) after(d time.Duration, do func()) { c.at(c.now+d, do) }
+
+// advance does the next thing, if there is one.
+func (c *clock) advance() bool {
+	if len(c.events) == 0 {
+		return false
+	}
+	e := heap.Pop(&c.events).(event)
+	c.now = e.at
+	e.do()
+	return true
 }

@@ -63,7 +63,7 @@ type model struct {
 
 // offer is the device as its worker announces it.
 func (m *model) offer(id scheduler.DeviceID, shapes []shape) scheduler.Device {
-	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Rates: map[string]float64{}}
+	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Pauses: !scheduler.IsGPU(m.kernels), Rates: map[string]float64{}}
 	for i, s := range shapes {
 		d.Rates[s.key] = float64(s.cells) / m.times[i].mean
 	}

@@ -1,0 +1,159 @@
+package capacity
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"rpp-node/scheduler"
+	"rpp-node/scheduler/splitmodel"
+)
+
+const (
+	// A real scheduler looks for idle devices whenever a heartbeat arrives. Heartbeats are rare here, so the scheduler
+	// gets a tick every reviewEvery, for reviewFor after each change of a device's work.
+	reviewEvery = time.Second
+	reviewFor   = 12 * time.Second
+)
+
+// group is one attempt of a proof that is split, or that devices can join. It hosts the model of that proof.
+type group struct {
+	run     *run
+	proof   *splitmodel.Proof
+	parts   []*part       // all that were granted, beginning with the coordinator
+	due     time.Duration // of the next advance, if one is planned
+	planned bool
+}
+
+// seat adds a part to its group. The coordinator's grant comes first.
+func (r *run) seat(p *part) {
+	h, d := p.job.job.Shape, p.device
+	g := r.groups[p.Crew[0].Fence]
+	if g == nil {
+		g = &group{run: r}
+		g.proof = splitmodel.New(splitmodel.Shape{Blocks: h.Blocks, Shards: 1 << p.Division.LogShards, Repeated: h.Repeated, Extension: h.Extension}, g)
+		g.proof.Open = p.Open
+		if !p.helps() { // Otherwise the coordinator has just ended, and the scheduler has yet to hear of it.
+			r.groups[p.Fence] = g
+		}
+	}
+	p.group = g
+	p.member = splitmodel.Member{
+		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
+		Seat: slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
+	}
+	if len(p.Crew) == 1 && !p.Resumes { // The scheduler knows that a device with all blocks needs less for each.
+		p.member.Room = h.Blocks
+	}
+	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Shape == g.proof.Shape {
+		p.member.Results = d.former.member.Results
+	}
+	g.parts = append(g.parts, p)
+	g.proof.Join(&p.member)
+	for _, m := range g.proof.Members() {
+		m.Share = max(p.Crew[m.Seat].Shards, 1)
+	}
+	// The coordinator collects the helpers' parts of the quotient, which then passes through all members.
+	transfers := 2 - 1/float64(len(g.proof.Members()))
+	g.proof.Wire = duration(transfers * float64(h.WireBytes) / r.bandwidth())
+	r.review()
+}
+
+// bandwidth is the bytes a second between two workers.
+func (r *run) bandwidth() float64 { return cmp.Or(r.linkRate, r.limits.SplitBytes) }
+
+func (p *part) takesOver() bool { return p.Resumes && !p.Joins }
+
+// witnessSeconds is the time until a member of a group has the witness, given the time of the caller's feed.
+func (p *part) witnessSeconds(feed float64) float64 {
+	j, r := &p.job.job, p.device.run
+	switch {
+	case p.takesOver():
+		return 0
+	case p.Joins:
+		return float64(j.AttachedBytes+j.InputBytes) / r.bandwidth()
+	}
+	return feed + float64(j.InputBytes)*float64(len(p.Crew)-1)/r.limits.SplitBytes // The helpers share the leader's link.
+}
+
+// leave takes a part out of the group, which ends with its coordinator.
+func (g *group) leave(p *part) {
+	if !p.helps() {
+		delete(g.run.groups, p.Fence)
+		return
+	}
+	g.proof.Leave(&p.member)
+	g.Wake(0)
+}
+
+// Wake implements splitmodel.Host.
+func (g *group) Wake(after time.Duration) {
+	at := g.run.now + max(after, 0)
+	if g.planned && g.due <= at {
+		return
+	}
+	g.planned = true
+	g.due = at
+	g.run.at(at, func() {
+		if g.planned && g.due == at {
+			g.planned = false
+			g.advance()
+		}
+	})
+}
+
+// Observe implements splitmodel.Host. The planner needs only the end of a proof.
+func (*group) Observe(splitmodel.Event, *splitmodel.Member) {}
+
+func (g *group) advance() {
+	first := g.parts[0]
+	if first.helps() { // It has come too late.
+		first.device.report(first.Fence, scheduler.Orphaned)
+		return
+	}
+	if !first.Answers() {
+		return
+	}
+	if !g.proof.Begun() {
+		g.proof.Begin(first.Resumes || len(g.proof.Members()) < len(g.parts))
+	}
+	switch g.proof.Advance(g.run.now) {
+	case splitmodel.Short:
+		g.Wake(reviewEvery)
+	case splitmodel.GivenUp:
+		first.device.report(first.Fence, scheduler.Declined)
+	case splitmodel.Finished:
+		first.device.report(first.Fence, scheduler.Proved)
+		for _, p := range g.parts[1:] {
+			p.device.post(0, func() { p.device.report(p.Fence, scheduler.Helped) })
+		}
+	}
+}
+
+// review sends ticks for a while, if a proof is running that devices could join.
+func (r *run) review() {
+	if len(r.groups) == 0 {
+		return
+	}
+	for r.reviewed = max(r.reviewed, r.now); r.reviewed < r.now+reviewFor; {
+		r.reviewed += reviewEvery
+		r.at(r.reviewed, func() {
+			if len(r.groups) > 0 {
+				r.step(scheduler.Tick{})
+			}
+		})
+	}
+}
+
+// The following methods implement splitmodel.Device.
+
+func (p *part) Running() bool     { return p.Answers() || p.device.paused == p }
+func (p *part) Answers() bool     { return p.device.running == p }
+func (p *part) Slowdown() float64 { return 1 }
+
+func (p *part) Clock() time.Duration {
+	if p.Answers() {
+		return p.ran + p.device.run.now - p.since
+	}
+	return p.ran
+}
