@@ -1049,8 +1049,11 @@ type Queue struct {
 	Stranded uint32 `protobuf:"varint,11,opt,name=stranded,proto3" json:"stranded,omitempty"`
 	// What the oldest stranded job lacks.
 	StrandedReason string `protobuf:"bytes,12,opt,name=stranded_reason,json=strandedReason,proto3" json:"stranded_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The shards that devices have stolen within the splits that ended under this leader. The field
+	// steals counts only whole jobs.
+	StolenShards  uint64 `protobuf:"varint,13,opt,name=stolen_shards,json=stolenShards,proto3" json:"stolen_shards,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Queue) Reset() {
@@ -1165,6 +1168,13 @@ func (x *Queue) GetStrandedReason() string {
 		return x.StrandedReason
 	}
 	return ""
+}
+
+func (x *Queue) GetStolenShards() uint64 {
+	if x != nil {
+		return x.StolenShards
+	}
+	return 0
 }
 
 type ClassQueue struct {
@@ -4758,7 +4768,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10FinaliseResponse\x12\x1f\n" +
 	"\vlog_version\x18\x01 \x01(\rR\n" +
 	"logVersion\x12\x16\n" +
-	"\x06former\x18\x02 \x01(\rR\x06former\"\xfe\x02\n" +
+	"\x06former\x18\x02 \x01(\rR\x06former\"\xa3\x03\n" +
 	"\x05Queue\x12\x18\n" +
 	"\awaiting\x18\x01 \x01(\rR\awaiting\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x1c\n" +
@@ -4772,7 +4782,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arefused\x18\n" +
 	" \x01(\x04R\arefused\x12\x1a\n" +
 	"\bstranded\x18\v \x01(\rR\bstranded\x12'\n" +
-	"\x0fstranded_reason\x18\f \x01(\tR\x0estrandedReason\"\x9c\x01\n" +
+	"\x0fstranded_reason\x18\f \x01(\tR\x0estrandedReason\x12#\n" +
+	"\rstolen_shards\x18\r \x01(\x04R\fstolenShards\"\x9c\x01\n" +
 	"\n" +
 	"ClassQueue\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\tR\x05class\x12\x18\n" +
