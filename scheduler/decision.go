@@ -61,6 +61,7 @@ type Counters struct {
 	Admitted, Refused               uint64
 	Pauses, Preemptions             uint64 // long parts that were paused, and killed, for consensus jobs
 	Splits, Joins, Recalls          uint64
+	StolenShards                    uint64 // within the splits whose coordinators have reported
 	// Of attached jobs: the feeds that arrived, the feeds that did not, and the jobs that failed without a caller.
 	Feeds, FailedFeeds, AbsentCallers uint64
 }

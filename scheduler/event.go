@@ -235,6 +235,8 @@ type Report struct {
 	// Of a coordinator: Moved says that shards have changed hands, and Spoiled that the participants' results together were no proof.
 	Moved   bool
 	Spoiled bool
+	// StolenShards counts the shards that a participant has taken from a busy participant.
+	StolenShards int
 	// Unreached has the helpers to which a coordinator could not connect, or the coordinator if a helper could not connect to it.
 	Unreached []DeviceID
 }

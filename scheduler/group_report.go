@@ -11,6 +11,7 @@ import (
 func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	j := l.job
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, clip(r.Reason))
+	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
 		l.share = 0
 	}

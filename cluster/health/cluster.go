@@ -59,16 +59,17 @@ type Member struct {
 
 // Queue is the work of the cluster.
 type Queue struct {
-	Waiting   uint32       `json:"waiting"`
-	Running   uint32       `json:"running"`
-	Assembled uint32       `json:"assembled"`
-	Oldest    int64        `json:"oldest_unproven_ms"`
-	Released  uint64       `json:"released"`
-	Failed    uint64       `json:"failed"`
-	Cancelled uint64       `json:"cancelled"`
-	Refused   uint64       `json:"refused"`
-	Steals    uint64       `json:"steals"`
-	Classes   []ClassQueue `json:"classes"`
+	Waiting      uint32       `json:"waiting"`
+	Running      uint32       `json:"running"`
+	Assembled    uint32       `json:"assembled"`
+	Oldest       int64        `json:"oldest_unproven_ms"`
+	Released     uint64       `json:"released"`
+	Failed       uint64       `json:"failed"`
+	Cancelled    uint64       `json:"cancelled"`
+	Refused      uint64       `json:"refused"`
+	Steals       uint64       `json:"steals"`
+	StolenShards uint64       `json:"stolen_shards"`
+	Classes      []ClassQueue `json:"classes"`
 }
 
 // ClassQueue is the work of one priority class.
@@ -173,7 +174,7 @@ func queueOf(q *rppv1.Queue) Queue {
 	out := Queue{
 		Waiting: q.GetWaiting(), Running: q.GetRunning(), Assembled: q.GetAssembled(),
 		Oldest: q.GetOldestUnprovenMs(), Released: q.GetReleased(), Failed: q.GetFailed(),
-		Cancelled: q.GetCancelled(), Refused: q.GetRefused(), Steals: q.GetSteals(), Classes: []ClassQueue{},
+		Cancelled: q.GetCancelled(), Refused: q.GetRefused(), Steals: q.GetSteals(), StolenShards: q.GetStolenShards(), Classes: []ClassQueue{},
 	}
 	for _, c := range q.GetClasses() {
 		out.Classes = append(out.Classes, ClassQueue{

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
+	proofsplit "rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
 
@@ -192,6 +193,11 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
 		Wrong: r.Code == string(fault.CodeWrongResult), Spoiled: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
 		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
+	}
+	for _, entry := range r.Journal.GetEntries() {
+		if entry.Moved == string(proofsplit.Stolen) {
+			e.StolenShards++
+		}
 	}
 	job, ok := digestOf(r.Job)
 	switch {

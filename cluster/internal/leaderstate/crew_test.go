@@ -165,3 +165,13 @@ func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
 		t.Errorf("%v are blamed", e.False)
 	}
 }
+
+func TestStolenShardsAreCounted(t *testing.T) {
+	s := splitting(t)
+	p := proof(s.conducts, "proof")
+	p.Journal = &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Moved: "stolen"}, {}, {Moved: "hedged"}, {Moved: "stolen"}}}
+	s.hand(s.a, p)
+	if got := s.scheduler.View().Counters.StolenShards; got != 2 {
+		t.Errorf("%d shards count as stolen, want 2", got)
+	}
+}

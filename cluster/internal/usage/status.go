@@ -30,21 +30,47 @@ func (r *Recorder) Describe(now time.Time, status *rppv1.StatusResponse) {
 		}
 		own, line := recent[d.Name], cmp.Or(shown[d.Name], &rppv1.Device{})
 		s, shares := cores[d]
+		timed := withTwins(d, working, recent, cores)
 		line.SustainedRates = map[string]float64{}
 		for key, rate := range line.Rates {
 			line.SustainedRates[key] = rate * s.keeps(own[key])
 		}
-		busy, most := min(1, (sum(own).busy+d.running(now).Seconds())/seconds(d.came)), perHour(released, own, line.Rates, s)
+		busy, most := min(1, (sum(own).busy+d.running(now).Seconds())/seconds(d.came)), perHour(released, timed, line.Rates, s)
 		w.Devices++
 		w.SharesCores = w.SharesCores || shares
 		w.ProofsPerHour += 3600 * sum(own).proofs / seconds(r.began) // Over the same time as the total.
 		w.Utilisation += (busy - w.Utilisation) / float64(w.Devices)
 		w.MostPerHour += most
-		w.AnotherPerHour += perHour(released, own, line.Rates, apart[d])
+		w.AnotherPerHour += perHour(released, timed, line.Rates, apart[d])
 		c.Utilisation += busy / float64(len(working))
 		c.MostPerHour += most
 	}
 	status.Capacity = c
+}
+
+// withTwins returns a device's sums by key. For a key that it has not timed, it takes the sums of an equal device, because
+// a calibration can be far from the speed for a real circuit. A time that other devices have lengthened does not count.
+func withTwins(d *device, working []*device, recent map[string]map[string]sums, cores map[*device]share) map[string]sums {
+	timed := map[string]sums{}
+	for key := range recent[""] {
+		timed[key] = recent[d.Name][key]
+		for _, e := range working {
+			its := recent[e.Name][key]
+			s, shares := cores[e]
+			contended := shares && its.cpu <= s.together*its.wall
+			if timed[key].wall == 0 && its.wall > 0 && !contended && d.resembles(e, key) {
+				timed[key] = its
+			}
+		}
+	}
+	return timed
+}
+
+// resembles reports whether two devices have the same kernels and threads, and calibrations that differ only by noise.
+func (d *device) resembles(e *device, key string) bool {
+	const noise = 1.5
+	own, other := d.Rates[load.Nearest(d.Rates, key)], e.Rates[load.Nearest(e.Rates, key)]
+	return d.Kernels == e.Kernels && d.Threads == e.Threads && max(own, other) <= noise*min(own, other)
 }
 
 func ofFirstWorker(devices []*device) []*device {

@@ -188,3 +188,17 @@ func TestShelf(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Only one of two equal workers has timed a circuit, which is far slower than their calibration.
+func TestEqualWorkersAddEqualCapacity(t *testing.T) {
+	r := newRig("a", "b")
+	r.prove(r.submit(1), 1500)
+	s := new(rppv1.StatusResponse)
+	for _, d := range r.View().Devices {
+		s.Members = append(s.Members, &rppv1.Member{Name: string(d.Worker), Devices: []*rppv1.Device{{Name: string(d.ID), Rates: d.Rates}}})
+	}
+	r.Describe(r.now, s)
+	if w := s.Capacity.Workers; w[0].AnotherPerHour == 0 || w[0].AnotherPerHour != w[1].AnotherPerHour {
+		t.Errorf("another worker would add %v or %v proofs an hour", w[0].AnotherPerHour, w[1].AnotherPerHour)
+	}
+}

@@ -204,6 +204,7 @@ func queue(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	q := resp.Queue
 	q.Waiting, q.Running, q.Assembled = uint32(v.Queued), uint32(v.Leased), uint32(v.Assembled+v.Ended)
 	q.OldestUnprovenMs, q.Steals = v.OldestUnproven.Milliseconds(), uint64(v.Counters.Steals)
+	q.StolenShards = v.Counters.StolenShards
 	q.Stranded, q.StrandedReason = uint32(v.Stranded), v.StrandedReason
 	for _, c := range v.Classes {
 		q.Classes = append(q.Classes, &rppv1.ClassQueue{

@@ -240,9 +240,9 @@ func shortNumber(x float64) string {
 func printQueue(w io.Writer, s *rppv1.StatusResponse) error {
 	q := s.Queue
 	_ = output.Line(w, 0, "queue: %d waiting, %d running, %d assembled, oldest unproven job %s; released %d, failed %d, cancelled "+
-		"%d; steals %d; refused by this leader %d",
+		"%d; steals %d, stolen shards %d; refused by this leader %d",
 		q.GetWaiting(), q.GetRunning(), q.GetAssembled(), time.Duration(q.GetOldestUnprovenMs())*time.Millisecond,
-		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals(), q.GetRefused())
+		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals(), q.GetStolenShards(), q.GetRefused())
 	if len(q.GetClasses()) == 0 {
 		return nil
 	}

@@ -24,7 +24,7 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 			Devices: []*rppv1.Device{{Name: "voter-1/0", Kind: "cpu-avx512", Threads: 16, Running: bytes.Repeat([]byte{0x9f}, 32), Rates: map[string]float64{"pruning": 1e7, "state": 2.5e7}}}}},
 		Capacity: &rppv1.Capacity{WindowMs: 900_000, ProofsPerHour: 1200, Utilisation: 0.4, MostPerHour: 3000,
 			Workers: []*rppv1.WorkerCapacity{{Name: "voter-1", MostPerHour: 1500, AnotherPerHour: 3000, SharesCores: true}}},
-		Queue: &rppv1.Queue{Waiting: 1234, Running: 8, Assembled: 3, OldestUnprovenMs: 754_321, Released: 123456, Failed: 12, Cancelled: 345, Steals: 6789,
+		Queue: &rppv1.Queue{Waiting: 1234, Running: 8, Assembled: 3, OldestUnprovenMs: 754_321, Released: 123456, Failed: 12, Cancelled: 345, Steals: 6789, StolenShards: 16,
 			Classes: []*rppv1.ClassQueue{{Class: "transaction", Waiting: 1234, WaitP50Ms: 1234.5, WaitP95Ms: 23456.7, WaitP99Ms: 345678.9}}},
 		Decisions: []*rppv1.Decision{{AtMs: 1_900_000_000_000, Kind: "grant", Job: bytes.Repeat([]byte{0x9f}, 32), Device: "voter-1/0", Reason: "pruning: this device is predicted to finish it first, in 407ms"}},
 		Keys:      []*rppv1.KeyCoverage{{Family: "transaction", Variant: "single", Profile: "production", Hash: "poseidon2", Version: 2, Epoch: 1, Bytes: 1 << 20, Fingerprint: make([]byte, 32), Nodes: map[string]string{"voter-1": "ready"}}},
@@ -47,7 +47,7 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 		"+3000/h (+100 %) only on another machine",
 		"cluster production, chain 4711: degraded; leader voter-1, term 12, applied 1234567 of 1234570; reported by voter-2\n",
 		"must stay so?]0;title?\n",
-		"queue: 1234 waiting, 8 running, 3 assembled, oldest unproven job 12m34.321s; released 123456, failed 12, cancelled 345; steals 6789; refused by this leader 0\n",
+		"queue: 1234 waiting, 8 running, 3 assembled, oldest unproven job 12m34.321s; released 123456, failed 12, cancelled 345; steals 6789, stolen shards 16; refused by this leader 0\n",
 	} {
 		if !strings.Contains(wide, want) {
 			t.Errorf("no %q in\n%s", want, wide)
