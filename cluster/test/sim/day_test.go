@@ -19,9 +19,31 @@ type stealingDay struct{ length time.Duration }
 
 const (
 	dayWorkers = 64
+	// comparedHours is the part of the day that also runs for each shape, with and without joins.
+	comparedHours = 3 * time.Hour
 	// The long proofs take between these times on one worker.
 	dayShortest, dayLongest = time.Minute, 30 * time.Minute
 )
+
+// dayShape is how the day's long proofs divide. The repeated work and the extension are in per cent.
+type dayShape struct {
+	name                string
+	blocks              uint8
+	repeated, extension uint32
+}
+
+var (
+	// dayShapes have the figures that driver.SplitOf gives for the manual's shapes A and B.
+	dayShapes = []dayShape{{"a", 16, 5, 27}, {"b", 4, 17, 14}}
+	// recordedShape is the shape with which medianBefore was measured.
+	recordedShape = dayShape{"recorded", 16, 5, 50}
+)
+
+// dayResult has the long proofs' median latency, the short jobs' 99th percentile of the wait, and the devices' busy share.
+type dayResult struct {
+	median, shortWait time.Duration
+	busy              float64
+}
 
 // longProof is a job of the day's first tenant.
 type longProof struct {
@@ -30,9 +52,9 @@ type longProof struct {
 }
 
 // run simulates the day. The long proofs depend only on the seed.
-func (d stealingDay) run(t *testing.T) (median, shortWait time.Duration) {
+func (d stealingDay) run(t *testing.T, shape dayShape, joins bool) dayResult {
 	m := &mix{
-		workers: dayWorkers, voters: 1, needsAll: true, tenants: []fsm.TenantLimits{{Weight: 1}},
+		workers: dayWorkers, voters: 1, needsAll: true, noJoins: !joins, tenants: []fsm.TenantLimits{{Weight: 1}},
 		length: d.length, urgent: 10_000 * time.Hour, heartbeat: 10 * time.Second, audit: 20 * time.Second,
 	}
 	var long []*spec
@@ -48,7 +70,9 @@ func (d stealingDay) run(t *testing.T) (median, shortWait time.Duration) {
 					s = s.attached()
 					s.statement.WitnessBytes = 1 << 30
 				}
-				s.shape(16, 8<<30)
+				s.shape(shape.blocks, 8<<30)
+				s.demand.Shape.Repeated = fsm.WholeTime * shape.repeated / 100
+				s.demand.Shape.Extension = fsm.WholeTime * shape.extension / 100
 				long = append(long, w.request(greedyName(0), s).spec)
 			})
 		}
@@ -64,10 +88,10 @@ func (d stealingDay) run(t *testing.T) (median, shortWait time.Duration) {
 	if short := int((d.length - 21*time.Second) / time.Second); len(latencies) != len(long) || len(waits) < short {
 		t.Errorf("%d of %d long proofs were released, and %d of %d short jobs were started", len(latencies), len(long), len(waits), short)
 	}
-	median, shortWait = latencies[len(latencies)/2], waits[len(waits)*99/100]
-	t.Logf("%d long proofs, median %v; 99 %% of the short jobs start in %v; busy %.2f; %d events; %s", len(long),
-		median.Round(time.Second), shortWait.Round(time.Millisecond), o.ledger.busy.Seconds()/d.length.Seconds()/float64(dayWorkers), o.Events, met(o.Hits))
-	return median, shortWait
+	r := dayResult{median: latencies[len(latencies)/2], shortWait: waits[len(waits)*99/100], busy: o.ledger.busy.Seconds() / d.length.Seconds() / dayWorkers}
+	t.Logf("shape %s, joins %t: %d long proofs, median %v; 99 %% of the short jobs start in %v; busy %.2f; %d events; %s",
+		shape.name, joins, len(long), r.median.Round(time.Second), r.shortWait.Round(time.Millisecond), r.busy, o.Events, met(o.Hits))
+	return r
 }
 
 func startOf(s *spec) time.Duration { return s.started }
@@ -90,23 +114,35 @@ func (w *world) askEverySecond() {
 }
 
 // medianBefore is the long proofs' median latency in the first six hours of the day with seed 0, as measured with the
-// scheduler of release eebaf464. Workers that cannot join proofs are no substitute, because today's scheduler also
-// serves them better.
+// scheduler of release eebaf464. It guards against regressions. The gain of joins alone is what compare measures.
 const medianBefore = 11*time.Minute + 44*time.Second
 
 // check simulates the day, and compares its latencies with their limits.
 func (d stealingDay) check(t *testing.T) {
-	median, shortWait := d.run(t)
-	ratio := median.Seconds() / medianBefore.Seconds()
-	fmt.Printf("stealing-day day_latency=%.2f short_p99_s=%.2f\n", math.Ceil(100*ratio)/100, math.Ceil(100*shortWait.Seconds())/100)
-	if ratio > 0.6 || shortWait > time.Second {
+	r := d.run(t, recordedShape, true)
+	ratio := r.median.Seconds() / medianBefore.Seconds()
+	fmt.Printf("stealing-day day_latency=%.2f short_p99_s=%.2f\n", math.Ceil(100*ratio)/100, math.Ceil(100*r.shortWait.Seconds())/100)
+	if ratio > 0.6 || r.shortWait > time.Second {
 		t.Error("the limits are day_latency=0.60 short_p99_s=1")
+	}
+}
+
+// compare simulates the day for each shape, with joins and with workers that cannot join.
+func (d stealingDay) compare(t *testing.T) {
+	for _, shape := range dayShapes {
+		with, without := d.run(t, shape, true), d.run(t, shape, false)
+		fmt.Printf("stealing-day shape=%s median_s=%.0f control_median_s=%.0f ratio=%.2f busy=%.2f control_busy=%.2f\n",
+			shape.name, with.median.Seconds(), without.median.Seconds(), with.median.Seconds()/without.median.Seconds(), with.busy, without.busy)
+		if with.median >= without.median || with.shortWait > time.Second {
+			t.Errorf("shape %s: %+v with joins, but %+v without", shape.name, with, without)
+		}
 	}
 }
 
 // TestStealingDay measures how much sooner long proofs end if idle workers join them.
 func TestStealingDay(t *testing.T) {
 	testenv.Gate(t, "compare-shards")
+	stealingDay{min(*dayFlag, comparedHours)}.compare(t)
 	stealingDay{*dayFlag}.check(t)
 }
 

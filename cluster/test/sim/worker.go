@@ -83,7 +83,7 @@ func (w *worker) open() {
 		return
 	}
 	w.start()
-	w.grows = w.build != olderBuild
+	w.grows = w.build != olderBuild && (w.w.mixed == nil || !w.w.mixed.noJoins)
 	c := workerstate.Config{Build: w.build, Commands: fsm.CommandVersion, Shares: true, Grows: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
 	if w.build == olderBuild {
 		c.Version, c.Commands = "older", fsm.TenantsVersion
