@@ -100,6 +100,9 @@ func (p *attachments) checkCallers() {
 	wait := p.s.config.callerWait()
 	for p.callers.len() > 0 && !p.callers.first().caller.due.After(p.s.now) {
 		switch j := p.callers.first(); {
+		case !j.caller.absent && !j.caller.excused && j.state == JobQueued && p.s.groups.mayTakeOver(j):
+			j.caller.excused = true
+			p.checkCallerAt(j, p.s.now.Add(2*p.s.config.Lease))
 		case !j.caller.absent:
 			j.caller.absent, j.caller.excused = true, false
 			p.checkCallerAt(j, j.caller.seen.Add(wait))

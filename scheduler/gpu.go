@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -37,7 +36,7 @@ func (s *Scheduler) longNeighbour(d, e *device) *lease {
 func (s *Scheduler) crowdedOut(d *device) bool {
 	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := s.longNeighbour(d, e)
-		return l != nil && cmp.Or(l.peakBytes, l.job.MemoryBytes) > d.memory
+		return l != nil && max(l.peakBytes, l.job.MemoryBytes) > d.memory
 	})
 }
 

@@ -50,7 +50,7 @@ type jobGroup struct {
 	helpers []*lease
 	// last is the roster of the latest attempt that has had helpers, or nil.
 	last *roster
-	// deserted is last if all helpers have lost its coordinator while that had no lease.
+	// deserted is last if all helpers have lost its coordinator, which has no lease.
 	deserted *roster
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than SeatsMax.

@@ -13,6 +13,9 @@ func (p *groups) leaseExpired(l *lease) {
 	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.long(l.job, l.device) {
 		l.roster.seats[l.position].missing = p.s.now
 		l.roster.seats[l.position].leased = true
+		if l.unreachable && !l.job.hasHelpers(l.roster) { // Its former helpers keep their traces only briefly.
+			l.job.group.deserted = l.roster
+		}
 	}
 }
 

@@ -160,6 +160,10 @@ func (p *groups) setback(r *roster) {
 // orphaned handles a helper that has lost the connection to its coordinator.
 func (p *groups) orphaned(l *lease) {
 	j := l.job
+	if slices.Contains(j.group.heirs, l.device.id) { // A helper that is still in a step keeps its traces longer.
+		j.group.disinherit(l.device.id)
+		j.group.heirs = append(j.group.heirs, l.device.id)
+	}
 	switch c := j.coordinator(l.roster); {
 	case c != nil && !l.running() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running() }):
 		c.roster.severed = true // A newcomer that was never called says nothing about the helpers that are at work.

@@ -5,7 +5,7 @@ import "time"
 // leaseClock measures a part that has begun. It stands still while the part is paused.
 type leaseClock struct {
 	start     time.Time     // as far as is known, and moved by the pauses
-	predicted time.Duration // how long the part should take from start
+	predicted time.Duration // how long the part should take in all
 	paused    time.Duration // for guests
 	earlier   time.Duration // how long it ran before start, by its worker's word
 }
@@ -25,10 +25,7 @@ func (c *leaseClock) addPause(d time.Duration) {
 func (c *leaseClock) ranEarlier(d time.Duration) { c.earlier = d }
 
 // expectEnd replaces the prediction.
-func (c *leaseClock) expectEnd(at time.Time) {
-	c.predicted = at.Sub(c.start)
-	c.earlier = 0
-}
+func (c *leaseClock) expectEnd(at time.Time) { c.predicted = c.ran(at) }
 
 // remaining guesses how long a begun part still takes: one that is late is taken to need as
 // long again as it is late.

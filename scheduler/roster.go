@@ -124,5 +124,9 @@ func seatBytes(j *job, d *device, division Division, shards int) uint64 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	most := j.Shape.Bytes(j.Shape.Blocks, d.threads) - j.allBlocksSavingOn(d)
-	return min(j.Shape.Bytes(max(min(blocks, d.room(j)), 1), d.threads), most)
+	bytes := min(j.Shape.Bytes(max(min(blocks, d.room(j)), 1), d.threads), most)
+	if d.accelerated() { // A GPU extends whole matrices.
+		return max(bytes, j.MemoryBytes)
+	}
+	return bytes
 }

@@ -169,13 +169,14 @@ func (s *Scheduler) whyNotGathered(j *job) string {
 	return ""
 }
 
-// whyNoGrant is whyWaiting for a job that some device holds. It names the rule that keeps the job off an idle device, or
-// off all devices.
+// whyNoGrant is whyWaiting for a job that some device holds. It names the rule that keeps the job off an idle device, off a
+// helper's device, or off all devices.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
 		return j.decision
 	}
 	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
+	available := func(d *device) bool { return d.held() == 0 || helperOn(d) != nil }
 	var busy []*device
 	var refusing *device
 	held := 0
@@ -188,12 +189,12 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 			return j.decision
 		case eligible.allows(d) && s.heldForAnother(j, d):
 			held++
-		case refusing == nil || d.held() < refusing.held():
+		case refusing == nil || available(d) && !available(refusing):
 			refusing = d
 		}
 	}
 	obstacle := ""
-	if refusing != nil && (refusing.held() == 0 || len(busy) == 0) {
+	if refusing != nil && (available(refusing) || len(busy) == 0) {
 		obstacle = cmp.Or(eligible.why(refusing), grantable.why(refusing))
 	}
 	switch {

@@ -237,6 +237,11 @@ func (m *member) follow() {
 	case heard && c.dismissed && !m.lost:
 		m.end(ending{result: &workerstate.Result{Usage: device.Usage{Journal: journal(m.part.Crew, c.liar != m.part.Crew.Seat)}}})
 	case heard && (c.ended || m.lost), !m.called, w.w.timedOut(&m.leadSilent, heard):
+		if left := m.TaskLeft(); left > 0 { // The device reads its link only between two tasks.
+			m.timer.within(w.node, left, m.follow)
+			return
+		}
+		m.EndTask()
 		w.keepWitness(m.part)
 		m.end(failing(0, device.Orphaned))
 	default:

@@ -41,6 +41,7 @@ func TestRareSituations(t *testing.T) {
 		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},
 		"the helpers of a hung coordinator are paused in turns":         {932, Seams{Groups: true}},
 		"a thief is idle but still holds a cancelled job's witness":     {682, Seams{Mixed: true}},
+		"a new leader adopts a joined proof that needs a whole GPU":     {193, Seams{Mixed: true}},
 	} {
 		for _, v := range Run(c.seed, c.seams, nil).Violations {
 			t.Errorf("%s: %s", name, v)

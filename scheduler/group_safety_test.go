@@ -1,0 +1,118 @@
+package scheduler
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// attachedLengthy starts an attached job whose caller then stays absent.
+func attachedLengthy(l *live) {
+	e := lengthy(1, "t")
+	e.Job.AttachedBytes = 1 << 20
+	l.step(e)
+	l.step(CallerSeen{Job: e.Job.ID})
+}
+
+// A step that began without helpers may take any time. When it is overdue, a helper becomes free for a hedge.
+func TestJoinNeverEndsASlowStep(t *testing.T) {
+	l := newLive(t, 1)
+	e := lengthy(1, "t")
+	e.Job.Cells /= 20
+	l.workers["a"].stuck = true
+	l.step(e)
+	l.pass(10 * time.Second)
+	l.join("b", 2<<30)
+	l.wantMembers(1, 2)
+	l.pass(10 * time.Minute)
+	if v := l.wantMembers(1, 2); !slices.Equal(v.Devices, []DeviceID{"a/0", "b/0"}) || v.Attempts != 2 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestStepLimitFollowsASlowProof(t *testing.T) {
+	l := newLive(t, 1)
+	attachedLengthy(l)
+	l.workers["a"].stuck = true
+	l.pass(10 * time.Minute)
+	for i := range 15 {
+		l.join(WorkerID(rune('b'+i)), 2<<30)
+	}
+	l.workers["a"].stuck = false
+	l.pass(time.Second)
+	l.workers["a"].stuck = true
+	l.pass(19 * time.Minute)
+	if v, _ := l.Job(JobID{1}); v.Attempts != 1 || len(v.Helpers) < 2 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestHelpersTakeOverFromASecondHungCoordinator(t *testing.T) {
+	l := newLive(t, 4)
+	l.step(lengthy(1, "t"))
+	for members := 4; members > 2; members-- {
+		l.workers[l.wantMembers(1, members).Devices[0].worker()].stopped = true
+		l.pass(15 * time.Second)
+	}
+	l.wantMembers(1, 2)
+}
+
+func TestJobOutlivesItsCallerWhileHelpersHaveTheTraces(t *testing.T) {
+	l := newLive(t, 4)
+	attachedLengthy(l)
+	l.pass(2 * time.Minute)
+	l.workers["a"].mute = true
+	l.pass(time.Minute)
+	l.wantMembers(1, 3)
+	l.report("b", 1, FeedStalled) // The successor has lost the traces.
+	l.pass(time.Minute)
+	l.wantMembers(1, 2)
+}
+
+func TestTinyJobsKeepNoWorkerOut(t *testing.T) {
+	l := newLive(t, 1)
+	l.step(lengthy(1, "t"))
+	for id := range byte(5) {
+		l.step(whole(2+id, Transaction, time.Millisecond))
+		if id == 0 {
+			l.join("b", 2<<30)
+		}
+		l.prove(2 + id)
+		l.pass(2 * time.Second)
+	}
+	l.wantMembers(1, 2)
+}
+
+func TestHelpersMakeWayForAGroupOfSmallDevices(t *testing.T) {
+	l := newLive(t, 0)
+	l.join("large", 16<<30)
+	l.step(lengthy(1, "t"))
+	for _, id := range []WorkerID{"a", "b", "c", "d"} {
+		l.join(id, 2<<30)
+	}
+	l.pass(5 * time.Second)
+	l.step(heavy(2, "other"))
+	l.pass(2 * time.Second)
+	l.wantMembers(2, 4)
+}
+
+func TestFrugalProofSaysWhyNobodyJoins(t *testing.T) {
+	l := newLive(t, 1)
+	e := heavy(1, "t")
+	e.Job.MemoryBytes = 1 << 30
+	l.step(e)
+	l.join("b", 2<<30)
+	if v := l.wantMembers(1, 1); !strings.Contains(v.Decision, "a/0 lacks the memory for all its blocks") {
+		t.Error(v.Decision)
+	}
+}
+
+func TestIrreplaceableDeviceCoordinates(t *testing.T) {
+	l := newLive(t, 1)
+	l.join("b", 6<<30)
+	l.step(heavy(1, "t"))
+	if v := l.wantMembers(1, 2); v.Devices[0] != "b/0" {
+		t.Errorf("%+v", v)
+	}
+}
