@@ -176,7 +176,7 @@ func occupancyRules() []rule {
 	return []rule{{
 		name:    "not reserved",
 		waived:  outlooks | forQueue | forReserve, // An older suspected job takes a reservation over.
-		rejects: func(_ *Scheduler, j *job, d *device) bool { return d.reserved != nil && d.reserved != j },
+		rejects: (*Scheduler).reservedForAnother,
 		reason:  says("is being emptied for a suspected job"),
 	}, {
 		name:    "not held",
@@ -205,6 +205,13 @@ func occupancyRules() []rule {
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
 		reason:  says("is still busy"),
 	}}
+}
+
+// reservedForAnother reports whether the device is being emptied for another job. A group that is already forming yields only
+// to a consensus job, because it would lose all its holds if it could not replace a device.
+func (s *Scheduler) reservedForAnother(j *job, d *device) bool {
+	k := d.reserved
+	return k != nil && k != j && (j != s.groups.forming || k.Class == Consensus)
 }
 
 func (s *Scheduler) heldForAnother(j *job, d *device) bool {

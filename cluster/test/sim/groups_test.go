@@ -27,21 +27,23 @@ func TestRareSituations(t *testing.T) {
 		seed  uint64
 		seams Seams
 	}{
-		"a group receives its witness while the voters are stopped":     {65, Seams{Groups: true}},
-		"the voters stop before a helper's coordinator has reconnected": {444, Seams{Groups: true}},
-		"a worker returns after it has declined a job during a drain":   {78, Seams{Mixed: true}},
-		"one tenant's consensus jobs fill a small queue":                {201, Seams{Mixed: true}},
-		"a proof could grow while its tenant waits for a group":         {164, Seams{Groups: true}},
-		"a helper returns after its group has been filled up":           {289, Seams{Groups: true}},
-		"a proof grows while another job waits for its takeover":        {678, Seams{Groups: true}},
-		"a helper is recalled while it is cut off from the leader":      {549, Seams{Groups: true}},
-		"a suspected job looks for a device while a group is forming":   {595, Seams{Groups: true}},
-		"a job that may not be split is ahead of a job that may":        {1208, Seams{Groups: true}},
-		"a helper on the coordinator's own worker takes over":           {735, Seams{Groups: true}},
-		"a group loses all helpers shortly before its predicted end":    {875, Seams{Groups: true}},
-		"the helpers of a hung coordinator are paused in turns":         {932, Seams{Groups: true}},
-		"a thief is idle but still holds a cancelled job's witness":     {682, Seams{Mixed: true}},
-		"a new leader adopts a joined proof that needs a whole GPU":     {193, Seams{Mixed: true}},
+		"a group receives its witness while the voters are stopped":       {65, Seams{Groups: true}},
+		"the voters stop before a helper's coordinator has reconnected":   {444, Seams{Groups: true}},
+		"a worker returns after it has declined a job during a drain":     {78, Seams{Mixed: true}},
+		"one tenant's consensus jobs fill a small queue":                  {201, Seams{Mixed: true}},
+		"a proof could grow while its tenant waits for a group":           {164, Seams{Groups: true}},
+		"a helper returns after its group has been filled up":             {289, Seams{Groups: true}},
+		"a proof grows while another job waits for its takeover":          {678, Seams{Groups: true}},
+		"a helper is recalled while it is cut off from the leader":        {549, Seams{Groups: true}},
+		"a suspected job looks for a device while a group is forming":     {595, Seams{Groups: true}},
+		"a job that may not be split is ahead of a job that may":          {1208, Seams{Groups: true}},
+		"a helper on the coordinator's own worker takes over":             {735, Seams{Groups: true}},
+		"a group loses all helpers shortly before its predicted end":      {875, Seams{Groups: true}},
+		"the helpers of a hung coordinator are paused in turns":           {932, Seams{Groups: true}},
+		"a thief is idle but still holds a cancelled job's witness":       {682, Seams{Mixed: true}},
+		"a new leader adopts a joined proof that needs a whole GPU":       {193, Seams{Mixed: true}},
+		"a forming group must replace a device while another is reserved": {504, Seams{Groups: true}},
+		"an adopted proof loses its helpers":                              {253, Seams{Groups: true}},
 	} {
 		for _, v := range Run(c.seed, c.seams, nil).Violations {
 			t.Errorf("%s: %s", name, v)
