@@ -96,16 +96,28 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 	if helper != d.head() || d.held() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
 		return false
 	}
+	if d.run(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) { // No helper can join a guest.
+		return false
+	}
 	if j.Class == Consensus && !j.attached() {
 		return p.mayPause(helper)
 	}
-	members := time.Duration(len(helper.job.group.helpers) + 1)
 	lost := helper.lostByRecall(p.s.now)
 	longest := min(max(longPart, lost), guestMax)
-	if p.s.groups.joinable(j, d) { // No helper can join a guest.
-		longest = min(longest, recruitFrom)
+	allowance := scale(float64(helper.ran(p.s.now)+lost) * helper.job.group.pausedShare())
+	return d.run(j)+j.feedTime() <= longest && helper.paused < max(longPart, allowance)
+}
+
+// pausedShare is the fraction of a group's members that are usually paused together, counting at least one member. The group
+// would lose that fraction if they were recalled instead.
+func (g *jobGroup) pausedShare() float64 {
+	var paused time.Duration
+	heldUp := longPart // Heartbeats measure a shorter time too coarsely.
+	for _, h := range g.helpers {
+		paused += h.paused
+		heldUp = max(heldUp, h.progress.heldUp, h.paused)
 	}
-	return d.run(j)+j.feedTime() <= longest && helper.paused < max(longPart, helper.ran(p.s.now)/members)+lost
+	return max(float64(paused)/float64(heldUp), 1) / float64(len(g.helpers)+1)
 }
 
 // lostByRecall predicts the work that a helper would have to repeat if it were recalled, and joined again.
