@@ -19,6 +19,11 @@
 //   - The witness of an attached job is not in the cluster. The job's caller feeds it to the worker
 //     that holds the lease, and the lease is unfed until the worker has checked it.
 //
+// # Rules
+//
+// feasible.go has every rule about which device a job may use. Each decision asks a filter for its purpose, and only ranks
+// the devices that remain. lease_state.go has the states of a lease, and wait_reason.go the reasons why a job waits.
+//
 // # Policies
 //
 // The Scheduler itself keeps the jobs, the queue, the devices and the leases, and places and steals whole jobs. Each
