@@ -58,7 +58,8 @@ func (p *groups) lostHelper(c *lease) bool {
 			c.roster.disturbed = true
 		}
 	}
-	return c.roster.disturbed || c.device.worker.leaving()
+	inherited := c.adopted && len(c.members()) < len(c.roster.seats) // An earlier leader may have seen the loss.
+	return inherited || c.roster.disturbed || c.device.worker.leaving()
 }
 
 // helperVanished records that a helper's worker has disappeared.

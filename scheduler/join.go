@@ -130,7 +130,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	} else {
 		l = s.attach(j, d, role{})
 	}
-	l.alone = l.alone && d.held() == 1 // The part began before its job was isolated.
+	l.alone = l.alone && d.held() == 1 && !r.Finished // The part began before its job was isolated.
 	if l.adopted = true; r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true

@@ -204,8 +204,18 @@ func (p *groups) othersWait(j *job) bool {
 			others = append(others, k)
 		}
 	}
+	for _, l := range p.s.aside {
+		for _, f := range l.flows {
+			if l.tenant.spareDevices() <= 0 { // It may have been blocked only by that limit.
+				others = append(others, f.jobs.first())
+			}
+		}
+	}
 	return slices.ContainsFunc(others, func(k *job) bool {
-		return k.owner.spareDevices() > 0 && (len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows))
+		if k.owner.spareDevices() <= 0 && !p.displacesOwnHelper(k) {
+			return false
+		}
+		return len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
 	})
 }
 

@@ -162,6 +162,14 @@ func (p *groups) displaces(j *job, helper *lease) bool {
 	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.awaitsWorker(j, helper.device)
 }
 
+// displacesOwnHelper reports whether a job can make room within its tenant's limit by a recall.
+func (p *groups) displacesOwnHelper(j *job) bool {
+	return j.queued && slices.ContainsFunc(p.s.devices, func(d *device) bool {
+		h := helperOn(d)
+		return h != nil && h.job.owner == j.owner && p.displaces(j, h)
+	})
+}
+
 // yieldsTo is false if the helper is about to finish, unless the job is more urgent.
 func (p *groups) yieldsTo(helper *lease, j *job) bool {
 	return j.Class < helper.job.Class || !helper.begun() || helper.remaining(p.s.now) > min(helper.predicted/2, longPart)

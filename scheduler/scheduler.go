@@ -63,6 +63,7 @@ type Scheduler struct {
 
 	pass      uint64    // stamps what one round of placing has found blocked
 	opened    []*device // the buffer of assign
+	aside     []*lane   // the blocked lanes, while assign has taken them out of their classes
 	wakeAt    time.Time
 	out       []Action
 	counters  Counters

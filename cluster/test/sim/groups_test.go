@@ -44,6 +44,9 @@ func TestRareSituations(t *testing.T) {
 		"a new leader adopts a joined proof that needs a whole GPU":       {193, Seams{Mixed: true}},
 		"a forming group must replace a device while another is reserved": {504, Seams{Groups: true}},
 		"an adopted proof loses its helpers":                              {253, Seams{Groups: true}},
+		"a suspected job has finished while its worker was cut off":       {1527, Seams{Groups: true}},
+		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
+		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
 	} {
 		for _, v := range Run(c.seed, c.seams, nil).Violations {
 			t.Errorf("%s: %s", name, v)
