@@ -8,7 +8,7 @@ import (
 // A part of a group outlives its lease like a whole proof does. When its worker reconnects, the part gets its seat back,
 // from the same leader or from the next leader.
 
-// leaseExpired keeps the seat of a long part whose lease is about to end for lack of heartbeats.
+// leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
 	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.long(l.job, l.device) {
 		l.roster.seats[l.position].missing = p.s.now
@@ -33,6 +33,11 @@ func (j *job) rosterOf(r Resident) *roster {
 		return last
 	}
 	return nil
+}
+
+// hasSeatOf reports whether a resident part belongs to the lease's seat in a group.
+func (l *lease) hasSeatOf(r Resident) bool {
+	return l.split() && r.Job == l.job.ID && l.job.rosterOf(r) == l.roster && r.Position == l.position
 }
 
 // hasHelpers reports whether the job has live helpers with this roster.

@@ -116,3 +116,20 @@ func TestIrreplaceableDeviceCoordinates(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+func TestMemberThatMissesItsRenewedFenceKeepsItsSeat(t *testing.T) {
+	for _, id := range []WorkerID{"a", "b"} {
+		l := newLive(t, 2)
+		l.step(lengthy(1, "t"))
+		l.pass(time.Minute)
+		p := l.workers[id].parts[0]
+		old := p.Fence
+		l.rejoin(id)
+		p.Fence = old
+		l.rejoin(id)
+		l.wantMembers(1, 2)
+		if len(l.grants) != 2 {
+			t.Errorf("after %s has reconnected, there are %d grants", id, len(l.grants))
+		}
+	}
+}

@@ -42,6 +42,9 @@ func (s *Scheduler) joined(e WorkerJoined) {
 			case kept[l.fence]:
 			case e.Process != w.process:
 				s.blame.workerVanished(l, reason)
+			case !l.over() && slices.ContainsFunc(resident, l.hasSeatOf): // The worker has missed its renewed fence.
+				s.groups.leaseExpired(l)
+				s.lose(l, "the worker reconnected with an earlier fence")
 			default:
 				s.lose(l, reason)
 			}
