@@ -75,7 +75,7 @@ func (s *Scheduler) allot() {
 	var free []*job
 	var ahead []*lease
 	for _, d := range s.devices {
-		if !s.usable(d) || s.groups.heldFor(d) != nil {
+		if !s.usable(d) || s.groups.heldFor(d) != nil || s.crowdedOut(d) {
 			continue
 		}
 		if !s.trusted(d) || s.behind(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() {
