@@ -80,6 +80,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 	j.blame.addWorker(d.worker.id)
 	p.s.counters.Suspicions++
 	p.s.note(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
+	j.group.endSplitting() // The cause may be in the code for shards, which a plain proof does not run.
 	p.countFailure(j, d)
 	limit := p.s.config.SuspicionsMax
 	if !p.s.now.Before(p.s.joinUntil) { // Before that time, most workers may still be reconnecting.

@@ -133,3 +133,27 @@ func TestMemberThatMissesItsRenewedFenceKeepsItsSeat(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedJoinableProofIsRetriedAsAPlainProof(t *testing.T) {
+	for name, fail := range map[string]func(*live){
+		"its device crashes": func(l *live) { l.report("a", 1, Crashed) },
+		"two workers vanish": func(l *live) {
+			l.workers["a"].mute = true
+			l.pass(time.Minute)
+			l.join("b", 2<<30)
+			l.pass(time.Minute)
+			l.workers["b"].mute = true
+			l.pass(time.Minute)
+		},
+	} {
+		l := newLive(t, 1)
+		l.step(lengthy(1, "t"))
+		l.pass(time.Second)
+		fail(l)
+		l.join("c", 2<<30)
+		l.pass(time.Minute)
+		if last := l.grants[len(l.grants)-1]; !l.grants[0].Open || last.Open {
+			t.Errorf("%s: the last grant is %+v", name, last)
+		}
+	}
+}

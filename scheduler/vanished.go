@@ -30,6 +30,9 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if p.countLostWorker(j, workerProcess{w.id, w.process}); len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
+		if !l.coordinates() { // A proof that can be joined needs more memory.
+			j.group.endSplitting()
+		}
 	}
 }
 
