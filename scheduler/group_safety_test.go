@@ -157,3 +157,32 @@ func TestFailedJoinableProofIsRetriedAsAPlainProof(t *testing.T) {
 		}
 	}
 }
+
+// attachedMinute is an attached job that is predicted to take a minute. Its time limit is far away.
+func attachedMinute(l *live) JobAccepted {
+	l.config.TimeLimitMin = time.Hour
+	e := lengthy(1, "t")
+	e.Job.Cells /= 20
+	e.Job.AttachedBytes = 1 << 20
+	l.step(e)
+	l.step(CallerSeen{Job: e.Job.ID})
+	return e
+}
+
+func TestHelperTakesOverFromAHangBeforeTheFirstJoin(t *testing.T) {
+	l := newLive(t, 1)
+	l.workers["a"].stuck = true
+	attachedMinute(l)
+	l.pass(10 * time.Second)
+	l.join("b", 2<<30)
+	l.join("c", 2<<30)
+	l.wantMembers(1, 3)
+	l.pass(8 * time.Minute)
+	if v := l.wantMembers(1, 2); v.Attempts != 1 {
+		t.Fatalf("a slow step was ended: %+v", v)
+	}
+	l.pass(4 * time.Minute)
+	if v, _ := l.Job(JobID{1}); !slices.Equal(v.Devices, []DeviceID{"b/0"}) {
+		t.Errorf("the helper has not taken over: %+v", v)
+	}
+}

@@ -12,6 +12,9 @@ import (
 // stepLeases is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeases = 3
 
+// overdueFactor is the multiple of its limit after which a step that began without helpers counts as a hang.
+const overdueFactor = 4
+
 // progress is what the heartbeats have said about a part of a group.
 type progress struct {
 	pulses, steps uint64
@@ -77,12 +80,27 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
 	case !l.coordinates() || seen.stepless-seen.excused <= p.stepLimit(l):
 	case seen.unaided: // Without helpers, nothing but the time limit would have ended this step.
-		seen.overdue = true
-		for _, h := range l.members()[1:] {
-			p.recall(h, "the coordinator has made no step since its first helper joined")
-		}
+		p.stepOverdue(l)
 	default:
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
+	}
+}
+
+// stepOverdue recalls the helpers of a coordinator whose unaided step has exceeded its limit. A job that cannot be hedged
+// keeps one helper with the witness, which takes over much later.
+func (p *groups) stepOverdue(c *lease) {
+	seen := &c.progress
+	seen.overdue = true
+	hasHeir := false
+	for _, h := range c.members()[1:] {
+		if c.job.neverHedged() && !hasHeir && !h.unfed() {
+			hasHeir = true
+			continue
+		}
+		p.recall(h, "the coordinator has made no step since its first helper joined")
+	}
+	if hasHeir && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
+		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, brief(seen.stepless)))
 	}
 }
 
