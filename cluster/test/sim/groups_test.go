@@ -27,14 +27,14 @@ func TestRareSituations(t *testing.T) {
 		seed  uint64
 		seams Seams
 	}{
-		"a group receives its witness while the voters are stopped":       {65, Seams{Groups: true}},
+		"a group receives its witness while the voters are stopped":       {65, Seams{Groups: true, unvaried: true}},
 		"the voters stop before a helper's coordinator has reconnected":   {444, Seams{Groups: true}},
 		"a worker returns after it has declined a job during a drain":     {78, Seams{Mixed: true}},
-		"one tenant's consensus jobs fill a small queue":                  {201, Seams{Mixed: true}},
+		"one tenant's consensus jobs fill a small queue":                  {201, Seams{Mixed: true, unvaried: true}},
 		"a proof could grow while its tenant waits for a group":           {164, Seams{Groups: true}},
-		"a helper returns after its group has been filled up":             {289, Seams{Groups: true}},
+		"a helper returns after its group has been filled up":             {289, Seams{Groups: true, unvaried: true}},
 		"a proof grows while another job waits for its takeover":          {678, Seams{Groups: true}},
-		"a helper is recalled while it is cut off from the leader":        {549, Seams{Groups: true}},
+		"a helper is recalled while it is cut off from the leader":        {549, Seams{Groups: true, unvaried: true}},
 		"a suspected job looks for a device while a group is forming":     {595, Seams{Groups: true}},
 		"a job that may not be split is ahead of a job that may":          {1208, Seams{Groups: true}},
 		"a helper on the coordinator's own worker takes over":             {735, Seams{Groups: true}},
@@ -47,6 +47,10 @@ func TestRareSituations(t *testing.T) {
 		"a suspected job has finished while its worker was cut off":       {1527, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
+		"a proof is rejected during an upgrade":                           {700604, Seams{Groups: true}},
+		"another proof is rejected during an upgrade":                     {700702, Seams{Groups: true}},
+		"two coordinators of one proof hang":                              {700790, Seams{Groups: true}},
+		"only helpers have the traces after an election":                  {700099, Seams{Groups: true}},
 	} {
 		for _, v := range Run(c.seed, c.seams, nil).Violations {
 			t.Errorf("%s: %s", name, v)

@@ -30,7 +30,7 @@ func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
 	w := &world{
 		rng: rand.New(rand.NewPCG(seed, 0x73696d)), seams: &seams, trace: trace, leaders: map[uint64]*voter{}, hash: 0xcbf29ce484222325,
 	}
-	w.varied = (seams.Groups || seams.Mixed) && seed%variedEvery == 1
+	w.varied = (seams.Groups || seams.Mixed) && !seams.unvaried && seed%variedEvery == 1
 	w.oracle = newOracle(w)
 	defer func() {
 		if r := recover(); r != nil {

@@ -31,6 +31,8 @@ type Seams struct {
 	// Plan changes the tree of an aggregation before it is proposed.
 	Plan func(*fsm.Layout)
 
+	// unvaried leaves out the GPUs and frugal proofs of hardware.go, for seeds that were found without them.
+	unvaried bool
 	// Basic leaves out what drawFleet draws. The corpus has seeds that were found without it.
 	Basic bool
 	// Circuits adds tenants who register circuits and submit jobs for them.
