@@ -64,6 +64,8 @@ type jobGroup struct {
 	retryAt   time.Time
 	// recruited is when the job last began to wait for the devices of a new group.
 	recruited time.Time
+	// longestStep is the longest time that a coordinator's step is known to have taken. A successor inherits it.
+	longestStep time.Duration
 
 	closed     bool // a group has failed, so only an oversized job gets another group
 	moreComing bool // see Ask.More

@@ -186,3 +186,32 @@ func TestHelperTakesOverFromAHangBeforeTheFirstJoin(t *testing.T) {
 		t.Errorf("the helper has not taken over: %+v", v)
 	}
 }
+
+func TestSuccessorMayEndALongStep(t *testing.T) {
+	for name, c := range map[string]struct {
+		workers int
+		steps   []time.Duration
+		want    DeviceID
+	}{
+		"it has the only traces":         {2, nil, "b/0"},
+		"earlier steps were as long":     {3, []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute}, "b/0"},
+		"it is late and can be replaced": {3, nil, "c/0"},
+	} {
+		l := newLive(t, c.workers)
+		attachedMinute(l)
+		l.pass(2 * time.Second)
+		for _, step := range c.steps {
+			l.workers["a"].stuck = true
+			l.pass(step)
+			l.workers["a"].stuck = false
+			l.pass(time.Second)
+		}
+		l.workers["a"].mute = true
+		l.workers["b"].ending = true
+		l.step(WorkerLost{Worker: "a", Dead: true})
+		l.pass(6 * time.Minute)
+		if v, _ := l.Job(JobID{1}); !slices.Equal(v.Devices, []DeviceID{c.want}) {
+			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}

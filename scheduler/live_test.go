@@ -23,6 +23,7 @@ type liveWorker struct {
 	closed    bool        // the leader has ended its session
 	stopped   bool        // its device's process does not run
 	stuck     bool        // its device runs, but makes no step
+	ending    bool        // its device is still in the last step of a former part
 	unreached []int
 }
 
@@ -122,7 +123,7 @@ func (l *live) pass(d time.Duration) {
 func (w *liveWorker) state(now time.Time) DeviceState {
 	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached}
 	for i, p := range w.parts {
-		if state.Fed = append(state.Fed, p.Fence); i > 0 {
+		if state.Fed = append(state.Fed, p.Fence); i > 0 || w.ending {
 			state.Waiting = append(state.Waiting, p.Fence)
 			continue
 		}

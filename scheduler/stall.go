@@ -71,6 +71,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	if state.Steps != seen.steps || seen.pulses == 0 {
 		l.stepped(state.Steps, p.s.now)
 	}
+	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
 		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job)) {
@@ -133,8 +134,13 @@ func (p *groups) stepWork(c *lease) time.Duration {
 }
 
 // watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part.
+// If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
 func (p *groups) watchSuccessor(d *device) {
-	if l := d.head(); l != nil && l.coordinates() && l.roster.resumed && !l.running() {
+	l := d.head()
+	if l == nil || !l.coordinates() || !l.roster.resumed || l.running() {
+		return
+	}
+	if !l.job.attached() || slices.ContainsFunc(l.members()[1:], (*lease).fed) {
 		p.watch(l, DeviceState{})
 	}
 }

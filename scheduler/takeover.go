@@ -141,6 +141,7 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 		shares = g.cut.Shares
 	}
 	leases := p.seatAll(j, r, devices, shares)
+	leases[0].progress.longest = j.group.longestStep
 	if open {
 		r.remember(last.seats)
 	}
