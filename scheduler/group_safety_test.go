@@ -215,3 +215,19 @@ func TestSuccessorMayEndALongStep(t *testing.T) {
 		}
 	}
 }
+
+func TestElectionDoesNotShortenASlowStep(t *testing.T) {
+	l := newLive(t, 1)
+	e := attachedMinute(l)
+	l.pass(2 * time.Second)
+	l.workers["a"].stuck = true
+	l.pass(2 * time.Minute)
+	l.join("b", 2<<30)
+	l.elect(e)
+	l.rejoin("a")
+	l.rejoin("b")
+	l.pass(4 * time.Minute)
+	if v := l.wantMembers(1, 2); v.Devices[0] != "a/0" {
+		t.Errorf("%+v", v)
+	}
+}

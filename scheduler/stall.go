@@ -65,6 +65,9 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	}
 	seen.silent += elapsed
 	l.awaitStep(elapsed)
+	if l.adopted && seen.pulses == 0 && state.Pulses != 0 {
+		l.inheritStep(state, p.s.now)
+	}
 	if state.Pulses != seen.pulses {
 		seen.pulses, seen.silent = state.Pulses, 0
 	}
@@ -115,6 +118,14 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.unaided = false
 	seen.overdue = false
 	l.limitStall(0)
+}
+
+// inheritStep reads the first counters of an adopted part. Its step may have begun without helpers, and may be as old as the part.
+func (l *lease) inheritStep(state DeviceState, now time.Time) {
+	seen := &l.progress
+	seen.steps = state.Steps
+	seen.steppedAt = now
+	seen.work = max(l.device.run(l.job), min(state.RunningFor, l.timeLimit))
 }
 
 // keepStepLimit is called before a group grows, because the new members do not shorten the step that is under way.
