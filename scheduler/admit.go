@@ -94,7 +94,7 @@ func (s *Scheduler) Need(a Ask) Need { return s.groups.need(a.job()) }
 
 // Holds tells whether some device has that memory and that software level.
 func (s *Scheduler) Holds(memory uint64, level uint32) bool {
-	return s.groups.holder(&Job{MemoryBytes: memory, Level: level}) >= 0
+	return s.groups.holder(s.candidate(&Job{MemoryBytes: memory, Level: level})) >= 0
 }
 
 // Release gives a reservation back: the job was not accepted after all.

@@ -56,10 +56,13 @@ var rules []rule
 // Some rules ask whether another device is allowed, so the table cannot be the variable's initial value.
 func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
 
+// inService is the name of the rule that demands a session.
+const inService = "in service"
+
 // deviceRules are about the device's condition and abilities.
 func deviceRules() []rule {
 	return []rule{{
-		name:    "in service",
+		name:    inService,
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.standing() },
 		reason: func(s *Scheduler, _ *job, d *device) string {
 			return fmt.Sprintf("%s takes no work (%s)", d.id, s.standingReason(d))

@@ -1,6 +1,9 @@
 package scheduler
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // filter applies the rules of feasible.go to one job. It is valid until the job changes.
 type filter struct {
@@ -27,6 +30,21 @@ func (s *Scheduler) allows(p purpose, j *job, d *device) bool { return s.filter(
 func (f filter) beyond(checked filter) filter {
 	f.active &^= checked.active
 	return f
+}
+
+// without leaves out the rule with that name, which must exist.
+func (f filter) without(name string) filter {
+	f.active &^= 1 << slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
+	return f
+}
+
+// candidate returns a job without a history, so that the rules for capacity can judge it before it is accepted.
+func (s *Scheduler) candidate(j *Job) *job {
+	t := s.fairness.tenants[j.Tenant]
+	if t == nil {
+		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
+	}
+	return &job{Job: *j, owner: t}
 }
 
 // obstacle returns the first rule that keeps the job off the device, or nil.

@@ -231,3 +231,18 @@ func TestElectionDoesNotShortenASlowStep(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+func TestRuleAgainstTheOnlyLargeWorkerMakesAJobOversized(t *testing.T) {
+	original := rules
+	t.Cleanup(func() { rules = original })
+	rules = append(slices.Clone(rules), rule{
+		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.Tenant == "t" && d.worker.id == "large" },
+		reason:  says("is closed to the tenant"),
+	})
+	l := newLive(t, 4)
+	l.join("large", 16<<30)
+	l.step(heavy(1, "t"))
+	if v := l.wantMembers(1, 4); !l.groups.oversized(l.jobs[JobID{1}]) {
+		t.Errorf("the job is not oversized: %+v", v)
+	}
+}

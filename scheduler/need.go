@@ -52,7 +52,7 @@ func (n Need) strands() bool { return n.Obstacles&^NoConnection != 0 }
 // need compares a job with the devices that take work, whatever they do at the moment. The devices of a worker whose
 // session has ended count while their leases run.
 func (p *groups) need(j *Job) Need {
-	if i := p.holder(j); i >= 0 {
+	if i := p.holder(p.s.candidate(j)); i >= 0 {
 		return Need{MemoryBytes: j.bytesOn(p.s.devices[i]), Devices: 1, Workers: 1}
 	}
 	present := slices.DeleteFunc(slices.Clone(p.s.devices), (*device).withdrawn)
@@ -181,13 +181,14 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	return pairs
 }
 
-// holder returns the index of a device that takes work and holds the whole job, or -1.
-func (p *groups) holder(j *Job) int {
-	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.withdrawn() && d.holds(j.bytesOn(d), j.Level) })
+// holder returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
+func (p *groups) holder(j *job) int {
+	capable := p.s.filter(j, forCapacity).without(inService)
+	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.withdrawn() && capable.allows(d) })
 }
 
 // oversized reports whether the job can run only in a group.
-func (p *groups) oversized(j *job) bool { return j.Shape.Blocks > 1 && p.holder(&j.Job) < 0 }
+func (p *groups) oversized(j *job) bool { return j.Shape.Blocks > 1 && p.holder(j) < 0 }
 
 // sizeMax is the size of the largest group for a job with that Job.DevicesMax.
 func (p *groups) sizeMax(devicesMax int) int {

@@ -18,14 +18,13 @@ type workKey struct {
 // predictWait is zero if a suitable device is idle, except before grants begin, when all devices are idle whatever
 // waits for them. Less urgent classes do not count.
 func (s *Scheduler) predictWait(a Ask) time.Duration {
-	t := s.fairness.tenants[a.Tenant]
-	if t == nil {
-		t = &tenant{name: a.Tenant, limits: s.fairness.limitsOf(a.Tenant)}
-	}
+	j := s.candidate(a.job())
+	t := j.owner
+	capable := s.filter(j, forCapacity)
 	var suitable []*device
-	idle, job := 0, a.job()
+	idle := 0
 	for _, d := range s.devices {
-		if d.standing() && d.holds(job.bytesOn(d), a.Level) {
+		if capable.allows(d) {
 			suitable = append(suitable, d)
 			if s.usable(d) && t.mayUse(d) && d.unused() && s.groups.heldFor(d) == nil {
 				idle++
@@ -57,7 +56,7 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 			continue
 		}
 		for _, f := range l.flows {
-			if j := f.jobs.first(); smallest.fits(j) {
+			if j := f.jobs.first(); s.allows(forCapacity, j, smallest) {
 				add(scale(float64(f.cells) / s.capacityFor(j) * 1e9))
 			}
 		}
@@ -77,8 +76,9 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 
 // capacityFor is cells a second of the devices that take work and hold the job.
 func (s *Scheduler) capacityFor(j *job) (sum float64) {
+	capable := s.filter(j, forCapacity)
 	for _, d := range s.devices {
-		if d.standing() && d.fits(j) {
+		if capable.allows(d) {
 			sum += 1e9 / d.cellTime(j.rate)
 		}
 	}
