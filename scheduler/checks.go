@@ -22,7 +22,7 @@ type jobChecks struct {
 	round, results []result
 	// assembled is the result that was last sent to the voters.
 	assembled result
-	// rejected has the digests of the proofs that the voters have refused. A second entry fails the job.
+	// rejected has the digests of the first and the latest proof that the voters have refused.
 	rejected [][32]byte
 	// rejectedFrom is the worker that made the first of those proofs.
 	rejectedFrom WorkerID

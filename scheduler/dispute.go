@@ -153,16 +153,15 @@ func (p *checks) rejected(e ProofRejected) {
 	}
 	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, clip(e.Code), clip(e.Reason))
 	p.s.note(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
-	if len(j.checks.rejected) == 0 {
-		j.checks.rejectedFrom = j.checks.assembled.worker
-	} else if p.retryElsewhere(j, j.checks.assembled, reason) {
+	if len(j.checks.rejected) > 0 {
+		j.checks.rejected = append(j.checks.rejected[:1], e.ProofDigest)
+		if !p.retryElsewhere(j, j.checks.assembled, reason) {
+			p.s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
+		}
 		return
 	}
+	j.checks.rejectedFrom = j.checks.assembled.worker
 	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
-	if len(j.checks.rejected) > 1 {
-		p.s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
-		return
-	}
 	if j.attached() || p.s.groups.oversized(j) { // Such a job has only one attempt at a time.
 		j.checks.repeatedOnce = true
 		if d := p.s.byID[j.checks.assembled.device]; d != nil {
