@@ -246,3 +246,20 @@ func TestRuleAgainstTheOnlyLargeWorkerMakesAJobOversized(t *testing.T) {
 		t.Errorf("the job is not oversized: %+v", v)
 	}
 }
+
+func TestTakeoverNeedsNoFeedSlot(t *testing.T) {
+	l := newLive(t, 2)
+	attachedLengthy(l)
+	l.pass(2 * time.Second)
+	l.config.SplitMax = 2
+	for i := range byte(tenantFeedsMax) {
+		l.join(WorkerID(rune('c'+i)), 2<<30)
+		l.step(owned("t", attachedJob(whole(2+i, State, time.Minute))))
+		l.step(CallerSeen{JobID{2 + i}})
+		l.wantMembers(2+i, 1)
+	}
+	l.step(WorkerLost{Worker: "a", Dead: true})
+	if v := l.wantMembers(1, 1); !slices.Equal(v.Devices, []DeviceID{"b/0"}) {
+		t.Errorf("%+v", v)
+	}
+}
