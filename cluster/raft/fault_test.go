@@ -129,11 +129,17 @@ func withFaults(f *faulty) func(*raft.Config) {
 
 var errRot = errors.New("a bit has flipped")
 
-// lead makes a member the leader.
+// lead makes a member the leader. The library's successor can ignore a transfer if a heartbeat arrives at the same
+// moment, so lead asks again after a timeout, as the API's clients do.
 func (c *cluster) lead(m *member) {
 	c.t.Helper()
 	if l := c.leader(); l != m {
-		if err := l.node.TransferLeadership(short(), m.id); err != nil {
+		err := l.node.TransferLeadership(short(), m.id)
+		if fault.Is(err, fault.CodeUnreachable) {
+			time.Sleep(10 * time.Millisecond)
+			err = l.node.TransferLeadership(short(), m.id)
+		}
+		if err != nil {
 			c.t.Fatal(err)
 		}
 	}
