@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
+	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/memory"
@@ -154,7 +155,7 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int
 		for _, inPlace := range [...]bool{false, true} {
 			for c, rows := range cosets {
 				if rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
-					ntt.Evaluate(f, p.dev.For, rows, e.Values.Values, width, logHeight, p.job.point(log, c<<logHeight), logHeight)
+					p.evaluateCoset(rows, e.Values, log, c<<logHeight)
 				}
 			}
 		}
@@ -186,6 +187,27 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int
 			values.Put()
 		}
 	}
+}
+
+// evaluateCoset evaluates polynomials on the coset that begins at the given one of 2^log committed rows. A chunk of the
+// quotient is a single panel, so several workers first reduce it to the remainders of 64 smaller cosets.
+func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, log, first int) {
+	const logParts, leastLogPart = 6, 6
+	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())
+	shift, logPart := p.job.point(log, first), logHeight-logParts
+	if p.dev.Workers() == 1 || logPart < leastLogPart {
+		ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, coeffs.Width, logHeight, shift, logHeight)
+		return
+	}
+	words := coeffs.Width << logPart
+	memory.ReadyOn(p.dev.For, field.Words(rows))
+	ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, words, logParts, f.Exp2(shift, logPart), logParts)
+	p.dev.For(1<<logParts, func(from, to int) {
+		for i := from; i < to; i++ {
+			part := rows[i*words:][:words]
+			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.point(log, first+i<<logPart), logPart)
+		}
+	})
 }
 
 // wholeRows returns all rows of a matrix, for a participant that is not alone.

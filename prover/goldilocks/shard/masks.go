@@ -3,6 +3,8 @@
 package shard
 
 import (
+	"sync"
+
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/mask"
@@ -74,7 +76,9 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
 	coefficients, last := k.samplesQuotient(mats[0].Table), matrix.GetZero(n, width)
 	defer last.Put()
-	for c, chunk := range chunks {
+	var adding sync.Mutex
+	maskChunk := func(c int) {
+		chunk := chunks[c]
 		low, high, shift := dst[c].Rows(0, n), dst[c].Rows(n, 2*n), k.chunkShift(&mats[c])
 		columns := k.random(n, width-chunk.Width, stream(mask.Columns, system.Quotient, first+c))
 		if coefficients && columns.Width > 0 {
@@ -92,7 +96,9 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 		t := last
 		if c < len(chunks)-1 {
 			t = k.random(n, width, stream(mask.Quotient, system.Quotient, first+c))
+			adding.Lock()
 			f.SubVec(last.Values, last.Values, t.Values)
+			adding.Unlock()
 		}
 		if coefficients {
 			f.SubVec(low.Values, low.Values, t.Values)
@@ -107,6 +113,8 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 			t.Put()
 		}
 	}
+	device.Each(k.dev, len(chunks)-1, maskChunk)
+	maskChunk(len(chunks) - 1)
 }
 
 // masked returns the masked matrices of a commitment, and makes them at the first call. They replace
@@ -129,7 +137,7 @@ func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 			room = 1 << p.job.LDELog(&mats[i])
 		}
 		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, room, mats[i].Width)
-		memory.Ready(field.Words(out[i].Values))
+		memory.ReadyOn(p.dev.For, field.Words(out[i].Values))
 	}
 	for i, m := range mats {
 		switch {

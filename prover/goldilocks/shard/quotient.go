@@ -26,6 +26,13 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 		}
 		block = nil
 	}
+	p.dev.For(len(shards)*len(j.LogHeights), func(from, to int) {
+		for task := from; task < to; task++ {
+			if table, i := task/len(shards), task%len(shards); j.samplesQuotient(table) {
+				p.interpolateSample(table, shards[i], out[i].Values[table])
+			}
+		}
+	})
 	return out
 }
 
@@ -60,11 +67,6 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 			}
 		}
 		q.close()
-	}
-	if j.samplesQuotient(table) {
-		for _, s := range block {
-			p.interpolateSample(table, s.shard, s.byTable[table])
-		}
 	}
 }
 

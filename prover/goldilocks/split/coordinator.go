@@ -35,10 +35,11 @@ type Coordinator struct {
 	// relaying is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
 	relaying      <-chan struct{}
 	relayRecorded bool
-	steps         []*step // the finished steps
-	worked        bool    // the coordinator has begun a shard
-	pinned        bool    // moving a shard to a joiner would now cost more than it saves
-	err           error   // why the proof cannot go on
+	steps         []*step     // the finished steps
+	known         knownValues // of the latest step
+	worked        bool        // the coordinator has begun a shard
+	pinned        bool        // moving a shard to a joiner would now cost more than it saves
+	err           error       // why the proof cannot go on
 }
 
 // member is the coordinator's record of one participant.

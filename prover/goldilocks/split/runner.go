@@ -46,6 +46,7 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 		widens:    s.Kind == shard.Evaluate && exceedsBlowup(j),
 		pins:      s.Kind == shard.Reduce,
 		hasChunks: s.Seen.Chunks != nil,
+		known:     knownValues{s.Seen.Lookups != nil, s.Seen.Chunks != nil},
 	}
 	var chunks Digest
 	if st.hasChunks {
@@ -74,6 +75,9 @@ func exceedsBlowup(j *shard.Job) bool {
 	return false
 }
 
+// knownValues says which of the later commitments a step lets a participant extend.
+type knownValues struct{ lookups, quotient bool }
+
 // step describes a shard.StepOf independently of its element type, and records its results.
 type step struct {
 	label     string
@@ -87,6 +91,7 @@ type step struct {
 	widens    bool // it extends further cosets for each block in a request, so a request should have whole blocks
 	pins      bool // from this step on, a shard's owner has results that another member would have to compute again
 	hasChunks bool
+	known     knownValues
 	task      interface {
 		// request encodes the step for a helper.
 		request(shards, expected []int, chunks delivery) frame

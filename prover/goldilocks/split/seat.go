@@ -40,9 +40,9 @@ func (s *Seat) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, par
 	s.Job = j
 	s.capacity = part.Blocks
 	if j.Sys.Ext.Wide() {
-		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part)}
+		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part), dev: dev}
 	} else {
-		s.Part = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part)}
+		s.Part = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part), dev: dev}
 	}
 }
 
@@ -50,6 +50,7 @@ func (s *Seat) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, par
 // the earlier step, and a coordinator could have it blamed for that answer.
 type participant[T field.Element] struct {
 	*shard.ParticipantOf[T]
+	dev     device.Device
 	decided shard.SeenOf[T]
 	chunks  Digest // names decided.Chunks
 }
@@ -65,9 +66,8 @@ func (p *participant[T]) do(r *request[T]) (results []shard.ResultOf[T], frames 
 	if results, err = p.Do(&r.step, r.shards...); err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
 		p.Expect(r.expected) // The step has brought the values of later commitments.
 	}
-	for k := range results {
-		frames = append(frames, frameOf(answer[T]{r.job, &results[k]}.visit))
-	}
+	frames = make([]frame, len(results))
+	device.Each(p.dev, len(results), func(k int) { frames[k] = frameOf(answer[T]{r.job, &results[k]}.visit) })
 	return results, frames, err
 }
 
