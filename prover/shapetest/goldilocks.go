@@ -51,10 +51,15 @@ func (g Goldilocks) Files(tb testing.TB) (circuit, statement, traces []byte) {
 	if s.Hides() {
 		s.PrepSalts = system.Salts{f.Powers(1, f.Generator(), int(s.PrepSaltElements(0)))}
 	}
+	st := &verifier.Statement{LogHeights: []int{g.LogRows}, Publics: [][]field.Elem{nil}}
+	return goldilocksFiles(tb, s, st, []matrix.Matrix{trace})
+}
+
+func goldilocksFiles(tb testing.TB, s *system.System, st *verifier.Statement, tables []matrix.Matrix) (circuit, statement, traces []byte) {
+	tb.Helper()
 	var file bytes.Buffer
-	if err := definition.WriteTraces(&file, []matrix.Matrix{trace}); err != nil {
+	if err := definition.WriteTraces(&file, tables); err != nil {
 		tb.Fatal(err)
 	}
-	st := &verifier.Statement{LogHeights: []int{g.LogRows}, Publics: [][]field.Elem{nil}}
 	return definition.Encode(s), definition.EncodeStatement(st), file.Bytes()
 }
