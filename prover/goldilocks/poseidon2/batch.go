@@ -14,12 +14,12 @@ import (
 // A batch holds the states that the vector kernels permute together. Package plan describes it.
 type batch struct {
 	rows    [MaxWidth]plan.Row
-	scratch plan.Row
+	scratch plan.Scratch
 	words   [plan.Lanes]field.Elem // one element of each state, for Search
 }
 
 // A kernel runs a step on the first size bytes of each limb.
-type kernel func(row, scratch *plan.Row, c *limbs, size int)
+type kernel func(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 // A kernelSet holds the vector kernels of one instruction set and width.
 type kernelSet struct {
@@ -74,7 +74,7 @@ func (l lanes) load(i int, column []field.Elem, stride int) {
 // store sets column[j·stride] to element i of state j.
 func (l lanes) store(i int, column []field.Elem, stride int) {
 	_ = column[(l.count-1)*stride]
-	l.kernels.steps[plan.Carry](&l.rows[i], nil, nil, l.size())
+	l.kernels.steps[plan.Carry](&l.rows[i], &l.scratch, nil, l.size())
 	l.kernels.store(&l.rows[i], &column[0], 8*stride, 8*l.count)
 }
 

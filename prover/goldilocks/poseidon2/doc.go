@@ -9,11 +9,12 @@
 // # Design of the vector kernels
 //
 //   - AVX2 and AVX-512 have no 64-bit multiplication with a high half, so the kernels compute in floating
-//     point. A product then takes 17 instructions and a square 11, and sums need no reduction. Package
+//     point. A product then takes 16 instructions and a square 11, and sums need no reduction. Package
 //     internal/plan describes the representation.
 //   - All arithmetic is exact. The generator follows the bound of every limb through every permutation
 //     that FromConstants accepts, and writes no kernel if an instruction could round.
-//   - Each kernel is one step of a round, and the states stay in the first-level cache between steps. Kernels
-//     that keep a whole S-box in registers are slower, because their dependency chains are too long.
+//   - A kernel is one S-box, the external matrix, or a whole partial round. The states stay in the first-level cache between
+//     kernels. The dependency chain of an S-box is long, so a kernel interleaves up to eight vectors. On Skylake, the S-box
+//     then runs at about nine tenths of the rate of the vector ports, and only fewer instructions can make it much faster.
 //   - Rows are loaded column by column. That costs 1 % of a permutation and serves any rate and any segments.
 package poseidon2

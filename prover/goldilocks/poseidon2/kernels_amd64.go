@@ -36,25 +36,25 @@ func loadAVX2(row *plan.Row, column *field.Elem, stride, size int)
 func storeAVX2(row *plan.Row, column *field.Elem, stride, size int)
 
 //go:noescape
-func carryAVX2(row, scratch *plan.Row, c *limbs, size int)
+func carryAVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func settleAVX2(row, scratch *plan.Row, c *limbs, size int)
+func settleAVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func sboxAVX2(row, scratch *plan.Row, c *limbs, size int)
+func sboxAVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func external8AVX2(row, scratch *plan.Row, c *limbs, size int)
+func external8AVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func internal8AVX2(row, scratch *plan.Row, c *limbs, size int)
+func internal8AVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func external12AVX2(row, scratch *plan.Row, c *limbs, size int)
+func external12AVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func internal12AVX2(row, scratch *plan.Row, c *limbs, size int)
+func internal12AVX2(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
 func loadAVX512(row *plan.Row, column *field.Elem, stride, size int)
@@ -63,25 +63,25 @@ func loadAVX512(row *plan.Row, column *field.Elem, stride, size int)
 func storeAVX512(row *plan.Row, column *field.Elem, stride, size int)
 
 //go:noescape
-func carryAVX512(row, scratch *plan.Row, c *limbs, size int)
+func carryAVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func settleAVX512(row, scratch *plan.Row, c *limbs, size int)
+func settleAVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func sboxAVX512(row, scratch *plan.Row, c *limbs, size int)
+func sboxAVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func external8AVX512(row, scratch *plan.Row, c *limbs, size int)
+func external8AVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func internal8AVX512(row, scratch *plan.Row, c *limbs, size int)
+func internal8AVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func external12AVX512(row, scratch *plan.Row, c *limbs, size int)
+func external12AVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
-func internal12AVX512(row, scratch *plan.Row, c *limbs, size int)
+func internal12AVX512(row *plan.Row, scratch *plan.Scratch, c *limbs, size int)
 
 //go:noescape
 func permuteOne8AVX2(state, constants, diagonal *field.Elem, full, partial int)

@@ -73,7 +73,7 @@ func TestSpongeRows(t *testing.T) {
 			for columns := range 3*rate + 2 {
 				checkRows(t, rng, p, rate, 17, columns)
 			}
-			for _, n := range []int{0, 1, 7, 8, 15, 16, 20, 63, 127, 128, 129, 132, 275} {
+			for _, n := range []int{0, 1, 7, 8, 15, 16, 20, 63, 108, 127, 128, 129, 132, 275} {
 				checkRows(t, rng, p, rate, n, rate+1)
 			}
 			for rate := 1; rate <= width; rate++ {

@@ -1,6 +1,9 @@
 package poseidon2
 
-import "rpp-node/prover/goldilocks/poseidon2/internal/plan"
+import (
+	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
+)
 
 // limbs is an element as the vector kernels hold it.
 type limbs [2]float64
@@ -13,15 +16,29 @@ type step struct {
 }
 
 // planSteps returns the steps with which the vector kernels compute the permutation.
-func (p *Perm) planSteps() []step {
+//
+// plan.Internal adds its constant to all rows, although only the first row needs it. The surplus of the other rows is the same
+// for all states, so later constants subtract it.
+func (p *Perm) planSteps() (steps []step) {
 	constants := p.flat
-	planned := plan.Steps(p.width, p.FullRoundsHalf(), p.PartialRounds())
-	steps := make([]step, len(planned))
-	for i, s := range planned {
-		if steps[i] = (step{kernel: s.Kernel, row: uint8(s.Row)}); s.Kernel == plan.SBox {
-			c := constants[0]
-			steps[i].constant, constants = limbs{float64(uint32(c)) * 0x1p-32, float64(c>>32) * 0x1p-32}, constants[1:]
+	surplus := make([]field.Elem, p.width)
+	for _, s := range plan.Steps(p.width, p.FullRoundsHalf(), p.PartialRounds()) {
+		var c field.Elem
+		switch s.Kernel {
+		case plan.SBox:
+			c = p.f.Sub(constants[0], surplus[s.Row])
+			surplus[s.Row] = 0
+			constants = constants[1:]
+		case plan.Internal:
+			c = constants[0]
+			for row := 1; row < p.width; row++ {
+				c = p.f.Sub(c, surplus[row])
+				surplus[row] = p.f.Add(p.f.Mul(p.diagonal[row], surplus[row]), constants[0])
+			}
+			constants = constants[1:]
+		default:
 		}
+		steps = append(steps, step{limbs{float64(uint32(c)) * 0x1p-32, float64(c>>32) * 0x1p-32}, s.Kernel, uint8(s.Row)})
 	}
 	return steps
 }

@@ -3,19 +3,21 @@ package main
 import "math"
 
 // The conversions use vectors of four lanes in both instruction sets, because they access each element
-// separately. They take a column of words at R8, which are R9 bytes apart, and a row at DI.
+// separately. They take a column of words at R8, which are R9 bytes apart, and a row at AX.
 
 func (f *file) conversion(name string, literals []uint64, body func()) {
 	f.Text(name, 0, 32)
-	f.I("MOVQ row+0(FP), DI")
+	f.I("MOVQ row+0(FP), AX")
 	f.I("MOVQ column+8(FP), R8")
 	f.I("MOVQ stride+16(FP), R9")
 	f.I("MOVQ size+24(FP), BX")
 	f.I("LEAQ (R9)(R9*2), R10")
-	for i, word := range literals {
-		f.I("VBROADCASTSD %s, Y%d", f.literal(word), 15-i)
+	broadcast := func() {
+		for i, word := range literals {
+			f.I("VBROADCASTSD %s, Y%d", f.literal(word), 15-i)
+		}
 	}
-	f.repeat(32, func() {
+	f.repeat(32, broadcast, func() {
 		body()
 		f.I("LEAQ (R8)(R9*4), R8")
 	})
@@ -37,7 +39,7 @@ func (f *file) load() {
 		for limb := range 2 {
 			f.I("VPBLENDD $0xaa, Y15, Y%d, Y%[1]d", limb)
 			f.I("VSUBPD Y15, Y%d, Y%[1]d", limb)
-			f.I("VMOVUPD Y%d, %d(DI)(CX*1)", limb, limb*limbBytes)
+			f.I("VMOVUPD Y%d, %d(AX)", limb, limb*limbBytes)
 		}
 	})
 }
@@ -46,8 +48,8 @@ func (f *file) load() {
 // modulo 2^64, and p is added if it is negative.
 func (f *file) store() {
 	f.conversion("store", []uint64{math.Float64bits(bias), math.Float64bits(unit), 0}, func() {
-		f.I("VMOVUPD (DI)(CX*1), Y2")
-		f.I("VMOVUPD %d(DI)(CX*1), Y3", limbBytes)
+		f.I("VMOVUPD (AX), Y2")
+		f.I("VMOVUPD %d(AX), Y3", limbBytes)
 		f.I("VADDPD Y15, Y2, Y0")
 		f.I("VADDPD Y15, Y3, Y1")
 		f.I("VPSUBQ Y15, Y0, Y0")

@@ -15,10 +15,6 @@ func (p *pass) get(base string, i int) element {
 	return element{p.load(base, 2*i), p.load(base, 2*i+1)}
 }
 
-func (p *pass) operands(base string, i int) element {
-	return element{p.operand(base, 2*i), p.operand(base, 2*i+1)}
-}
-
 func (p *pass) put(base string, i int, x element) {
 	p.store(base, 2*i, x.a)
 	p.store(base, 2*i+1, x.b)
@@ -26,40 +22,48 @@ func (p *pass) put(base string, i int, x element) {
 
 func (p *pass) plus(x, y element) element { return element{p.sum(x.a, y.a), p.sum(x.b, y.b)} }
 
-// kernelsOf returns the passes of each kernel.
-func kernelsOf(width int) [plan.Kernels][]*pass {
-	return [...][]*pass{
-		plan.Carry:  {newPass(8, func(p *pass) { p.put(row, 0, p.carry(p.get(row, 0))) })},
-		plan.Settle: {newPass(8, func(p *pass) { p.put(row, 0, p.settle(p.get(row, 0))) })},
-		plan.SBox:   sbox(),
-		plan.External: {newPass(4, func(p *pass) {
+// kernelsOf returns the function that builds the pass of each kernel.
+func kernelsOf(width int) [plan.Kernels]func(*pass) {
+	return [...]func(*pass){
+		plan.Carry:  func(p *pass) { p.put(row, 0, p.carry(p.get(row, 0))) },
+		plan.Settle: func(p *pass) { p.put(row, 0, p.settle(p.get(row, 0))) },
+		plan.SBox: func(p *pass) {
+			x := p.carry(p.plus(p.get(row, 0), p.get(constant, 0)))
+			p.put(row, 0, p.power(x, func(int) {}))
+		},
+		plan.External: func(p *pass) {
 			p.external(width, 0)
 			p.external(width, 1)
-		})},
-		plan.Internal: {newPass(4, func(p *pass) { p.internal(width) })},
+		},
+		plan.Internal: func(p *pass) { p.internal(width) },
 	}
 }
 
-// sbox computes x^7 as (x²·x)²·x. Each product is a pass of its own, because the processor overlaps
-// the iterations of a loop only if their dependency chains are short.
-func sbox() []*pass {
-	to := func(base string, result func(*pass) element) *pass {
-		return newPass(plan.Granule, func(p *pass) { p.put(base, 0, result(p)) })
+// powerStages is the number of products in x^7.
+const powerStages = 4
+
+// power computes x^7 as (x²·x)²·x. Each product is a stage, to which beside may add independent work.
+func (p *pass) power(x element, beside func(stage int)) element {
+	begin := func(stage int) {
+		p.endStage()
+		beside(stage)
 	}
-	product := func(p *pass) element { return p.product(p.get(row, 0), p.get(scratch, 0)) }
-	return []*pass{
-		to(row, func(p *pass) element { return p.carry(p.plus(p.get(constant, 0), p.operands(row, 0))) }),
-		to(scratch, func(p *pass) element { return p.square(p.get(row, 0)) }),
-		to(scratch, product),
-		to(scratch, func(p *pass) element { return p.square(p.get(scratch, 0)) }),
-		to(row, product),
-	}
+	begin(0)
+	sum := p.sum(x.a, x.b)
+	y := p.square(x, p.sum(sum, x.b), p.sum(sum, x.a))
+	begin(1)
+	y = p.product(y, x, sum)
+	begin(2)
+	y = p.square(y, p.scaled(2, y.b, y.a), p.scaled(2, y.a, y.b))
+	begin(3)
+	return p.product(y, x, sum)
 }
 
 // carry uses φ² = φ - 1.
 func (p *pass) carry(x element) element {
-	qa, qb := p.nearest(x.a), p.nearest(x.b)
-	ra, rb := p.remainder(x.a, qa), p.foldedRemainder(x.b, qb)
+	qb := p.nearest(x.b)
+	qa, ra := p.divide(x.a)
+	rb := p.foldedRemainder(x.b, qb)
 	return element{p.scaled(-unit, qb, ra), p.scaled(unit, qa, rb)}
 }
 
@@ -73,20 +77,21 @@ func (p *pass) settle(x element) element {
 }
 
 // square uses (a + b·φ)² = (w - v) + v·φ, where w = a·(a + 2b) and v = b·(b + 2a).
-func (p *pass) square(x element) element {
-	w, v := p.scaled(2, x.b, x.a), p.scaled(2, x.a, x.b)
-	high, low := p.split([2]*value{w, x.a}, [2]*value{v, x.b})
+// The caller passes a + 2b and b + 2a.
+func (p *pass) square(x element, a2b, b2a *value) element {
+	high, low := p.split([2]*value{a2b, x.a}, [2]*value{b2a, x.b})
 	rest := p.difference(low[0], low[1])
 	return element{p.scaledLess(phi, rest, high[1]), p.scaled(phi, low[1], high[0])}
 }
 
 // product is Karatsuba's method: the products p0 and p1 of equal limbs and the product p2 of the sums
-// of limbs give (p0 - p1) + (p2 - p0)·φ.
-func (p *pass) product(x, y element) element {
-	high, low := p.split([2]*value{x.a, y.a}, [2]*value{x.b, y.b}, [2]*value{p.sum(x.a, x.b), p.sum(y.a, y.b)})
-	ha, hb := p.difference(high[0], high[2]), p.difference(high[2], high[1])
-	la, lb := p.difference(low[0], low[1]), p.difference(low[2], low[0])
-	return element{p.scaled(phi, la, ha), p.scaled(phi, lb, hb)}
+// of limbs give -p1 + p2·φ - p0·φ². With φ³ = -1, their halves add up to c0 + c1·φ + c2·φ².
+func (p *pass) product(x, y element, sumOfY *value) element {
+	high, low := p.split([2]*value{x.a, y.a}, [2]*value{x.b, y.b}, [2]*value{p.sum(x.a, x.b), sumOfY})
+	c2 := p.scaled(-phi, low[0], high[2])
+	c0 := p.scaled(-phi, low[1], high[0])
+	c1 := p.scaledLess(phi, low[2], high[1])
+	return element{p.difference(c0, c2), p.sum(c1, c2)}
 }
 
 // external multiplies one limb of the states by the external matrix.
@@ -94,7 +99,7 @@ func (p *pass) external(width, limb int) {
 	var y []*value
 	for block := 0; block < width; block += 4 {
 		at := func(i int) int { return 2*(block+i) + limb }
-		x0, x1, x2, x3 := p.load(row, at(0)), p.operand(row, at(1)), p.load(row, at(2)), p.operand(row, at(3))
+		x0, x1, x2, x3 := p.load(row, at(0)), p.load(row, at(1)), p.load(row, at(2)), p.load(row, at(3))
 		front, back := p.sum(x0, x1), p.sum(x2, x3)
 		all := p.sum(front, back)
 		u := p.sum(all, x1)
@@ -114,9 +119,10 @@ func (p *pass) external(width, limb int) {
 	}
 }
 
-// internal multiplies the states by the internal matrix, whose diagonal begins with -2. It carries the sum
-// of all elements but the first, so that each grows only by its own factor. The elements that have fractions
-// are summed separately, because the others leave no room for a fraction.
+// internal multiplies the states by the internal matrix, whose diagonal begins with -2, and adds the constant to every element.
+// It carries the new first element and derives the sum of all elements from it, so that each other element grows only by its
+// own factor. The elements that have fractions are summed separately, because the others leave no room for a fraction.
+// The same carry serves the S-box of the next round, which follows.
 func (p *pass) internal(width int) {
 	diagonal := plan.Diagonals[width]
 	total := func(fractional bool) (sum element) {
@@ -126,21 +132,30 @@ func (p *pass) internal(width int) {
 			case sum.a == nil:
 				sum = p.get(row, i)
 			default:
-				sum = p.plus(sum, p.operands(row, i))
+				sum = p.plus(sum, p.get(row, i))
 			}
 		}
 		return sum
 	}
-	rest, first := p.carry(p.plus(p.settle(total(true)), total(false))), p.operands(row, 0)
-	sum := p.plus(rest, first)
-	p.put(row, 0, element{p.difference(rest.a, first.a), p.difference(rest.b, first.b)})
-	for i := 1; i < width; i++ {
-		if diagonal[i] == 1 {
-			p.put(row, i, p.plus(sum, p.operands(row, i)))
-			continue
+	fractions := p.settle(total(true))
+	p.endStage()
+	rest := p.plus(p.plus(total(false), p.get(constant, 0)), fractions)
+	p.endStage()
+	first := p.get(row, 0)
+	next := p.carry(element{p.difference(rest.a, first.a), p.difference(rest.b, first.b)})
+	sum := p.plusMultiple(next, 2, first)
+	// The stores take longer than the matrix's arithmetic, so they are spread over the S-box.
+	p.put(row, 0, p.power(next, func(stage int) {
+		for i := 1 + stage; i < width; i += powerStages {
+			p.put(row, i, p.plusMultiple(sum, diagonal[i], p.get(row, i)))
 		}
-		d, x := p.literal(diagonal[i]), p.get(row, i)
-		d.op = opBroadcast
-		p.put(row, i, element{p.fused(d, x.a, sum.a), p.fused(d, x.b, sum.b)})
+	}))
+}
+
+// plusMultiple returns x + c·y.
+func (p *pass) plusMultiple(x element, c float64, y element) element {
+	if c == 1 {
+		return p.plus(x, y)
 	}
+	return element{p.scaled(c, y.a, x.a), p.scaled(c, y.b, x.b)}
 }

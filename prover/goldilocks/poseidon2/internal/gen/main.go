@@ -14,19 +14,19 @@ var names = [plan.Kernels]string{"carry", "settle", "sbox", "external", "interna
 
 func main() {
 	widths := []int{8, 12}
-	for _, width := range widths {
-		prove(width, plan.Steps)
-	}
 	for _, isa := range []asm.ISA{asm.AVX2, asm.AVX512} {
+		for _, width := range widths {
+			prove(isa, width, plan.Steps)
+		}
 		f := &file{File: asm.NewFile(isa)}
 		f.load()
 		f.store()
 		for k := range plan.External {
-			f.kernel(names[k], kernelsOf(widths[0])[k])
+			f.kernel(names[k], k, widths[0])
 		}
 		for _, width := range widths {
 			for k := plan.External; k < plan.Kernels; k++ {
-				f.kernel(fmt.Sprint(names[k], width), kernelsOf(width)[k])
+				f.kernel(fmt.Sprint(names[k], width), k, width)
 			}
 		}
 		if isa == asm.AVX2 {
@@ -40,14 +40,12 @@ func main() {
 	writeNEON(widths)
 }
 
-func (f *file) kernel(name string, passes []*pass) {
+func (f *file) kernel(name string, k plan.Kernel, width int) {
 	f.Text(name, 0, 32)
 	f.I("MOVQ row+0(FP), %s", row)
 	f.I("MOVQ scratch+8(FP), %s", scratch)
 	f.I("MOVQ c+16(FP), %s", constant)
 	f.I("MOVQ size+24(FP), BX")
-	for _, p := range passes {
-		f.loop(p)
-	}
+	f.loop(k, width)
 	f.Return()
 }

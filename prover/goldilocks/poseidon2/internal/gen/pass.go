@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"math"
+
+	"rpp-node/prover/internal/asm"
 )
 
 // The general registers that address a kernel's arguments.
@@ -25,7 +27,8 @@ type limit struct{ bound, grain float64 }
 type value struct {
 	op     string
 	in     []*value // in the order of Intel's manual
-	at     place    // of a load, a store or an operand
+	at     place    // of a load or a store
+	vector int      // its position among the vectors of an iteration
 	number float64  // of a literal
 	limit  limit
 	derive func() limit // computes limit from those of earlier values, and panics if the result may be wrong
@@ -33,40 +36,40 @@ type value struct {
 
 // The operations that are not spelled like their instruction.
 const (
-	opLoad      = "load"
-	opStore     = "store"
-	opOperand   = "operand" // Each instruction that uses it reads it from memory.
-	opLiteral   = "literal"
-	opBroadcast = "broadcast" // A literal for which no register can be spared during the whole loop.
-	opRound     = "round"
+	opLoad    = "load"
+	opStore   = "store"
+	opLiteral = "literal"
 )
 
 // invariant reports whether v is the same for all states.
 func (v *value) invariant() bool { return v.op == opLiteral || v.at.base == constant }
 
-// A pass is the body of a loop over the states of a batch.
+// A pass is what a kernel does to one vector of states.
 type pass struct {
+	isa    asm.ISA
+	vector int
 	values []*value
-	lanes  int // One iteration takes this many states, or one vector if that is more.
+	stages []int // the number of values at the end of each stage
 }
 
-func newPass(lanes int, build func(*pass)) *pass {
-	p := &pass{lanes: lanes}
+func newPass(isa asm.ISA, vector int, build func(*pass)) *pass {
+	p := &pass{isa: isa, vector: vector}
 	build(p)
+	p.endStage()
 	return p
 }
 
+// endStage marks a point at which few values are alive, so that other vectors can take a turn.
+func (p *pass) endStage() { p.stages = append(p.stages, len(p.values)) }
+
 func (p *pass) add(v *value) *value {
+	v.vector = p.vector
 	p.values = append(p.values, v)
 	return v
 }
 
 func (p *pass) load(base string, limb int) *value {
 	return p.add(&value{op: opLoad, at: place{base, limb}})
-}
-
-func (p *pass) operand(base string, limb int) *value {
-	return p.add(&value{op: opOperand, at: place{base, limb}})
 }
 
 func (p *pass) store(base string, limb int, x *value) {
@@ -104,12 +107,21 @@ func (p *pass) difference(x, y *value) *value {
 	return p.exact("VSUBPD", func() limit { return x.limit.plus(y.limit) }, x, y)
 }
 
-// scaled returns c·x + y.
-func (p *pass) scaled(c float64, x, y *value) *value { return p.fused(p.literal(c), x, y) }
+// scaled returns c·x + y. Both signs of c share one literal.
+func (p *pass) scaled(c float64, x, y *value) *value {
+	if c < 0 {
+		return p.fused("VFNMADD", -c, x, y)
+	}
+	return p.fused("VFMADD", c, x, y)
+}
 
-// fused returns x·y + z.
-func (p *pass) fused(x, y, z *value) *value {
-	return p.exact("VFMADD", func() limit { return x.limit.times(y.limit).plus(z.limit) }, x, y, z)
+// scaledLess returns c·x - y.
+func (p *pass) scaledLess(c float64, x, y *value) *value { return p.fused("VFMSUB", c, x, y) }
+
+// fused returns ±c·x ± y.
+func (p *pass) fused(op string, c float64, x, y *value) *value {
+	k := p.literal(c)
+	return p.exact(op, func() limit { return k.limit.times(x.limit).plus(y.limit) }, k, x, y)
 }
 
 // The unit is the integer 1 as a limb. Doubles within 2^19 of the bias are the multiples of the unit.
@@ -133,7 +145,19 @@ func (p *pass) unbiased(x *value) *value {
 
 // nearest returns the integer that is nearest to x.
 func (p *pass) nearest(x *value) *value {
-	return p.exact(opRound, func() limit { return limit{x.limit.bound + 0.5, 1} }, x)
+	op := [...]string{asm.AVX2: "VROUNDPD", asm.AVX512: "VRNDSCALEPD"}[p.isa]
+	return p.exact(op, func() limit { return limit{x.limit.bound + 0.5, 1} }, x)
+}
+
+// divide returns the integer that is nearest to x, and the remainder.
+func (p *pass) divide(x *value) (integer, rest *value) {
+	if p.isa == asm.AVX2 {
+		integer = p.nearest(x)
+		return integer, p.remainder(x, integer)
+	}
+	// On Intel's processors, this instruction costs half as much as rounding.
+	rest = p.exact("VREDUCEPD", func() limit { return limit{0.5, x.limit.grain} }, x)
+	return p.exact("VSUBPD", func() limit { return limit{x.limit.bound + 0.5, 1} }, x, rest), rest
 }
 
 // remainder returns x - rounded, where rounded is x rounded to the nearest multiple of its grain.
@@ -164,10 +188,4 @@ func (p *pass) split(pairs ...[2]*value) (high, low []*value) {
 		}, xy[0], xy[1], high[i]))
 	}
 	return high, low
-}
-
-// scaledLess returns c·x - y.
-func (p *pass) scaledLess(c float64, x, y *value) *value {
-	k := p.literal(c)
-	return p.exact("VFMSUB", func() limit { return k.limit.times(x.limit).plus(y.limit) }, k, x, y)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
+	"rpp-node/prover/internal/asm"
 	"rpp-node/prover/poseidon2"
 )
 
@@ -12,12 +13,15 @@ import (
 var atRest = limit{0x1p14, unit}
 
 // memory holds the limits of the limbs of a batch.
-type memory [2*plan.MaxWidth + 2]limit
+type memory [2 * plan.MaxWidth]limit
 
 // prove panics unless all instructions are exact, for all states, all round constants and all numbers
 // of rounds that FromConstants accepts.
-func prove(width int, steps func(width, full, partial int) []plan.Step) {
-	kernels := kernelsOf(width)
+func prove(isa asm.ISA, width int, steps func(width, full, partial int) []plan.Step) {
+	var passes []*pass
+	for _, build := range kernelsOf(width) {
+		passes = append(passes, newPass(isa, 0, build))
+	}
 	for partial := range poseidon2.MaxPartialRounds + 1 {
 		// After every full round, the limits are raised to atRest. So a third round would repeat the second.
 		for full := 1; full <= 2; full++ {
@@ -26,9 +30,7 @@ func prove(width int, steps func(width, full, partial int) []plan.Step) {
 				m[limb] = atRest
 			}
 			for i, s := range steps(width, full, partial) {
-				for _, p := range kernels[s.Kernel] {
-					m.run(p, s.Row)
-				}
+				m.run(passes[s.Kernel], s.Row)
 				if s.Kernel == plan.External && i > 0 {
 					m.rest(width)
 				}
@@ -53,15 +55,12 @@ func (m *memory) run(p *pass, first int) {
 		if at.base == constant {
 			return &limit{1, unit}
 		}
-		if at.base == scratch {
-			return &m[2*plan.MaxWidth+at.limb]
-		}
 		return &m[2*first+at.limb]
 	}
 	for _, v := range p.values {
 		switch v.op {
-		case opLiteral, opBroadcast:
-		case opLoad, opOperand:
+		case opLiteral:
+		case opLoad:
 			v.limit = *cell(v.at)
 		case opStore:
 			*cell(v.at) = v.in[0].limit

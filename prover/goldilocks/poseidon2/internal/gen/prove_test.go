@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
+	"rpp-node/prover/internal/asm"
 )
 
 func TestProofRefusesMissingSteps(t *testing.T) {
@@ -18,7 +19,7 @@ func TestProofRefusesMissingSteps(t *testing.T) {
 						t.Errorf("the proof ended with %q, want a rounding error", reason)
 					}
 				}()
-				prove(width, func(width, full, _ int) []plan.Step {
+				prove(asm.AVX512, width, func(width, full, _ int) []plan.Step {
 					return slices.DeleteFunc(plan.Steps(width, full, 22), func(s plan.Step) bool { return s.Kernel == missing })
 				})
 			})

@@ -16,13 +16,14 @@ const (
 	SBox
 	// External multiplies the states by the external matrix.
 	External
-	// Internal multiplies the states by the internal matrix.
+	// Internal multiplies the states by the internal matrix, and adds a constant to all rows. It then raises the first
+	// row to the seventh power, as the next round requires.
 	Internal
 	// Kernels is the number of kernels.
 	Kernels
 )
 
-// A Step is one call of a kernel. Each SBox takes the next round constant.
+// A Step is one call of a kernel. Each SBox and each Internal takes the next round constant.
 type Step struct {
 	Kernel Kernel
 	Row    int
@@ -33,9 +34,16 @@ type Step struct {
 func Steps(width, full, partial int) []Step {
 	s := schedule{width: width}
 	s.add(External, 0)
-	s.fullRounds(full)
-	s.partialRounds(partial)
-	s.fullRounds(full)
+	for round := range 2 * full {
+		s.add(SBox, 0)
+		if round == full {
+			s.partialRounds(partial)
+		}
+		for row := 1; row < width; row++ {
+			s.add(SBox, row)
+		}
+		s.add(External, 0)
+	}
 	return s.steps
 }
 
@@ -46,24 +54,16 @@ type schedule struct {
 
 func (s *schedule) add(k Kernel, row int) { s.steps = append(s.steps, Step{k, row}) }
 
-func (s *schedule) fullRounds(n int) {
-	for range n {
-		for row := range s.width {
-			s.add(SBox, row)
-		}
-		s.add(External, 0)
-	}
-}
-
 // These figures decide when an element of the partial rounds is carried or settled. They need not be exact,
 // because the generator checks the resulting steps.
 const (
 	firstBound = 1 << 13 // of a limb after a full round
-	sumBound   = 1 << 8  // of a limb of the sum that Internal adds
+	sumBound   = 1 << 9  // of a limb of the sum that Internal adds
 	maxBound   = 1 << 19
 	maxDivisor = 1 << 10
 )
 
+// partialRounds begins after the S-box of the first partial round, and ends with the first S-box of the next full round.
 func (s *schedule) partialRounds(n int) {
 	var bound, divisor [MaxWidth]float64
 	for row := range s.width {
@@ -71,7 +71,6 @@ func (s *schedule) partialRounds(n int) {
 	}
 	for round := range n {
 		last := round == n-1
-		s.add(SBox, 0)
 		s.add(Internal, 0)
 		for row := 1; row < s.width; row++ {
 			d := math.Abs(Diagonals[s.width][row])
