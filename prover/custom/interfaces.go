@@ -49,6 +49,8 @@ type Circuit interface {
 	// NewKey commits to the preprocessed values, as engine.NewKey does. The key is compact if that
 	// omits at least so many bytes (see driver.PlanKey).
 	NewKey(leastOmittedBytes int64, cpu *CPU) (Key, error)
+	// KeyFor makes the key with which Statement.Choose predicts a mode.
+	KeyFor(m driver.Mode, cpu *CPU) (Key, error)
 	// ExportKey is NewKey for a circuit that does not hide. It passes the LDEs and the Merkle tree to write,
 	// as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
 	ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
@@ -110,6 +112,8 @@ type Statement interface {
 
 	// Choose is driver.Shape.Choose for a proof by so many threads.
 	Choose(workers int, want driver.Mode, limits ...int64) driver.Choice
+	// WithWholeKey is Choose without limits, for a key from Circuit.NewKey.
+	WithWholeKey(workers int, want driver.Mode) driver.Choice
 	// ConstantBytes bounds the memory of the twiddle factors of a proof.
 	ConstantBytes() int64
 	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.

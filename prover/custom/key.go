@@ -22,6 +22,17 @@ func (c circuit) NewKey(leastOmittedBytes int64, cpu *CPU) (Key, error) {
 	return localKey{k}, nil
 }
 
+func (c circuit) KeyFor(m driver.Mode, cpu *CPU) (Key, error) {
+	if !m.Frugal {
+		return c.NewKey(NeverCompact, cpu)
+	}
+	k, err := engine.NewDividedKey(c.s, ownCPU(cpu))
+	if err != nil {
+		return nil, err
+	}
+	return localKey{k}, nil
+}
+
 func (c circuit) ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
 	k, err := engine.NewCompactKey(c.s, leastOmittedBytes, driver.PlanKey(c.s, leastOmittedBytes).Exporting(ownCPU(cpu), write))
 	if err != nil {

@@ -42,7 +42,11 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 }
 
 func (t *statement) Choose(workers int, want driver.Mode, limits ...int64) driver.Choice {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers}.Choose(want, limits...)
+	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Key: driver.DividedIfFrugal}.Choose(want, limits...)
+}
+
+func (t *statement) WithWholeKey(workers int, want driver.Mode) driver.Choice {
+	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers}.Choose(want)
 }
 
 func (t *statement) ConstantBytes() (n int64) {

@@ -5,7 +5,8 @@
 //     takes part in it from another process.
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
 //   - Shape predicts the memory of each Mode and chooses a mode. Cells predicts the work.
-//   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory.
+//   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory. The participants of
+//     a proof share a key from NewDividedKey.
 //
 // Job.Prove verifies every proof to which a GPU or a helper has contributed. A GPU is blamed only if the CPU
 // does better with the same witness, so that a bug or a false witness cannot cost a cluster its GPUs.

@@ -93,22 +93,34 @@ func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 	}
 	job := shard.NewJob(k.Sys, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	job.Periodic, job.Masks, s.witness = w.Periodic, w.Masks, w
-	s.Load(job, w.Traces, o.Device, shard.Part{Consume: !j.SeatBorrows, Blocks: j.room(o.Plan), Accelerator: o.Accelerator})
+	blocks := j.seated(Mode{Frugal: o.Frugal}, o.Plan).Blocks
+	s.Load(job, w.Traces, o.Device, shard.Part{Consume: !j.SeatBorrows, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
 	return w, nil
 }
 
 // room is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
-func (j *Job) room(p shard.Plan) int {
-	if j.SeatSize == nil || j.MemoryLimit == 0 {
-		return 0
-	}
-	return j.SeatSize(p.LogShards).Room(j.MemoryLimit)
-}
+func (j *Job) room(p shard.Plan) int { return j.seated(Mode{}, p).Blocks }
 
 // seated completes the mode of a split with its plan.
 func (j *Job) seated(m Mode, p shard.Plan) Mode {
-	m.LogShards, m.Blocks = p.LogShards, j.room(p)
+	m.LogShards = p.LogShards
+	if j.SeatSize != nil && j.MemoryLimit != 0 {
+		z := j.SeatSize(p.LogShards)
+		z.Frugal = m.Frugal
+		m.Blocks = z.Room(j.MemoryLimit)
+	}
 	return m
+}
+
+// beginsFrugally reports whether the coordinator of an open proof has neither helpers nor the memory for all rows,
+// but could finish the proof by itself.
+func (j *Job) beginsFrugally(p shard.Plan) bool {
+	g := j.Group
+	if j.Shape == nil || len(g.Helpers) > 0 || g.Seat.Listener == nil || g.Seat.Job != nil {
+		return false
+	}
+	blocks := j.room(p)
+	return blocks > 0 && blocks < j.SeatSize(p.LogShards).Blocks && j.fitsAlone()
 }
 
 // cut completes a plan without shards for the group. The shards are the cosets of the trace domain, which are

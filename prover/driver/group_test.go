@@ -2,6 +2,7 @@ package driver
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -49,6 +50,8 @@ type team struct {
 	traces []matrix.Matrix
 	plan   shard.Plan
 
+	shape   *Shape
+	device  device.Device // of the coordinator of an open proof
 	relayed bool
 	members []member // the coordinator first
 }
@@ -60,10 +63,11 @@ type member struct {
 	startsIn time.Duration // before the first write, which answers the invitation
 	lostAt   int           // the write at which its stream breaks, from 1
 	expanded func([]matrix.Matrix)
+	key      *stark.Key // if it is set, it replaces the key of the team
 }
 
 func newTeam(t *testing.T, d shapetest.Design, members int) *team {
-	m := &team{design: d, key: stark.NewKey(d.System(t), device.NewCPU(1)), traces: d.Traces(rand.New(rand.NewPCG(1, 2))), members: make([]member, members)}
+	m := &team{design: d, device: device.NewCPU(1), key: stark.NewKey(d.System(t), device.NewCPU(1)), traces: d.Traces(rand.New(rand.NewPCG(1, 2))), members: make([]member, members)}
 	t.Cleanup(func() {
 		for i := range m.members {
 			m.members[i].Release()
@@ -82,10 +86,12 @@ func (m *team) job(of *member) *Job {
 		return NewWitness(m.key.Sys, m.design.Statement(), traces, &[mask.SeedBytes]byte{7}), nil
 	}}
 	if of != nil {
+		j.Key = cmp.Or(of.key, m.key)
+		j.Shape = m.shape
 		j.Group = &Group{Seat: &of.Seat, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
-		j.MemoryLimit = int64(of.room) << 20
+		j.MemoryLimit = int64(of.room) << 30
 		j.SeatSize = func(logShards int) SeatSize {
-			return SeatSize{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 20}
+			return SeatSize{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}
 		}
 	}
 	return j
@@ -186,6 +192,9 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 		}
 		blocks := 1 << min(m.plan.LogShards, m.design.LogBlowup)
 		m.relayed = seed%2 == 0
+		if seed%3 != 0 {
+			m.divideKey(t)
+		}
 		for i := range m.members {
 			m.members[i].delay = time.Duration(random.IntN(2)*random.IntN(40)*random.IntN(40)) * time.Millisecond
 			m.members[i].room = random.IntN(2) * (1 + blocks/len(m.members))

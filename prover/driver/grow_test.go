@@ -61,7 +61,7 @@ func (m *team) proveOpen(t *testing.T, pace time.Duration, atStage func(*openGro
 		g := &openGroup{team: m, joins: make(chan Joiner, len(m.members)), streams: make([]net.Conn, len(m.members)), paused: make([]time.Time, len(m.members))}
 		defer g.helping.Wait()
 		m.members[0].Listener = &Listener{Joins: g.joins, Step: func() { time.Sleep(pace) }}
-		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: device.NewCPU(1), Plan: m.plan, Begin: func(s stark.Stage) {
+		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: m.device, Plan: m.plan, Begin: func(s stark.Stage) {
 			synctest.Wait()
 			atStage(g, s)
 		}})
@@ -197,16 +197,20 @@ func TestLateJoinerSharesTheProofsOfWork(t *testing.T) {
 // Its trees take virtual time, so that the coordinator requests the quotient in parts.
 type slowDevice struct {
 	device.Device
+	pace       time.Duration
+	counts     bool
 	extensions int
 }
 
 func (d *slowDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
-	time.Sleep(time.Second)
+	time.Sleep(d.pace)
 	return d.Device.Tree(s, base, mats, stop)
 }
 
 func (d *slowDevice) Extend(f *field.Field, list []device.Extension) {
-	d.extensions += len(list)
+	if d.counts {
+		d.extensions += len(list)
+	}
 	d.Device.Extend(f, list)
 }
 
@@ -216,12 +220,14 @@ func TestShardsOfABlockShareTheFurtherCosetsOfTheQuotient(t *testing.T) {
 		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 1, LogArity: 1, Queries: 4,
 		Tables: []shapetest.Table{{LogRows: 8, Free: 4, Derived: 4, Terms: 1, Degree: 7}},
 	}, 1)
-	dev, plan := &slowDevice{Device: device.NewCPU(1)}, shard.Plan{LogShards: 5, LogCrown: 3, LogGather: 3, Even: true}
+	dev, plan := &slowDevice{Device: device.NewCPU(1), pace: time.Second}, shard.Plan{LogShards: 5, LogCrown: 3, LogGather: 3, Even: true}
 	var proof []byte
 	var err error
 	synctest.Test(t, func(*testing.T) {
 		m.members[0].Listener = &Listener{Joins: make(chan Joiner)}
-		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: dev, Plan: plan})
+		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: dev, Plan: plan, Begin: func(s stark.Stage) {
+			dev.counts = s == stark.StageQuotient
+		}})
 	})
 	if err != nil || !bytes.Equal(proof, m.whole(t)) {
 		t.Fatalf("the proof differs from the whole proof (%v)", err)

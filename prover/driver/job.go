@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
@@ -63,7 +64,13 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		if err := j.cut(&o); err != nil {
 			return nil, err
 		}
-		want, alone.Plan.LogShards, alone.Plan.Even = j.seated(want, o.Plan), 0, false
+		if !want.GPU && j.beginsFrugally(o.Plan) {
+			want.Frugal = true
+			o.Plan.Even = exceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
+		}
+		want = j.seated(want, o.Plan)
+		alone.Plan.LogShards = 0
+		alone.Plan.Even = false
 	}
 	mode := j.choose(want)
 	if want.Split && !mode.Split {
@@ -76,6 +83,16 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		return first.proof, err
 	}
 	return j.blame(mode, first, alone)
+}
+
+// exceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
+func exceedsBlowup(s *system.System) bool {
+	for table := range s.Circuit.Tables {
+		if s.LogExtension(table) > s.LogCosets() {
+			return true
+		}
+	}
+	return false
 }
 
 func (j *Job) choose(want Mode) Mode {

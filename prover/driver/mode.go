@@ -4,14 +4,26 @@ package driver
 
 import (
 	"rpp-node/prover/stark"
+	"rpp-node/prover/stark/footprint"
 )
 
 // Mode is how an attempt is made. No mode changes the bytes of the proof.
 type Mode struct {
+	// A split is frugal if its coordinator does all shards until helpers join, although it cannot hold their rows.
 	Frugal, GPU, Split bool
 	// Of a split: the plan has 2^LogShards shards, and this participant holds so many blocks of rows, or all if that is 0.
 	LogShards, Blocks int
 }
+
+// KeyUse says in which modes a proof has a divided key.
+type KeyUse uint8
+
+// A command that makes one proof chooses its key after the mode. A process that caches keys cannot do so.
+const (
+	WholeKey KeyUse = iota
+	DividedIfFrugal
+	DividedKey
+)
 
 // Choice is a chosen mode with its footprint.
 type Choice struct {
@@ -24,10 +36,10 @@ type Choice struct {
 func OnCPU(reason string) string { return "the proof is made on the CPU, not on the GPU: " + reason }
 
 // Mebibytes converts bytes to MiB, rounding up.
-func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
+func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }
 
 // Fits compares whole mebibytes, as messages print them. A limit of 0 is no limit.
-func Fits(need, limit int64) bool { return limit == 0 || Mebibytes(need) <= limit>>20 }
+func Fits(need, limit int64) bool { return footprint.Fits(need, limit) }
 
 // SeatBytes bounds the memory of a participant that holds all shards and the traces, given the memory and the trace cells of the same proof made alone.
 func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

@@ -3,60 +3,14 @@
 package driver
 
 import (
-	"cmp"
-
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/stark/footprint"
 )
 
 // MaxLogShards bounds the shards of a split proof. With more, its steps would not fit a journal.
 const MaxLogShards = 5
 
-// SeatSize is the memory of one participant of a split proof, in bytes. The participant holds its committed
-// rows in blocks (see shard.Part.Blocks).
-type SeatSize struct {
-	Blocks int   // of the whole proof
-	Traces int64 // by how much the traces exceed the buffers that are made after their last use
-	Mapped int64 // what else lies outside the Go heap for any number of blocks, mostly scratch memory
-	Other  int64 // the process, the key, the crown and the quotient's values
-	Rows   int64 // of one block
-	Trees  int64 // the Merkle trees, the FRI codewords and the constants of one block, which lie mostly in the Go heap
-}
-
-// Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
-func (z SeatSize) Bytes(blocks int) int64 {
-	return z.Traces + z.Mapped + z.Other + int64(blocks)*z.Rows + z.treesBytes(blocks)
-}
-
-// treesBytes is the memory for the trees of a participant with room for so many blocks. Unless the participant is overloaded,
-// the room for the further trees holds the garbage of the heap.
-func (z SeatSize) treesBytes(blocks int) int64 {
-	return max(WithGarbage(int64(blocks)*z.Trees), int64(min(split.Overload*blocks, z.Blocks))*z.Trees)
-}
-
-// WithGarbage adds what the collector's pace lets the Go heap hold beside live bytes.
-func WithGarbage(live int64) int64 { return live + live/4 }
-
-// Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
-func (z SeatSize) Room(limit int64) int {
-	blocks := z.Blocks
-	for blocks > 1 && !Fits(z.Bytes(blocks), limit) {
-		blocks--
-	}
-	return blocks
-}
-
-// Footprint is Bytes for an admission. With 0 blocks, it has room for all.
-func (z SeatSize) Footprint(blocks int) stark.Footprint {
-	blocks = cmp.Or(blocks, z.Blocks)
-	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
-	f := stark.Footprint{Peak: z.Bytes(blocks), Stage: stark.StageFold, Mapped: map[stark.Stage]int64{}, Buffers: mapped}
-	for _, stage := range []stark.Stage{stark.StagePrepare, stark.StageFold} {
-		f.Mapped[stage] = mapped
-	}
-	f.Heap = f.Peak - mapped
-	return f
-}
+// SeatSize is the memory of one participant of a split proof.
+type SeatSize = footprint.SeatSize
 
 // KeyMemory is the predicted memory of a key's preprocessed columns, in bytes.
 type KeyMemory struct {

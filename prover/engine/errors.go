@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/driver"
+	"rpp-node/prover/shard/divided"
 )
 
 // The ways in which a request can be wrong, besides its witness.
@@ -47,5 +48,5 @@ var (
 	// ErrNoValues refuses to prove with a definition that lacks its preprocessed values.
 	ErrNoValues = errors.New("the definition lacks the values of its preprocessed columns, so it can only be used for verifying")
 	// ErrCommitment refuses a definition whose preprocessed values contradict its commitment.
-	ErrCommitment = errors.New("the preprocessed values do not match the preprocessed commitment")
+	ErrCommitment = divided.ErrCommitment
 )

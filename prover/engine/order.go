@@ -55,6 +55,9 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	if errors.Is(err, driver.ErrUnprovable) {
 		return nil, &InvalidWitness{Broken: true, Err: err}
 	}
+	if errors.Is(err, ErrCommitment) {
+		return nil, &InvalidWitness{Err: err}
+	}
 	return proof, err
 }
 
@@ -67,6 +70,9 @@ func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
 func (r *Order) job(o *Options) *driver.Job {
 	g := r.Group
 	shape := &driver.Shape{Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), OtherBytes: r.OtherBytes}
+	if driver.KeyCache(r.Key.Key) != nil {
+		shape.Key = driver.DividedKey
+	}
 	if o.Handover != nil {
 		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), !handover.FreesPieces
 	} else {
@@ -75,7 +81,7 @@ func (r *Order) job(o *Options) *driver.Job {
 	job := &driver.Job{
 		Key: r.Key.Key, Policy: driver.Tenant, Group: g, Shape: shape, MemoryLimit: o.MemoryLimit, SeatSize: shape.SeatSize,
 		SeatBorrows: shape.BorrowsTraces, Custody: custodyOf(o.Handover),
-		Admit: func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape.Footprint(m), o) },
+		Admit: func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) },
 	}
 	job.Witness = func(m driver.Mode) (*stark.Witness, error) {
 		traces, err := r.traces(job, m, o)
@@ -87,18 +93,20 @@ func (r *Order) job(o *Options) *driver.Job {
 	return job
 }
 
-// admit makes room for an attempt with the given footprint.
-func (r *Order) admit(m driver.Mode, f stark.Footprint, o *Options) (driver.Tidy, error) {
-	lean := m.Frugal || m.Split
-	if lean && o.Handover != nil {
-		if err := CheckMemory(f.Peak, o.MemoryLimit); err != nil {
-			return nil, err
+// admit makes room for an attempt.
+func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.Tidy, error) {
+	f := shape.Footprint(m)
+	var file int64 // The heap must leave room for the files that are mapped.
+	if cache := driver.KeyCache(r.Key.Key); cache != nil {
+		file = definition.ValuesBytes(r.Key.Sys)
+		if cache.Bytes() > shape.KeyBytes(m) {
+			cache.Shrink()
 		}
-		return admission.ResetAndMinimize(f, o.MemoryLimit), nil
 	}
-	var file int64
-	if r.Spec.Attached || o.Handover != nil { // the traces file is a mapping, so the heap must leave room for it
-		file = r.Traces.Size
+	lean := m.Frugal || m.Split
+	takesOver := lean && o.Handover != nil
+	if !takesOver && (r.Spec.Attached || o.Handover != nil) {
+		file += r.Traces.Size
 	}
 	if o.KeepMemory && !lean && admission.KeptPeak(f) <= o.MemoryLimit {
 		return admission.RetainWithinPeak(f, file, o.MemoryLimit), nil
@@ -106,5 +114,11 @@ func (r *Order) admit(m driver.Mode, f stark.Footprint, o *Options) (driver.Tidy
 	for stage := range f.Mapped {
 		f.Mapped[stage] += file
 	}
-	return Admit(f, o.MemoryLimit, o.KeepMemory)
+	if !takesOver {
+		return Admit(f, o.MemoryLimit, o.KeepMemory)
+	}
+	if err := CheckMemory(f.Peak, o.MemoryLimit); err != nil {
+		return nil, err
+	}
+	return admission.ResetAndMinimize(f, o.MemoryLimit), nil
 }

@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shapetest"
+	"rpp-node/prover/stark"
 )
 
 // team is a group in which the participant at one place has the GPU.
@@ -68,6 +70,7 @@ func testUsersCircuitInAGroup(t *testing.T, d *Device) {
 		invalid := newJob()
 		want, err := valid.locally(nil)
 		must(t, err)
+		testDividedKey(t, d, design, want)
 		for _, g := range []team{{3, 0, 2, false}, {3, 1, 2, false}, {3, 2, 4, false}, {3, 2, 4, true}, {1, 0, 5, false}} {
 			what := fmt.Sprintf("hiding=%v, %+v", hides, g)
 			if got, err := valid.inGroup(t, d, g); !bytes.Equal(got, want) {
@@ -83,4 +86,16 @@ func testUsersCircuitInAGroup(t *testing.T, d *Device) {
 			wantOnGPU(t, d, what+", invalid")
 		}
 	}
+}
+
+func testDividedKey(t *testing.T, d *Device, design shapetest.Design, want []byte) {
+	key, err := engine.NewDividedKey(design.System(t), cpu)
+	must(t, err)
+	defer key.Release()
+	traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
+	got, err := key.Prove(design.Statement(), traces, &[32]byte{7}, stark.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
+	if !bytes.Equal(got, want) {
+		t.Errorf("%v: the proof with a divided key differs: %v", design, err)
+	}
+	wantOnGPU(t, d, "a divided key")
 }

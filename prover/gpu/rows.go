@@ -3,8 +3,10 @@ package gpu
 import (
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/mask"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/system"
 )
 
@@ -63,7 +65,7 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 	log, plain := r.job.LogHeights[m.Table], v.columns(0, m.Width-r.job.Sys.RandomColumns(k)) // without masks
 	switch k {
 	case system.Preprocessed:
-		r.ship(r.job.Prep.LDE[mat], ntt.Reversed, v)
+		r.fillKey(v, mat)
 		return
 	case system.Main:
 		r.fillTrace(v, plain, mat)
@@ -78,6 +80,20 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 		r.mask(v.rows(0, 1<<m.LogHeight), k, mat)
 	}
 	r.extend(v, m.LogHeight, shift)
+}
+
+// fillKey makes a preprocessed matrix. A divided key has only the values, which the GPU extends.
+func (r *run) fillKey(v view, mat int) {
+	j := r.job
+	if divided.Of(j.Prep) == nil {
+		r.ship(j.Prep.LDE[mat], ntt.Reversed, v)
+		return
+	}
+	m := &j.Round(system.Preprocessed).Mats[mat]
+	values := divided.Values(j.Sys, m.Table, 0, tree.Sequential)
+	defer values.Put()
+	r.ship(values, ntt.Natural, v)
+	r.extend(v, m.LogHeight, r.x.Base.Generator())
 }
 
 // fillTrace makes a matrix of the main round, whose columns without masks are plain. The extension begins while the

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
@@ -131,6 +132,9 @@ func decodes(format codec.Format, proof []byte) bool {
 // compares it with the definition's commitment if there is one. It returns a *engine.MemoryError
 // if that needs more bytes than memoryLimit.
 func CommitValues(s *system.System, dev device.Device, memoryLimit int64) error {
+	if driver.DividesKey(s) {
+		return commitByCosets(s, dev, memoryLimit)
+	}
 	if err := engine.CheckMemory(engine.KeyBytes(s), memoryLimit); err != nil {
 		return err
 	}
@@ -139,4 +143,21 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) error 
 		k.Release()
 	}
 	return err
+}
+
+// commitByCosets is CommitValues in the memory of one coset.
+func commitByCosets(s *system.System, dev device.Device, memoryLimit int64) error {
+	if err := engine.CheckMemory(driver.CommitKeyBytes(s), memoryLimit); err != nil {
+		return err
+	}
+	stated := s.PrepCap
+	k, err := engine.NewDividedKey(s, dev)
+	if err != nil {
+		return err
+	}
+	defer k.Release()
+	if stated != nil && !slices.Equal(stated, driver.CommitKey(k.Key, dev)) {
+		return engine.ErrCommitment
+	}
+	return nil
 }

@@ -28,6 +28,9 @@ type Key struct {
 // recomputes their commitment. A circuit that has no key fails every job, so each error is a
 // *engine.InvalidWitness. The caller calls Release after the last proof.
 //
+// A large key is divided (driver.DividesKey). It reads the values where they lie until it is released, and its first
+// proof checks the commitment.
+//
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
 // needs for loading. An error from room is returned as it is.
 func Load(body, values []byte, dev device.Device, room func(bytes int64) error) (*Key, error) {
@@ -35,13 +38,14 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	if err := room(slackBytes + int64(len(body)+len(values)) + keyBytes(s) + (operationBytes-programBytes)*driver.Operations(s)); err != nil {
+	need := slackBytes + int64(len(body)) + keyBytes(s) + (operationBytes-programBytes)*driver.Operations(s)
+	if !driver.DividesKey(s) {
+		need += int64(len(values))
+	}
+	if err := room(need); err != nil {
 		return nil, err
 	}
-	if err := definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err != nil {
-		return nil, &engine.InvalidWitness{Err: err}
-	}
-	c, err := engine.NewKey(s, dev)
+	c, err := newKey(s, values, dev)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
@@ -49,9 +53,26 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	return &Key{c, blake3.Sum256(body)}, nil
 }
 
+func newKey(s *system.System, values []byte, dev device.Device) (*engine.Key, error) {
+	if driver.DividesKey(s) {
+		if err := driver.BorrowValues(values, s, dev.For); err != nil {
+			return nil, err
+		}
+		return engine.NewDividedKey(s, dev)
+	}
+	if err := definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err != nil {
+		return nil, err
+	}
+	return engine.NewKey(s, dev)
+}
+
 // keyBytes is about the memory of a system's key: the preprocessed values, their extension, the
-// tree over it, and the programs.
+// tree over it, and the programs. A divided key begins without an extension or a tree.
 func keyBytes(s *system.System) int64 {
+	base := definition.ValuesBytes(s) + programBytes*driver.Operations(s)
+	if driver.DividesKey(s) {
+		return base
+	}
 	const leafBytes = 16
 	var leaves int64
 	for i := range s.Circuit.Tables {
@@ -59,14 +80,27 @@ func keyBytes(s *system.System) int64 {
 			leaves = max(leaves, int64(t.PrepHeight())<<s.LogCosets())
 		}
 	}
-	return definition.ValuesBytes(s) + engine.KeyBytes(s) + leafBytes*leaves + programBytes*driver.Operations(s)
+	return base + engine.KeyBytes(s) + leafBytes*leaves
 }
 
 // Fingerprint names the key's circuit.
 func (k *Key) Fingerprint() [32]byte { return k.fingerprint }
 
-// Bytes is about the memory that the key holds.
-func (k *Key) Bytes() int64 { return keyBytes(k.key.Sys) }
+// Bytes is about the memory that the key holds now.
+func (k *Key) Bytes() int64 {
+	n := keyBytes(k.key.Sys)
+	if cache := driver.KeyCache(k.key.Key); cache != nil {
+		n += cache.Bytes()
+	}
+	return n
+}
+
+// Shrink frees the cosets that a divided key has kept from its latest proof.
+func (k *Key) Shrink() {
+	if cache := driver.KeyCache(k.key.Key); cache != nil {
+		cache.Shrink()
+	}
+}
 
 // Hides reports whether the circuit's proofs hide their traces.
 func (k *Key) Hides() bool { return k.key.Sys.Hides() }

@@ -58,14 +58,14 @@ func (p *participant[T]) fallBack(err error) bool {
 	return true
 }
 
-// sendsAway reports whether the accelerator does the steps of a kind. It does not grind for a hiding proof: if it
-// missed the smallest nonce, the proof would be valid, and another attempt would open the same masks at other rows.
-func (p *participant[T]) sendsAway(k Kind) bool {
-	return p.away != nil && (k != Grind || !p.job.Sys.Hides())
+// sendsAway reports whether the accelerator does a step. It does not grind for a hiding proof: if it missed the smallest
+// nonce, the proof would be valid, and another attempt would open the same masks at other rows. Nor does it hash a key.
+func (p *participant[T]) sendsAway(s *StepOf[T]) bool {
+	return p.away != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree
 }
 
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
-	if away, ok := p.away.(StarterOf[T]); ok && p.sendsAway(s.Kind) && p.checkShards(s, shards) == nil {
+	if away, ok := p.away.(StarterOf[T]); ok && p.sendsAway(s) && p.checkShards(s, shards) == nil {
 		away.Start(s, shards, p.dev)
 	}
 }

@@ -54,6 +54,7 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 		maps.DeleteFunc(p.words, func(k wordKey, _ []T) bool { return k.shard == t.Shard })
 		for _, h := range p.job.CutHeights() {
 			delete(p.reduced, wordKey{h, t.Shard})
+			delete(p.trueClaims, h)
 			word := p.reduce(seen, h, t.Shard)
 			delete(p.direct, h) // a task has its own claims and addends: no other word follows from this one
 			if add := t.Addends[h]; add != nil {

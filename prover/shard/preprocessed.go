@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/system"
 )
 
@@ -19,6 +20,10 @@ type Preprocessed struct {
 	// Tree has only the top levels, and the participant must be alone, with one shard or in frugal mode. Open returns
 	// the rows at the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
 	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
+
+	// Package divided finds the cache of a divided key here. The other fields of such a key are empty.
+	//lint:ignore U1000 The package hidden reaches it through a promoted method.
+	hiddenValue
 }
 
 // Preprocess extends the preprocessed columns of s and builds the tree over them; nil if
@@ -34,7 +39,7 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	f := s.Ext.Base
 	logMax := 0
 	var list []device.Extension
-	var leaves []matrix.Matrix
+	var leaves, copies []matrix.Matrix
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
 		if t.PrepWidth == 0 {
@@ -44,7 +49,8 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		lde := matrix.New(1<<log, t.PrepWidth)
 		values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 		if s.Hides() {
-			values = interleaveZeros(values)
+			values = divided.Values(s, i, 0, dev.For)
+			copies = append(copies, values)
 		}
 		list = append(list, device.Extension{Rows: lde, Values: values, Order: ntt.Natural, From: f.One(), Shift: f.Generator()})
 		logMax = max(logMax, log)
@@ -54,6 +60,7 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		}
 	}
 	dev.Extend(f, list)
+	putAll(copies)
 	p.Tree = dev.Tree(s.Suite(), nil, leaves, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	return p
 }

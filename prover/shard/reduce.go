@@ -68,7 +68,7 @@ func (p *participant[T]) reduce(seen *SeenOf[T], h, shard int) []T {
 func (p *participant[T]) reducedTogether(h int) int {
 	j := p.job
 	perCoset := 1 << (j.Plan.LogShards - j.logBlocks())
-	if 2*p.reducing < 3*perCoset || h-j.Plan.LogShards < 1 || !ExtendsCodeword(j.Rounds, h-j.Sys.FRI.LogBlowup, p.dev.Workers()) {
+	if 2*p.reducing < 3*perCoset || h-j.Plan.LogShards < 1 || !p.extendsCodeword(h) {
 		return 1
 	}
 	return perCoset
@@ -109,6 +109,12 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 	return columns >= extendedFrom*workers
 }
 
+// extendsCodeword is ExtendsCodeword for the committed rows of one log height, which may not be at hand.
+func (p *participant[T]) extendsCodeword(h int) bool {
+	j := p.job
+	return p.sharesSlot() || j.lacksRows(h) || ExtendsCodeword(j.Rounds, h-j.Sys.FRI.LogBlowup, p.dev.Workers())
+}
+
 // extendReduced makes the reduced openings from a shard on from one coset of them, and reports whether it could.
 // Where the opened values are those of the columns' polynomials, the codeword is a polynomial too, of
 // less than the traces' degree.
@@ -117,7 +123,7 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, size := 1<<(h-b), 1<<(h-j.Plan.LogShards)
 	from := shard * size
-	if len(word) < n || n < 2 || !j.lacksRows(h) && !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
+	if len(word) < n || n < 2 || !p.extendsCodeword(h) {
 		return false
 	}
 	source, ok := p.direct[h]
@@ -138,7 +144,8 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 	if size >= n {
 		memory.Shed()
 	}
-	if p.part.Frugal || j.lacksRows(h) { // its claims are its own, and other rows would cost it a transform
+	// Other rows would cost a transform, and the claims are the participant's own or have been checked.
+	if p.frugal || j.lacksRows(h) || p.sharesSlot() && p.trueClaims[h] {
 		return true
 	}
 	// The claims may be another's, and false, and a result must not depend on how it is made. Claims
@@ -146,7 +153,8 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 	// where Z vanishes on the known coset: for two points that is zero at two x only if every δ is.
 	var direct [2]T
 	p.reducer(seen, h, shard).addRows(direct[:], h, from, size-len(direct), p.ch.Zeta)
-	return slices.Equal(direct[:], word[size-len(direct):size])
+	p.trueClaims[h] = slices.Equal(direct[:], word[size-len(direct):size])
+	return p.trueClaims[h]
 }
 
 // ReducerOf adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a

@@ -9,26 +9,21 @@ import (
 	"rpp-node/prover/system"
 )
 
-type rowsKey struct {
-	round     system.RoundKind
-	mat, slot int
-}
-
-// whole is the shard and slot number under which matrices are kept that are not cut, and all
-// matrices of a participant that is alone.
-const whole = -1
-
 func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, whole)
 }
 
-// firstCoset returns as many committed rows of a matrix as its trace has.
-func (p *participant[T]) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
-	shard := whole
-	if p.frugal(k, mat) {
-		shard = 0
+// extendsWhole reports whether each matrix of a commitment is extended into one buffer.
+func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
+	return p.alone && k != system.Preprocessed
+}
+
+// room is the number of rows for which a buffer with 2^log unmasked values needs room, to be extended in place.
+func (p *participant[T]) room(log int) int {
+	if p.alone {
+		log += p.job.Sys.LogRoom()
 	}
-	return p.shardRows(k, mat, shard).Rows(0, 1<<p.job.Round(k).Mats[mat].LogHeight)
+	return 1 << log
 }
 
 // shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
@@ -37,19 +32,16 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	j := p.job
 	var all matrix.Matrix
 	switch {
-	case k == system.Preprocessed:
+	case j.readsKey(k):
 		all = j.Prep.LDE[mat]
-	case p.part.Alone:
+	case p.extendsWhole(k):
 		p.extendAll(k)
-		all = p.rows[rowsKey{k, mat, whole}]
-		if p.frugal(k, mat) {
-			p.hold(shard)
-			return all
-		}
+		all = p.blocks[slotKey{k, mat, whole}].Matrix
 	case shard == whole:
 		return p.wholeRows(k, mat)
 	default:
-		return p.blockRows(k, mat, shard)
+		p.extendMatrices(k, []int{mat}, []int{shard})
+		return p.slotRows(k, mat, shard)
 	}
 	if shard == whole {
 		return all
@@ -74,10 +66,10 @@ func (p *participant[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, las
 	case system.Permutation:
 		return p.lookups, true
 	case system.Quotient:
-		return p.chunks, p.ownChunks
+		return p.chunks, p.ownsChunks
 	}
 	// The lookup columns are made from the traces.
-	return p.traces, p.part.Consume && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.away == nil)
+	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.away == nil)
 }
 
 // extension says how a matrix is extended, but not to where.
@@ -99,7 +91,7 @@ func (j *Job) shift(log, shard int) field.Elem { return j.point(log, shard<<(log
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
 func (p *participant[T]) extendAll(k system.RoundKind) {
-	if _, ok := p.rows[rowsKey{k, 0, whole}]; ok {
+	if _, ok := p.blocks[slotKey{k, 0, whole}]; ok {
 		return
 	}
 	j := p.job
@@ -108,54 +100,17 @@ func (p *participant[T]) extendAll(k system.RoundKind) {
 	var list []device.Extension
 	var used []matrix.Matrix
 	for i, m := range j.Round(k).Mats {
-		e, height, inPlace := p.extension(k, i), 1<<j.LDELog(&m), false
-		if p.frugal(k, i) {
-			height = 1 << m.LogHeight // the first shard
-		}
-		if last { // where the values lie, if there is room
-			if e.Rows, inPlace = e.Values.Grow(height); !inPlace {
-				used = append(used, e.Values)
-			}
+		e := origin{Extension: p.extension(k, i)}
+		if last {
+			e.spent = values[i]
 			values[i] = matrix.Matrix{}
 		}
-		if !inPlace {
-			e.Rows = matrix.Get(height, m.Width)
-		}
-		list, p.rows[rowsKey{k, i, whole}] = append(list, e), e.Rows
+		e.Rows = e.buffer(1<<j.LDELog(&m), m.Width)
+		p.blocks[slotKey{k, i, whole}] = block{Matrix: e.Rows}
+		list = append(list, e.Extension)
+		used = append(used, e.spent)
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
 	putAll(used)
 	memory.Shed() // what the extension needed beside its result, before the tree needs more
-}
-
-// frugal reports whether a single shard of a matrix is held.
-func (p *participant[T]) frugal(k system.RoundKind, mat int) bool {
-	return p.part.Frugal && k == system.Main && p.job.Sharded(&p.job.Round(k).Mats[mat])
-}
-
-// hold turns the shard that is held into another: as high as the trace, it determines them all.
-func (p *participant[T]) hold(shard int) {
-	if shard == p.held {
-		return
-	}
-	defer p.changeForms(system.Main)()
-	j := p.job
-	var list []device.Extension
-	for i, m := range j.Round(system.Main).Mats {
-		if rows := p.rows[rowsKey{system.Main, i, whole}]; j.Sharded(&m) {
-			list = append(list, device.Extension{Rows: rows, Values: rows, Order: ntt.Reversed, From: j.shift(j.LDELog(&m), p.held), Shift: j.shift(j.LDELog(&m), shard)})
-		}
-	}
-	p.dev.Extend(j.Sys.Ext.Base, list)
-	memory.Shed()
-	p.held = shard
-}
-
-// extendCosets is ntt.ExtendCosets on the workers of the device.
-func (p *participant[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
-	extend := ntt.ExtendCosets
-	if ntt.InBlocks(width, log, p.dev.Workers()) {
-		extend = ntt.ExtendInBlocks
-	}
-	extend(p.job.Sys.Ext.Base, p.dev.For, cosets, values, width, log, in, from, shift)
 }

@@ -65,7 +65,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
 	case Commit, CommitFold, Query:
 		switch id := s.Tree; id {
-		case TreeID{Round: system.Main}, TreeID{Round: system.Random}:
+		case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
 			ok = true
 		case TreeID{Round: system.Permutation}:
 			ok = seen.Lookups != nil

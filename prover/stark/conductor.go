@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/system"
 )
 
@@ -26,7 +27,7 @@ type conductor[T field.Element] struct {
 	runner shard.RunnerOf[T]
 	shared bool // with other devices
 	sole   bool // own does all shards
-	frugal bool // own holds one coset of the traces at a time
+	frugal bool // own holds one coset at a time
 	own    *shard.ParticipantOf[T]
 	t      challenger.Transcript
 	begin  func(Stage)
@@ -40,7 +41,7 @@ type conductor[T field.Element] struct {
 // release gives back what the conductor holds.
 func (c *conductor[T]) release() {
 	for k, t := range c.trees {
-		if k != system.Preprocessed { // the key's
+		if k != system.Preprocessed || t.crown != c.job.Prep.Tree {
 			t.crown.Release()
 		}
 	}
@@ -74,9 +75,10 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 	memory.Shed() // releases the scratch buffers of the LDE
 	p.Main = c.trees[system.Main].cap()
 	s.Begin(c.t, j.LogHeights, p.Main, j.Publics)
-	if j.Prep != nil {
-		c.trees[system.Preprocessed] = &cutTree{logMax: j.LogLeaves(shard.TreeID{Round: system.Preprocessed}), compact: j.Prep.Open != nil, crown: j.Prep.Tree}
+	if err := c.commitKey(); err != nil {
+		return nil, err
 	}
+
 	p.Terminals = make([]*T, len(j.LogHeights))
 	if s.Circuit.HasLookups() {
 		// Draw the bus challenges, and commit to the LogUp permutation traces (§10).
@@ -194,12 +196,44 @@ func (c *conductor[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, bas
 
 // commit commits to the matrices of one kind: subtrees by the shards, the rest here.
 func (c *conductor[T]) commit(k system.RoundKind) error {
+	ct, base, err := c.subtrees(shard.Commit, shard.TreeID{Round: k})
+	if err == nil {
+		c.addCrown(k, ct, base)
+	}
+	return err
+}
+
+// commitKey finds the tree over the preprocessed columns. The shards hash a divided key, unless an earlier proof of
+// this coordinator has done so.
+func (c *conductor[T]) commitKey() (err error) {
+	j, id := c.job, shard.TreeID{Round: system.Preprocessed}
+	if j.Prep == nil {
+		return nil
+	}
+	ct := &cutTree{logMax: j.LogLeaves(id), cut: j.Cut(id), compact: j.Prep.Open != nil, crown: j.Prep.Tree}
+	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	if cache == nil {
+		c.trees[id.Round] = ct
+		return nil
+	}
+	base := cache.Digests(width, 0, width)
+	if base == nil {
+		if _, base, err = c.subtrees(shard.Commit, id); err != nil {
+			return err
+		}
+	}
+	c.addCrown(id.Round, ct, base)
+	if !slices.Equal(ct.crown.Top(), j.Sys.PrepCap) {
+		return divided.ErrCommitment
+	}
+	cache.KeepDigests(width, 0, base)
+	return nil
+}
+
+// addCrown completes the tree of a commitment, whose shards end in base.
+func (c *conductor[T]) addCrown(k system.RoundKind, ct *cutTree, base []merkle.Digest) {
 	j := c.job
 	r, id := j.Round(k), shard.TreeID{Round: k}
-	ct, base, err := c.subtrees(shard.Commit, id)
-	if err != nil {
-		return err
-	}
 	small := make([]matrix.Matrix, len(r.Mats))
 	for i := range r.Mats {
 		if !j.Sharded(&r.Mats[i]) {
@@ -208,7 +242,6 @@ func (c *conductor[T]) commit(k system.RoundKind) error {
 	}
 	ct.crown = j.Crown(c.dev, id, base, small)
 	c.trees[k] = ct
-	return nil
 }
 
 // quotient collects the quotient values of every table: those of the shards, unless an accelerator keeps

@@ -29,16 +29,17 @@ func proveDesign(t *testing.T, d shapetest.Design, k *stark.Key, o stark.Options
 	return proof
 }
 
-// watchedDevice counts its extensions.
+// watchedDevice counts the extensions of the matrix with the given width.
 type watchedDevice struct {
 	device.Device
+	width      int
 	extensions int
-	held       []field.Elem // the first matrix of the latest change of coset
+	held       []field.Elem // its rows after the latest change of coset
 }
 
 func (d *watchedDevice) Extend(f *field.Field, list []device.Extension) {
-	d.extensions++
-	if e := list[0]; e.Rows.Height() == e.Values.Height() {
+	if e := list[0]; e.Rows.Width == d.width {
+		d.extensions++
 		d.held = e.Rows.Values
 	}
 	d.Device.Extend(f, list)
@@ -69,6 +70,7 @@ func TestFrugalQueries(t *testing.T) {
 			dev := &watchedDevice{Device: device.NewCPU(c.workers)}
 			k := stark.NewKey(d.System(t), dev)
 			defer k.Release()
+			dev.width = k.Sys.Circuit.Tables[0].Width + k.Sys.Hiding().RandomCodewords
 			want := proveDesign(t, d, k, stark.Options{Device: dev})
 			memory.Trim()
 			before, _ := memory.Mapped()

@@ -28,7 +28,7 @@ type Options struct {
 	// Own, with Runner, is the conductor's participant: one of the same key, traces and plan that
 	// may have made shards already. It stays the caller's.
 	Own *shard.ParticipantOf[field.E]
-	// Frugal has a single participant hold one coset of the traces' extension at a time, and make
+	// Frugal has a single participant hold one coset of every extension at a time, and make
 	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
 	Frugal bool
 	// Consume gives the traces away: they are extended where they lie, if their buffers

@@ -5,6 +5,12 @@ package driver
 import shared "rpp-node/prover/driver"
 
 type Mode = shared.Mode
+type KeyUse = shared.KeyUse
+
+const WholeKey = shared.WholeKey
+const DividedIfFrugal = shared.DividedIfFrugal
+const DividedKey = shared.DividedKey
+
 type Choice = shared.Choice
 
 var OnCPU = shared.OnCPU
@@ -27,9 +33,6 @@ var BlameGPU = shared.BlameGPU
 const MaxLogShards = shared.MaxLogShards
 
 type SeatSize = shared.SeatSize
-
-var WithGarbage = shared.WithGarbage
-
 type KeyMemory = shared.KeyMemory
 type Split = shared.Split
 

@@ -7,11 +7,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/container"
 	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/codec"
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/shard/divided"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
 )
@@ -21,7 +23,7 @@ var maxProofBytes = [...]int{BuiltIn: codec.MaxProofBytes, Local: definition.Max
 // spoils reports whether an error of the prove function may come from a false witness or a false result.
 func spoils(err error) bool {
 	return errors.Is(err, stark.ErrContradiction) || errors.Is(err, stark.ErrResult) ||
-		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable)
+		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable) || errors.Is(err, divided.ErrCommitment)
 }
 
 // blame finds out why the first attempt, in mode m, is spoiled. It returns a proof only if the policy is
@@ -30,6 +32,13 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split {
 		j.Custody.recall()
 		j.Group.Seat.vacate()
+	}
+	if cache := KeyCache(j.Key); cache != nil {
+		j.Custody.recall()
+		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
+	}
+	if errors.Is(first.spoiled, divided.ErrCommitment) {
+		return nil, j.blameKey(m, o)
 	}
 	satisfied, err := j.diagnose(first.spoiled)
 	if err != nil {
@@ -63,6 +72,14 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		return last.proof, nil
 	}
 	return nil, BlameGPU(first.spoiled)
+}
+
+// blameKey finds out whether the values of a divided key are wrong, or a participant has hashed them wrongly.
+func (j *Job) blameKey(m Mode, o stark.Options) error {
+	if j.Policy == Local && !m.Split || !slices.Equal(CommitKey(j.Key, o.Device), j.Key.Sys.PrepCap) {
+		return divided.ErrCommitment
+	}
+	return fault(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
 }
 
 // fitsAlone reports whether this process could repeat the proof without its group.

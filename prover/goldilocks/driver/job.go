@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
 	"rpp-node/prover/internal/required"
 )
@@ -65,7 +66,13 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		if err := j.cut(&o); err != nil {
 			return nil, err
 		}
-		want, alone.Plan.LogShards, alone.Plan.Even = j.seated(want, o.Plan), 0, false
+		if !want.GPU && j.beginsFrugally(o.Plan) {
+			want.Frugal = true
+			o.Plan.Even = exceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
+		}
+		want = j.seated(want, o.Plan)
+		alone.Plan.LogShards = 0
+		alone.Plan.Even = false
 	}
 	mode := j.choose(want)
 	if want.Split && !mode.Split {
@@ -78,6 +85,16 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		return first.proof, err
 	}
 	return j.blame(mode, first, alone)
+}
+
+// exceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
+func exceedsBlowup(s *system.System) bool {
+	for table := range s.Circuit.Tables {
+		if s.LogExtension(table) > s.LogCosets() {
+			return true
+		}
+	}
+	return false
 }
 
 func (j *Job) choose(want Mode) Mode {

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/stark/footprint"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
 	"rpp-node/prover/handover"
@@ -27,6 +28,25 @@ type Shape struct {
 	HandoverBytes int64
 	// FreesLate says that such a witness is freed only when all of it has been copied.
 	FreesLate bool
+	Key       KeyUse
+}
+
+// proof describes the shape to the memory model.
+func (s Shape) proof(frugal bool) footprint.Proof {
+	divided := s.Key == DividedKey || s.Key == DividedIfFrugal && frugal
+	return footprint.Proof{Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: divided}
+}
+
+// KeyBytes is the part of a mode's footprint that the blocks of a divided key may take.
+func (s Shape) KeyBytes(m Mode) int64 {
+	switch p := s.proof(m.Frugal); {
+	case m.Split && m.Blocks > 0:
+		return p.KeyBytes(m.LogShards, m.Blocks)
+	case m.Frugal:
+		return p.KeyBytes(s.Sys.FRI.LogBlowup, 1)
+	default:
+		return p.KeyBytes(0, 1)
+	}
 }
 
 // Choose returns the wanted mode, without a GPU or a split that the circuit or one of the limits rules out.
@@ -74,11 +94,10 @@ func (s Shape) checkGPU(m Mode, room int64) error {
 // Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
 // can have long periodic columns, and can itself be large.
 func (s Shape) Footprint(m Mode) stark.Footprint {
-	heights := s.Statement.LogHeights
 	if m.Split {
-		return s.SeatSize(m.LogShards).Footprint(m.Blocks)
+		return seatFootprint(m, s.SeatSize(m.LogShards))
 	}
-	f := BaseFootprint(&stark.Key{Sys: s.Sys}, heights, s.Workers, m)
+	f := baseFootprint(s.proof(m.Frugal), m)
 	extended, heap := s.extraBytes(false)
 	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
 	if m.Frugal {
@@ -98,7 +117,7 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 
 // SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
 func (s Shape) SeatSize(logShards int) SeatSize {
-	z := SeatSizeOf(s.Sys, s.Statement.LogHeights, s.Workers, logShards)
+	z := s.proof(false).Seat(logShards)
 	extended, heap := s.extraBytes(true)
 	if z.Other += extended + heap + s.OtherBytes; s.BorrowsTraces {
 		z.Traces = 0
@@ -113,7 +132,7 @@ func (s Shape) loadingBytes() int64 {
 	if !s.FreesLate {
 		return 0
 	}
-	return processBytes + s.OtherBytes + 2*s.HandoverBytes
+	return footprint.SeatProcessBytes + s.OtherBytes + 2*s.HandoverBytes
 }
 
 // panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
@@ -166,17 +185,21 @@ func (s Shape) takeoverBytes() (n int64) {
 
 // BaseFootprint predicts the memory that the proof of any circuit takes, if its traces lie outside the Go heap.
 func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Footprint {
+	return baseFootprint(footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}, m)
+}
+
+func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	if m.Split {
-		return SeatSizeOf(k.Sys, logHeights, workers, m.LogShards).Footprint(m.Blocks)
+		return seatFootprint(m, p.Seat(m.LogShards))
 	}
-	f := k.Footprint(logHeights, workers, true, true)
+	f := p.Whole(true, true)
 	if m.Frugal {
-		f = k.FrugalFootprint(logHeights, workers)
+		f = p.Frugal()
 	}
 	if m.GPU { // this CPU may have to take over
 		var cells int64
-		for i, h := range logHeights {
-			cells += int64(k.Sys.Circuit.Tables[i].Width) << h
+		for i, h := range p.LogHeights {
+			cells += int64(p.Sys.Circuit.Tables[i].Width) << h
 		}
 		f.Peak = SeatBytes(f.Peak, uint64(cells))
 		for stage := range f.Mapped {
@@ -184,4 +207,14 @@ func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Fo
 		}
 	}
 	return f
+}
+
+// SeatSizeOf predicts the memory of a participant with an ordinary key, if the proof has 2^logShards shards.
+func SeatSizeOf(s *system.System, logHeights []int, workers, logShards int) SeatSize {
+	return footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}.Seat(logShards)
+}
+
+func seatFootprint(m Mode, z SeatSize) stark.Footprint {
+	z.Frugal = m.Frugal
+	return z.Footprint(m.Blocks)
 }

@@ -30,7 +30,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 		for _, mat := range r.Mats {
 			logRows := mat.LogHeight + s.FRI.LogBlowup
 			cells := math.Ldexp(float64(mat.Width), logRows)
-			if r.Kind == system.Preprocessed || logRows <= shard.DefaultPlan().LogCrown { // every key has it, or the coordinator makes it
+			if r.Kind == system.Preprocessed && !DividesKey(s) || logRows <= shard.DefaultPlan().LogCrown { // every key has it, or the coordinator makes it
 				repeated += extendCost*cells + h.tree(logRows, mat.Width)
 				continue
 			}

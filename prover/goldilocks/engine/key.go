@@ -55,6 +55,15 @@ func NewCompactKey(s *system.System, leastOmittedBytes int64, dev device.Device)
 	return &Key{compact.Key, compact}, nil
 }
 
+// NewDividedKey is NewKey for a key that holds only the cosets which its proofs need (see driver.NewDividedKey). If the
+// system has a commitment, its first proof may return ErrCommitment.
+func NewDividedKey(s *system.System, dev device.Device) (*Key, error) {
+	if s.HasPreprocessed() && !definition.HasValues(s) {
+		return nil, ErrNoValues
+	}
+	return &Key{Key: driver.NewDividedKey(s, dev)}, nil
+}
+
 // KeyBytes is the memory that NewKey takes for the extension of the preprocessed columns.
 func KeyBytes(s *system.System) (n int64) {
 	for i := range s.Circuit.Tables {

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/codec"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/key"
@@ -133,6 +134,9 @@ func decodes(format codec.Format, proof []byte) bool {
 // compares it with the definition's commitment if there is one. It returns a *engine.MemoryError
 // if that needs more bytes than memoryLimit.
 func CommitValues(s *system.System, dev device.Device, memoryLimit int64) error {
+	if driver.DividesKey(s) {
+		return commitByCosets(s, dev, memoryLimit)
+	}
 	if err := engine.CheckMemory(engine.KeyBytes(s), memoryLimit); err != nil {
 		return err
 	}
@@ -141,4 +145,21 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) error 
 		k.Release()
 	}
 	return err
+}
+
+// commitByCosets is CommitValues in the memory of one coset.
+func commitByCosets(s *system.System, dev device.Device, memoryLimit int64) error {
+	if err := engine.CheckMemory(driver.CommitKeyBytes(s), memoryLimit); err != nil {
+		return err
+	}
+	stated := s.PrepCap
+	k, err := engine.NewDividedKey(s, dev)
+	if err != nil {
+		return err
+	}
+	defer k.Release()
+	if stated != nil && !slices.Equal(stated, driver.CommitKey(k.Key, dev)) {
+		return engine.ErrCommitment
+	}
+	return nil
 }

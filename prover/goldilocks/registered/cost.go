@@ -108,6 +108,9 @@ func KeptBytes(witnessBytes int64) int64 { return witnessBytes + previousBytes(w
 // that it may lie in the heap.
 func shapeOf(s *system.System, in *outline, workers int) driver.Shape {
 	shape := driver.Shape{Sys: s, Statement: in.statement, Workers: workers, HandoverBytes: in.witnessBytes}
+	if driver.DividesKey(s) {
+		shape.Key = driver.DividedKey
+	}
 	if in.witnessBytes <= MaxInlineBytes {
 		shape.OtherBytes = in.witnessBytes
 	}
@@ -119,8 +122,11 @@ func otherBytes(s *system.System, in *outline, workers int) int64 {
 	// The statement is copied when it is decoded and into the proof file, and verifying it takes
 	// extension elements for its periodic values.
 	const statementCopies, proofCopies = 16, 4
-	// The values arrive as bytes and are decoded.
-	const valuesCopies = 2
+	// The values arrive as bytes and are decoded. The footprint has the only copy of those of a divided key.
+	valuesCopies := int64(2)
+	if driver.DividesKey(s) {
+		valuesCopies = 0
+	}
 	vectors, weights := 0, int64(0)
 	for i := range s.Circuit.Tables {
 		vectors, weights = max(vectors, driver.LiveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))

@@ -43,15 +43,15 @@ func chunksOf[T field.Element](j *Job, each tree.For, results []ResultOf[T]) (ch
 
 func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
-	if !p.part.Alone {
+	if !p.alone && !p.frugal {
 		p.chunks = chunksOf(j, p.dev.For, results)
 		return slices.Clone(p.chunks)
 	}
 	mats := j.Round(system.Quotient).Mats
-	p.chunks, p.ownChunks = make([]matrix.Matrix, len(mats)), true
+	p.chunks, p.ownsChunks = make([]matrix.Matrix, len(mats)), true
 	device.Each(p.dev, len(mats), func(i int) {
 		log := j.LogHeights[mats[i].Table]
-		p.chunks[i] = matrix.GetWithin(1<<log, 1<<(log+j.Sys.LogRoom()), j.Sys.Ext.D)
+		p.chunks[i] = matrix.GetWithin(1<<log, p.room(log), j.Sys.Ext.D)
 		pack(p.dev.For, p.chunks[i].Values, chunkValues(j, &mats[i], results), j.Sys.Ext.D)
 	})
 	return slices.Clone(p.chunks)

@@ -66,7 +66,7 @@ func (j *Job) Cut(id TreeID) bool {
 		return id.Index < j.cutFolds
 	}
 	r := j.Round(id.Round)
-	return r != nil && r.Kind != system.Preprocessed && j.ShardedRound(r)
+	return r != nil && !j.readsKey(r.Kind) && j.ShardedRound(r)
 }
 
 // Trees says how a tree is hashed and where it ends.

@@ -86,7 +86,7 @@ func ledgerParticipant(rng *rand.Rand, x *field.Ext) *participant[field.E] {
 	return &participant[field.E]{
 		x:   field.Over[field.E](x),
 		job: &Job{Sys: s, Programs: NewPrograms(s), LogHeights: []int{6}, Publics: [][]field.Elem{elems(rng, x.Base, 1)}},
-		dev: device.NewCPU(2), traces: []matrix.Matrix{trace},
+		dev: device.NewCPU(2), buffers: buffers{traces: []matrix.Matrix{trace}},
 		ch: system.Challenges[field.E]{Lookups: lookup.NewChallengesOf(s.Layout, field.Over[field.E](x), extElem(rng, x), extElem(rng, x))},
 	}
 }

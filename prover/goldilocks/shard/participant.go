@@ -5,53 +5,45 @@ package shard
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
-	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/memory"
 )
 
 // participant implements ParticipantOf, which documents the exported methods.
 type participant[T field.Element] struct {
-	job  *Job
-	x    field.Arithmetic[T]
-	dev  device.Device
-	part Part
-	ch   system.Challenges[T]
+	job *Job
+	x   field.Arithmetic[T]
+	dev device.Device
+	ch  system.Challenges[T]
+
+	// Both say that the participant does all shards of all steps. At most one of them is set.
+	alone, frugal bool
 
 	away     AcceleratedOf[T]            // nil without an accelerator, or after its failure
 	heldAway []int                       // shards
 	keptAway bool                        // the accelerator has kept values of the quotient, which chunks therefore lacks
 	topsAway map[treeKey][]merkle.Digest // of the accelerator's subtrees, if the proof hides
 
-	// What rows are made of, by matrix. One that is alone gives each up at its last use.
-	traces, lookups, chunks []matrix.Matrix
-	ownChunks               bool // in buffers of its own
-	terminals               []*T // of the lookup columns, by table
+	buffers
+	forms traceForms
 
-	// What has been made, and is made again where it is missing.
-	maskedValues map[system.RoundKind][]matrix.Matrix
-	rows         map[rowsKey]matrix.Matrix
-	trees        map[treeKey]*tree.Tree
-	reduced      map[wordKey][]T
-	words        map[wordKey][]T // as committed to
-	direct       map[int]int     // by log height, the shard whose reduced openings the others' are extended from
-	reducing     int             // the number of shards of the latest step that reduces
+	// These lie in the Go heap, and are made again where they are missing.
+	terminals  []*T                    // of the lookup columns, by table
+	keyTops    map[int][]merkle.Digest // by shard
+	reduced    map[wordKey][]T
+	words      map[wordKey][]T    // as committed to
+	direct     map[int]int        // by log height, the shard whose reduced openings the others' are extended from
+	trueClaims map[int]bool       // by log height, whether such an extension has been found right
+	reducing   int                // the number of shards of the latest step that reduces
+	picked     map[int]pickedRows // by shard, during a Query step
 
-	slots  map[int]int     // by block
-	blocks map[rowsKey]int // which block each slot of each matrix holds now
-	forms  traceForms
-
-	picked    map[int][]pickedRows // by shard, during a frugal participant's Query step
-	discarded int64                // the bytes that Discard has freed
-
-	held    int                // the shard whose rows a frugal participant, or the shared slot, has held last
 	arities []int              // of the job, unless tasks say otherwise
 	told    map[int]*SeenOf[T] // by shard, what tasks have said
 	named   map[TreeID]TreeID  // what tasks have called the trees of folding
@@ -68,7 +60,7 @@ type Part struct {
 	// buffers of the traces back (matrix.Put) at their last use. A frugal participant then serves
 	// only one proof, because it also frees the other commitments when their queries are answered.
 	Consume bool
-	// Frugal has one that is alone hold a single shard of the traces' extension, and turn that into
+	// Frugal has one that is alone hold a single shard of every extension, and turn that into
 	// the next. It counts only where there are as many shards as the blow-up.
 	Frugal bool
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
@@ -76,11 +68,6 @@ type Part struct {
 	Blocks int
 	// Accelerator, if set, does the steps. Such a participant is not Alone.
 	Accelerator Accelerator
-}
-
-type treeKey struct {
-	id    TreeID
-	shard int
 }
 
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
@@ -95,21 +82,26 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		away, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
 		part.Alone = false
 	}
-	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
+	frugal := part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
+	switch {
+	case frugal:
+		part.Blocks = 1
+	case part.Alone:
+		part.Blocks = 0
+	}
 	p := &participant[T]{
-		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
-		topsAway:     map[treeKey][]merkle.Digest{},
-		maskedValues: map[system.RoundKind][]matrix.Matrix{},
-		rows:         map[rowsKey]matrix.Matrix{},
-		slots:        map[int]int{},
-		blocks:       map[rowsKey]int{},
-		trees:        map[treeKey]*tree.Tree{},
-		reduced:      map[wordKey][]T{},
-		words:        map[wordKey][]T{},
-		direct:       map[int]int{},
-		told:         map[int]*SeenOf[T]{},
-		named:        map[TreeID]TreeID{},
-		ran:          map[Kind]int{},
+		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, alone: part.Alone && !frugal, frugal: frugal,
+		buffers:    newBuffers(traces, part.Consume, part.Blocks),
+		arities:    slices.Clone(j.Arities),
+		topsAway:   map[treeKey][]merkle.Digest{},
+		keyTops:    map[int][]merkle.Digest{},
+		trueClaims: map[int]bool{},
+		reduced:    map[wordKey][]T{},
+		words:      map[wordKey][]T{},
+		direct:     map[int]int{},
+		told:       map[int]*SeenOf[T]{},
+		named:      map[TreeID]TreeID{},
+		ran:        map[Kind]int{},
 	}
 	for _, trace := range traces {
 		p.forms.byTable = append(p.forms.byTable, traceForm{values: trace, order: ntt.Natural})
@@ -122,7 +114,7 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 func (p *participant[T]) Adopt(j *Job) {
 	p.job = j
 	p.arities = slices.Clone(j.Arities)
-	p.part.Consume = true
+	p.ownsTraces = true
 }
 
 func (p *participant[T]) Ran() map[Kind]int { return p.ran }
@@ -144,8 +136,8 @@ func (p *participant[T]) Expect(shards []int) {
 		case len(shards) == 0 || !p.knowsValues(r.Kind):
 		case p.away != nil:
 			p.expectAway(r.Kind)
-		default:
-			p.extendShards(r.Kind, shards)
+		case r.Kind == system.Main || !p.sharesSlot(): // A shared slot would be converted in vain.
+			p.extendShards(r.Kind, shards...)
 		}
 	}
 }
@@ -154,7 +146,7 @@ func (p *participant[T]) Expect(shards []int) {
 // time, but they wait for the quotient, so that they never exist beside the traces.
 func (p *participant[T]) knowsValues(k system.RoundKind) bool {
 	switch k {
-	case system.Main:
+	case system.Main, system.Preprocessed:
 		return true
 	case system.Permutation:
 		return p.terminals != nil
@@ -175,11 +167,12 @@ func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 		p.dropLookups()
 		return err
 	}
-	if p.part.Alone {
+	if p.alone {
 		p.extendAll(system.Main) // by now committed to, but for a step out of order
-		p.dropTraces()
-	} else if p.part.Consume && p.away == nil {
 		p.dropExtendedTraces()
+	} else if p.ownsTraces && p.away == nil {
+		p.dropExtendedTraces()
+		memory.Shed()
 	}
 	return nil
 }
@@ -201,23 +194,23 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	if s.Kind == Reduce {
 		p.reducing = len(shards)
 	}
-	if s.Kind == Evaluate && !p.sendsAway(s.Kind) {
+	if s.Kind == Evaluate && !p.sendsAway(s) {
 		p.ran[s.Kind] += len(shards)
 		return p.evaluate(shards), nil
 	}
 	p.picked = p.pickRows(s, shards)
 	defer clear(p.picked)
 	order := p.heldFirst(shards)
-	if s.Kind == Commit && !p.part.Alone && p.away == nil && len(shards) > 0 {
-		p.extendShards(s.Tree.Round, slices.Concat(shards[order[0]:], shards[:order[0]])) // together, they share an interpolation
+	if s.Kind == Commit && !p.sendsAway(s) && len(shards) > 0 {
+		p.extendShards(s.Tree.Round, slices.Concat(shards[order[0]:], shards[:order[0]])...) // together, they share an interpolation
 	}
-	if s.Kind == CommitFold && s.Tree.Folding && !p.part.Alone && p.away == nil {
+	if s.Kind == CommitFold && s.Tree.Folding && !p.alone && p.away == nil {
 		p.foldingSubtrees(&s.Seen, s.Tree, shards)
 	}
 	out := make([]ResultOf[T], len(shards))
 	for _, i := range order {
 		var err error
-		if out[i], err = p.do(s, shards[i]); p.sendsAway(s.Kind) && p.fallBack(err) {
+		if out[i], err = p.do(s, shards[i]); p.sendsAway(s) && p.fallBack(err) {
 			return p.Do(s, shards...)
 		} else if err != nil {
 			return nil, err
@@ -240,12 +233,12 @@ func (p *participant[T]) checkShards(s *StepOf[T], shards []int) error {
 func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {
 	j, seen := p.job, &s.Seen
 	p.ran[s.Kind]++
-	if p.sendsAway(s.Kind) {
+	if p.sendsAway(s) {
 		return p.doAway(s, shard)
 	}
 	switch s.Kind {
 	case Commit, CommitFold:
-		r.Digests = slices.Clone(p.subtree(seen, s.Tree, shard).Top()) // the tree may go before the result
+		r.Digests = p.top(s, shard)
 	case Evaluate:
 		r = p.evaluate([]int{shard})[0]
 	case Open:
@@ -269,15 +262,6 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	return r, err
 }
 
-// dropTraces ends the use of the traces, which have been extended.
-func (p *participant[T]) dropTraces() {
-	defer p.changeForms(system.Main)()
-	if p.part.Consume {
-		putAll(p.traces)
-	}
-	p.traces = nil
-}
-
 func (p *participant[T]) Release() {
 	p.endForms()
 	p.releaseExcept(nil)
@@ -289,26 +273,8 @@ func (p *participant[T]) releaseExcept(kept map[*field.Elem]bool) {
 		p.away.Release()
 		p.away = nil
 	}
-	for _, t := range p.trees {
-		t.Release()
-	}
-	own := slices.AppendSeq(slices.Clone(p.lookups), maps.Values(p.rows))
-	for _, mats := range p.maskedValues {
-		own = append(own, mats...)
-	}
-	if p.ownChunks {
-		own = append(own, p.chunks...)
-	}
-	if p.part.Consume {
-		own = append(own, p.traces...)
-	}
-	putAll(slices.DeleteFunc(own, func(m matrix.Matrix) bool { return len(m.Values) > 0 && kept[&m.Values[0]] }))
-	p.rows, p.trees, p.lookups, p.chunks, p.traces, p.maskedValues = nil, nil, nil, nil, nil, nil
-	p.reduced, p.words = nil, nil
-}
-
-func putAll(mats []matrix.Matrix) {
-	for _, m := range mats {
-		m.Put()
-	}
+	p.cacheKey()
+	p.release(kept)
+	p.reduced = nil
+	p.words = nil
 }

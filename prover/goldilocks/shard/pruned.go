@@ -15,80 +15,87 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// A frugal participant holds one coset of the traces, and the queries read a few rows of every other coset. A pruned
-// NTT computes just these rows. It takes only memory that the proof has used before, so the peak does not rise.
+// The queries read a few rows of every block. For the blocks that are not in their shared slot, a pruned NTT computes
+// just these rows. It takes only memory that the proof has used before, so the peak does not rise.
 
-// pickedRows are some rows of one shard of a matrix.
+// pickedRows are some rows of one shard, by matrix.
 type pickedRows struct {
-	held   matrix.Matrix // the shard that the participant holds
-	rows   []int         // the numbers of the rows in the whole extension
-	values matrix.Matrix
+	places []matrix.Matrix // of the shard in its slot
+	rows   [][]int         // the numbers of the rows in the whole extension
+	values []matrix.Matrix
 }
 
 // prunedMatrix is the plan for the pruned NTT of one matrix.
 type prunedMatrix struct {
 	*system.Mat
-	held    matrix.Matrix
+	index   int
 	rows    []int
+	blocks  int // that are not held
 	workers int
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
 // and consumes its witness. The traces stay, because they may still be recovered. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
-	if !p.part.Frugal || !p.part.Consume || k == system.Main || k == system.Preprocessed {
-		return
+	if p.frugal && p.ownsTraces && k != system.Main && k != system.Preprocessed {
+		p.discard(k)
+		memory.Shed()
 	}
-	for key, t := range p.trees {
-		if key.id == (TreeID{Round: k}) {
-			p.discarded += tree.KeptBytes(t.Width())
-			t.Release()
-			delete(p.trees, key)
-		}
-	}
-	for key, rows := range p.rows {
-		if key.round == k {
-			p.discarded += field.WordBytes * int64(len(rows.Values))
-			rows.Put()
-			p.rows[key] = matrix.Matrix{}
-		}
-	}
-	memory.Shed()
 }
 
-// pickRows computes the rows that a frugal participant's Query step reads in the shards that it does not hold. It returns
-// them by shard. The result is nil for other steps, and if it is better to hold each shard in turn.
-func (p *participant[T]) pickRows(s *StepOf[T], shards []int) map[int][]pickedRows {
-	j := p.job
-	if s.Kind != Query || !p.part.Frugal || s.Tree != (TreeID{Round: system.Main}) {
+// planPruning lists the rows that a Query step reads in blocks that are not held. It returns nil if a shard lacks its
+// subtree, which needs all rows.
+func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedMatrix) {
+	j, k := p.job, s.Tree.Round
+	if slices.ContainsFunc(shards, func(shard int) bool { return p.trees[treeKey{s.Tree, shard}] == nil }) {
 		return nil
 	}
-	shards = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(shards))), func(shard int) bool { return shard == p.held })
-	var plan []prunedMatrix
-	for i, held := range p.cutRows(s.Tree, p.held) {
-		if m := &j.Round(system.Main).Mats[i]; held.Width > 0 {
-			rows := slices.DeleteFunc(p.queriedRows(s, m), func(row int) bool { return !slices.Contains(shards, row>>m.LogHeight) })
-			plan = append(plan, prunedMatrix{Mat: m, held: held, rows: rows})
+	for _, mat := range j.cutMatrices(k) {
+		m := &j.Round(k).Mats[mat]
+		absent := map[int]bool{}
+		for _, shard := range shards {
+			if p.missingBlocks(k, mat, []int{shard}) != nil {
+				absent[j.blockOf(shard)] = true
+			}
 		}
+		rows := slices.DeleteFunc(p.queriedRows(s, m), func(row int) bool { return !absent[row/j.blockHeight(m)] })
+		plan = append(plan, prunedMatrix{Mat: m, index: mat, rows: rows, blocks: len(absent)})
 	}
-	if !p.assignWorkers(plan) || !prunedIsFaster(plan, p.dev.Workers(), len(shards)) {
+	return plan
+}
+
+// pickRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard. The result
+// is nil for other steps, and if it is better to hold each block in turn.
+func (p *participant[T]) pickRows(s *StepOf[T], shards []int) map[int]pickedRows {
+	if s.Kind != Query || s.Tree.Folding || !p.sharesSlot() {
 		return nil
 	}
-	defer p.changeForms(system.Main)()
-	f := j.Sys.Ext.Base
-	picked := map[int][]pickedRows{}
+	plan := p.planPruning(s, shards)
+	if !p.assignWorkers(plan) || !prunedIsFaster(plan, p.dev.Workers()) {
+		return nil
+	}
+	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
+	defer p.changeForms(k)()
+	picked := map[int]pickedRows{}
+	for _, shard := range shards {
+		n := len(j.Round(k).Mats)
+		picked[shard] = pickedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
+	}
 	for _, m := range plan {
 		each := func(n int, body func(from, to int)) {
 			p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
 		}
+		held, _ := p.heldCoset(k, m.index)
 		values := matrix.New(len(m.rows), m.Width)
-		ntt.ExtendRows(f, each, values.Values, m.rows, m.held.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup,
-			ntt.Reversed, j.shift(j.LDELog(m.Mat), p.held), f.Generator())
+		ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.from, f.Generator())
 		memory.Shed()
-		for _, shard := range shards {
-			from, _ := slices.BinarySearch(m.rows, shard<<m.LogHeight)
-			to, _ := slices.BinarySearch(m.rows, (shard+1)<<m.LogHeight)
-			picked[shard] = append(picked[shard], pickedRows{m.held, m.rows[from:to], values.Rows(from, to)})
+		for shard, of := range picked {
+			place := p.slotRows(k, m.index, shard)
+			from, _ := slices.BinarySearch(m.rows, shard*place.Height())
+			to, _ := slices.BinarySearch(m.rows, (shard+1)*place.Height())
+			of.places[m.index] = place
+			of.rows[m.index] = m.rows[from:to]
+			of.values[m.index] = values.Rows(from, to)
 		}
 	}
 	return picked
@@ -115,8 +122,8 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	return slices.Compact(rows)
 }
 
-// assignWorkers gives each matrix as many workers as fit in the discarded bytes and in the scratch memory that hold
-// would take. It reports whether every matrix has a worker.
+// assignWorkers gives each matrix as many workers as fit in the discarded bytes and in the scratch memory that a whole
+// block would take. It reports whether every matrix has a worker.
 func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	workers := p.dev.Workers()
 	var scratch, heap int64
@@ -137,9 +144,9 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	return true
 }
 
-// prunedIsFaster compares the pruned NTTs with holding so many shards in turn, which can use all workers. The unit of
+// prunedIsFaster compares the pruned NTTs with holding each block in turn, which can use all workers. The unit of
 // time is one NTT of one byte.
-func prunedIsFaster(plan []prunedMatrix, workers, shards int) bool {
+func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	const (
 		panelBytes = 64 // of one row, including the padding of a narrow panel
 		// With equal workers, pruning takes 0.2 to 0.5 of the time at blow-up 8, 0.4 to 0.65 at 4, and 0.9 to 1.15 at 2.
@@ -148,19 +155,19 @@ func prunedIsFaster(plan []prunedMatrix, workers, shards int) bool {
 	var pruned, holding float64
 	for _, m := range plan {
 		panels := (ntt.Panels(m.Width) + m.workers - 1) / m.workers
-		pruned += float64(panels*panelBytes<<m.LogHeight) * (inverseCost + cosetCost*float64(shards))
-		holding += float64(field.WordBytes*m.Width<<m.LogHeight) * float64(2*shards) / float64(workers)
+		pruned += float64(panels*panelBytes<<m.LogHeight) * (inverseCost + cosetCost*float64(m.blocks))
+		holding += float64(field.WordBytes*m.Width<<m.LogHeight) * float64(2*m.blocks) / float64(workers)
 	}
 	return pruned < holding
 }
 
 // overlay puts picked rows in the places that they would have if their shard were held, where the shard's subtree finds
 // them. The returned function restores the shard that is held. No trace is recovered in between.
-func (p *participant[T]) overlay(picked []pickedRows) (restore func()) {
+func (p *participant[T]) overlay(picked pickedRows) (restore func()) {
 	swap := func() {
-		for _, m := range picked {
-			for i, row := range m.rows {
-				a, b := m.held.Row(row%m.held.Height()), m.values.Row(i)
+		for mat, place := range picked.places {
+			for i, row := range picked.rows[mat] {
+				a, b := place.Row(row%place.Height()), picked.values[mat].Row(i)
 				for c := range a {
 					a[c], b[c] = b[c], a[c]
 				}

@@ -51,9 +51,10 @@ func (s *source[T]) widen(m *system.Mat, rows span) {
 	j := s.p.job
 	log := max(m.LogHeight, bits.Len(uint(rows.from^(rows.to-1))))
 	s.first, s.wider = rows.from>>log<<log, matrix.Get(1<<log, m.Width)
-	e := s.p.origin(s.kind, s.mat).Extension
+	e := s.p.origin(s.kind, s.mat, 0)
+	defer e.spent.Put()
 	e.Rows, e.Shift = s.wider, j.point(j.LogQuotient(m.Table), s.first)
-	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e})
+	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e.Extension})
 	s.cut, s.parts[whole] = false, s.wider
 }
 

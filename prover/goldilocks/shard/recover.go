@@ -49,21 +49,14 @@ func (p *participant[T]) changeForms(k system.RoundKind) (done func()) {
 
 // formOf returns the form from which a trace is recovered most cheaply.
 func (p *participant[T]) formOf(table int) traceForm {
-	j, masked := p.job, p.maskedValues[system.Main]
-	m := &j.Round(system.Main).Mats[table]
+	masked := p.maskedValues[system.Main]
 	switch {
-	case p.traces != nil && p.traces[table].Width > 0:
+	case p.traces[table].Width > 0:
 		return traceForm{values: p.traces[table], order: ntt.Natural}
 	case masked != nil && masked[table].Width > 0:
 		return traceForm{values: masked[table], order: ntt.Natural}
-	case !p.part.Alone:
-		form, _ := p.heldBlock(system.Main, table)
-		return form
 	}
-	form := traceForm{p.rows[rowsKey{system.Main, table, whole}].Rows(0, 1<<m.LogHeight), ntt.Reversed, j.Sys.Ext.Base.Generator()}
-	if p.frugal(system.Main, table) {
-		form.from = j.shift(j.LDELog(m), p.held)
-	}
+	form, _ := p.heldCoset(system.Main, table)
 	return form
 }
 

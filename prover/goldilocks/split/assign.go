@@ -5,11 +5,12 @@ package split
 import (
 	"cmp"
 	"slices"
+
+	"rpp-node/prover/goldilocks/stark/footprint"
 )
 
-// Overload is the factor by which a participant's blocks may exceed its capacity. The participant computes the rows
-// of the excess blocks again in every step, but it keeps their Merkle trees and codewords.
-const Overload = 2
+// Overload is the factor by which a participant's blocks may exceed its capacity.
+const Overload = footprint.Overload
 
 // AssignShards gives each shard an owner. shares, unless it is nil, has each participant's number of shards, starting
 // with the coordinator. Shards that participants hold from an earlier coordinator keep their owners.
@@ -85,12 +86,18 @@ func (c *Coordinator) shedExcess(m *member) {
 
 // fits reports whether a member's shards and the given shard span at most load times its capacity in blocks.
 func (c *Coordinator) fits(m *member, shard, load int) bool {
+	if load == Overload && c.isFrugal(m) {
+		return true
+	}
 	blocks := map[int]bool{}
 	for _, i := range append(c.shardsOf(m), shard) {
 		blocks[c.blockOf(i)] = true
 	}
 	return m.capacity == 0 || len(blocks) <= load*m.capacity
 }
+
+// isFrugal reports whether a member can own all shards, although it holds the rows of only a few.
+func (c *Coordinator) isFrugal(m *member) bool { return m.link == nil && c.seat.frugal }
 
 func (c *Coordinator) blockOf(shard int) int {
 	j := c.seat.Job

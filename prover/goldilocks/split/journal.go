@@ -13,7 +13,9 @@ func (s *Seat) record(e Entry) {
 	}
 }
 
-var commitLabels = map[system.RoundKind]string{system.Main: "trace", system.Permutation: "lookup", system.Quotient: "quotient", system.Random: "random"}
+var commitLabels = map[system.RoundKind]string{
+	system.Main: "trace", system.Preprocessed: "key", system.Permutation: "lookup", system.Quotient: "quotient", system.Random: "random",
+}
 
 func label(k shard.Kind, id shard.TreeID) string {
 	if k == shard.Commit {

@@ -22,6 +22,7 @@ type Seat struct {
 	Journal []Entry
 
 	capacity int           // shard.Part.Blocks
+	frugal   bool          // it has the memory for the Merkle trees and codewords of all shards
 	perShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
 }
 
@@ -39,6 +40,7 @@ type Participant interface {
 func (s *Seat) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	s.Job = j
 	s.capacity = part.Blocks
+	s.frugal = part.Frugal
 	if j.Sys.Ext.Wide() {
 		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part), dev: dev}
 	} else {

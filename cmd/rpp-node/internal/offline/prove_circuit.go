@@ -193,13 +193,16 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 	if err != nil {
 		return nil, err
 	}
-	key, err := s.NewKey(custom.NeverCompact, o.Device)
+	key, err := s.KeyFor(driver.Mode{Frugal: o.Frugal}, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
 	o.Begin = NotifyAll(tidy, watch.Begin)
 	proof, contradiction := key.Prove(traces, seed, o)
+	if errors.Is(contradiction, engine.ErrCommitment) {
+		return nil, fmt.Errorf("%s: %w", c.Circuit, contradiction)
+	}
 	if !errors.Is(contradiction, stark.ErrContradiction) {
 		return proof, contradiction
 	}

@@ -120,7 +120,7 @@ func possibleModes(st custom.Statement, workers int, preferGPU bool) []driver.Ch
 		normal.Notice = driver.OnCPU(noRoomForGPU)
 		modes = append(modes, normal)
 	}
-	if frugal := st.Choose(workers, driver.Mode{Frugal: true}); frugal.Footprint.Peak < normal.Footprint.Peak {
+	if frugal := st.WithWholeKey(workers, driver.Mode{Frugal: true}); frugal.Footprint.Peak < normal.Footprint.Peak {
 		if frugal.Notice = frugalNotice; normal.Notice != "" {
 			frugal.Notice = normal.Notice + "; " + frugalNotice
 		}

@@ -27,9 +27,11 @@ var packages = []string{
 	"poseidon2",
 	"registered",
 	"shard",
+	"shard/divided",
 	"shard/sampling",
 	"split",
 	"stark",
+	"stark/footprint",
 	"system",
 	"verifier",
 }

@@ -1,0 +1,104 @@
+package driver
+
+import (
+	"slices"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/system"
+)
+
+// DividesKey reports whether the devices of a cluster divide a circuit's key. All participants of a proof must agree on
+// that, so only keys are divided that are too large for a worker which knows no divided keys.
+func DividesKey(s *system.System) bool {
+	const mostWholeBytes = 72 << 20
+	return definition.ValuesBytes(s) > mostWholeBytes
+}
+
+// NewDividedKey returns a key that reads the system's preprocessed values where they lie (see package divided). Its first
+// proof compares them with the system's commitment. If the system has no commitment, it receives the result of CommitKey.
+func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
+	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
+	if !s.HasPreprocessed() {
+		return k
+	}
+	k.Prep = new(shard.Preprocessed)
+	hidden.Set(k.Prep, new(divided.Cache))
+	if s.PrepCap == nil {
+		s.PrepCap = CommitKey(k, dev)
+	}
+	return k
+}
+
+// KeyCache returns nil unless the key is divided.
+func KeyCache(k *stark.Key) *divided.Cache {
+	if k.Prep == nil {
+		return nil
+	}
+	return divided.Of(k.Prep)
+}
+
+// CommitKey computes the commitment of a divided key from its values, one coset at a time.
+func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
+	cache, plan, id := KeyCache(k), shard.DefaultPlan(), shard.TreeID{Round: system.Preprocessed}
+	cache.Clear()
+	if dev == nil {
+		dev = new(device.CPU)
+	}
+	plan.LogShards = k.Sys.FRI.LogBlowup
+	job := shard.NewJob(k.Sys, k.Prep, k.Programs, keyHeights(k.Sys), nil, plan)
+	commit := commitShards[field.E]
+	if k.Sys.Ext.Wide() {
+		commit = commitShards[field.EWide]
+	}
+	base, top := commit(job, id, dev)
+	cache.KeepDigests(1<<job.CrownLog(), 0, base)
+	return top
+}
+
+// CommitKeyBytes is the memory of the rows that CommitKey holds.
+func CommitKeyBytes(s *system.System) int64 {
+	return footprint.Proof{Sys: s, LogHeights: keyHeights(s)}.KeyBytes(s.FRI.LogBlowup, 1)
+}
+
+// keyHeights returns log heights for a job that has no traces. Only those of the preprocessed tables matter.
+func keyHeights(s *system.System) []int {
+	heights := make([]int, len(s.Circuit.Tables))
+	for i := range heights {
+		if t := &s.Circuit.Tables[i]; t.PrepWidth > 0 {
+			heights[i] = ntt.Log(t.PrepHeight())
+		}
+	}
+	return heights
+}
+
+// commitShards returns the level of a tree at which its shards end, and its cap.
+func commitShards[T field.Element](job *shard.Job, id shard.TreeID, dev device.Device) (base, top []merkle.Digest) {
+	p := shard.NewParticipantOf[T](job, nil, dev, shard.Part{Alone: true, Frugal: true})
+	defer p.Release()
+	if job.Cut(id) {
+		results, _ := shard.NewInProcess(p).RunStep(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}) // A valid step cannot fail on a CPU.
+		for _, r := range results {
+			base = append(base, r.Digests...)
+		}
+	}
+	mats := job.Round(id.Round).Mats
+	small := make([]matrix.Matrix, len(mats))
+	for i := range mats {
+		if !job.Sharded(&mats[i]) {
+			small[i] = p.Whole(id.Round, i)
+		}
+	}
+	crown := job.Crown(dev, id, base, small)
+	defer crown.Release()
+	return base, slices.Clone(crown.Top())
+}

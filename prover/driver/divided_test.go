@@ -1,0 +1,144 @@
+package driver
+
+import (
+	"bytes"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/stark"
+)
+
+// divideKey gives each member a divided key of its own.
+func (m *team) divideKey(t *testing.T) {
+	for i := range m.members {
+		s := m.design.System(t)
+		s.PrepCap = m.key.Sys.PrepCap
+		m.members[i].key = NewDividedKey(s, nil)
+		t.Cleanup(m.members[i].key.Release)
+	}
+}
+
+func dividedTeam(t *testing.T, members int) *team {
+	d := hidingDesign
+	d.Tables = slices.Clone(d.Tables)
+	d.Tables[0].Preprocessed = true
+	m := newTeam(t, d, members)
+	m.plan = eightShards
+	m.divideKey(t)
+	return m
+}
+
+func TestDividedKeyGivesTheSameCommitmentAndProofs(t *testing.T) {
+	for seed := range 12 {
+		random := rand.New(rand.NewPCG(uint64(seed), 2))
+		d := smallDesign(random)
+		d.Tables[0].Preprocessed = true
+		if seed%4 == 0 { // Even the default plan cuts this table.
+			d.Tables = append(d.Tables, shapetest.Table{LogRows: 13 - d.LogBlowup, Free: 1, Derived: 1, Terms: 1, Degree: 2, Preprocessed: true})
+		}
+		m := newTeam(t, d, 0)
+		want, job := m.whole(t), m.job(nil)
+		job.Key = NewDividedKey(d.System(t), device.NewCPU(2))
+		if !slices.Equal(job.Key.Sys.PrepCap, m.key.Sys.PrepCap) {
+			t.Fatalf("seed %d: the commitments differ", seed)
+		}
+		for proof := range 4 { // Each proof finds the blocks of another plan in the cache.
+			o := stark.Options{Device: device.NewCPU(1 + proof), Plan: shard.Plan{LogShards: random.IntN(3), LogCrown: 4 * random.IntN(4)}, Frugal: random.IntN(2) == 0}
+			if got, err := job.Prove(o); err != nil || !bytes.Equal(got, want) {
+				t.Fatalf("seed %d, proof %d: %v with %+v: the proof differs (%v)", seed, proof, d, o, err)
+			}
+		}
+		job.Key.Release()
+	}
+}
+
+func TestParticipantsBuildAndCacheOnlyTheirCosets(t *testing.T) {
+	const members, ownRows = 4, 2 * 64 * 8 / 4
+	m := dividedTeam(t, members)
+	prove := func() (work []shard.Work) {
+		if got, err := m.split(t, 0, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
+			t.Fatalf("the proof differs from the whole proof (%v)", err)
+		}
+		for i := range m.members {
+			work = append(work, m.members[i].Made())
+			m.members[i].Release()
+			if got := KeyCache(m.members[i].key).Bytes(); got != field.WordBytes*ownRows {
+				t.Errorf("participant %d keeps %d bytes of the key, want %d", i, got, field.WordBytes*ownRows)
+			}
+		}
+		return work
+	}
+	first := prove()
+	for i, second := range prove() {
+		if first[i].RowsExtended-second.RowsExtended != ownRows || first[i].LeavesHashed-second.LeavesHashed != ownRows {
+			t.Errorf("participant %d has made %+v and then %+v, want %d fewer rows and leaves", i, first[i], second, ownRows)
+		}
+	}
+	slices.Reverse(m.members) // With other shards, the keys do not grow.
+	prove()
+}
+
+func TestWrongValuesAreToldFromAFaultyHelper(t *testing.T) {
+	for firstWrong, want := range map[int]error{0: divided.ErrCommitment, 2: ErrFault} {
+		m := dividedTeam(t, 3)
+		for i := firstWrong; i < len(m.members); i++ {
+			m.members[i].key.Sys.Circuit.Tables[0].Prep[5] ^= 1
+		}
+		if _, err := m.split(t, 0, nil); !errors.Is(err, want) {
+			t.Errorf("the values are wrong from participant %d on: %v, want %v", firstWrong, err, want)
+		}
+		m.members[2].Release()
+		if cache := KeyCache(m.members[2].key); cache.Bytes() > 0 || cache.Digests(8, 7, 1) != nil {
+			t.Error("a helper has cached a part of a wrong key")
+		}
+	}
+}
+
+func TestFrugalProofCanBeJoined(t *testing.T) {
+	for _, joinsAt := range []stark.Stage{"never", stark.StageTrace, stark.StageLookup} {
+		m := dividedTeam(t, 2)
+		m.plan.LogShards = 4
+		m.shape = &Shape{Sys: m.key.Sys, Statement: m.design.Statement(), Workers: 1, Key: DividedKey}
+		m.members[0].room = 1
+		m.members[1].room = 4
+		err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
+			if s == joinsAt {
+				g.join(1, 8, 8)
+			}
+			if s == stark.StageFold && joinsAt == stark.StageLookup { // The coordinator takes all shards back.
+				g.streams[1].Close()
+			}
+		})
+		if helped := m.resultsBy(1, "reduce"); err != nil || joinsAt != "never" && helped != 8 {
+			t.Errorf("joined at %s: the helper has reduced %d of 16 shards (%v)", joinsAt, helped, err)
+		}
+		m.members[0].Release()
+		if got := KeyCache(m.members[0].key).Bytes(); got != field.WordBytes*2*64 {
+			t.Errorf("joined at %s: the coordinator has held %d bytes of the key, which is not one coset", joinsAt, got)
+		}
+	}
+}
+
+func TestJoinerTakesPartInALongCommitment(t *testing.T) {
+	d := hidingDesign
+	d.Hides = false
+	m := newTeam(t, d, 2)
+	m.plan = eightShards
+	m.device = &slowDevice{Device: device.NewCPU(1), pace: time.Minute}
+	err := m.proveOpen(t, 0, func(g *openGroup, s stark.Stage) {
+		if s == stark.StageCommit {
+			g.join(1, 4, 4)
+		}
+	})
+	if n := m.resultsBy(1, "commit-quotient"); err != nil || n != 4 {
+		t.Errorf("the helper has hashed %d shards of the quotient, want 4 (%v)", n, err)
+	}
+}

@@ -1,0 +1,165 @@
+package shard
+
+import (
+	"maps"
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/system"
+)
+
+// buffers owns all of a participant's memory outside the Go heap.
+//
+// Committed rows are kept in blocks. A block is one shard, or one coset of the trace's height if shards are smaller than
+// that. Each block determines the polynomials, so the participant gives up a matrix's values once it has a block, and
+// extends any further block from a block that it has. A matrix that is not cut is one block, and so is every matrix
+// of the witness if the participant is alone.
+//
+// A block lives in a slot. If the slots are limited, the last slot is shared: it is converted in place into whichever of
+// its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode has one slot.
+type buffers struct {
+	// These are the values from which rows are extended, by matrix.
+	traces, lookups, chunks []matrix.Matrix
+	maskedValues            map[system.RoundKind][]matrix.Matrix
+	ownsTraces, ownsChunks  bool // otherwise they are only read
+
+	slotLimit int         // 0 if there is no limit
+	slots     map[int]int // by block
+	blocks    map[slotKey]block
+	latest    int // the block that has entered the shared slot last, for any matrix
+
+	trees     map[treeKey]*tree.Tree
+	discarded int64 // the bytes that discard has freed
+}
+
+// whole is the number of the shard and of the slot that have all rows of a matrix.
+const whole = -1
+
+type slotKey struct {
+	round     system.RoundKind
+	mat, slot int
+}
+
+// block is the content of a slot.
+type block struct {
+	matrix.Matrix
+	number int
+}
+
+type treeKey struct {
+	id    TreeID
+	shard int
+}
+
+func newBuffers(traces []matrix.Matrix, ownsTraces bool, slotLimit int) buffers {
+	return buffers{
+		traces: slices.Clone(traces), ownsTraces: ownsTraces, slotLimit: slotLimit,
+		maskedValues: map[system.RoundKind][]matrix.Matrix{},
+		slots:        map[int]int{},
+		blocks:       map[slotKey]block{},
+		trees:        map[treeKey]*tree.Tree{},
+	}
+}
+
+// slotOf returns the slot of a block, and assigns one at the first call.
+func (b *buffers) slotOf(number int) int {
+	slot, ok := b.slots[number]
+	if ok {
+		return slot
+	}
+	slot = len(b.slots)
+	if b.slotLimit > 0 {
+		slot = min(slot, b.slotLimit-1)
+	}
+	b.slots[number] = slot
+	return slot
+}
+
+// sharesSlot reports whether there are more blocks than slots, so that reading a row may take an NTT.
+func (b *buffers) sharesSlot() bool { return b.slotLimit > 0 && len(b.slots) > b.slotLimit }
+
+// place records the content of a slot.
+func (b *buffers) place(key slotKey, content block) {
+	b.blocks[key] = content
+	if key.slot == b.slotLimit-1 {
+		b.latest = content.number
+	}
+}
+
+// anyBlock returns a block of a matrix, and whether there is one.
+func (b *buffers) anyBlock(k system.RoundKind, mat int) (block, bool) {
+	for slot := whole; slot < len(b.slots); slot++ {
+		if held, ok := b.blocks[slotKey{k, mat, slot}]; ok {
+			return held, true
+		}
+	}
+	return block{}, false
+}
+
+// takeBlocks gives the blocks of a commitment away.
+func (b *buffers) takeBlocks(k system.RoundKind, take func(slotKey, block)) {
+	for key, held := range b.blocks {
+		if key.round == k {
+			take(key, held)
+			delete(b.blocks, key)
+		}
+	}
+}
+
+// discard frees the rows and subtrees of a commitment.
+func (b *buffers) discard(k system.RoundKind) {
+	for key, t := range b.trees {
+		if key.id == (TreeID{Round: k}) {
+			b.discarded += tree.KeptBytes(t.Width())
+			t.Release()
+			delete(b.trees, key)
+		}
+	}
+	b.takeBlocks(k, func(_ slotKey, held block) {
+		b.discarded += field.WordBytes * int64(len(held.Values))
+		held.Put()
+	})
+}
+
+// dropTrace ends the use of a trace.
+func (b *buffers) dropTrace(table int) {
+	if b.ownsTraces {
+		b.traces[table].Put()
+	}
+	b.traces[table] = matrix.Matrix{}
+}
+
+// dropMasked gives the masked matrices back. They are made again where they are needed.
+func (b *buffers) dropMasked() {
+	for _, mats := range b.maskedValues {
+		putAll(mats)
+	}
+	clear(b.maskedValues)
+}
+
+// release gives all buffers back, except those that begin at the given elements.
+func (b *buffers) release(kept map[*field.Elem]bool) {
+	for _, t := range b.trees {
+		t.Release()
+	}
+	own := slices.Concat(append(slices.Collect(maps.Values(b.maskedValues)), b.lookups)...)
+	for _, held := range b.blocks {
+		own = append(own, held.Matrix)
+	}
+	if b.ownsChunks {
+		own = append(own, b.chunks...)
+	}
+	if b.ownsTraces {
+		own = append(own, b.traces...)
+	}
+	putAll(slices.DeleteFunc(own, func(m matrix.Matrix) bool { return len(m.Values) > 0 && kept[&m.Values[0]] }))
+	*b = buffers{}
+}
+
+func putAll(mats []matrix.Matrix) {
+	for _, m := range mats {
+		m.Put()
+	}
+}

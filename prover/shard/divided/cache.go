@@ -1,0 +1,127 @@
+package divided
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+)
+
+// Cache has the rows and digests that earlier proofs have made of a key. The zero value is empty.
+type Cache struct {
+	mu     sync.Mutex
+	blocks map[Block]matrix.Matrix
+	levels map[int][]merkle.Digest // by width; the zero digest is an unknown node
+	closed bool
+}
+
+// Block names a range of committed rows of one preprocessed matrix.
+type Block struct{ Mat, First, Height int }
+
+// Of returns the cache of a *shard.Preprocessed, or nil if the key is not divided.
+func Of(prep hidden.Carrier) *Cache {
+	c, _ := hidden.Of(prep).(*Cache)
+	return c
+}
+
+// Take removes a block from the cache, and reports whether the block was there.
+func (c *Cache) Take(b Block) (matrix.Matrix, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	rows, ok := c.blocks[b]
+	delete(c.blocks, b)
+	return rows, ok
+}
+
+// MakeRoom frees as many rows of a matrix as a new block has, so that the key does not grow when a participant gets
+// other shards than in its previous proof.
+func (c *Cache) MakeRoom(b Block) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	lastFirst := func(x, y Block) int { return y.First - x.First }
+	for _, old := range slices.SortedFunc(maps.Keys(c.blocks), lastFirst) {
+		if old.Mat == b.Mat && b.Height > 0 {
+			c.blocks[old].Put()
+			delete(c.blocks, old)
+			b.Height -= old.Height
+		}
+	}
+}
+
+// Keep takes over the buffer of a block.
+func (c *Cache) Keep(b Block, rows matrix.Matrix) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, has := c.blocks[b]; has || c.closed {
+		rows.Put()
+		return
+	}
+	if c.blocks == nil {
+		c.blocks = map[Block]matrix.Matrix{}
+	}
+	c.blocks[b] = rows
+}
+
+// Digests returns n nodes of the level with the given width, or nil if any of them is unknown.
+func (c *Cache) Digests(width, first, n int) []merkle.Digest {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	level := c.levels[width]
+	if level == nil || slices.Contains(level[first:first+n], merkle.Digest{}) {
+		return nil
+	}
+	return slices.Clone(level[first : first+n])
+}
+
+// KeepDigests records nodes of a level. They must have led to the circuit's commitment.
+func (c *Cache) KeepDigests(width, first int, nodes []merkle.Digest) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.levels == nil {
+		c.levels = map[int][]merkle.Digest{}
+	}
+	if c.levels[width] == nil {
+		c.levels[width] = make([]merkle.Digest, width)
+	}
+	copy(c.levels[width][first:], nodes)
+}
+
+// Bytes is the memory of the rows, which lie outside the Go heap.
+func (c *Cache) Bytes() (n int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, rows := range c.blocks {
+		n += field.WordBytes * int64(len(rows.Values))
+	}
+	return n
+}
+
+// Shrink frees the rows. It keeps the digests, which are small and cost most of the time.
+func (c *Cache) Shrink() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, rows := range c.blocks {
+		rows.Put()
+	}
+	c.blocks = nil
+}
+
+// Clear empties the cache.
+func (c *Cache) Clear() {
+	c.Shrink()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.levels = nil
+}
+
+// Close frees the rows, including those that a participant gives back later.
+func (c *Cache) Close() {
+	c.mu.Lock()
+	c.closed = true
+	c.mu.Unlock()
+	c.Shrink()
+}

@@ -1,0 +1,114 @@
+package shard
+
+import (
+	"slices"
+
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/system"
+)
+
+// keyCache returns nil unless the job's key is divided (see package divided).
+func (j *Job) keyCache() *divided.Cache {
+	if j.Prep == nil {
+		return nil
+	}
+	return divided.Of(j.Prep)
+}
+
+// readsKey reports whether the key itself has the rows of a commitment.
+func (j *Job) readsKey(k system.RoundKind) bool {
+	return k == system.Preprocessed && j.keyCache() == nil
+}
+
+// keyTree names the tree over the preprocessed columns.
+var keyTree = TreeID{Round: system.Preprocessed}
+
+// keyBlock names a block of a preprocessed matrix for the cache.
+func (j *Job) keyBlock(mat, number int) divided.Block {
+	height := j.blockHeight(&j.Round(system.Preprocessed).Mats[mat])
+	return divided.Block{Mat: mat, First: number * height, Height: height}
+}
+
+// takeCachedBlock fills an empty slot with a block that an earlier proof has made, if there is one.
+func (p *participant[T]) takeCachedBlock(key slotKey, number int) {
+	if _, full := p.blocks[key]; full {
+		return
+	}
+	if rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, number)); ok {
+		p.place(key, block{rows, number})
+	}
+}
+
+// makeRoomInKey frees cached rows for those of the blocks that need a new buffer.
+func (p *participant[T]) makeRoomInKey(mat int, numbers []int) {
+	for _, number := range numbers {
+		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(number)}]; !full {
+			p.job.keyCache().MakeRoom(p.job.keyBlock(mat, number))
+		}
+	}
+}
+
+// cacheKey leaves the participant's part of the key for the next proof. It does so only if this proof has reached its
+// queries, because the coordinator has then compared the digests with the commitment, and the openings with the constraints.
+func (p *participant[T]) cacheKey() {
+	j := p.job
+	if j.keyCache() == nil || p.ran[Query] == 0 {
+		return
+	}
+	for shard, top := range p.keyTops {
+		j.keyCache().KeepDigests(1<<j.logCrown, shard*len(top), top)
+	}
+	clear(p.keyTops)
+	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
+		if key.slot == whole {
+			held.Put()
+			return
+		}
+		j.keyCache().Keep(j.keyBlock(key.mat, held.number), held.Matrix)
+	})
+}
+
+// keyTop returns the level at which a shard of the key's tree ends.
+func (p *participant[T]) keyTop(shard int) []merkle.Digest {
+	j := p.job
+	width := 1 << (j.logCrown - j.Plan.LogShards)
+	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
+		return top
+	}
+	if p.keyTops[shard] == nil {
+		t := j.tree(p.dev, keyTree, nil, p.cutRows(keyTree, shard), shard, width)
+		defer t.Release()
+		p.keyTops[shard] = slices.Clone(t.Top())
+		p.made.LeavesHashed += int64(t.Width())
+	}
+	return slices.Clone(p.keyTops[shard])
+}
+
+// keyDigests returns nodes of a shard's part of the key's tree. It hashes the rows below their ancestors in the crown.
+func (p *participant[T]) keyDigests(rows []matrix.Matrix, shard int, nodes []tree.Node) []merkle.Digest {
+	j := p.job
+	width := 1 << (j.logCrown - j.Plan.LogShards)
+	below := map[int][]int{} // the places in nodes, by ancestor
+	for k, n := range nodes {
+		ancestor := n.Index / (n.Width / width)
+		below[ancestor] = append(below[ancestor], k)
+	}
+	digests := make([]merkle.Digest, len(nodes))
+	for ancestor, places := range below {
+		part := make([]matrix.Matrix, len(rows))
+		for i, m := range rows {
+			height := m.Height() / width
+			part[i] = m.Rows(ancestor*height, (ancestor+1)*height)
+		}
+		t := j.tree(p.dev, keyTree, nil, part, shard*width+ancestor, 2)
+		for _, k := range places {
+			level := nodes[k].Width / width
+			digests[k] = t.At(level, nodes[k].Index%level)
+		}
+		t.Release()
+	}
+	return digests
+}

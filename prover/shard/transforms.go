@@ -1,0 +1,85 @@
+package shard
+
+import (
+	"math/bits"
+	"slices"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+)
+
+// extendOnDevice writes those cosets of an extension to 2^log rows that are not nil. A coset may lie where the values do.
+func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int) {
+	f, width, logHeight := p.job.Sys.Ext.Base, e.Values.Width, ntt.Log(e.Values.Height())
+	_, cpu := p.dev.(*device.CPU)
+	if cpu && e.coefficients {
+		for _, inPlace := range [...]bool{false, true} {
+			for c, rows := range cosets {
+				if rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
+					p.evaluateCoset(rows, e.Values, log, c<<logHeight)
+				}
+			}
+		}
+		return
+	}
+	if cpu {
+		// The constants of a transform grow with the cosets, so it covers only the smallest aligned range of them.
+		first, last := slices.IndexFunc(cosets, func(rows []field.Elem) bool { return rows != nil }), len(cosets)-1
+		for cosets[last] == nil {
+			last--
+		}
+		n := 1 << bits.Len(uint(first^last))
+		first &^= n - 1
+		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.point(log, first<<logHeight))
+		return
+	}
+	coeffs := matrix.Get(1<<logHeight, width) // other devices have transforms of their own
+	defer coeffs.Put()
+	copy(coeffs.Values, e.Values.Values)
+	if e.coefficients {
+		e.From = f.One()
+	} else {
+		p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
+	}
+	for c, rows := range cosets {
+		if rows != nil {
+			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.point(log, c<<logHeight), f.Inv(e.From)), logHeight)
+			copy(rows, values.Values)
+			values.Put()
+		}
+	}
+}
+
+// evaluateCoset evaluates polynomials on the coset that begins at the given one of 2^log committed rows. A chunk of the
+// quotient is a single panel, so several workers first reduce it to the remainders of 64 smaller cosets.
+func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, log, first int) {
+	const logParts, leastLogPart = 6, 6
+	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())
+	shift, logPart := p.job.point(log, first), logHeight-logParts
+	if p.dev.Workers() == 1 || logPart < leastLogPart {
+		ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, coeffs.Width, logHeight, shift, logHeight)
+		return
+	}
+	words := coeffs.Width << logPart
+	memory.ReadyOn(p.dev.For, field.Words(rows))
+	ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, words, logParts, f.Exp2(shift, logPart), logParts)
+	p.dev.For(1<<logParts, func(from, to int) {
+		for i := from; i < to; i++ {
+			part := rows[i*words:][:words]
+			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.point(log, first+i<<logPart), logPart)
+		}
+	})
+}
+
+// extendCosets is ntt.ExtendCosets on the workers of the device.
+func (p *participant[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
+	extend := ntt.ExtendCosets
+	if ntt.InBlocks(width, log, p.dev.Workers()) {
+		extend = ntt.ExtendInBlocks
+	}
+	extend(p.job.Sys.Ext.Base, p.dev.For, cosets, values, width, log, in, from, shift)
+}

@@ -1,0 +1,218 @@
+package footprint
+
+import (
+	"slices"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// Proof is all that the memory of a proof depends on.
+type Proof struct {
+	Sys        *system.System
+	LogHeights []int
+	Workers    int
+	// DividedKey says that the preprocessed rows are held in blocks, like all other rows (see package divided).
+	DividedKey bool
+}
+
+// A worker has a stack with the caches of the allocator. For each column, it has two sums of 64 bits for each
+// coefficient of an opened value, or else the registers of a packet of rows.
+const stackBytes, columnBytes = 256 << 10, 256
+
+// layout has the sizes of a participant's buffers, in bytes, for a proof with 2^logShards shards.
+type layout struct {
+	Proof
+	rounds                                    []system.Round
+	logBlowup, logShards, logBlocks, logCrown int
+	stride                                    int // the elements of the base field that an element of the extension takes
+}
+
+func (p Proof) layout(logShards int) layout {
+	s := p.Sys
+	plan := shard.DefaultPlan()
+	plan.LogShards = logShards
+	l := layout{
+		Proof: p, rounds: s.Rounds(p.LogHeights), stride: field.MaxDegree,
+		logBlowup: s.FRI.LogBlowup, logShards: logShards, logBlocks: min(logShards, s.FRI.LogBlowup),
+		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
+	}
+	if s.Ext.Wide() {
+		l.stride = field.WideDegree
+	}
+	return l
+}
+
+// KeyBytes is the memory of so many blocks of a divided key, if the proof has 2^logShards shards.
+func (p Proof) KeyBytes(logShards, blocks int) int64 {
+	l := p.layout(logShards)
+	return int64(blocks) * sum(l.mats(system.Preprocessed), l.block)
+}
+
+// mats lists the matrices of a commitment.
+func (l layout) mats(k system.RoundKind) []system.Mat {
+	for _, r := range l.rounds {
+		if r.Kind == k {
+			return r.Mats
+		}
+	}
+	return nil
+}
+
+func sum(mats []system.Mat, size func(system.Mat) int64) (bytes int64) {
+	for _, m := range mats {
+		bytes += size(m)
+	}
+	return bytes
+}
+
+// bufferBytes is the memory of a matrix with so many elements.
+func bufferBytes(elements int) int64 { return memory.Size(field.ElemWords * elements) }
+
+// cut reports whether a matrix is cut into shards.
+func (l layout) cut(m system.Mat) bool { return m.LogHeight+l.logBlowup > l.logCrown }
+
+// logCosets is the log of the number of cosets in one block of a matrix.
+func (l layout) logCosets(m system.Mat) int {
+	if l.cut(m) {
+		return l.logBlowup - l.logBlocks
+	}
+	return l.logBlowup
+}
+
+// block is the size of one block of a matrix.
+func (l layout) block(m system.Mat) int64 {
+	return bufferBytes(m.Width << (m.LogHeight + l.logCosets(m)))
+}
+
+// values is the size of the values that a matrix extends.
+func (layout) values(m system.Mat) int64 { return bufferBytes(m.Width << m.LogHeight) }
+
+// unmasked is the size of those values before they get their random rows and columns.
+func (l layout) unmasked(m system.Mat) int64 {
+	return bufferBytes((m.Width - l.Sys.Hiding().RandomCodewords) << (m.LogHeight - l.Sys.LogMasking()))
+}
+
+// logLeaves is the log of the width of the tree over some matrices.
+func (l layout) logLeaves(mats []system.Mat) (log int) {
+	for _, m := range mats {
+		log = max(log, m.LogHeight+l.logBlowup)
+	}
+	return log
+}
+
+// subtrees returns the number of a tree's shards, and the size of each.
+func (l layout) subtrees(logLeaves int) (count, bytes int64) {
+	logShards := min(l.logShards, logLeaves)
+	return 1 << logShards, tree.KeptBytes(1 << (logLeaves - logShards))
+}
+
+// foldLeaves lists the log widths of FRI's trees.
+func (l layout) foldLeaves() (logs []int) {
+	log := l.logLeaves(l.mats(system.Main))
+	for _, arity := range l.Sys.Arities(l.LogHeights) {
+		log -= arity
+		logs = append(logs, log)
+	}
+	return logs
+}
+
+// storedKey is the size of what the key has before any proof: the salts, and the values or their whole extension.
+func (l layout) storedKey() int64 {
+	return sum(l.mats(system.Preprocessed), func(m system.Mat) int64 {
+		log := m.LogHeight + l.logBlowup
+		if l.DividedKey {
+			log = m.LogHeight - l.Sys.LogMasking()
+		}
+		return bufferBytes(m.Width<<log) + field.WordBytes*l.Sys.PrepSaltElements(m.Table)
+	})
+}
+
+// elements is the size of 2^log elements of the extension.
+func (l layout) elements(log int) int64 { return int64(field.WordBytes*l.stride) << log }
+
+// quotient is the size of the values of all quotients.
+func (l layout) quotient() (bytes int64) {
+	for i, h := range l.LogHeights {
+		bytes += l.elements(h + l.Sys.Layout.Tables[i].LogChunks)
+	}
+	return bytes
+}
+
+// reduced is the size of the reduced openings, which are one codeword for each height.
+func (l layout) reduced() (bytes int64) {
+	for _, h := range slices.Compact(slices.Sorted(slices.Values(l.LogHeights))) {
+		bytes += l.elements(h + l.Sys.LogCosets())
+	}
+	return bytes
+}
+
+// packed is the size of the copy of codewords that is hashed, which lacks the unused coefficients.
+func (l layout) packed(codewords int64) int64 {
+	if l.Sys.Ext.D == l.stride {
+		return 0
+	}
+	return codewords / int64(l.stride) * int64(l.Sys.Ext.D)
+}
+
+// widened lists, by table, the matrices that are extended again because the quotient has more chunks than the blow-up.
+func (l layout) widened() [][]system.Mat {
+	byTable := make([][]system.Mat, len(l.LogHeights))
+	for _, m := range slices.Concat(l.mats(system.Main), l.mats(system.Permutation), l.mats(system.Preprocessed)) {
+		if l.Sys.LogExtension(m.Table) > l.Sys.LogCosets() {
+			byTable[m.Table] = append(byTable[m.Table], m)
+		}
+	}
+	return byTable
+}
+
+// scratch is the mapped memory of one extension. An extension in blocks has none.
+func (l layout) scratch(width, log, logCosets int) int64 {
+	if ntt.InBlocks(width, log, l.Workers) {
+		return 0
+	}
+	return int64(ntt.ScratchBytes(width, log, logCosets, l.Workers))
+}
+
+// sideBySide is the scratch memory of those of the matrices that are narrow, and are thus extended at the same time.
+func (l layout) sideBySide(mats []system.Mat) (bytes int64) {
+	var panels []int64 // each has a worker
+	for _, m := range mats {
+		if n := ntt.Panels(m.Width); n > 0 && device.SideBySide(m.Width, l.Workers) {
+			panels = append(panels, slices.Repeat([]int64{l.scratch(m.Width, m.LogHeight, l.logCosets(m)) / int64(n)}, n)...)
+		}
+	}
+	slices.Sort(panels)
+	for _, panel := range panels[max(0, len(panels)-l.Workers):] {
+		bytes += panel
+	}
+	return bytes
+}
+
+// masking is the scratch memory of the transforms that mask the chunks of a quotient side by side.
+func (l layout) masking() (most int64) {
+	if !l.Sys.Hides() {
+		return 0
+	}
+	for _, m := range l.mats(system.Quotient) {
+		chunks := min(l.Workers, 1<<l.Sys.Layout.Tables[m.Table].LogChunks)
+		most = max(most, int64(chunks*ntt.ScratchBytes(m.Width, m.LogHeight-1, 0, 1)))
+	}
+	return most
+}
+
+// thread is what one worker holds in the Go heap.
+func (l layout) thread() int64 {
+	widest := 0
+	for _, r := range l.rounds {
+		for _, m := range r.Mats {
+			widest = max(widest, m.Width)
+		}
+	}
+	return int64(stackBytes + columnBytes*widest)
+}

@@ -1,0 +1,126 @@
+package footprint
+
+import (
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// SeatProcessBytes is the memory of a participant's process beside its proof.
+const SeatProcessBytes = 24 << 20
+
+// The coordinator keeps the quotient's values in order, and as the frames of the chunks. Until they are in order, it also
+// has them as frames and as results.
+const lastingCopies, passingCopies = 2, 2
+
+// Seat predicts the memory of a participant of a split with 2^logShards shards.
+func (p Proof) Seat(logShards int) SeatSize {
+	l := p.layout(logShards)
+	z := SeatSize{Blocks: 1 << l.logBlocks}
+	heap := l.storedKey()
+	// These parts of a block are made only after the last use of the traces.
+	var laterRows, laterTrees int64
+	for _, r := range l.rounds {
+		if r.Kind == system.Preprocessed && !l.DividedKey {
+			heap += tree.KeptBytes(1 << l.logLeaves(r.Mats))
+			continue
+		}
+		var rows int64
+		for _, m := range r.Mats {
+			if !l.cut(m) {
+				heap += 2 * l.block(m)
+				continue
+			}
+			rows += l.block(m)
+			traces, other := l.sources(r.Kind, m)
+			z.Traces += traces
+			z.Mapped += other
+		}
+		z.Rows += rows
+		switch r.Kind {
+		case system.Quotient, system.Random:
+			laterRows += rows
+			laterTrees += l.blockTree(l.logLeaves(r.Mats))
+		case system.Main, system.Permutation:
+			z.Trees += l.blockTree(l.logLeaves(r.Mats))
+		}
+	}
+	words, foldTrees := l.blockFolds()
+	laterTrees += words + foldTrees
+	constants, blockConstants := l.seatConstants()
+	z.Trees += laterTrees + blockConstants
+	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
+	z.Mapped += l.seatScratch()
+	heap += lastingCopies*l.quotient() + max(0, passingCopies*l.quotient()-words) // The codewords are made later.
+	z.Other = SeatProcessBytes + withGarbage(heap+constants) + int64(l.Workers)*l.thread()
+	return z
+}
+
+// sources is the memory of a matrix's values while they exist beside its first block. That block replaces
+// the values if they need no masks, no lookup reads them, and the block has their height.
+func (l layout) sources(k system.RoundKind, m system.Mat) (trace, other int64) {
+	s := l.Sys
+	if l.logCosets(m) > 0 && k != system.Preprocessed {
+		other = l.values(m)
+	}
+	switch unmasked := l.values(m) >> s.LogMasking(); {
+	case k == system.Main && (s.Hides() || s.Circuit.HasLookups()):
+		trace = unmasked
+	case k == system.Permutation && s.Hides():
+		other += unmasked
+	}
+	return trace, other
+}
+
+// blockTree is what one block keeps of a tree.
+func (l layout) blockTree(logLeaves int) int64 {
+	count, bytes := l.subtrees(logLeaves)
+	return count * bytes >> l.logBlocks
+}
+
+// blockFolds is what one block keeps of FRI's codewords and of their trees.
+func (l layout) blockFolds() (words, trees int64) {
+	words = l.reduced()
+	before := l.logLeaves(l.mats(system.Main))
+	for _, log := range l.foldLeaves() {
+		words += l.elements(log) + l.packed(l.elements(before))
+		trees += l.blockTree(log)
+		before = log
+	}
+	return words >> l.logBlocks, trees
+}
+
+// seatConstants is the memory of the twiddle factors. A matrix has its own for the inverse NTT. Those of the forward NTT to
+// a block are shared by all matrices of a height, except for the chunks of a quotient that is not sampled.
+func (l layout) seatConstants() (inverse, perBlock int64) {
+	heights := map[int]bool{}
+	for _, r := range l.rounds {
+		for _, m := range r.Mats {
+			inverse += ntt.ConstantBytes(m.LogHeight)
+			unsampled := r.Kind == system.Quotient && l.Sys.LogExtension(m.Table) == l.Sys.Layout.Tables[m.Table].LogChunks
+			if unsampled || !heights[m.LogHeight] {
+				perBlock += ntt.ConstantBytes(m.LogHeight)
+			}
+			heights[m.LogHeight] = true
+		}
+	}
+	return min(inverse, ntt.MaxConstantBytes), min(perBlock, ntt.MaxConstantBytes>>1)
+}
+
+// seatScratch bounds the buffers that a step needs only while it runs. No worker adds more than the second worker does.
+func (l layout) seatScratch() int64 {
+	var panel, widest, wider int64
+	for _, r := range l.rounds {
+		var together int64
+		for _, m := range r.Mats {
+			panel = max(panel, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, 1)))
+			widest = max(widest, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, l.Workers)))
+			together += int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers))
+		}
+		widest = max(widest, together)
+	}
+	for _, mats := range l.widened() {
+		wider = max(wider, sum(mats, l.block))
+	}
+	return min(widest, int64(l.Workers)*panel) + wider
+}

@@ -1,0 +1,68 @@
+//width:any
+
+package footprint
+
+import (
+	"cmp"
+)
+
+// Overload is the factor by which a participant's blocks may exceed its capacity. The participant computes the rows
+// of the excess blocks again in every step, but it keeps their Merkle trees and codewords.
+const Overload = 2
+
+// SeatSize is the memory of one participant of a split proof, in bytes. The participant holds its committed
+// rows in blocks (see shard.Part.Blocks).
+type SeatSize struct {
+	Blocks int   // of the whole proof
+	Traces int64 // by how much the traces exceed the buffers that are made after their last use
+	Mapped int64 // what else lies outside the Go heap for any number of blocks, mostly scratch memory
+	Other  int64 // the process, the key, the crown and the quotient's values
+	Rows   int64 // of one block
+	Trees  int64 // the Merkle trees, the FRI codewords and the constants of one block, which lie mostly in the Go heap
+	// Frugal says that the participant has the trees of all blocks, however few rows it holds.
+	Frugal bool
+}
+
+// Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
+func (z SeatSize) Bytes(blocks int) int64 {
+	return z.Traces + z.Mapped + z.Other + int64(blocks)*z.Rows + z.treesBytes(blocks)
+}
+
+// treesBytes is the memory for the trees of a participant with room for so many blocks. Unless the participant is overloaded,
+// the room for the further trees holds the garbage of the heap.
+func (z SeatSize) treesBytes(blocks int) int64 {
+	if z.Frugal {
+		blocks = z.Blocks
+	}
+	return max(withGarbage(int64(blocks)*z.Trees), int64(min(Overload*blocks, z.Blocks))*z.Trees)
+}
+
+// withGarbage adds what the collector's pace lets the Go heap hold beside live bytes.
+func withGarbage(live int64) int64 { return live + live/4 }
+
+// Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
+func (z SeatSize) Room(limit int64) int {
+	blocks := z.Blocks
+	for blocks > 1 && !Fits(z.Bytes(blocks), limit) {
+		blocks--
+	}
+	return blocks
+}
+
+// Footprint is Bytes for an admission. With 0 blocks, it has room for all.
+func (z SeatSize) Footprint(blocks int) Footprint {
+	blocks = cmp.Or(blocks, z.Blocks)
+	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
+	f := Footprint{Peak: z.Bytes(blocks), Stage: StageFold, Mapped: map[Stage]int64{}, Buffers: mapped}
+	for _, stage := range []Stage{StagePrepare, StageFold} {
+		f.Mapped[stage] = mapped
+	}
+	f.Heap = f.Peak - mapped
+	return f
+}
+
+// Mebibytes converts bytes to MiB, rounding up.
+func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
+
+// Fits compares whole mebibytes, as messages print them. A limit of 0 is no limit.
+func Fits(need, limit int64) bool { return limit == 0 || Mebibytes(need) <= limit>>20 }
