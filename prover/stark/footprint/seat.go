@@ -52,7 +52,7 @@ func (p Proof) Seat(logShards int) SeatSize {
 	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
 	z.Mapped += l.seatScratch()
 	heap += lastingCopies*l.quotient() + max(0, passingCopies*l.quotient()-words) // The codewords are made later.
-	z.Other = SeatProcessBytes + withGarbage(heap+constants) + int64(l.Workers)*l.thread()
+	z.Other = SeatProcessBytes + WithGarbage(heap+constants) + int64(l.Workers)*l.thread()
 	return z
 }
 

@@ -34,11 +34,11 @@ func (z SeatSize) treesBytes(blocks int) int64 {
 	if z.Frugal {
 		blocks = z.Blocks
 	}
-	return max(withGarbage(int64(blocks)*z.Trees), int64(min(Overload*blocks, z.Blocks))*z.Trees)
+	return max(WithGarbage(int64(blocks)*z.Trees), int64(min(Overload*blocks, z.Blocks))*z.Trees)
 }
 
-// withGarbage adds what the collector's pace lets the Go heap hold beside live bytes.
-func withGarbage(live int64) int64 { return live + live/4 }
+// WithGarbage adds what the collector's pace lets the Go heap hold beside live bytes.
+func WithGarbage(live int64) int64 { return live + live/4 }
 
 // Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
 func (z SeatSize) Room(limit int64) int {

@@ -8,6 +8,7 @@ const Overload = shared.Overload
 
 type SeatSize = shared.SeatSize
 
+var WithGarbage = shared.WithGarbage
 var Mebibytes = shared.Mebibytes
 var Fits = shared.Fits
 
