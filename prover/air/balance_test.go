@@ -51,3 +51,32 @@ func TestLocate(t *testing.T) {
 		t.Errorf("a search that is stopped: %v", err)
 	}
 }
+
+// Each row queries one of 256 values, and the first 256 rows provide them.
+func TestLocateNamesTheWrongRow(t *testing.T) {
+	const rows, query, entry, count = 1024, 0, 1, 2
+	f := field.KoalaBear
+	b := NewBuilder(f, "bytes", 3, 0)
+	b.Provide("byte", b.Main(count), b.Main(entry))
+	b.Send("byte", b.Const(1), 1, b.Main(query))
+	c := Must(&Circuit{Field: f, Tables: []Table{b.Table()}})
+	for name, wrong := range map[string]struct{ row, rows, column, lookup int }{
+		"one value out of range":   {900, 1, query, 1},
+		"many values out of range": {900, 100, query, 1},
+		"a wrong count":            {200, 1, count, 0},
+	} {
+		trace := matrix.New(rows, 3)
+		for r := range rows {
+			trace.Row(r)[query] = f.FromUint(uint64(255 - r%256))
+			trace.Row(r % 256)[entry] = f.FromUint(uint64(r % 256))
+			trace.Row(r % 256)[count] = f.FromUint(rows / 256)
+		}
+		for r := range wrong.rows {
+			trace.Row(wrong.row + r)[wrong.column] = f.FromUint(uint64(1000 + r))
+		}
+		err := c.Locate([]matrix.Matrix{trace}, [][]field.Elem{nil}, nil, nil)
+		if e, ok := errors.AsType[*BalanceError](err); !ok || e.Row != wrong.row || e.Lookup != wrong.lookup {
+			t.Errorf("%s: %v, want row %d", name, err, wrong.row)
+		}
+	}
+}

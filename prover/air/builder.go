@@ -5,19 +5,29 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/authoring"
+	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/intern"
 )
 
 // Builder makes one table. Equal nodes are shared and constants folded by upstream's
 // rules, so that the graph is small and its degrees are what Degrees computes. Misuse by
-// the circuit's author (a column out of range, expressions of two builders) panics:
-// circuits are built at start-up, from code.
+// the circuit's author (a column out of range, arithmetic on expressions of two builders)
+// panics: circuits are built at start-up, from code. p3.Compile finds further mistakes.
 type Builder struct {
-	f     *field.Field
-	table Table
-	index intern.Index[Node] // of table.Nodes
-	guard []Expr             // factors of every assertion made inside When
+	withNotes
+	f         *field.Field
+	table     Table
+	index     intern.Index[Node] // of table.Nodes
+	guard     []Expr             // factors of every assertion made inside When or If
+	enabled   []Expr             // factors of the count of every message sent inside If
+	inherited int                // the number of nodes that come from Extend
+	notes     authoring.Notes
+	recording bool // whether the notes get every call, which the built-in circuits do not pay for
 }
+
+// withNotes gives package p3 the builder's *authoring.Notes.
+type withNotes = hidden.Value
 
 // Expr is a node of a builder's graph.
 type Expr struct {
@@ -27,17 +37,49 @@ type Expr struct {
 
 // NewBuilder starts a table of the given main width.
 func NewBuilder(f *field.Field, name string, width, publics int) *Builder {
-	return &Builder{
-		f:     f,
-		table: Table{Name: name, Width: width, Publics: publics, MaxDegree: NoDegreeHint},
+	return newBuilder(f, name, width, publics, authoring.CalledByAuthor())
+}
+
+func newBuilder(f *field.Field, name string, width, publics int, recording bool) *Builder {
+	b := &Builder{
+		f:         f,
+		table:     Table{Name: name, Width: width, Publics: publics, MaxDegree: NoDegreeHint},
+		recording: recording,
 	}
+	b.notes = authoring.Notes{Created: b.site(), Periodic: map[int]authoring.Periodic{}}
+	hidden.Set(b, &b.notes)
+	return b
+}
+
+func (b *Builder) site() authoring.Site {
+	if !b.recording {
+		return authoring.Site{}
+	}
+	return authoring.Here()
+}
+
+// record adds the current call to a list of the notes.
+func (b *Builder) record(calls *[]authoring.Call) {
+	if !b.recording {
+		return
+	}
+	call := authoring.Call{Site: authoring.Here()}
+	for _, condition := range b.guard {
+		node := int32(-1)
+		if condition.b == b {
+			node = int32(condition.id)
+		}
+		call.Conditions = append(call.Conditions, node)
+	}
+	*calls = append(*calls, call)
 }
 
 // Extend starts from a table's graph: its nodes keep their numbers, its constraints are
 // left to the caller, and there are more main columns and public values behind its own.
 // The table itself is not changed.
 func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
-	b := NewBuilder(f, t.Name, t.Width+columns, t.Publics+publics)
+	b := newBuilder(f, t.Name, t.Width+columns, t.Publics+publics, authoring.CalledByAuthor())
+	b.inherited = len(t.Nodes)
 	b.table.PrepWidth, b.table.Prep = t.PrepWidth, t.Prep
 	b.table.MainNext, b.table.PrepNext, b.table.Periodic = t.MainNext, t.PrepNext, t.Periodic
 	b.table.Nodes = slices.Clone(t.Nodes)
@@ -106,18 +148,42 @@ func (b *Builder) column(op Op, offset, col, width int) Expr {
 	return b.node(Node{Op: op, A: int32(offset), B: int32(col)})
 }
 
-// NewPeriodic adds a periodic column to the table and returns it.
-func (b *Builder) NewPeriodic() Expr {
+// NewPeriodic adds a periodic column whose values belong to the statement, and returns it. A proof is bound to
+// those values only under p3.Config.Strict. If they never change, use FixedPeriodic.
+func (b *Builder) NewPeriodic() Expr { return b.periodic(nil) }
+
+// FixedPeriodic adds a column that repeats the given integers, and returns it. Their number must be a power of two.
+// p3.Compile makes them a part of the circuit, so a statement neither has nor can change them.
+func (b *Builder) FixedPeriodic(values ...uint64) Expr {
+	if n := len(values); n == 0 || n&(n-1) != 0 {
+		panic(fmt.Sprintf("air: table %q has a periodic column of %d values, which is not a power of two", b.table.Name, n))
+	}
+	return b.periodic(slices.Clone(values))
+}
+
+func (b *Builder) periodic(values []uint64) Expr {
+	b.notes.Periodic[b.table.Periodic] = authoring.Periodic{Site: b.site(), Values: values}
 	b.table.Periodic++
 	return b.node(Node{Op: OpPeriodic, A: int32(b.table.Periodic - 1)})
 }
 
 // Public is public value i of the table.
 func (b *Builder) Public(i int) Expr {
+	b.checkPublic(i)
+	return b.node(Node{Op: OpPublic, A: int32(i)})
+}
+
+// BindPublic declares that public value i needs no constraint, because it only binds a proof to a context, such as
+// a nonce. The table does not change.
+func (b *Builder) BindPublic(i int) {
+	b.checkPublic(i)
+	b.notes.Bound = append(b.notes.Bound, i)
+}
+
+func (b *Builder) checkPublic(i int) {
 	if i < 0 || i >= b.table.Publics {
 		panic(fmt.Sprintf("air: table %q has no public value %d", b.table.Name, i))
 	}
-	return b.node(Node{Op: OpPublic, A: int32(i)})
 }
 
 // Const is a constant.
@@ -126,7 +192,8 @@ func (b *Builder) Const(v uint64) Expr { return b.Elem(b.f.FromUint(v)) }
 // Elem is a constant field element.
 func (b *Builder) Elem(v field.Elem) Expr { return b.node(Node{Op: OpConst, Value: v}) }
 
-// First, Last and Transition select the first row, the last row, and all but the last.
+// First, Last and Transition select the first row, the last row, and all but the last. They are
+// zero on the other rows, but need not be 1 on their own rows, so they serve as conditions of When.
 func (b *Builder) First() Expr      { return b.node(Node{Op: OpFirst}) }
 func (b *Builder) Last() Expr       { return b.node(Node{Op: OpLast}) }
 func (b *Builder) Transition() Expr { return b.node(Node{Op: OpTrans}) }
@@ -218,11 +285,20 @@ func (e Expr) SubConst(v uint64) Expr { return e.Sub(e.b.Const(v)) }
 // Not returns 1 - e.
 func (e Expr) Not() Expr { return e.b.Const(1).Sub(e) }
 
-// When multiplies every assertion that body makes by sel.
+// When multiplies every assertion that body makes by sel. For a body that has messages, use If.
 func (b *Builder) When(sel Expr, body func()) {
 	b.guard = append(b.guard, sel)
 	body()
 	b.guard = b.guard[:len(b.guard)-1]
+}
+
+// If applies the assertions and the messages of body only to the rows where condition is 1. It first asserts
+// that condition is 0 or 1, so the weights of the messages still hold.
+func (b *Builder) If(condition Expr, body func()) {
+	b.AssertBool(condition)
+	b.enabled = append(b.enabled, condition)
+	b.When(condition, body)
+	b.enabled = b.enabled[:len(b.enabled)-1]
 }
 
 // AssertZero demands that e vanish on every row (where the enclosing When selects).
@@ -231,6 +307,7 @@ func (b *Builder) AssertZero(e Expr) {
 		e = b.guard[i].Mul(e)
 	}
 	b.table.Constraints = append(b.table.Constraints, b.id(e))
+	b.record(&b.notes.Constraints)
 }
 
 // AssertEqual demands e = o.
@@ -242,11 +319,18 @@ func (b *Builder) AssertBool(e Expr) { b.AssertZero(e.Mul(e.SubConst(1))) }
 // id returns the number of an expression's node in this table. An expression of another table has a number only if both
 // graphs agree up to its node, as after Extend. Otherwise the result is negative, so that Circuit.Validate refuses the table.
 func (b *Builder) id(e Expr) NodeID {
-	n := int(e.id) + 1
-	if e.b == b || e.b != nil && n <= min(len(b.table.Nodes), len(e.b.table.Nodes)) && slices.Equal(b.table.Nodes[:n], e.b.table.Nodes[:n]) {
+	if e.b == b {
 		return e.id
 	}
-	return -1
+	n := int(e.id) + 1
+	agree := e.b != nil && n <= min(len(b.table.Nodes), len(e.b.table.Nodes)) && slices.Equal(b.table.Nodes[:n], e.b.table.Nodes[:n])
+	if !agree || n > b.inherited || e.b.table.Name != b.table.Name {
+		b.notes.Foreign = append(b.notes.Foreign, b.site())
+	}
+	if !agree {
+		return -1
+	}
+	return e.id
 }
 
 func (b *Builder) ids(fields []Expr) []NodeID {
@@ -259,12 +343,24 @@ func (b *Builder) ids(fields []Expr) []NodeID {
 
 // Send puts a message on a bus count times; weight bounds |count| per row.
 func (b *Builder) Send(bus string, count Expr, weight uint32, fields ...Expr) {
-	b.table.Lookups = append(b.table.Lookups, Lookup{Kind: Global, Bus: bus, Tuples: []Tuple{{Fields: b.ids(fields), Count: b.id(count), Weight: weight}}})
+	b.global(bus, b.ifEnabled(count), weight, fields)
 }
 
 // Receive takes a message from a bus count times; weight bounds |count| per row.
 func (b *Builder) Receive(bus string, count Expr, weight uint32, fields ...Expr) {
-	b.Send(bus, count.Neg(), weight, fields...)
+	b.global(bus, b.ifEnabled(count).Neg(), weight, fields)
+}
+
+func (b *Builder) global(bus string, count Expr, weight uint32, fields []Expr) {
+	b.addLookup(Lookup{Kind: Global, Bus: bus, Tuples: []Tuple{{Fields: b.ids(fields), Count: b.id(count), Weight: weight}}})
+}
+
+// ifEnabled multiplies a count by the conditions of the enclosing calls of If.
+func (b *Builder) ifEnabled(count Expr) Expr {
+	for _, condition := range slices.Backward(b.enabled) {
+		count = condition.Mul(count)
+	}
+	return count
 }
 
 // Provide offers a table entry, which other rows look up with Send, count times in all, however large count
@@ -284,7 +380,12 @@ type LocalTuple struct {
 func (b *Builder) Local(tuples ...LocalTuple) {
 	l := Lookup{Kind: Local}
 	for _, t := range tuples {
-		l.Tuples = append(l.Tuples, Tuple{Fields: b.ids(t.Fields), Count: b.id(t.Count), Weight: t.Weight})
+		l.Tuples = append(l.Tuples, Tuple{Fields: b.ids(t.Fields), Count: b.id(b.ifEnabled(t.Count)), Weight: t.Weight})
 	}
+	b.addLookup(l)
+}
+
+func (b *Builder) addLookup(l Lookup) {
 	b.table.Lookups = append(b.table.Lookups, l)
+	b.record(&b.notes.Lookups)
 }

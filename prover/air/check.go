@@ -13,14 +13,18 @@ type BalanceError struct {
 	Bus        string // or the table's name for a local lookup
 	Message    []field.Word
 	Excess     field.Word // sends minus receipts, modulo p
-	Table      string     // where the message was first seen
+	Table      string     // where the message was first seen; Locate prefers the row that provides it
 	Row        int
 	TableIndex int  // place of that table in the circuit
 	SharedName bool // another table has the same name, so the text includes TableIndex
+	Lookup     int  // place of the message's lookup in that table
+	// Counterpart, unless it is nil, is a message of the same bus with the opposite excess. One wrong cell
+	// unbalances two messages, and the counts alone do not always tell which of them has that cell.
+	Counterpart *BalanceError
 }
 
 func (e *BalanceError) Error() string {
-	return fmt.Sprintf("%v: %sbus %q: message %v is sent %d times more often than it is received (mod p); it first occurs in table %q, row %d",
+	return fmt.Sprintf("%v: %sbus %q: message %v is sent %d times more often than it is received (mod p); it occurs in table %q, row %d",
 		ErrWitness, indexNote(e.SharedName, e.TableIndex), e.Bus, e.Message, e.Excess, e.Table, e.Row)
 }
 
@@ -38,7 +42,7 @@ func (c *Circuit) Check(traces []matrix.Matrix, publics [][]field.Elem) error {
 		return err
 	}
 	buses := busCounts{}
-	if err := w.walk(true, buses.add); err != nil {
+	if err := w.walk(true, func(m *message) { buses.add(m) }); err != nil {
 		return err
 	}
 	return buses.balance(c)

@@ -3,6 +3,8 @@ package device
 import (
 	"sync"
 	"sync/atomic"
+
+	"rpp-node/prover/memory"
 )
 
 // lanes is a multiple of what the kernels do at once, so that ranges of it leave no tails.
@@ -14,9 +16,10 @@ type loop struct {
 	n, workers        int
 	longest, shortest int // of a range
 	body              func(from, to int)
-	next              atomic.Int64   // the first index that nobody has taken
-	left              atomic.Int64   // indices that are not done; only a team counts them
-	done              sync.WaitGroup // for whoever called For
+	next              atomic.Int64          // the first index that nobody has taken
+	left              atomic.Int64          // indices that are not done; only a team counts them
+	done              sync.WaitGroup        // for whoever called For
+	refused           atomic.Pointer[error] // set once the system has refused memory to a range
 }
 
 func newLoop(n, workers int, body func(from, to int)) *loop {
@@ -40,10 +43,35 @@ func (l *loop) take() (from, to int) {
 // work runs ranges until there are none to take, and returns their total length.
 func (l *loop) work() (count int) {
 	for from, to := l.take(); from < to; from, to = l.take() {
-		l.body(from, to)
+		l.run(from, to)
 		count += to - from
 	}
 	return count
+}
+
+// run runs one range, unless the loop has run out of memory. Nobody could recover from a panic on a worker's
+// goroutine, so wait repeats it for the caller.
+func (l *loop) run(from, to int) {
+	if l.refused.Load() != nil {
+		return
+	}
+	if err := l.try(from, to); err != nil {
+		l.refused.Store(new(err))
+	}
+}
+
+func (l *loop) try(from, to int) (err error) {
+	defer memory.Catch(&err)
+	l.body(from, to)
+	return nil
+}
+
+// wait returns when no worker uses the loop's buffers any more.
+func (l *loop) wait() {
+	l.done.Wait()
+	if err := l.refused.Load(); err != nil {
+		panic(*err)
+	}
 }
 
 // spawn runs the loop on new goroutines, one for each worker.
@@ -51,7 +79,7 @@ func (l *loop) spawn() {
 	for range l.workers {
 		l.done.Go(func() { l.work() })
 	}
-	l.done.Wait()
+	l.wait()
 }
 
 // record gives the loop's ranges to a recorder.

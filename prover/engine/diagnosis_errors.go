@@ -16,7 +16,7 @@ var ErrTooFewChunks = errors.New("the constraints have a higher degree than the 
 // cells of the witness.
 type BusError struct {
 	Bus        string // or the table's name for a local lookup
-	Table      string // where the unbalanced message first occurs
+	Table      string // where the unbalanced message occurs
 	TableIndex int
 	Row        int
 	SharedName bool // another table has the same name, so the text includes TableIndex

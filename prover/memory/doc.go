@@ -1,7 +1,7 @@
 // Package memory allocates the large buffers of a proof outside the Go heap. The buffers are
 // anonymous memory mappings, on huge pages where that is faster (HugePages). The garbage collector
 // therefore neither scans gigabytes of traces nor delays their release, and each buffer is released
-// after its last use.
+// after its last use. On Windows and in WebAssembly, the buffers come from the Go heap instead.
 //
 // New pages cost more time than the arithmetic on a small matrix, so Put caches a buffer for the
 // next Get that fits in it. Cached buffers do not increase peak memory, unless Keep allows that: if

@@ -2,7 +2,6 @@ package memory
 
 import (
 	"fmt"
-	"syscall"
 	"unsafe"
 )
 
@@ -18,23 +17,48 @@ func words(b []byte) []uint32 {
 	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(b))), len(b)/4)
 }
 
+// ExhaustedError says that the operating system has refused memory. Get and the functions that call it panic with this
+// error, also from inside the parallel loops of a device.CPU. Catch turns that panic into a result.
+type ExhaustedError struct {
+	Bytes int64 // that were asked for
+	Err   error // from the system
+}
+
+func (e *ExhaustedError) Error() string {
+	return fmt.Sprintf("the system refuses %d MiB of memory (%v); raise the memory limit of the process, or use fewer threads or shorter tables",
+		(e.Bytes+1<<20-1)>>20, e.Err)
+}
+
+// Unwrap returns the system's error.
+func (e *ExhaustedError) Unwrap() error { return e.Err }
+
+// Catch, when it is deferred, ends a panic with an *ExhaustedError and stores that error. Other panics continue.
+func Catch(err *error) {
+	switch cause := recover().(type) {
+	case nil:
+	case *ExhaustedError:
+		*err = cause
+	default:
+		panic(cause)
+	}
+}
+
+// Probe returns an *ExhaustedError if the system would now refuse the process so many further bytes. It uses no
+// pages, so it sees limits on address space and data, but not the limit of a container.
+func Probe(bytes int64) error {
+	if bytes <= 0 {
+		return nil
+	}
+	if err := probe(bytes); err != nil {
+		return &ExhaustedError{Bytes: bytes, Err: err}
+	}
+	return nil
+}
+
 func mapBytes(size int) []byte {
-	raw, err := syscall.Mmap(-1, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
+	raw, err := allocate(size)
 	if err != nil {
-		panic(fmt.Sprintf("memory: cannot map %d MiB: %v", size>>20, err))
+		panic(&ExhaustedError{Bytes: int64(size), Err: err})
 	}
 	return raw
-}
-
-func unmapRegion(r region) {
-	if err := syscall.Munmap(r.raw); err != nil {
-		panic(fmt.Sprintf("memory: cannot unmap: %v", err)) // not a mapping of ours
-	}
-}
-
-// remap replaces the pages of b. If it fails, b may have no pages at all.
-func remap(b []uint32, flags, fd int, offset int64) bool {
-	_, _, errno := syscall.Syscall6(syscall.SYS_MMAP, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(4*len(b)),
-		syscall.PROT_READ|syscall.PROT_WRITE, uintptr(flags|syscall.MAP_FIXED), uintptr(fd), uintptr(offset))
-	return errno == 0
 }

@@ -2,8 +2,6 @@
 
 package memory
 
-import "syscall"
-
 // mapRegion maps n words, rounded up to whole pages. It panics if the system has no more memory.
 func mapRegion(n int) region {
 	raw := mapBytes(mapSize(n))
@@ -15,7 +13,7 @@ func hugePages() bool { return false }
 // discard gives back the pages of a mapping's end, which nobody will use again. It replaces them, because
 // MADV_DONTNEED frees nothing on macOS.
 func discard(end []uint32) {
-	remap(end, syscall.MAP_ANON|syscall.MAP_PRIVATE, -1, 0) // If this fails, they go with the mapping.
+	renew(end) // If this fails, they go with the mapping.
 }
 
 // populate leaves each page to its first use.

@@ -49,7 +49,7 @@ func mapCongruent(n int, offset int64) region {
 func detach(r *region) bool {
 	head := r.words[:r.shared]
 	r.shared, r.ready = 0, 0
-	if !remap(head, syscall.MAP_ANON|syscall.MAP_PRIVATE, -1, 0) {
+	if !renew(head) {
 		return false
 	}
 	adviseHugePages(bytes(head))

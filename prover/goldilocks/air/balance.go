@@ -21,7 +21,9 @@ type message struct {
 	key, name string
 	seed      uint64
 	table     *Table
-	index     int // of the table
+	index     int  // of the table
+	lookup    int  // within the table
+	query     bool // the count is bounded or constant, unlike that of a table's entry
 	row       int
 	fields    []field.Elem
 	count     field.Elem
@@ -38,7 +40,9 @@ func (w *witness) eachMessage(table int, m *Machine, from, n int, visit func(*me
 		}
 		digest := blake3.Sum256([]byte(msg.key))
 		msg.seed = binary.LittleEndian.Uint64(digest[:])
+		msg.lookup = i
 		for _, tp := range l.Tuples {
+			msg.query = tp.Weight > 0 || t.Nodes[tp.Count].Op == OpConst
 			columns = columns[:0]
 			for _, id := range tp.Fields {
 				columns = append(columns, m.Pinned(id))
@@ -68,12 +72,57 @@ func (w *witness) eachMessage(table int, m *Machine, from, n int, visit func(*me
 type busCounts map[string]*busCount
 
 type busCount struct {
-	seen  map[string]int // message → place in list
-	list  []BalanceError
-	count []field.Elem
+	seen map[string]int // message → place in list
+	list []tally
 }
 
-func (buses busCounts) add(m *message) {
+// sides is a set of the two directions in which a message can occur.
+type sides uint8
+
+const (
+	sent sides = 1 << iota
+	received
+	bothSides = sent | received
+)
+
+// sideOf reads a count above half of the modulus as a negative number.
+func sideOf(f *field.Field, count field.Elem) sides {
+	if f.Uint(count) > f.Modulus()/2 {
+		return received
+	}
+	return sent
+}
+
+// tally adds up the occurrences of one message.
+type tally struct {
+	place  BalanceError
+	query  bool // the occurrence at that place is a query
+	excess field.Elem
+	sides  sides
+}
+
+// moveTo makes an occurrence the place that an error names.
+func (t *tally) moveTo(m *message) {
+	t.place = BalanceError{Bus: m.name, Message: t.place.Message, Table: m.table.Name, TableIndex: m.index, Lookup: m.lookup, Row: m.row}
+	t.query = m.query
+}
+
+// suspicion ranks an unbalanced message by how likely its row has the wrong cell. A wrong value makes a message
+// that the other side never has, whereas the rows that still have the right value are innocent.
+func (t *tally) suspicion() int {
+	switch {
+	case t.sides == bothSides:
+		return 0
+	case !t.query:
+		return 1
+	case t.sides == received:
+		return 2
+	}
+	return 3
+}
+
+// add counts a message, and returns its tally.
+func (buses busCounts) add(m *message) *tally {
 	b := buses[m.key]
 	if b == nil {
 		b = &busCount{seen: map[string]int{}}
@@ -91,26 +140,46 @@ func (buses busCounts) add(m *message) {
 		for j, v := range m.fields {
 			values[j] = m.f.Uint(v)
 		}
-		b.list = append(b.list, BalanceError{Bus: m.name, Message: values, Table: m.table.Name, TableIndex: m.index, Row: m.row})
-		b.count = append(b.count, 0)
+		b.list = append(b.list, tally{place: BalanceError{Message: values}})
+		b.list[i].moveTo(m)
 	}
-	b.count[i] = m.f.Add(b.count[i], m.count)
+	t := &b.list[i]
+	t.excess = m.f.Add(t.excess, m.count)
+	t.sides |= sideOf(m.f, m.count)
+	return t
 }
 
-// balance returns the first unbalanced message of the first bus that has one.
+// balance returns the most suspicious message of the first bus that is not balanced.
 func (buses busCounts) balance(c *Circuit) error {
 	for _, key := range slices.Sorted(maps.Keys(buses)) {
-		b := buses[key]
-		if i := slices.IndexFunc(b.count, func(k field.Elem) bool { return k != 0 }); i >= 0 {
-			e := b.list[i]
-			e.Excess, e.SharedName = c.Field.Uint(b.count[i]), c.sharesName(e.TableIndex)
-			return &e
+		if e, side := buses[key].suspect(c, bothSides); e != nil {
+			e.Counterpart, _ = buses[key].suspect(c, bothSides&^side)
+			return e
 		}
 	}
 	return nil
 }
 
-// Locate sorts messages into so many buckets, and counts those of at most so many exactly.
+// suspect returns the most suspicious message with an excess on one of the given sides, and that side.
+// It returns nil if there is no such message.
+func (b *busCount) suspect(c *Circuit, among sides) (*BalanceError, sides) {
+	var worst *tally
+	for i := range b.list {
+		t := &b.list[i]
+		if t.excess != 0 && sideOf(c.Field, t.excess)&among != 0 && (worst == nil || t.suspicion() > worst.suspicion()) {
+			worst = t
+		}
+	}
+	if worst == nil {
+		return nil, 0
+	}
+	e := worst.place
+	e.Excess = c.Field.Uint(worst.excess)
+	e.SharedName = c.sharesName(e.TableIndex)
+	return &e, sideOf(c.Field, worst.excess)
+}
+
+// Locate sorts messages into so many buckets, and counts those of at most so many buckets of each kind exactly.
 const (
 	bucketCount    = 1 << 18
 	countedBuckets = 16
@@ -137,19 +206,36 @@ func (c *Circuit) Locate(traces []matrix.Matrix, publics [][]field.Elem, periodi
 		return err
 	}
 	sums := make([]field.Elem, bucketCount)
+	excess := make([]field.Elem, bucketCount)
+	occurs := make([]sides, bucketCount)
 	err := w.walk(true, func(m *message) {
 		i, weight := m.bucket()
 		sums[i] = c.Field.Add(sums[i], c.Field.Mul(weight, m.count))
+		excess[i] = c.Field.Add(excess[i], m.count)
+		occurs[i] |= sideOf(c.Field, m.count)
 	})
 	if err != nil || slices.Max(sums) == 0 {
 		return err
 	}
 	chosen, buses := map[int]bool{}, busCounts{}
+	// Each kind has its own quota, so that many innocent messages cannot crowd out the suspicious messages.
+	var taken [bothSides + 1][bothSides + 1]int
 	err = w.walk(false, func(m *message) {
 		i, _ := m.bucket()
-		if sums[i] != 0 && (chosen[i] || len(chosen) < countedBuckets) {
+		if sums[i] == 0 {
+			return
+		}
+		ofKind := &taken[occurs[i]][sideOf(c.Field, excess[i])]
+		if !chosen[i] && *ofKind < countedBuckets {
 			chosen[i] = true
-			buses.add(m)
+			*ofKind++
+		}
+		if !chosen[i] {
+			return
+		}
+		t := buses.add(m)
+		if t.query && !m.query { // Many rows can query an entry, but only its own row has its count.
+			t.moveTo(m)
 		}
 	})
 	if err != nil {

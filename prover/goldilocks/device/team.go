@@ -50,11 +50,11 @@ func (t *team) run(l *loop) {
 		go t.help(l)
 	}
 	defer t.remove(l)
-	l.body(from, to)
+	l.run(from, to)
 	l.finish(to - from + l.work())
 	for i := 0; i < t.polls && l.left.Load() > 0; i++ { // a sleeping thread would take long to wake
 	}
-	l.done.Wait()
+	l.wait()
 }
 
 // finish records that so many indices are done, and tells the loop's caller if that completes the loop.

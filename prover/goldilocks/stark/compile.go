@@ -9,7 +9,6 @@ import (
 
 // commitAndCompile commits to the traces, which needs no constraints, and compiles the tables that the key has not
 // compiled yet. The tables are compiled in parallel, and a CPU with more than two workers commits at the same time.
-// The commitment stays on the calling goroutine, which may recover if the system refuses it memory.
 func (c *conductor[T]) commitAndCompile() (err error) {
 	device.Each(c.dev, 2, func(task int) {
 		if task == 0 {

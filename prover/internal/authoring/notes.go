@@ -1,0 +1,82 @@
+package authoring
+
+import (
+	"fmt"
+	"iter"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Notes belong to one builder. They have no calls if a built-in circuit or the prover has made the builder.
+type Notes struct {
+	Created Site
+	// Constraints and Lookups have the order of the table's lists.
+	Constraints, Lookups []Call
+	// Foreign are the calls that were given an expression of an unrelated builder.
+	Foreign []Site
+	// Periodic describes the periodic columns by their numbers. It omits those that come from air.Extend.
+	Periodic map[int]Periodic
+	// Bound are the public values that need no constraint.
+	Bound []int
+}
+
+// Call is an assertion or a lookup.
+type Call struct {
+	Site Site
+	// Conditions are the nodes of the enclosing calls of When and If on the same builder.
+	Conditions []int32
+}
+
+// Periodic is a periodic column.
+type Periodic struct {
+	Site   Site
+	Values []uint64 // nil if each statement has its own values
+}
+
+// Site is the top of a call stack. The zero value is an unknown site.
+type Site [10]uintptr
+
+// Here returns the site from which its caller was called.
+func Here() (s Site) {
+	runtime.Callers(3, s[:])
+	return s
+}
+
+// CalledByAuthor reports whether its caller was called from outside the prover and its built-in circuits.
+func CalledByAuthor() bool {
+	var s Site
+	runtime.Callers(3, s[:1])
+	frame, _ := runtime.CallersFrames(s[:1]).Next()
+	return isAuthors(frame)
+}
+
+func isAuthors(frame runtime.Frame) bool {
+	return !strings.HasPrefix(frame.Function, "rpp-node/prover/") || strings.HasSuffix(frame.File, "_test.go")
+}
+
+// Frames returns the calls, beginning with the innermost.
+func (s Site) Frames() iter.Seq[runtime.Frame] {
+	return func(yield func(runtime.Frame) bool) {
+		counters := slices.DeleteFunc(slices.Clone(s[:]), func(pc uintptr) bool { return pc == 0 })
+		frames := runtime.CallersFrames(counters)
+		for more := len(counters) > 0; more; {
+			var frame runtime.Frame
+			frame, more = frames.Next()
+			if !yield(frame) {
+				return
+			}
+		}
+	}
+}
+
+// Line returns the file and the line of the author's innermost call, such as "main.go:12", or "" if they are unknown.
+func (s Site) Line() string {
+	for frame := range s.Frames() {
+		if isAuthors(frame) {
+			return fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line)
+		}
+	}
+	return ""
+}
