@@ -111,6 +111,7 @@ type DeviceState struct {
 	Pulses, Steps uint64
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
+	Work      Work // of the running part
 }
 
 // Event is what happened: one of the types below.

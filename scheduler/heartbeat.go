@@ -48,6 +48,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		if l.adopted {
 			l.ranEarlier(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
+		l.followWork(state)
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.blame.overran(l)
 		}

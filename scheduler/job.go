@@ -53,6 +53,7 @@ type job struct {
 	allotment   jobAllotment
 	waitCounted bool
 	decision    explanation
+	groupGauge  gauge // of its latest coordinator, for a successor
 
 	// The policies own the remaining fields.
 	group  jobGroup

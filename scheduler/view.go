@@ -103,6 +103,8 @@ type JobView struct {
 	// zero if no lease waits.
 	Unfed   Fence
 	UnfedOn WorkerID
+	// Progress is zero unless the job has an attempt whose state is known.
+	Progress Progress
 }
 
 // Job looks one job up.
@@ -113,6 +115,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	}
 	why := s.explain(j)
 	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
+	v.Progress = j.shownProgress()
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 		if l.unfed() {
@@ -198,7 +201,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 		case l == d.guest():
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
 		case l.begun():
-			v.Running, v.Left = l.job.ID, l.remaining(s.now)
+			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)
 		}

@@ -44,6 +44,8 @@ type CircuitRequest struct {
 	Seed *[mask.SeedBytes]byte
 	// Progress, if it is not nil, is called while attached traces are sent.
 	Progress func(Feeding)
+	// Activity, if it is not nil, gets a phrase for the user when Submit begins a step that may take long.
+	Activity func(string)
 }
 
 // Feeding says how far the traces have been sent to a worker.
@@ -120,6 +122,13 @@ func (j *CircuitJob) noteFlaws(job *rppv1.Job) *rppv1.Job {
 		job.ProvenBits, job.SecurityWarning = 0, j.soundness.Warning
 	}
 	return job
+}
+
+// announce passes a step on to the request's Activity.
+func (j *CircuitJob) announce(activity string) {
+	if j.request.Activity != nil {
+		j.request.Activity(activity)
+	}
 }
 
 // ID returns the job's ID.

@@ -67,6 +67,7 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 	}
 	for try := 0; ; try++ {
 		if missing {
+			j.announce("registering the circuit")
 			if err := j.checkFloors(ctx); err != nil {
 				return nil, err
 			}
@@ -108,8 +109,10 @@ func (j *CircuitJob) checkFloors(ctx context.Context) error {
 // call sends the submission, with the witness unless that is attached.
 func (j *CircuitJob) call(ctx context.Context) (*rppv1.SubmitResponse, error) {
 	if j.Attached() {
+		j.announce("submitting the job")
 		return j.caller.submit(ctx, j.submission, j.request.Urgency)
 	}
+	j.announce("submitting the job with its traces")
 	return j.caller.submit(ctx, j.submission, j.request.Urgency, j.pieces...)
 }
 

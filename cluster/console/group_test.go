@@ -23,6 +23,9 @@ func crowdJob(_ context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, err
 	if recorded, err := recordedSplit(); err != nil || bytes.Equal(req.Id, recorded.Job.Id) {
 		return recorded, err
 	}
+	if bytes.HasPrefix(req.Id, []byte{3}) {
+		return runningJob(req.Id), nil
+	}
 	var r timeline.Recorder
 	accepted := time.Now().Truncate(time.Hour)
 	began := accepted.Add(30 * time.Millisecond)
@@ -42,6 +45,22 @@ func crowdJob(_ context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, err
 		Spec:    &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},
 		Workers: uint32(len(workers)), WorkerNames: workers,
 	}}, nil
+}
+
+// runningJob has run for minutes, and a helper has stolen three shards in a row.
+func runningJob(id []byte) *rppv1.GetResponse {
+	spans := []*rppv1.Span{{Kind: timeline.Lease, Name: "conduct", Device: "worker-1/0", DurationUs: 170e6}}
+	for shard := range uint32(3) {
+		spans = append(spans, &rppv1.Span{
+			Kind: timeline.Step, Name: "commit-trace", Device: "worker-2/0", Reason: "stolen",
+			StartUs: 125.5e6 + 10e6*int64(shard), DurationUs: 10e6, Shards: []uint32{shard},
+		})
+	}
+	return &rppv1.GetResponse{Timeline: &rppv1.Timeline{Spans: spans}, Job: &rppv1.Job{
+		Id: id, State: rppv1.JobState_JOB_STATE_RUNNING, AcceptedMs: time.Now().UnixMilli() - 170e3, Device: "worker-1/0",
+		Spec:     &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},
+		Progress: &rppv1.Progress{Stage: "quotient", Percent: 42, LeftMs: 203e3},
+	}}
 }
 
 // stolenAttempt records a crash, a lease that waits behind another job, and the steal of that lease. It returns the end.

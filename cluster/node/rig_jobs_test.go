@@ -53,7 +53,8 @@ func (standIn) Calibrate(context.Context, string) (float64, error) { return 1e6,
 func (standIn) ResidentBytes() int64                               { return 0 }
 func (standIn) Close() error                                       { return nil }
 
-func (d standIn) Run(ctx context.Context, t *worker.Task, _ func(string)) (*worker.Result, error) {
+func (d standIn) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {
+	begin("trace")
 	time.Sleep(100 * time.Millisecond) // Computing takes no virtual time.
 	if r := d.w.rule.Load(); r != nil && *r != nil {
 		if result, err := (*r)(ctx, d.name, t); result != nil || err != nil {

@@ -21,6 +21,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	in := &inputs{}
 	adopted := w.adoptKept(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
+	in.task.Advance = func(done, begun uint32) { p.Advance(done, begun, w.cfg.Now()) }
 	relay := w.relayQuotient(p)
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {

@@ -139,6 +139,8 @@ type Task struct {
 	Joins <-chan Joiner
 	// Progress, if set, is called whenever the device shows that it runs, with a number that grows with each step.
 	Progress func(steps uint64)
+	// Advance, if set, gets the contents of each device.Advance.
+	Advance func(done, begun uint32)
 	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until
 	// then, a helper may end its step.
 	Displaced <-chan struct{}

@@ -76,7 +76,8 @@ func CommittedCells(s *system.System, logHeights []int) float64 {
 func rowsCost(s *system.System, logHeights []int, h hashCosts) float64 {
 	cost := commitmentsCost(s, logHeights, h) + foldsCost(s, logHeights, h)
 	for i, logHeight := range logHeights {
-		cost += tableCost(s, i, logHeight)
+		trace, lookups, quotient := tableCosts(s, i, logHeight)
+		cost += trace + lookups + quotient
 	}
 	return cost
 }
@@ -95,44 +96,51 @@ func GrindingTries(s *system.System, logHeights []int) float64 {
 	return tries
 }
 
-// tableCost is the cost of reading a table's trace, and of evaluating its constraints and lookups.
-func tableCost(s *system.System, table, logHeight int) float64 {
+// tableCosts are the costs of reading a table's trace, of computing its lookup columns, and of evaluating its constraints.
+func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotient float64) {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
 	node := nodeCost + missCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
 	row := quotientRowCost*d + node*float64(len(t.Nodes)) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
-	traceRow := traceCellCost * float64(t.Width)
+	trace = math.Ldexp(traceCellCost*float64(t.Width), logHeight)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
-			traceRow += fractionCost * d * d
+			lookups += math.Ldexp(fractionCost*d*d, logHeight)
 			row += messageCost*d*d + fieldCost*d*float64(len(message.Fields))
 		}
 	}
-	return math.Ldexp(traceRow, logHeight) + math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
+	return trace, lookups, math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
 }
 
 // commitmentsCost is the cost of extending and hashing all matrices. It includes the preprocessed columns, which the
 // first job of a circuit on a device commits to.
 func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
 	for _, r := range s.Rounds(logHeights) {
-		var leafWidths [64]int // by log height; the matrices of one height share their leaves
-		for _, m := range r.Mats {
-			logRows := m.LogHeight + s.FRI.LogBlowup
-			cost += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
-			if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
-				cost += math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
-			}
-			if s.Hides() {
-				cost += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
-			}
-			leafWidths[logRows] += m.Width + s.Hiding().Salt
-		}
-		for logRows, width := range leafWidths {
-			if width > 0 {
-				cost += h.tree(logRows, width)
-			}
-		}
+		commit, widen := roundCosts(s, r, logHeights, h)
+		cost += commit + widen
 	}
 	return cost
+}
+
+// roundCosts are the costs of one commitment, and of extending its matrices further for the quotient.
+func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts) (commit, widen float64) {
+	var leafWidths [64]int // by log height; the matrices of one height share their leaves
+	for _, m := range r.Mats {
+		logRows := m.LogHeight + s.FRI.LogBlowup
+		commit += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
+		if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
+			widen += math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
+		}
+		if s.Hides() {
+			commit += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
+		}
+		leafWidths[logRows] += m.Width + s.Hiding().Salt
+	}
+	for logRows, width := range leafWidths {
+		if width > 0 {
+			commit += h.tree(logRows, width)
+		}
+	}
+	return commit, widen
 }
 
 // foldsCost is the cost of FRI's own trees.

@@ -30,6 +30,8 @@ type Options struct {
 	MemoryLimit int64
 	// KeepMemory keeps the buffers that the next proof can use, within MemoryLimit.
 	KeepMemory bool
+	// Progress, if set, is driver.Job.Progress.
+	Progress func(done, begun float64)
 	// Group is nil unless the proof is split.
 	Group *Group
 	// DigestChecked says that the witness is known to have the digest in the job's spec.

@@ -83,6 +83,7 @@ func (r *Order) job(o *Options) *driver.Job {
 		SeatBorrows: shape.BorrowsTraces, Custody: custodyOf(o.Handover),
 		Admit: func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) },
 	}
+	job.Progress = o.Progress
 	job.Witness = func(m driver.Mode) (*stark.Witness, error) {
 		traces, err := r.traces(job, m, o)
 		if err != nil {

@@ -10,6 +10,9 @@ type Listener struct {
 	// Step is called for each answer that the coordinator accepts, and Close when no further joiner will be admitted.
 	// Both may be nil.
 	Step, Close func()
+	// Advance, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
+	// result, and that have a result or are being computed.
+	Advance func(done, begun float64)
 }
 
 // Joiner is a helper that joins a running proof. It has the witness.

@@ -80,6 +80,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}
+			m.Work = d.part.work.Load().message(now)
 		}
 		for _, f := range d.waiting {
 			m.Waiting = append(m.Waiting, f.Message())

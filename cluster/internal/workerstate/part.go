@@ -32,6 +32,7 @@ type Part struct {
 	// Pulses and Steps are for the heartbeats of a group's part. Whoever runs the part writes them, at any time.
 	Pulses, Steps atomic.Uint64
 
+	work      atomic.Pointer[work]               // nil until the device reports its work
 	seats     atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
 	cells     uint64
 	predicted time.Duration // by the leader

@@ -135,6 +135,8 @@ func (p *process) answer(id uint64) (device.Message, error) {
 				p.progress(m.Steps)
 			}
 			continue
+		case *device.Advance:
+			about = m.ID
 		case *device.GPUWork:
 			about = m.ID
 		case *device.Proved:

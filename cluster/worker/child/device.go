@@ -307,6 +307,11 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 				begin(m.Name)
 			}
 			continue
+		case *device.Advance:
+			if t.Advance != nil {
+				t.Advance(m.Done, m.Begun)
+			}
+			continue
 		case *device.Piece:
 			relay.put(m)
 			continue

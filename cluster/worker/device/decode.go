@@ -86,6 +86,8 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		m = &Held{Keys: r.heldKeys()}
 	case KindEvicted:
 		m = &Evicted{Keys: r.heldKeys()}
+	case KindAdvance:
+		m = &Advance{ID: r.u64(), Done: r.u32(), Begun: r.u32()}
 	case KindStage:
 		m = &Stage{ID: r.u64(), Name: r.name()}
 	case KindProved:

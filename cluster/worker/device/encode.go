@@ -78,6 +78,12 @@ func (m *Held) encode() (head, tail []byte) { return appendKeys(nil, m.Keys), ni
 
 func (m *Evicted) encode() (head, tail []byte) { return appendKeys(nil, m.Keys), nil }
 
+func (m *Advance) encode() (head, tail []byte) {
+	head = binary.LittleEndian.AppendUint64(nil, m.ID)
+	head = binary.LittleEndian.AppendUint32(head, m.Done)
+	return binary.LittleEndian.AppendUint32(head, m.Begun), nil
+}
+
 func (m *Stage) encode() (head, tail []byte) {
 	return appendName(binary.LittleEndian.AppendUint64(nil, m.ID), m.Name), nil
 }

@@ -65,6 +65,7 @@ var maxPayload = map[Kind]int{
 	KindReady:     4 + 1 + MaxNameBytes,
 	KindHeld:      1 + MaxKeys*40,
 	KindEvicted:   1 + MaxKeys*40,
+	KindAdvance:   8 + 2*4,
 	KindStage:     8 + 1 + MaxNameBytes,
 	KindProved:    8 + usageBytes + container.MaxRegisteredBytes,
 	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,

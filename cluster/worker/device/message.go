@@ -40,6 +40,7 @@ const (
 	KindProgress  Kind = 138
 	KindClaim     Kind = 139
 	KindRecovered Kind = 140
+	KindAdvance   Kind = 141
 )
 
 // Message is what one frame says.
@@ -166,6 +167,13 @@ type HeldKey struct {
 	Fingerprint [32]byte
 }
 
+// Advance says how much of the running task's work is done, and how much is done or under way, in millionths.
+// It is not an answer.
+type Advance struct {
+	ID          uint64
+	Done, Begun uint32
+}
+
 // Stage says that a stage of a task begins.
 type Stage struct {
 	ID   uint64
@@ -219,6 +227,7 @@ func (*Drop) kind() Kind      { return KindDrop }
 func (*Ready) kind() Kind     { return KindReady }
 func (*Held) kind() Kind      { return KindHeld }
 func (*Evicted) kind() Kind   { return KindEvicted }
+func (*Advance) kind() Kind   { return KindAdvance }
 func (*Stage) kind() Kind     { return KindStage }
 func (*Proved) kind() Kind    { return KindProved }
 func (*Failed) kind() Kind    { return KindFailed }

@@ -90,7 +90,7 @@ func (p *peer) relay(to *peer, answer chan<- Message) {
 		switch m.(type) {
 		case *Piece:
 			_ = Write(to.in, m) // the answers show a failure
-		case *Stage, *Journal:
+		case *Stage, *Advance, *Journal:
 		default:
 			if err != nil {
 				m = &Failed{Reason: err.Error()}

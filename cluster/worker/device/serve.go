@@ -41,11 +41,6 @@ type Options struct {
 // DefaultPulse is the Options.Pulse of a worker's device. It is well below the shortest useful lease period.
 const DefaultPulse = 250 * time.Millisecond
 
-// stageEvery is the least time between two stages that are told: each wakes the worker,
-// which costs a small proof more than it is worth, and heartbeats, which pass them on, are
-// rarer. The answer lists them all.
-const stageEvery = 250 * time.Millisecond
-
 // Serve speaks for a device until the input ends, which is no error.
 func Serve(in io.Reader, out io.Writer, o Options) error {
 	s := &server{o: o, out: out, cpu: device.NewCPU(o.Threads)}
@@ -170,17 +165,15 @@ func (s *server) prove(t *Task, links *links) error {
 		return err
 	}
 	meter := newMeter(s.o.Now)
-	var told time.Time
-	made, err := s.attempt(t, links, func(stage stark.Stage) {
+	reports := &reporter{id: t.ID, write: s.write}
+	o := s.options(func(stage stark.Stage) {
 		meter.begin(stage)
 		s.steps.Add(1)
-		if stage == stark.StageDone || meter.since.Sub(told) < stageEvery {
-			return
-		}
-		told = meter.since
-		// A pipe that is broken shows when the answer is written.
-		_ = s.write(&Stage{t.ID, string(stage)})
+		reports.begin(stage)
 	})
+	o.Progress = reports.advance
+	made, err := s.attempt(t, links, o)
+	reports.end()
 	s.seatWitnesses = append(s.seatWitnesses, release)
 	if unseated := t.Attached && s.custody.taken() == nil; unseated || !errors.Is(err, errOrphaned) {
 		s.leave()
@@ -199,7 +192,7 @@ func (s *server) prove(t *Task, links *links) error {
 	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.file})
 }
 
-func (s *server) attempt(t *Task, links *links, begin func(stark.Stage)) (proof, error) {
+func (s *server) attempt(t *Task, links *links, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err = cmp.Or(s.wrong, err); err != nil {
 		return proof{}, err
@@ -214,9 +207,9 @@ func (s *server) attempt(t *Task, links *links, begin func(stark.Stage)) (proof,
 	if err != nil {
 		return proof{}, err
 	}
-	o := s.options(begin)
 	if jobspec.KindOf(sp).Key == jobspec.RegisteredKey {
 		o.Device = s.circuitCPU()
+		begin := o.Begin
 		o.Begin = func(stage stark.Stage) {
 			if stage == stark.StagePrepare { // the buffers of a larger job before this one have just been given back
 				resetPeak()

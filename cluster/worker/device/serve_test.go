@@ -142,7 +142,7 @@ func (p *peer) ask(t *testing.T, m Message) Message {
 		t.Fatal(err)
 	}
 	for {
-		if m := p.read(t); m.kind() != KindStage && m.kind() != KindEvicted {
+		if m := p.read(t); m.kind() != KindStage && m.kind() != KindAdvance && m.kind() != KindEvicted {
 			return m
 		}
 	}

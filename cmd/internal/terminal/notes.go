@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"time"
 
 	"rpp-node/prover/plaintext"
 )
@@ -18,8 +19,10 @@ type Notes struct {
 	w        io.Writer // nil to show nothing
 	terminal bool
 
-	mu    sync.Mutex
-	shown int // width of what stands on the line
+	mu       sync.Mutex
+	shown    int    // width of what stands on the line
+	activity string // for KeepAlive; empty after Clear
+	shownAt  time.Time
 }
 
 // NewNotes shows notes on w, or nowhere if that is nil.
@@ -32,6 +35,13 @@ func (n *Notes) Rewritten() bool { return n.terminal }
 func (n *Notes) Say(what string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.activity = what
+	n.show(what)
+}
+
+// show writes a note. The caller holds mu.
+func (n *Notes) show(what string) {
+	n.shownAt = time.Now()
 	what = strings.ReplaceAll(plaintext.Screen(what, noteMax), "\n", " ")
 	switch {
 	case n.w == nil:
@@ -56,8 +66,16 @@ func (n *Notes) rewrite(what string) {
 func (n *Notes) Clear() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.activity = ""
 	if n.terminal && n.shown > 0 {
 		n.rewrite("")
 		fmt.Fprint(n.w, "\r")
+	}
+}
+
+// EraseLine removes any note from a terminal, for a writer that does not have the Notes.
+func EraseLine(w io.Writer) {
+	if Is(w) {
+		fmt.Fprintf(w, "\r%*s\r", max(Width(w)-1, 0), "")
 	}
 }

@@ -47,6 +47,9 @@ type Job struct {
 	AdmitWitness func(Mode, *stark.Witness) (Tidy, error)
 	// Diagnose checks a new copy of the traces row by row, and returns nil if they satisfy the circuit.
 	Diagnose func() error
+	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
+	// before each stage, and when a shard of an open group has a result.
+	Progress func(done, begun float64)
 }
 
 // Tidy is called when a stage begins, to keep the process within the memory that was admitted.
@@ -200,11 +203,14 @@ func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, o stark.Options)
 			panic(cause)
 		}
 	}()
+	var meter *progress
 	begin := o.Begin
 	o.Begin = func(s stark.Stage) {
 		if s == stark.StagePrepare { // the shapes have been checked, and the traces are not yet used up
 			st = &verifier.Statement{LogHeights: LogHeights(w.Traces), Publics: w.Publics, Periodic: w.Periodic, Start: w.Start}
+			meter = j.newProgress(st.LogHeights, o)
 		}
+		meter.begin(s)
 		if tidy(s); begin != nil {
 			begin(s)
 		}

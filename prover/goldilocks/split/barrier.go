@@ -47,8 +47,10 @@ func (c *Coordinator) run(s *step) ([]any, error) {
 	c.known = s.known
 	b.assign()
 	for slices.Contains(b.done, false) && c.err == nil || own.inFlight != nil {
+		again := b.dispatch()
+		b.reportProgress()
 		select {
-		case <-b.dispatch():
+		case <-again:
 		case j := <-c.joins():
 			c.admit(j)
 		case r := <-c.finished:

@@ -26,6 +26,19 @@ export async function checkGroups(address: string) {
     await page.close();
   }
   await checkStolenJob(address);
+  await checkRunningJob(address);
+}
+
+/** A job of minutes has its progress, exact times, and one bar and one row for a run of stolen shards. */
+async function checkRunningJob(address: string): Promise<void> {
+  const page = await open(`${address}/#job/03${"0".repeat(62)}`);
+  await sees(page, "42 % done, about 3 min 20 s left, stage quotient");
+  assert.deepEqual(await page.locator(".axis span").allTextContents(), ["0", "1 min", "2 min"]);
+  assert.equal(await page.locator(".lane .stolen").count(), 1);
+  await page.getByRole("row", { name: "commit-trace, shards 0–2 worker-2/0 2 min 5.5 s 30 s stolen" }).waitFor();
+  await shot(page, "job-running");
+  await judge(page, "job-running");
+  await page.close();
 }
 
 /** A job that an idle device has stolen is a success on both devices. A crash is still a failure. */

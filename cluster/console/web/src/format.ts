@@ -20,12 +20,37 @@ export const stateOf = (name: string) => `JOB_STATE_${name.toUpperCase() || "UNS
 export const progressOf = (a: Aggregation) => (a.held ? "paused" : stateName(a.state));
 export const unfinished = (state: JobState) => /ACCEPTED|RUNNING|ASSEMBLED/.test(state);
 
-export function duration(ms: number): string {
+/** Writes the amounts that are not zero, as in "2 min 30 s". */
+const amounts = (...parts: [number, string][]) => parts.filter(([n]) => n).map(([n, unit]) => `${n} ${unit}`).join(" ");
+
+/** A time to a tenth of a second however long it is, for timelines and axes. */
+export function exact(ms: number): string {
   if (ms < 1e3) return `${Math.round(ms)} ms`;
-  if (ms < 1e5) return `${(ms / 1e3).toFixed(1)} s`;
-  if (ms < 6e6) return `${Math.round(ms / 6e4)} min`;
-  return ms < 2e8 ? `${Math.round(ms / 36e5)} h` : `${Math.round(ms / 864e5)} days`;
+  const tenths = Math.round(ms / 100);
+  return amounts([Math.floor(tenths / 36e3), "h"], [Math.floor(tenths / 600) % 60, "min"], [(tenths % 600) / 10, "s"]);
 }
+
+const rounded = (ms: number, unit: number) => exact(Math.max(Math.round(ms / unit), 1) * unit);
+
+/** A time in at most two units. */
+export function duration(ms: number): string {
+  if (ms < 1e3) return exact(ms);
+  if (ms < 1e5) return `${(ms / 1e3).toFixed(1)} s`;
+  return ms < 2e8 ? rounded(ms, ms < 36e5 ? 1e3 : 6e4) : `${Math.round(ms / 864e5)} days`;
+}
+
+/** An estimate, which is never zero. */
+export const timeLeft = (ms: number) => rounded(ms, ms < 6e4 ? 1e3 : ms < 6e5 ? 1e4 : 6e4);
+
+/** The round distances between the ticks of a time axis, in milliseconds. */
+export const tickSteps = [
+  1, 2, 5, 10, 20, 50, 100, 200, 500,
+  ...[1e3, 6e4].flatMap((unit) => [1, 2, 5, 10, 15, 30].map((n) => n * unit)),
+  ...[1, 2, 3, 6, 12, 24, 48, 120, 240, 720, 2400].map((hours) => hours * 36e5),
+];
+
+/** The tenants that have requested a job, each of them once. */
+export const tenantsOf = (job: Job) => [...new Set(job.subscriptions.map((s) => s.tenant))].join(", ");
 
 /** In UTC, like the logs. */
 export const moment = (ms: string | number) => (+ms ? `${new Date(+ms).toISOString().slice(0, 19).replace("T", " ")}Z` : "");

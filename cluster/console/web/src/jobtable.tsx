@@ -1,7 +1,8 @@
 import type { VNode } from "preact";
 import type { Job } from "./contracts";
-import { brief, clock, hex, lasted, stateName, visible } from "./format";
+import { brief, clock, hex, lasted, stateName, tenantsOf, visible } from "./format";
 import { circuitOf, JobLink, Mark, NodeLink } from "./parts";
+import { progressText } from "./progress";
 import { Table } from "./table";
 
 /** A list names this many workers of a split job, and counts the rest. */
@@ -24,8 +25,8 @@ export function NodeLinks({ names, most = Infinity }: { names: string; most?: nu
   );
 }
 
-const Workers = ({ names, split }: { names: string; split: boolean }): VNode => (
-  <>{split && <><span class="badge">split</span> </>}<NodeLinks names={names} most={workersNamed} /></>
+const Workers = ({ names, split, progress }: { names: string; split: boolean; progress: string }): VNode => (
+  <>{split && <><span class="badge">split</span> </>}<NodeLinks names={names} most={workersNamed} />{progress && <div class="quiet">{progress}</div>}</>
 );
 
 /** The idempotency keys that callers have chosen. The default key, and the key of an aggregation's node, only repeat the job's ID. */
@@ -42,7 +43,7 @@ export const JobTable = ({ jobs, nowMs, none }: { jobs?: Job[]; nowMs: string; n
   <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Workers", "Tenant", "Accepted"]} none={none}
     rows={jobs?.map((j) => [
       <JobName id={j.id} keys={chosenKeys(j)} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, nowMs)}</div>, circuitOf(j),
-      <Workers names={workersOf(j).join(" ")} split={j.workers > 1} />, j.subscriptions.map((s) => s.tenant).join(", "), clock(j.acceptedMs, nowMs),
+      <Workers names={workersOf(j).join(" ")} split={j.workers > 1} progress={j.progress ? progressText(j.progress) : ""} />, tenantsOf(j), clock(j.acceptedMs, nowMs),
     ])} />
 );
 

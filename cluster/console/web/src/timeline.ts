@@ -30,12 +30,18 @@ export function shardRanges(shards: number[]): string {
 const inGroup = (lease?: Activity) => lease?.name === "conduct" || lease?.name === "help";
 export const isPause = (a: Activity) => a.kind === "step" && (a.name === "coordinate" || a.name === "unreported");
 
+/** Makes an activity also cover a later activity. */
+function extend(run: Activity, a: Activity): void {
+  run.took = Math.max(run.took, a.start + a.took - run.start);
+  run.shards = [...new Set([...run.shards, ...a.shards])];
+}
+
 /**
- * Returns the leases with the shards of their devices, the shards that moved, and each step of a proving group once,
- * with the time of its slowest device.
+ * Returns the leases with the shards of their devices, the shards that moved to each device in each step, and each step of a
+ * proving group once, with the time of its slowest device.
  */
 export function summarise(all: Activity[]): Activity[] {
-  const rows: Activity[] = [], leases = new Map<string, Activity>(), steps = new Map<string, { row: Activity; spent: Map<string, number>; slowest: string }>();
+  const rows: Activity[] = [], leases = new Map<string, Activity>(), steps = new Map<string, { row: Activity; spent: Map<string, number>; slowest: string; moved: Activity[] }>();
   for (const a of all) {
     if (a.kind === "lease") {
       if (a.name === "conduct") steps.clear();
@@ -44,29 +50,39 @@ export function summarise(all: Activity[]): Activity[] {
     if (!a.shards.length) continue;
     const lease = leases.get(a.device), name = a.name.replace("commit-fold", "fold");
     if (inGroup(lease) && name !== "compare") lease!.shards.push(...a.shards); // A comparison repeats the shards of other devices.
-    if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, name, took: 0, shards: [] }, spent: new Map(), slowest: "" }).get(name)!.row);
+    if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, name, took: 0, shards: [] }, spent: new Map(), slowest: "", moved: [] }).get(name)!.row);
     const step = steps.get(name)!, { row, spent } = step, took = (spent.get(a.device) ?? 0) + a.took;
     spent.set(a.device, took);
     row.shards.push(...a.shards);
     if (took >= row.took) [row.took, step.slowest] = [took, a.device];
     [row.device, row.reason] = spent.size > 1 ? [`${spent.size} devices`, `slowest: ${step.slowest}`] : [a.device, ""];
-    if (a.reason) rows.push(a);
+    if (!a.reason) continue;
+    const run = step.moved.find((m) => m.device === a.device && m.reason === a.reason);
+    if (run) {
+      extend(run, a);
+    } else {
+      const first = { ...a };
+      step.moved.push(first);
+      rows.push(first);
+    }
   }
   return rows;
 }
 
-/** Joins the neighbouring steps of one device that are alike or too short to see. Shards that moved stay apart. */
+/** Joins the neighbouring steps of one device that are alike or too short to see. Shards that moved are joined only with each other. */
 export function merge(lane: Activity[], whole: number): Activity[] {
   const bars: Activity[] = [], short = whole / 100;
+  const continues = (run: Activity, a: Activity) =>
+    a.reason === run.reason && a.start - run.start - run.took < short / 2 && (a.name === run.name || (a.took < short && (run.took < short || run.name.includes(" + "))));
   let last: Activity | undefined;
   for (const a of lane) {
-    if (!a.shards.length || a.reason) {
+    if (last && isPause(a) && a.took < short / 2) continue;
+    if (!a.shards.length) {
       bars.push(a);
       last = undefined;
-    } else if (last && a.start - last.start - last.took < short / 2 && (a.name === last.name || (a.took < short && (last.took < short || last.name.includes(" + "))))) {
+    } else if (last && continues(last, a)) {
       if (!last.name.split(" + ").includes(a.name)) last.name += ` + ${a.name}`;
-      last.took = Math.max(last.took, a.start + a.took - last.start);
-      last.shards = [...new Set([...last.shards, ...a.shards])];
+      extend(last, a);
     } else {
       bars.push((last = { ...a }));
     }

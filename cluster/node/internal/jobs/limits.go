@@ -5,4 +5,6 @@ import "time"
 const (
 	// watchPause is the time between two checks of a state that a caller waits for.
 	watchPause = 250 * time.Millisecond
+	// progressPause is the least time before a message of Watch in which only the progress has changed.
+	progressPause = 2 * time.Second
 )

@@ -120,6 +120,9 @@ func running(m *rppv1.Job, v scheduler.JobView) {
 	switch v.State {
 	case scheduler.JobLeased:
 		m.State = rppv1.JobState_JOB_STATE_RUNNING
+		if p := v.Progress; p.Stage != "" {
+			m.Progress = &rppv1.Progress{Stage: p.Stage, Percent: uint32(100 * p.Done), LeftMs: p.Left.Milliseconds(), Late: p.Late, Paused: p.Paused}
+		}
 	case scheduler.JobAssembled, scheduler.JobEnded:
 		m.State = rppv1.JobState_JOB_STATE_ASSEMBLED
 	}

@@ -3,6 +3,9 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -197,17 +200,12 @@ func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.Watc
 			return err
 		}
 	}
-	type progress struct {
-		state             rppv1.JobState
-		device, decision  string
-		attempts, revived uint32
-		feed              uint64 // the sequence of its fence; a stream ends with its term
-	}
-	var last progress
+	var last *rppv1.Job
+	var sentAt time.Time
 	for sequence := uint64(1); ; {
 		m := js.messageFor(ctx, job, caller.Tenant)
-		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived, m.Feed.GetSequence()}); sequence == 1 || now != last {
-			last = now
+		if now := js.Self.Now(); last == nil || worthSending(m, last, now.Sub(sentAt)) {
+			last, sentAt = m, now
 			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {
 				return err
 			}
@@ -239,4 +237,11 @@ func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.Watc
 			return fault.New(fault.CodeNoJob, "job %s has expired or has been removed", job.ID)
 		}
 	}
+}
+
+// worthSending reports whether a stream sends the job again, given its last message and that message's age.
+func worthSending(m, last *rppv1.Job, age time.Duration) bool {
+	return m.State != last.State || m.Device != last.Device || m.Decision != last.Decision || m.Attempts != last.Attempts || m.Revived != last.Revived ||
+		m.Feed.GetSequence() != last.Feed.GetSequence() || // A stream ends with the term of the fence.
+		age >= progressPause && !proto.Equal(m.Progress, last.Progress)
 }

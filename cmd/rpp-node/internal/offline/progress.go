@@ -12,14 +12,11 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// plainProgressPause is the time between two lines of brief progress in a file or a pipe.
-const plainProgressPause = 10 * time.Second
-
 // Stages measures the stages of one proof. A terminal shows the current stage on one line that is rewritten.
 // Unless Brief is set, each stage also gets a line with its time when it ends.
 type Stages struct {
 	Out   io.Writer // nil to measure only
-	Brief bool      // Brief progress outside a terminal is one line per plainProgressPause.
+	Brief bool      // Brief progress outside a terminal is one line per terminal.LogPause.
 	notes *terminal.Notes
 	log   *slog.Logger // nil for none
 	label string
@@ -76,7 +73,7 @@ func (s *Stages) run() (end func()) {
 	if s.Out == nil {
 		return func() {}
 	}
-	pause := plainProgressPause
+	pause := terminal.LogPause
 	if s.notes.Rewritten() {
 		pause = time.Second
 	}

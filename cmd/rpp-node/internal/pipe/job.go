@@ -13,10 +13,12 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/container"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/plaintext"
 	"rpp-node/prover/stark"
 )
 
@@ -190,15 +192,21 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 // await reports the stages of a job, and returns the job when it has ended.
 func (c *call) await(ctx context.Context, to *caller.Caller, id [32]byte) (*rppv1.Job, error) {
 	var last stark.Stage
+	var reported time.Time
 	see := func(j *rppv1.Job) error {
 		stage := stark.Stage(output.EnumName(j.State.Descriptor(), j.State.Number()))
 		if j.Feed != nil {
 			stage = stageFeed
 		}
-		if stage != last && !api.Final(j.State) {
+		switch {
+		case stage != last && !api.Final(j.State):
 			c.report(stage)
+		case j.Progress != nil && time.Since(reported) >= terminal.LogPause:
+			c.report(stage + ": " + stark.Stage(plaintext.Screen(output.Progress(j.Progress), output.MaxMessageBytes)))
+		default:
+			return nil
 		}
-		last = stage
+		last, reported = stage, time.Now()
 		return nil
 	}
 	job, err := to.Watch(ctx, id, see)

@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -25,6 +26,7 @@ func NoteRetry(e *fault.Error) {
 }
 
 func note(text string) {
+	terminal.EraseLine(os.Stderr)
 	fmt.Fprintln(os.Stderr, "note:", plaintext.Screen(text, output.MaxMessageBytes))
 }
 

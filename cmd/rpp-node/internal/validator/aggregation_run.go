@@ -55,7 +55,7 @@ func runAggregation(e *cli.Env, f *remote.Flags, patient bool, do func(context.C
 	ctx, stop := cli.SignalContext()
 	defer stop()
 	r := &aggregationRun{Flags: f, env: e, notes: terminal.NewNotes(e.Err), to: to}
-	defer r.notes.Clear()
+	defer r.notes.KeepAlive()()
 	return remote.ContextError(ctx, do(ctx, r))
 }
 
@@ -65,7 +65,9 @@ func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregatio
 	submitting, cancel := context.WithTimeout(ctx, time.Duration(1+r.newJobs)*r.Timeout)
 	defer cancel()
 	jobspec.ExpectHead(req, r.head)
+	r.notes.Doing("submitting the aggregation")
 	accepted, err := r.to.SubmitAggregation(submitting, req)
+	r.notes.Clear()
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted; the cluster may have accepted the aggregation, and running the same command again finds it")
 	}

@@ -130,6 +130,9 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	fmt.Fprintf(w, "%x\n", j.Id)
 	t := output.NewTable(w)
 	t.Row("  state", StateName(j.State))
+	if j.Progress != nil {
+		t.Row("  progress", output.Progress(j.Progress))
+	}
 	switch {
 	case isNode(j):
 		t.Row("  of", fmt.Sprintf("%s/%s, %s tree, chain %d", s.Family, s.Variant, s.Hash, s.ChainId))

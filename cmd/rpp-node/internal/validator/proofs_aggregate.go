@@ -197,7 +197,9 @@ func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *termi
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
+	n.Doing("submitting the job")
 	resp, err := c.submitWitness(ctx, to, witness)
+	n.Clear()
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	}
 	defer to.Close()
 	n := terminal.NewNotes(e.Err)
-	defer n.Clear()
+	defer n.KeepAlive()()
 	variants, witnesses, err := c.loadBundle(n)
 	if err != nil {
 		return err
@@ -118,6 +118,7 @@ func (c *proofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *termi
 	if err != nil {
 		return nil, err
 	}
+	n.Doing("submitting the jobs")
 	repeated := false
 	ids, err := to.SubmitBundle(ctx, req, witnesses, func(k int, existing bool) {
 		repeated = repeated || existing
@@ -135,8 +136,9 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *termin
 	}
 	if c.Wait || c.Out != "" {
 		file, err := to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
+			show := jobNotes(n, fmt.Sprintf("child %d of %d, ", child, len(ids)), c.Verbose)
 			job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
-				n.Say(fmt.Sprintf("child %d of %d, %s", child, len(ids), jobNote(j, c.Verbose)))
+				show(j)
 				return nil
 			})
 			if err != nil {

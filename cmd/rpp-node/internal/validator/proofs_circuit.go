@@ -35,17 +35,22 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	}
 	secrecy.SilenceDumpSignals()
 	cli.DefaultGCPercent(200) // This command makes no proof, and maps the traces outside the heap.
+	notes := terminal.NewNotes(e.Err)
+	defer notes.KeepAlive()()
+	notes.Doing("reading " + c.Circuit)
 	r, free, err := offline.CircuitFiles{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
 	if err != nil {
 		return err
 	}
 	defer free()
+	notes.Clear()
 	offline.WarnInsecure(e.Err, r.Circuit.Circuit())
 	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery, r.Urgency = cmp.Or(c.Name, c.label), c.Tenant, c.Key, c.delivery(), c.urgency()
 	c.circuit = r.Circuit
-	notes := terminal.NewNotes(e.Err)
 	r.Progress = feedNotes(notes)
+	r.Activity = notes.Doing
 	return c.open(e, notes, func(to *caller.Caller) (submission, error) {
+		notes.Doing(fmt.Sprintf("hashing %s of traces", output.Bytes(uint64(len(r.Traces)))))
 		job, err := to.NewCircuitJob(r)
 		if err != nil {
 			return submission{}, err
@@ -57,6 +62,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 		submit := func(ctx context.Context) (*rppv1.SubmitResponse, error) {
 			resp, err := job.Submit(ctx)
 			if err == nil && c.Name != "" {
+				notes.Clear()
 				c.warnOfOtherName(ctx, e, to, resp.Job.Spec)
 			}
 			return resp, err
@@ -102,10 +108,14 @@ func feedNotes(n *terminal.Notes) func(caller.Feeding) {
 		steps = 100
 	}
 	return func(f caller.Feeding) {
+		note := func(percent int64) string {
+			return fmt.Sprintf("sending the traces to %s: %d%% of %s", f.Worker, percent, output.Bytes(uint64(f.Total)))
+		}
 		if step := steps * f.Sent / f.Total; step != shown {
 			shown = step
-			n.Say(fmt.Sprintf("sending the traces to %s: %d%% of %s", f.Worker, 100*step/steps, output.Bytes(uint64(f.Total))))
+			n.Say(note(100 * step / steps))
 		}
+		n.Doing(note(100 * f.Sent / f.Total))
 	}
 }
 

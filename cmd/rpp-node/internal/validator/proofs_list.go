@@ -79,7 +79,7 @@ func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1
 	}
 }
 
-// printJobs prints the list with names. It has the columns KEY and NOTE only if a job needs them.
+// printJobs prints the list with names. It has the columns KEY, PROGRESS and NOTE only if a job needs them.
 func printJobs(w io.Writer, jobs []*rppv1.Job, now time.Time) error {
 	heads := []string{"JOB", "CIRCUIT", "STATE", "TENANT", "AGE", "TOOK"}
 	var optional []func(*rppv1.Job) string
@@ -89,6 +89,7 @@ func printJobs(w io.Writer, jobs []*rppv1.Job, now time.Time) error {
 		}
 	}
 	addColumn("KEY", keysOf)
+	addColumn("PROGRESS", func(j *rppv1.Job) string { return output.Progress(j.Progress) })
 	addColumn("NOTE", listNote)
 	t := output.NewTable(w, heads...)
 	for _, j := range jobs {

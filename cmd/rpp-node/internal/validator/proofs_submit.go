@@ -3,13 +3,9 @@ package validator
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"sync"
-	"time"
 
 	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
@@ -107,7 +103,9 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	if err != nil {
 		return err
 	}
-	return c.open(e, terminal.NewNotes(e.Err), func(to *caller.Caller) (submission, error) {
+	notes := terminal.NewNotes(e.Err)
+	defer notes.KeepAlive()()
+	return c.open(e, notes, func(to *caller.Caller) (submission, error) {
 		return submission{watch: to.Watch, submit: func(ctx context.Context) (*rppv1.SubmitResponse, error) {
 			return c.submitWitness(ctx, to, witness)
 		}}, nil
@@ -134,6 +132,7 @@ type submission struct {
 
 // open connects to the cluster, and follows the submitted job as far as the flags ask.
 func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*caller.Caller) (submission, error)) error {
+	n.Doing("connecting to the cluster")
 	to, err := c.OpenWith(c.Retry)
 	if err != nil {
 		return err
@@ -167,7 +166,9 @@ func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.Sub
 func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
+	n.Doing("submitting the job")
 	resp, err := s.submit(submitting)
+	n.Clear()
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node jobs list" + c.ShellArgs() + "'")
 	}
@@ -197,7 +198,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 	}
 	id, attached := job.Id, job.Spec.Attached
 	if job, err = s.follow(ctx, n, to, id, c.Verbose); err == nil {
-		err = c.finish(ctx, e, to, id, job)
+		err = c.finish(ctx, e, n, to, id, job)
 	}
 	switch {
 	case err == nil || ctx.Err() == nil:
@@ -224,7 +225,7 @@ func suggestedFile(out string) string {
 }
 
 // finish shows a job that has ended and fetches its proof.
-func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *caller.Caller, id []byte, job *rppv1.Job) error {
+func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, id []byte, job *rppv1.Job) error {
 	if err := caller.SameJob(id, job); err != nil {
 		return err
 	}
@@ -238,7 +239,9 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *caller.Cal
 	}
 	result := fmt.Sprintf("the cluster has the proof: %d bytes", job.ProofBytes)
 	if c.Out != "" {
+		n.Doing("fetching and verifying the proof")
 		size, err := fetchProof(ctx, to, job, c.circuit, c.Out, c.Bare)
+		n.Clear()
 		if err != nil {
 			return err
 		}
@@ -273,125 +276,6 @@ func (c *proofsSubmitCmd) printReleased(w io.Writer, job *rppv1.Job, result stri
 		return err
 	}
 	return printJob(w, job)
-}
-
-// follow follows a job to its end and shows its progress.
-func (s submission) follow(ctx context.Context, n *terminal.Notes, to *caller.Caller, id []byte, verbose bool) (*rppv1.Job, error) {
-	defer n.Clear()
-	looking, stop := context.WithCancel(ctx)
-	var looks sync.WaitGroup
-	defer looks.Wait()
-	defer stop()
-	started, said := false, ""
-	return s.watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
-		if note := jobNote(j, verbose); note != said {
-			said = note
-			n.Say(note)
-		}
-		if waits := j.State == rppv1.JobState_JOB_STATE_ACCEPTED; !waits {
-			stop()
-		} else if !started {
-			started = true
-			looks.Go(func() { lookForWorkers(looking, n, to) })
-		}
-		return nil
-	})
-}
-
-// workerPause lies between two looks for workers.
-const workerPause = 5 * time.Second
-
-const waitsForWorker = "no worker is connected; the job waits for one"
-
-// lookForWorkers says so when there is nobody who could prove, and when there is again.
-func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller) {
-	for missing := false; ; {
-		none := noWorker(ctx, to)
-		switch {
-		case ctx.Err() != nil:
-			return
-		case none && !missing:
-			n.Say(waitsForWorker)
-		case missing && !none:
-			n.Say("a worker is connected")
-		}
-		missing = none
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(workerPause):
-		}
-	}
-}
-
-// noWorker tells whether no node has a device. If nobody says, it is no.
-func noWorker(ctx context.Context, to *caller.Caller) bool {
-	s, err := remote.ClusterStatus(ctx, to)
-	return err == nil && !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return m.Liveness == "alive" && len(m.Devices) > 0 })
-}
-
-// jobNote is a job's state on one line. Without verbose, it has the scheduler's reason only if the job waits
-// or is split.
-func jobNote(j *rppv1.Job, verbose bool) string {
-	s := fmt.Sprintf("job %s: %s", output.ShortHex(j.Id), StateName(j.State))
-	if j.Device != "" {
-		s += " on " + j.Device
-	}
-	if j.Feed != nil {
-		s += ", waiting for the traces"
-	}
-	if j.Attempts > 1 {
-		s += fmt.Sprintf(", attempt %d", j.Attempts)
-	}
-	if whyWaiting(j) != "" || verbose && j.Decision != "" {
-		s += ": " + j.Decision
-	} else if gain := splitGain(j.Decision); gain != "" {
-		s += ", " + gain
-	}
-	return s
-}
-
-type proofsWatchCmd struct {
-	remote.Flags
-	jobFlags
-	watchFlags
-	Verbose bool `help:"Show each of the scheduler's decisions, not only the reason why the job waits."`
-}
-
-func (c *proofsWatchCmd) Help() string {
-	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
-		" the job's error code. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
-		" proofs watch 9f2c... --max-wait 10m --as me"
-}
-
-func (c *proofsWatchCmd) Run(e *cli.Env) error {
-	var job *rppv1.Job
-	return c.watch(&c.Flags, "job", func(ctx context.Context, to *caller.Caller) (err error) {
-		job, err = c.get(ctx, to)
-		return err
-	}, func(ctx context.Context, to *caller.Caller) error {
-		lines := json.NewEncoder(e.Out)
-		said := ""
-		show := func(j *rppv1.Job) error {
-			if c.JSON {
-				return lines.Encode(output.ProtoJSON(j))
-			}
-			note := jobNote(j, c.Verbose)
-			if note == said {
-				return nil
-			}
-			said = note
-			return output.Line(e.Out, 0, "%s", note)
-		}
-		if api.Final(job.State) { // The stream would not show an operator the state for --tenant.
-			return cmp.Or(show(job), JobError(job))
-		}
-		ended, err := to.Watch(ctx, [32]byte(job.Id), show)
-		if err != nil {
-			return err
-		}
-		return JobError(ended)
-	})
 }
 
 // outcomeUnknown reports whether the cluster may have accepted a submission that ended with this error. The client

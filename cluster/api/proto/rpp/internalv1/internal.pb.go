@@ -3984,7 +3984,9 @@ type DeviceState struct {
 	Pulses uint64 `protobuf:"varint,8,opt,name=pulses,proto3" json:"pulses,omitempty"`
 	Steps  uint64 `protobuf:"varint,9,opt,name=steps,proto3" json:"steps,omitempty"`
 	// If the running part is a coordinator's: the positions in its group whose workers it could not reach.
-	Unreached     []uint32 `protobuf:"varint,10,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
+	Unreached []uint32 `protobuf:"varint,10,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
+	// Absent for a helper, for a built-in circuit, and from an older worker.
+	Work          *Work `protobuf:"bytes,11,opt,name=work,proto3" json:"work,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4089,6 +4091,76 @@ func (x *DeviceState) GetUnreached() []uint32 {
 	return nil
 }
 
+func (x *DeviceState) GetWork() *Work {
+	if x != nil {
+		return x.Work
+	}
+	return nil
+}
+
+// Work says how far the proof of a running part has come.
+type Work struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The millionths of the proof's work that are done, and that are done or under way.
+	Done  uint32 `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
+	Begun uint32 `protobuf:"varint,2,opt,name=begun,proto3" json:"begun,omitempty"`
+	// The time since done last changed.
+	DoneAgoMs     int64 `protobuf:"varint,3,opt,name=done_ago_ms,json=doneAgoMs,proto3" json:"done_ago_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Work) Reset() {
+	*x = Work{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Work) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Work) ProtoMessage() {}
+
+func (x *Work) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Work.ProtoReflect.Descriptor instead.
+func (*Work) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *Work) GetDone() uint32 {
+	if x != nil {
+		return x.Done
+	}
+	return 0
+}
+
+func (x *Work) GetBegun() uint32 {
+	if x != nil {
+		return x.Begun
+	}
+	return 0
+}
+
+func (x *Work) GetDoneAgoMs() int64 {
+	if x != nil {
+		return x.DoneAgoMs
+	}
+	return 0
+}
+
 type PartReport struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Job         []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -4120,7 +4192,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4132,7 +4204,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4145,7 +4217,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -4292,7 +4364,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4304,7 +4376,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4317,7 +4389,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -4385,7 +4457,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4397,7 +4469,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4410,7 +4482,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -4502,7 +4574,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4514,7 +4586,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4527,7 +4599,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -4563,7 +4635,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4575,7 +4647,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4588,7 +4660,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -4738,7 +4810,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4750,7 +4822,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4763,7 +4835,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -4820,7 +4892,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4832,7 +4904,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4845,7 +4917,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -4913,7 +4985,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4925,7 +4997,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4938,7 +5010,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -5110,7 +5182,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5122,7 +5194,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5135,7 +5207,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5198,7 +5270,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5210,7 +5282,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5223,7 +5295,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5257,7 +5329,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5269,7 +5341,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5282,7 +5354,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Seat) GetDevice() string {
@@ -5341,7 +5413,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5353,7 +5425,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5366,7 +5438,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -5409,7 +5481,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5421,7 +5493,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5434,7 +5506,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -5468,7 +5540,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5480,7 +5552,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5493,7 +5565,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -5802,7 +5874,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xd7\x02\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\x82\x03\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -5815,7 +5887,12 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06pulses\x18\b \x01(\x04R\x06pulses\x12\x14\n" +
 	"\x05steps\x18\t \x01(\x04R\x05steps\x12\x1c\n" +
 	"\tunreached\x18\n" +
-	" \x03(\rR\tunreached\"\xbc\x05\n" +
+	" \x03(\rR\tunreached\x12)\n" +
+	"\x04work\x18\v \x01(\v2\x15.rpp.internal.v1.WorkR\x04work\"P\n" +
+	"\x04Work\x12\x12\n" +
+	"\x04done\x18\x01 \x01(\rR\x04done\x12\x14\n" +
+	"\x05begun\x18\x02 \x01(\rR\x05begun\x12\x1e\n" +
+	"\vdone_ago_ms\x18\x03 \x01(\x03R\tdoneAgoMs\"\xbc\x05\n" +
 	"\n" +
 	"PartReport\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
@@ -6005,7 +6082,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6064,30 +6141,31 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*Resident)(nil),              // 54: rpp.internal.v1.Resident
 	(*Heartbeat)(nil),             // 55: rpp.internal.v1.Heartbeat
 	(*DeviceState)(nil),           // 56: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 57: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 58: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 59: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 60: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 61: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 62: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 63: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 64: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 65: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 66: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 67: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 68: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 69: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 70: rpp.internal.v1.Taken
-	nil,                           // 71: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 72: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 73: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 74: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 75: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 76: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 77: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 78: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 79: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 80: rpp.v1.ProfileResponse
+	(*Work)(nil),                  // 57: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 58: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 59: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 60: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 61: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 62: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 63: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 64: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 65: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 66: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 67: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 68: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 69: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 70: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 71: rpp.internal.v1.Taken
+	nil,                           // 72: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 73: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 74: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 75: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 76: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 77: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 78: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 79: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 80: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 81: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	48, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
@@ -6096,110 +6174,111 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
 	17, // 4: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
 	48, // 5: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	75, // 6: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	76, // 6: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
 	41, // 7: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
 	42, // 8: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	76, // 9: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	77, // 10: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	77, // 9: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	78, // 10: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
 	46, // 11: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
 	47, // 12: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
 	45, // 13: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
 	44, // 14: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	71, // 15: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	72, // 15: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
 	19, // 16: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	75, // 17: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	76, // 17: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
 	52, // 18: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
 	55, // 19: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	57, // 20: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	60, // 21: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	58, // 20: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	61, // 21: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
 	50, // 22: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
 	51, // 23: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
 	53, // 24: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
 	54, // 25: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
 	54, // 26: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	72, // 27: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	73, // 28: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	73, // 27: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	74, // 28: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
 	48, // 29: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	65, // 30: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	66, // 30: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
 	56, // 31: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
 	48, // 32: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
 	48, // 33: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
 	48, // 34: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	48, // 35: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 36: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	74, // 37: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	58, // 38: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	78, // 39: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	59, // 40: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	48, // 41: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	62, // 42: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	64, // 43: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	68, // 44: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	69, // 45: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	70, // 46: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	50, // 47: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	51, // 48: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	66, // 49: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	63, // 50: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	48, // 51: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 52: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	48, // 53: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	48, // 54: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	65, // 55: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	67, // 56: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	48, // 57: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	67, // 58: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	48, // 59: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	48, // 60: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	48, // 61: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	48, // 62: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 63: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 64: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 65: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 66: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 67: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 68: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 69: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 70: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 71: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 72: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 73: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 74: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 75: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 76: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 77: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 78: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 79: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 80: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	79, // 81: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	49, // 82: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 83: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 84: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 85: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 86: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 87: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 88: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 89: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 90: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 91: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 92: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 93: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 94: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 95: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 96: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 97: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 98: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 99: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	43, // 100: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 101: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	80, // 102: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	61, // 103: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 104: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	84, // [84:105] is the sub-list for method output_type
-	63, // [63:84] is the sub-list for method input_type
-	63, // [63:63] is the sub-list for extension type_name
-	63, // [63:63] is the sub-list for extension extendee
-	0,  // [0:63] is the sub-list for field type_name
+	57, // 35: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	48, // 36: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 37: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	75, // 38: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	59, // 39: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	79, // 40: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	60, // 41: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	48, // 42: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	63, // 43: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	65, // 44: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	69, // 45: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	70, // 46: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	71, // 47: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	50, // 48: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	51, // 49: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	67, // 50: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	64, // 51: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	48, // 52: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 53: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	48, // 54: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	48, // 55: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	66, // 56: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	68, // 57: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	48, // 58: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	68, // 59: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	48, // 60: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	48, // 61: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	48, // 62: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	48, // 63: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 64: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 65: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 66: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 67: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 68: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 69: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 70: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 71: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 72: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 73: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 74: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 75: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 76: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 77: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 78: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 79: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 80: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 81: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	80, // 82: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	49, // 83: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 84: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 85: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 86: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 87: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 88: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 89: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 90: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 91: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 92: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 93: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 94: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 95: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 96: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 97: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 98: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 99: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 100: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	43, // 101: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 102: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	81, // 103: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	62, // 104: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 105: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	85, // [85:106] is the sub-list for method output_type
+	64, // [64:85] is the sub-list for method input_type
+	64, // [64:64] is the sub-list for extension type_name
+	64, // [64:64] is the sub-list for extension extendee
+	0,  // [0:64] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6215,7 +6294,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[58].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[59].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -6231,7 +6310,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   72,
+			NumMessages:   73,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

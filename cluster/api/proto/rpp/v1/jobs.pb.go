@@ -691,7 +691,9 @@ type Job struct {
 	CircuitName string `protobuf:"bytes,28,opt,name=circuit_name,json=circuitName,proto3" json:"circuit_name,omitempty"`
 	// The names of the workers that the field workers counts, starting with the coordinator. Set in the response of
 	// Get, and of List with with_workers. It is empty if no attempt is known, and in the response of an older version.
-	WorkerNames   []string `protobuf:"bytes,29,rep,name=worker_names,json=workerNames,proto3" json:"worker_names,omitempty"`
+	WorkerNames []string `protobuf:"bytes,29,rep,name=worker_names,json=workerNames,proto3" json:"worker_names,omitempty"`
+	// Set for a running job, except for a moment after a change of leader, and in the response of an older version.
+	Progress      *Progress `protobuf:"bytes,30,opt,name=progress,proto3" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -929,6 +931,96 @@ func (x *Job) GetWorkerNames() []string {
 	return nil
 }
 
+func (x *Job) GetProgress() *Progress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+// Progress says how far a proof has come. With several attempts, it describes the attempt that should end first.
+type Progress struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The first stage is load, in which the device gets the key and the witness. The prover's stages follow: prepare,
+	// trace, lookup, quotient, quotient-commit, open, reduce, fold, grind and query. Later versions may add stages.
+	Stage string `protobuf:"bytes,1,opt,name=stage,proto3" json:"stage,omitempty"`
+	// The share of the work that is done, from 0 to 99. It falls if the proof has to begin again.
+	Percent uint32 `protobuf:"varint,2,opt,name=percent,proto3" json:"percent,omitempty"`
+	// The estimated time until the proof is made; at least one second.
+	LeftMs int64 `protobuf:"varint,3,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
+	// The present step has already taken much longer than expected, so left_ms is uncertain.
+	Late bool `protobuf:"varint,4,opt,name=late,proto3" json:"late,omitempty"`
+	// The device has paused the proof for a more urgent job.
+	Paused        bool `protobuf:"varint,5,opt,name=paused,proto3" json:"paused,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Progress) Reset() {
+	*x = Progress{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Progress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Progress) ProtoMessage() {}
+
+func (x *Progress) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Progress.ProtoReflect.Descriptor instead.
+func (*Progress) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Progress) GetStage() string {
+	if x != nil {
+		return x.Stage
+	}
+	return ""
+}
+
+func (x *Progress) GetPercent() uint32 {
+	if x != nil {
+		return x.Percent
+	}
+	return 0
+}
+
+func (x *Progress) GetLeftMs() int64 {
+	if x != nil {
+		return x.LeftMs
+	}
+	return 0
+}
+
+func (x *Progress) GetLate() bool {
+	if x != nil {
+		return x.Late
+	}
+	return false
+}
+
+func (x *Progress) GetPaused() bool {
+	if x != nil {
+		return x.Paused
+	}
+	return false
+}
+
 // Violation is the first place at which traces break their circuit. It contains no cell's value.
 type Violation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -947,7 +1039,7 @@ type Violation struct {
 
 func (x *Violation) Reset() {
 	*x = Violation{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -959,7 +1051,7 @@ func (x *Violation) String() string {
 func (*Violation) ProtoMessage() {}
 
 func (x *Violation) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -972,7 +1064,7 @@ func (x *Violation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Violation.ProtoReflect.Descriptor instead.
 func (*Violation) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Violation) GetTable() string {
@@ -1027,7 +1119,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1039,7 +1131,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1052,7 +1144,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Feed) GetWorker() string {
@@ -1099,7 +1191,7 @@ type AttendRequest struct {
 
 func (x *AttendRequest) Reset() {
 	*x = AttendRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1111,7 +1203,7 @@ func (x *AttendRequest) String() string {
 func (*AttendRequest) ProtoMessage() {}
 
 func (x *AttendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1124,7 +1216,7 @@ func (x *AttendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttendRequest.ProtoReflect.Descriptor instead.
 func (*AttendRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AttendRequest) GetId() []byte {
@@ -1145,7 +1237,7 @@ type AttendResponse struct {
 
 func (x *AttendResponse) Reset() {
 	*x = AttendResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1157,7 +1249,7 @@ func (x *AttendResponse) String() string {
 func (*AttendResponse) ProtoMessage() {}
 
 func (x *AttendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1170,7 +1262,7 @@ func (x *AttendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttendResponse.ProtoReflect.Descriptor instead.
 func (*AttendResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *AttendResponse) GetJob() *Job {
@@ -1197,7 +1289,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1209,7 +1301,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1222,7 +1314,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Subscription) GetTenant() string {
@@ -1252,7 +1344,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +1356,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +1369,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Receipt) GetVoter() []byte {
@@ -1315,7 +1407,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1327,7 +1419,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1340,7 +1432,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GetRequest) GetId() []byte {
@@ -1382,7 +1474,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1486,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1499,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *GetResponse) GetJob() *Job {
@@ -1437,7 +1529,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1449,7 +1541,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1462,7 +1554,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Timeline) GetSpans() []*Span {
@@ -1512,7 +1604,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1524,7 +1616,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1537,7 +1629,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Span) GetKind() string {
@@ -1661,7 +1753,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1673,7 +1765,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1686,7 +1778,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1707,7 +1799,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1719,7 +1811,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1732,7 +1824,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1779,7 +1871,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1883,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1896,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1896,7 +1988,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1908,7 +2000,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1921,7 +2013,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -1956,7 +2048,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1968,7 +2060,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1981,7 +2073,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -2014,7 +2106,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2026,7 +2118,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2039,7 +2131,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -2058,7 +2150,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2070,7 +2162,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2083,7 +2175,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -2103,7 +2195,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2207,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2220,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -2155,7 +2247,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2167,7 +2259,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2180,7 +2272,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -2205,7 +2297,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2217,7 +2309,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2230,7 +2322,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -2275,7 +2367,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2287,7 +2379,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2300,7 +2392,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -2345,7 +2437,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2357,7 +2449,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2370,7 +2462,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -2447,7 +2539,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2459,7 +2551,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2472,7 +2564,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -2511,7 +2603,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2523,7 +2615,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2536,7 +2628,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -2622,7 +2714,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"maxWorkers\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xc6\a\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xf4\a\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2659,7 +2751,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"maxWorkers\x12\x18\n" +
 	"\aworkers\x18\x1b \x01(\rR\aworkers\x12!\n" +
 	"\fcircuit_name\x18\x1c \x01(\tR\vcircuitName\x12!\n" +
-	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\"\x85\x01\n" +
+	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
+	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\"\x7f\n" +
+	"\bProgress\x12\x14\n" +
+	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
+	"\apercent\x18\x02 \x01(\rR\apercent\x12\x17\n" +
+	"\aleft_ms\x18\x03 \x01(\x03R\x06leftMs\x12\x12\n" +
+	"\x04late\x18\x04 \x01(\bR\x04late\x12\x16\n" +
+	"\x06paused\x18\x05 \x01(\bR\x06paused\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +
@@ -2825,7 +2924,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
@@ -2834,30 +2933,31 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*SubmitRequest)(nil),      // 4: rpp.v1.SubmitRequest
 	(*SubmitResponse)(nil),     // 5: rpp.v1.SubmitResponse
 	(*Job)(nil),                // 6: rpp.v1.Job
-	(*Violation)(nil),          // 7: rpp.v1.Violation
-	(*Feed)(nil),               // 8: rpp.v1.Feed
-	(*AttendRequest)(nil),      // 9: rpp.v1.AttendRequest
-	(*AttendResponse)(nil),     // 10: rpp.v1.AttendResponse
-	(*Subscription)(nil),       // 11: rpp.v1.Subscription
-	(*Receipt)(nil),            // 12: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 13: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 14: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 15: rpp.v1.Timeline
-	(*Span)(nil),               // 16: rpp.v1.Span
-	(*WatchRequest)(nil),       // 17: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 18: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 19: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 20: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 21: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 22: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 23: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 24: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 25: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 26: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 27: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 28: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),      // 29: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),        // 30: rpp.v1.ErrorDetail
+	(*Progress)(nil),           // 7: rpp.v1.Progress
+	(*Violation)(nil),          // 8: rpp.v1.Violation
+	(*Feed)(nil),               // 9: rpp.v1.Feed
+	(*AttendRequest)(nil),      // 10: rpp.v1.AttendRequest
+	(*AttendResponse)(nil),     // 11: rpp.v1.AttendResponse
+	(*Subscription)(nil),       // 12: rpp.v1.Subscription
+	(*Receipt)(nil),            // 13: rpp.v1.Receipt
+	(*GetRequest)(nil),         // 14: rpp.v1.GetRequest
+	(*GetResponse)(nil),        // 15: rpp.v1.GetResponse
+	(*Timeline)(nil),           // 16: rpp.v1.Timeline
+	(*Span)(nil),               // 17: rpp.v1.Span
+	(*WatchRequest)(nil),       // 18: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 19: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 20: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 21: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 22: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 23: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 24: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 25: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 26: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 27: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 28: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 29: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),      // 30: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),        // 31: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -2865,46 +2965,47 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	6,  // 2: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
 	1,  // 3: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
 	0,  // 4: rpp.v1.Job.state:type_name -> rpp.v1.JobState
-	12, // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
-	11, // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
-	8,  // 7: rpp.v1.Job.feed:type_name -> rpp.v1.Feed
-	7,  // 8: rpp.v1.Job.violation:type_name -> rpp.v1.Violation
-	6,  // 9: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
-	6,  // 10: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	15, // 11: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	16, // 12: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	6,  // 13: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 14: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 15: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 16: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 17: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 18: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 19: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	29, // 20: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 21: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 22: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	13, // 23: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	17, // 24: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	9,  // 25: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
-	19, // 26: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	21, // 27: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	23, // 28: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	27, // 29: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	25, // 30: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 31: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	14, // 32: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	18, // 33: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	10, // 34: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
-	20, // 35: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	22, // 36: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	24, // 37: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	28, // 38: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	26, // 39: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	31, // [31:40] is the sub-list for method output_type
-	22, // [22:31] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	13, // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
+	12, // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
+	9,  // 7: rpp.v1.Job.feed:type_name -> rpp.v1.Feed
+	8,  // 8: rpp.v1.Job.violation:type_name -> rpp.v1.Violation
+	7,  // 9: rpp.v1.Job.progress:type_name -> rpp.v1.Progress
+	6,  // 10: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
+	6,  // 11: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
+	16, // 12: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	17, // 13: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	6,  // 14: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 15: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 16: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 17: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 18: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 19: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 20: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	30, // 21: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 22: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 23: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	14, // 24: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	18, // 25: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	10, // 26: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	20, // 27: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	22, // 28: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	24, // 29: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	28, // 30: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	26, // 31: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 32: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	15, // 33: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	19, // 34: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	11, // 35: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	21, // 36: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	23, // 37: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	25, // 38: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	29, // 39: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	27, // 40: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	32, // [32:41] is the sub-list for method output_type
+	23, // [23:32] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -2918,7 +3019,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   30,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

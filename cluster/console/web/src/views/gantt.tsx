@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Timeline } from "../contracts";
-import { duration } from "../format";
+import { exact, tickSteps } from "../format";
 import { Field } from "../parts";
 import { Table } from "../table";
 import { activitiesOf, type Activity, isPause, merge, shardRanges, summarise } from "../timeline";
@@ -52,6 +52,12 @@ function Caption({ all, dense }: { all: Activity[]; dense: boolean }): VNode {
   );
 }
 
+/** At most four round times. The end of the axis stays free for the last label. */
+function ticksOf(wholeMs: number): number[] {
+  const step = tickSteps.find((ms) => 4 * ms >= wholeMs) ?? wholeMs / 4;
+  return [0, 1, 2, 3].map((i) => i * step).filter((ms) => ms < 0.85 * wholeMs);
+}
+
 function Lanes({ all, devices, dense }: { all: Activity[]; devices: string[]; dense: boolean }) {
   const whole = all.reduce((most, a) => Math.max(most, a.start + a.took), 1);
   const share = (us: number) => `${(100 * us) / whole}%`;
@@ -65,13 +71,13 @@ function Lanes({ all, devices, dense }: { all: Activity[]; devices: string[]; de
               const [style, label] = look(a, dense);
               return (
                 <i class={`${a.kind} ${style}`} style={{ left: share(a.start), width: share(a.took) }}
-                  title={`${what(a)}: ${duration(a.took / 1e3)} ${why(a)}`}>{a.took > whole / 25 && label}</i>
+                  title={`${what(a)}: ${exact(a.took / 1e3)} ${why(a)}`}>{a.took > whole / 25 && label}</i>
               );
             })}
           </div>
         </>
       ))}
-      <div class="axis">{[0, 1, 2, 3, 4].map((i) => <span>{duration((i * whole) / 4e3)}</span>)}</div>
+      <div class="axis">{ticksOf(whole / 1e3).map((ms) => <span style={{ left: share(1e3 * ms) }}>{ms ? exact(ms) : "0"}</span>)}</div>
     </div>
   );
 }
@@ -94,7 +100,7 @@ export function Gantt({ of }: { of?: Timeline | null }) {
           {every && dense && <Field label="Steps of" options={devices} value={device} set={choose} />}
         </div>
         <Table layout="steps" heads={["Activity", "Device", "Start", "Duration", "Reason and outcome"]} none="The job has not been assigned to a device yet."
-          rows={rows.map((a) => [what(a), a.device, duration(a.start / 1e3), duration(a.took / 1e3), why(a)])} />
+          rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), why(a)])} />
       </>
     );
   }, [of, every, chosen]);

@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import uPlot from "uplot";
 import { useCall } from "../client";
 import type { History, HistorySample } from "../contracts";
-import { duration, moment } from "../format";
+import { duration, exact, moment, tickSteps } from "../format";
 import { Card, Trouble } from "../parts";
 import { axis, colour, Plot } from "../plot";
 
@@ -34,6 +34,7 @@ function seriesOf({ tone, shape }: Chart["series"][number]): uPlot.Series {
 /** Under the pointer, the caption has the values of that moment in place of the summary. */
 function Figure({ chart: { title, summary, series, unit, data } }: { chart: Chart }) {
   const [at, setAt] = useState<number | null>();
+  const isTime = unit === exact;
   const pointed = at != null && data.slice(1).every((column) => column[at] != null);
   return (
     <figure>
@@ -46,7 +47,7 @@ function Figure({ chart: { title, summary, series, unit, data } }: { chart: Char
         scales: { x: { time: false }, y: { range: (_plot, _least, most) => [0, Math.max(1.15 * most, 2.3)] } },
         axes: [
           { ...axis, size: 26, incrs: [60, 120, 300, 600, 900, 1800], values: (_plot, ticks) => ticks.map((t) => moment(1e3 * t).slice(11, 16)) },
-          { ...axis, size: 54, space: 26, incrs: counts, values: (_plot, ticks) => ticks.map((t) => (t ? unit(t) : "0")) },
+          { ...axis, size: isTime ? 80 : 54, space: 26, incrs: isTime ? tickSteps : counts, values: (_plot, ticks) => ticks.map((t) => (t ? unit(t) : "0")) },
         ],
         series: [{}, ...series.map(seriesOf)],
         hooks: { setCursor: [(plot) => setAt(plot.cursor.idx)] },
@@ -88,7 +89,7 @@ function chartsOf({ samples, everyMs }: History, now: number): Chart[] {
       data: [times, column((s) => s.waiting), column((s) => s.running)],
     },
     {
-      title: "Latency", summary: released ? `The highest p95 was ${duration(peak((s) => s.latencyP95Ms))}.` : "No proof was released.", unit: duration,
+      title: "Latency", summary: released ? `The highest p95 was ${duration(peak((s) => s.latencyP95Ms))}.` : "No proof was released.", unit: exact,
       series: [{ name: "p95", tone: "good", shape: "line" }, { name: "median", tone: "warn", shape: "line" }],
       data: [times, column((s) => (s.released ? s.latencyP95Ms : null)), column((s) => (s.released ? s.latencyP50Ms : null))],
     },

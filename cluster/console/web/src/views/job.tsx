@@ -7,6 +7,7 @@ import { bits, fromHex, hasProof, lasted, moment, size, stateName, unfinished, u
 import { NodeLinks, workersOf } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
 import { Card, circuitOf, Facts, Mark, Trouble } from "../parts";
+import { ProgressBar } from "../progress";
 import { useItemName } from "../title";
 import { Gantt } from "./gantt";
 import { Children, Uses } from "./relatives";
@@ -39,6 +40,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         [unfinished(job.state) ? "Time so far" : "Duration", lasted(job, live.status.nowMs)],
         workers.length > 1 ? ["Workers", job.workers > 1 ? `split over ${workers.length}` : workers.length] : ["Worker", workers.length ? <NodeLinks names={workers[0]!} /> : noWorker],
       ]} />
+      {job.progress && <ProgressBar of={job.progress} />}
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
       <div class="row wide">
         {proved && <Download {...saved} primary label="Verify and download proof" name="Console/Proof" file={stem + (node ? ".aggregate" : ".proof")} />}

@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
 import type { NodeUpdate } from "../contracts";
-import { duration, moment, size, unknown, visible } from "../format";
+import { moment, size, timeLeft, unknown, visible } from "../format";
 import { JobPages, JobTable, workersOf } from "../jobtable";
 import { type Live, may, slowJobStamp, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
@@ -27,7 +27,7 @@ function Devices({ live, of: n }: NodeProps): VNode {
           const running = d.state === "running";
           return [
             d.name, d.kind, d.state, d.threads || unknown, d.memoryBytes ? size(d.memoryBytes) : "none reported",
-            !running ? "–" : d.job ? <JobLink id={d.job} /> : "not shown", running && d.leftMs ? duration(d.leftMs) : "–", queueKnown ? d.queued : unknown,
+            !running ? "–" : d.job ? <JobLink id={d.job} /> : "not shown", running && d.leftMs ? timeLeft(d.leftMs) : "–", queueKnown ? d.queued : unknown,
           ];
         })} />
     </Card>

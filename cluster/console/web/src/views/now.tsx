@@ -1,4 +1,4 @@
-import { duration, percent, unknown, visible } from "../format";
+import { duration, percent, timeLeft, unknown, visible } from "../format";
 import { NodeLinks } from "../jobtable";
 import { type Live, may, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark } from "../parts";
@@ -44,7 +44,7 @@ export function Now({ live }: { live: Live }) {
       </Card>
       <Card title="Running">
         <Table heads={["Device", "Job", "Time left"]} none={noQueue || "No job is running."}
-          rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? duration(d.leftMs) : unknown])} />
+          rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? timeLeft(d.leftMs) : unknown])} />
         {running.length > runningShown && <p><a href="#cluster">{running.length - runningShown} more</a></p>}
       </Card>
       {may(live, "Job/List") && <NewestJobs live={live} />}

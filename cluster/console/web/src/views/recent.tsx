@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { useMemo } from "preact/hooks";
 import { useCall } from "../client";
-import { clock } from "../format";
+import { clock, tenantsOf } from "../format";
 import { JobTable } from "../jobtable";
 import { type Live, slowJobStamp, whyUnknown } from "../live";
 import { Card, circuitOf, JobLink, Trouble } from "../parts";
@@ -24,7 +24,7 @@ export function RecentFailures({ live }: { live: Live }): VNode {
     return (
       <Table layout="failures" heads={["Job", "Circuit", "Tenant", "Ended", "Reason"]} none={why || "No recent job has failed."}
         rows={jobs?.slice(0, limit).map((j) => [
-          <JobLink id={j.id} />, circuitOf(j), j.subscriptions.map((s) => s.tenant).join(", "), clock(j.finishedMs, nowMs), `${j.reason} (${j.code})`,
+          <JobLink id={j.id} />, circuitOf(j), tenantsOf(j), clock(j.finishedMs, nowMs), `${j.reason} (${j.code})`,
         ])} />
     );
   }, [why, failed.answer, quarantined.answer]);

@@ -60,6 +60,7 @@ type JobServiceClient interface {
 	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
+	// Changes of the progress alone are sent every few seconds.
 	Watch(context.Context, *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error)
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
@@ -214,6 +215,7 @@ type JobServiceHandler interface {
 	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
+	// Changes of the progress alone are sent every few seconds.
 	Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.

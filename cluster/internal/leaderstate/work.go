@@ -1,0 +1,36 @@
+package leaderstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/stark"
+	"rpp-node/scheduler"
+)
+
+// stageBounds has, for each stage, the fractions of the work between which the stage lies in most proofs. An older worker
+// omits a stage that begins just after another stage, so it reports the trace stage as prepare.
+var stageBounds = map[stark.Stage][2]float64{
+	stark.StagePrepare:  {0, 0.7},
+	stark.StageTrace:    {0, 0.7},
+	stark.StageLookup:   {0.15, 0.8},
+	stark.StageQuotient: {0.25, 0.9},
+	stark.StageCommit:   {0.45, 0.95},
+	stark.StageOpen:     {0.7, 0.97},
+	stark.StageReduce:   {0.75, 0.98},
+	stark.StageFold:     {0.8, 1},
+	stark.StageGrind:    {0.8, 1},
+	stark.StageQuery:    {0.85, 1},
+}
+
+// workOf reads how far a device's running part has come. If the device does not measure its work, the stage gives bounds.
+func workOf(d *internalv1.DeviceState) scheduler.Work {
+	if d.Work == nil {
+		bounds := stageBounds[stark.Stage(d.Stage)]
+		return scheduler.Work{Stage: d.Stage, Done: bounds[0], Begun: bounds[1], Rough: true}
+	}
+	return scheduler.Work{
+		Stage: d.Stage, Done: float64(d.Work.Done) / 1e6, Begun: float64(d.Work.Begun) / 1e6,
+		DoneAgo: time.Duration(d.Work.DoneAgoMs) * time.Millisecond,
+	}
+}

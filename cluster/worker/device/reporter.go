@@ -1,0 +1,77 @@
+package device
+
+import (
+	"sync"
+	"time"
+
+	"rpp-node/prover/stark"
+)
+
+// reportDelay is how long a change waits for later changes. Each report wakes the worker, which costs a small
+// proof more than it is worth. The task's answer lists all stages.
+const reportDelay = 250 * time.Millisecond
+
+// reporter tells the worker how far one task has come. It sends the first stage at once, and the latest state after
+// every other change. Errors are ignored, because a broken pipe shows when the answer is written.
+type reporter struct {
+	id    uint64
+	write func(Message) error
+
+	mu      sync.Mutex // guards the rest
+	stage   stark.Stage
+	work    *Advance // nil if the prover does not measure its work
+	pending *time.Timer
+}
+
+func (r *reporter) begin(stage stark.Stage) {
+	if stage == stark.StageDone {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.stage == "" {
+		_ = r.write(&Stage{r.id, string(stage)})
+	}
+	r.stage = stage
+	r.schedule()
+}
+
+func (r *reporter) advance(done, begun float64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	work := Advance{r.id, uint32(done * 1e6), uint32(begun * 1e6)}
+	if r.work == nil || *r.work != work {
+		r.work = &work
+		r.schedule()
+	}
+}
+
+// schedule arranges a report. The caller holds mu.
+func (r *reporter) schedule() {
+	if r.pending == nil {
+		r.pending = time.AfterFunc(reportDelay, r.send)
+	}
+}
+
+func (r *reporter) send() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pending == nil {
+		return
+	}
+	r.pending = nil
+	if r.work != nil {
+		_ = r.write(r.work)
+	}
+	_ = r.write(&Stage{r.id, string(r.stage)})
+}
+
+// end drops the pending report, so that no report follows the answer.
+func (r *reporter) end() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pending != nil {
+		r.pending.Stop()
+		r.pending = nil
+	}
+}

@@ -1,0 +1,193 @@
+package validator
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// follow follows a job to its end and shows its progress.
+func (s submission) follow(ctx context.Context, n *terminal.Notes, to *caller.Caller, id []byte, verbose bool) (*rppv1.Job, error) {
+	defer n.Clear()
+	looking, stop := context.WithCancel(ctx)
+	var looks sync.WaitGroup
+	defer looks.Wait()
+	defer stop()
+	started := false
+	show := jobNotes(n, "", verbose)
+	n.Doing("waiting for job " + output.ShortHex(id))
+	return s.watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
+		show(j)
+		if waits := j.State == rppv1.JobState_JOB_STATE_ACCEPTED; !waits {
+			stop()
+		} else if !started {
+			started = true
+			looks.Go(func() { lookForWorkers(looking, n, to) })
+		}
+		return nil
+	})
+}
+
+// jobNotes returns a function that shows each change of a job's state at once, and leaves its progress to Notes.KeepAlive.
+func jobNotes(n *terminal.Notes, prefix string, verbose bool) func(*rppv1.Job) {
+	said := ""
+	return func(j *rppv1.Job) {
+		if note := jobNote(j, verbose); note != said {
+			said = note
+			n.Say(prefix + note)
+		}
+		if j.Progress != nil && j.Feed == nil { // A feed has notes of its own.
+			n.Doing(prefix + progressNote(j))
+		}
+	}
+}
+
+// progressNote is the progress of a running job on one line.
+func progressNote(j *rppv1.Job) string {
+	return fmt.Sprintf("job %s: %s", output.ShortHex(j.Id), output.Progress(j.Progress))
+}
+
+// workerPause lies between two looks for workers.
+const workerPause = 5 * time.Second
+
+const waitsForWorker = "no worker is connected; the job waits for one"
+
+// lookForWorkers says so when there is nobody who could prove, and when there is again.
+func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller) {
+	for missing := false; ; {
+		none := noWorker(ctx, to)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case none && !missing:
+			n.Say(waitsForWorker)
+		case missing && !none:
+			n.Say("a worker is connected")
+		}
+		missing = none
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(workerPause):
+		}
+	}
+}
+
+// noWorker tells whether no node has a device. If nobody says, it is no.
+func noWorker(ctx context.Context, to *caller.Caller) bool {
+	s, err := remote.ClusterStatus(ctx, to)
+	return err == nil && !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return m.Liveness == "alive" && len(m.Devices) > 0 })
+}
+
+// jobNote is a job's state on one line. Without verbose, it has the scheduler's reason only if the job waits
+// or is split.
+func jobNote(j *rppv1.Job, verbose bool) string {
+	s := fmt.Sprintf("job %s: %s", output.ShortHex(j.Id), StateName(j.State))
+	if j.Device != "" {
+		s += " on " + j.Device
+	}
+	if j.Feed != nil {
+		s += ", waiting for the traces"
+	}
+	if j.Attempts > 1 {
+		s += fmt.Sprintf(", attempt %d", j.Attempts)
+	}
+	if whyWaiting(j) != "" || verbose && j.Decision != "" {
+		s += ": " + j.Decision
+	} else if gain := splitGain(j.Decision); gain != "" {
+		s += ", " + gain
+	}
+	return s
+}
+
+type proofsWatchCmd struct {
+	remote.Flags
+	jobFlags
+	watchFlags
+	Verbose bool `help:"Show each of the scheduler's decisions, not only the reason why the job waits."`
+}
+
+func (c *proofsWatchCmd) Help() string {
+	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
+		" the job's error code. The progress of a running job goes to standard error. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
+		" proofs watch 9f2c... --max-wait 10m --as me"
+}
+
+func (c *proofsWatchCmd) Run(e *cli.Env) error {
+	var job *rppv1.Job
+	return c.watch(&c.Flags, "job", func(ctx context.Context, to *caller.Caller) (err error) {
+		job, err = c.get(ctx, to)
+		return err
+	}, func(ctx context.Context, to *caller.Caller) error {
+		lines := json.NewEncoder(e.Out)
+		notes := terminal.NewNotes(e.Err)
+		defer notes.KeepAlive()()
+		said := ""
+		show := func(j *rppv1.Job) error {
+			if c.JSON {
+				return lines.Encode(output.ProtoJSON(j))
+			}
+			if j.Progress != nil {
+				defer notes.Doing(progressNote(j))
+			}
+			note := jobNote(j, c.Verbose)
+			if note == said {
+				return nil
+			}
+			said = note
+			notes.Clear()
+			return output.Line(e.Out, 0, "%s", note)
+		}
+		if api.Final(job.State) { // The stream would not show an operator the state for --tenant.
+			return cmp.Or(show(job), JobError(job))
+		}
+		ended, err := to.Watch(ctx, [32]byte(job.Id), show)
+		if err != nil {
+			return err
+		}
+		return JobError(ended)
+	})
+}
+
+// watchFlags limit how long a command watches.
+type watchFlags struct {
+	MaxWait time.Duration `name:"max-wait" help:"Stop watching after this time, with exit code 4. The work in the cluster continues. Default: no limit." placeholder:"DURATION"`
+}
+
+// watch finds a subject, such as a job, within the time of --timeout, and then follows it until it ends.
+func (f *watchFlags) watch(flags *remote.Flags, subject string, find, follow func(context.Context, *caller.Caller) error) error {
+	return flags.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
+		watching, stop := context.WithCancelCause(ctx)
+		defer stop(nil)
+		if f.MaxWait > 0 { // With a deadline on the context, the server might end the stream first, with another error.
+			defer time.AfterFunc(f.MaxWait, func() { stop(exit.ErrMaxWait) }).Stop()
+		}
+		finding, cancel := context.WithTimeout(watching, flags.Timeout)
+		defer cancel()
+		err := find(finding, to)
+		if err == nil {
+			err = follow(watching, to)
+		}
+		switch {
+		case err != nil && ctx.Err() != nil:
+			return cli.InterruptError("interrupted; the " + subject + " continues")
+		case err != nil && errors.Is(context.Cause(watching), exit.ErrMaxWait):
+			return fmt.Errorf("%w; the %s continues", exit.ErrMaxWait, subject)
+		}
+		return err
+	})
+}

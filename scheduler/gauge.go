@@ -1,0 +1,168 @@
+package scheduler
+
+import (
+	"cmp"
+	"time"
+)
+
+// A step of a large proof takes minutes, so workers can report only bounds: the work that is done, and the work that has
+// begun. A gauge moves between these bounds at the speed that the proof has shown so far. That speed is relative to the
+// prediction for the present group, so the gauge follows a change of members at once. No decision depends on a gauge.
+
+const (
+	// StageLoad is the stage of an attempt whose prover has not begun.
+	StageLoad = "load"
+	// shownMax is the largest fraction that an unfinished proof shows.
+	shownMax = 0.99
+	// firstSpeedWeight is the fraction of a proof after which the measured speed counts as much as the first guess.
+	firstSpeedWeight = 0.05
+	// An attempt is shown as late if its gauge has stood still for overrunMin, and for 1/overrunParts of its predicted time.
+	overrunMin   = 10 * time.Second
+	overrunParts = 10
+)
+
+// Work is a worker's report on a running proof.
+type Work struct {
+	Stage string // empty until the prover begins
+	// Done and Begun are the fractions of the proof that are done, and that are done or under way.
+	Done, Begun float64
+	DoneAgo     time.Duration // since Done last changed
+	Rough       bool          // the fractions are only typical of the stage, and DoneAgo is unknown
+}
+
+// Progress is what users see of a running proof.
+type Progress struct {
+	Stage  string
+	Done   float64       // from 0 to 0.99
+	Left   time.Duration // at least a second
+	Late   bool          // the present step takes much longer than expected
+	Paused bool
+}
+
+// gauge estimates the progress of one attempt. The zero value has seen no report.
+type gauge struct {
+	stage string
+	done  float64
+	ran   time.Duration // by the latest report
+	// gained is how far the gauge has moved, and due is how far the predictions would have moved it.
+	gained, due float64
+	firstSpeed  float64       // 0 stands for 1
+	overrun     time.Duration // for which the gauge has stood still
+}
+
+// speed is 1 for a proof that runs as predicted.
+func (g *gauge) speed() float64 {
+	return (g.gained + firstSpeedWeight*cmp.Or(g.firstSpeed, 1)) / (g.due + firstSpeedWeight)
+}
+
+// advance takes a report of a part that has run for the given time. whole is the predicted time of the whole proof.
+func (g *gauge) advance(w Work, ran, whole time.Duration) {
+	elapsed := max(ran-g.ran, 0)
+	due := float64(elapsed) / float64(whole)
+	done := min(max(min(g.done+due*g.speed(), w.Begun), w.Done, g.done), shownMax)
+	stage := cmp.Or(w.Stage, StageLoad)
+	g.overrun += elapsed
+	if done > g.done || stage != g.stage {
+		g.overrun = 0
+	}
+	if stage != StageLoad { // Loading says nothing about the speed of the prover.
+		g.gained += done - g.done
+		g.due += due
+	}
+	g.stage = stage
+	g.done = done
+	g.ran += elapsed
+}
+
+// followWork reads the heartbeat of a running part.
+func (l *lease) followWork(state DeviceState) {
+	if l.helps() {
+		return
+	}
+	ran := min(max(state.RunningFor, 0), durationMax)
+	switch {
+	case l.gauge.stage != "":
+	case l.adopted:
+		l.gauge = l.adoptedGauge(state.Work, ran)
+	default:
+		l.gauge = l.firstGauge()
+	}
+	l.gauge.advance(state.Work, ran, l.proofTime())
+	if l.coordinates() {
+		l.job.groupGauge = l.gauge
+	}
+}
+
+// firstGauge is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
+// group keeps most of its results. That gauge stands still until the successor has caught up.
+func (l *lease) firstGauge() (g gauge) {
+	if l.roster != nil && l.roster.resumed {
+		g = l.job.groupGauge
+	}
+	g.stage = StageLoad
+	g.ran = 0
+	g.overrun = 0
+	return g
+}
+
+// adoptedGauge reconstructs a gauge as it was when the part last completed some work.
+func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
+	if w.Rough {
+		return gauge{}
+	}
+	g := gauge{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
+	g.firstSpeed = (g.done + firstSpeedWeight) / (float64(g.ran)/float64(l.proofTime()) + firstSpeedWeight)
+	if l.coordinates() { // It may have inherited the work.
+		g.firstSpeed = min(g.firstSpeed, 1)
+	}
+	return g
+}
+
+// proofTime predicts the whole proof for the attempt's present devices.
+func (l *lease) proofTime() time.Duration {
+	if r := l.roster; r != nil && r.share > 0 && r.share < stuckShare {
+		return scale(float64(l.device.run(l.job)) * r.share)
+	}
+	return l.predict()
+}
+
+// shownProgress describes an attempt. A step that has overrun is expected to need half of its overrun again.
+func (l *lease) shownProgress() Progress {
+	g := l.gauge
+	if g.stage == "" {
+		g = l.firstGauge()
+	}
+	whole := l.proofTime()
+	return Progress{
+		Stage:  g.stage,
+		Done:   g.done,
+		Left:   max(scale((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
+		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
+		Paused: l.running() && l.device.guest() != nil && l.device.guest() != l,
+	}
+}
+
+// shownProgress describes the attempt that should end first.
+func (j *job) shownProgress() (best Progress) {
+	for _, l := range j.leases {
+		if l.adopted && l.gauge.stage == "" {
+			continue
+		}
+		if p := l.shownProgress(); best.Stage == "" || p.Left < best.Left {
+			best = p
+		}
+	}
+	return best
+}
+
+// shownLeft is the time left of a part that has begun. It agrees with the job's progress once the prover runs.
+func (l *lease) shownLeft(now time.Time) time.Duration {
+	attempt := l
+	if l.helps() {
+		attempt = l.job.coordinator(l.roster)
+	}
+	if attempt == nil || attempt.gauge.done == 0 {
+		return l.remaining(now)
+	}
+	return attempt.shownProgress().Left
+}
