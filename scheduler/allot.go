@@ -68,7 +68,8 @@ func (s *Scheduler) left(d *device, j *job) *int {
 
 // allot makes the step's allotment, and asks for the parts back that are better elsewhere.
 func (s *Scheduler) allot() {
-	if s.allotted = nil; s.now.Before(s.holdUntil) || len(s.devices) > allotDevices || s.waiting() > allotJobs {
+	s.allotted = nil
+	if s.now.Before(s.holdUntil) || len(s.devices) > allotDevices || s.waiting() > allotJobs {
 		return
 	}
 	a := new(allotment)
@@ -111,7 +112,8 @@ func (s *Scheduler) allot() {
 	loosen(a.shares, true)
 	anew := slices.Clone(a.shares)
 	end := balance(a.shares, counts[:len(a.lots)])
-	if loosen(anew, false); len(ahead) > 0 && balance(anew, counts[:len(a.lots)]) < (1-allotGain)*end {
+	loosen(anew, false)
+	if len(ahead) > 0 && balance(anew, counts[:len(a.lots)]) < (1-allotGain)*end {
 		a.shares = anew
 		s.reallot(ahead)
 	}

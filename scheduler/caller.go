@@ -71,7 +71,9 @@ func (p *attachments) callerSeen(id JobID) {
 	if j == nil || j.caller.heapAt < 0 {
 		return
 	}
-	j.caller.absent, j.caller.excused, j.caller.seen = false, false, p.s.now
+	j.caller.absent = false
+	j.caller.excused = false
+	j.caller.seen = p.s.now
 	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4))
 	if !j.queued && !j.parked && j.need() > 0 {
 		p.s.enqueue(j, arrival(j))

@@ -111,7 +111,8 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 		switch held := p.s.now.Sub(l.granted); {
 		case l.unfed() && held > p.feedLimit(l.job):
 			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, brief(held))
-			if p.s.cancel(l, reason); !l.helps() {
+			p.s.cancel(l, reason)
+			if !l.helps() {
 				p.stalled(l, reason)
 			}
 		case l.fed() && l == d.head() && p.s.now.Sub(l.start) > l.timeLimit+2*p.s.config.Lease:

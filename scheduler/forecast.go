@@ -40,7 +40,9 @@ func NeedOn(c Config, spec Job, offer Device) Need {
 }
 
 func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
-	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
+	c.HoldOff = 0
+	c.JoinGrace = 0
+	c.TrustClaims = true
 	s := New(c, 1, time.Unix(1e9, 0))
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
@@ -79,7 +81,9 @@ func (h Shape) EvenCut(devices int) Cut {
 
 // SeatBytesOf is the most memory that a member of the cut needs with so many threads.
 func (h Shape) SeatBytesOf(c Cut, threads int) uint64 {
-	perBlock, first, blocks := (1<<c.LogShards)/h.Blocks, 0, 0
+	perBlock := (1 << c.LogShards) / h.Blocks
+	first := 0
+	blocks := 0
 	for _, n := range c.Shares {
 		blocks = max(blocks, (first+n-1)/perBlock-first/perBlock+1)
 		first += n

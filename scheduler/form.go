@@ -100,7 +100,8 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, a.free.Compare(b.free)) })
 	devices = make([]*device, 0, len(list))
 	for _, c := range list {
-		if devices = append(devices, c.device); c.rank == rankEmpty {
+		devices = append(devices, c.device)
+		if c.rank == rankEmpty {
 			empty++
 		}
 	}
@@ -116,7 +117,8 @@ func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	group := p.firstWithRoom(&j.Job, candidates, limit)
 	if !j.owner.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
-		if held = p.firstWithRoom(&j.Job, held, limit); held != nil {
+		held = p.firstWithRoom(&j.Job, held, limit)
+		if held != nil {
 			return held
 		}
 	}

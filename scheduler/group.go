@@ -78,7 +78,8 @@ func (g *jobGroup) addHelper(l *lease) {
 		g.last, g.heirs = l.roster, nil
 	}
 	g.helpers = append(g.helpers, l)
-	if g.disinherit(l.device.id); len(g.heirs) == SeatsMax-1 {
+	g.disinherit(l.device.id)
+	if len(g.heirs) == SeatsMax-1 {
 		g.heirs = slices.Delete(g.heirs, 0, 1)
 	}
 	g.heirs = append(g.heirs, l.device.id)
@@ -194,7 +195,10 @@ func (p *groups) announce(leases []*lease, resumes bool, reason string) {
 	g := p.s.attempt(leases[0], "split", reason)
 	g.Resumes = resumes
 	for _, l := range leases {
-		g.Worker, g.Device, g.Fence, g.PeakBytes = l.device.worker.id, l.device.id, l.fence, l.peakBytes
+		g.Worker = l.device.worker.id
+		g.Device = l.device.id
+		g.Fence = l.fence
+		g.PeakBytes = l.peakBytes
 		p.s.do(g)
 		g.First = false
 	}
@@ -219,7 +223,8 @@ func (p *groups) leaseLost(l *lease, reason string) {
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
 	at := &l.roster.seats[l.position]
-	if l.roster.disturbed, at.Left = true, at.missing.IsZero(); l.job.attached() && !l.fed() { // It has nothing to take over with.
+	l.roster.disturbed, at.Left = true, at.missing.IsZero()
+	if l.job.attached() && !l.fed() { // It has nothing to take over with.
 		l.job.group.disinherit(l.device.id)
 	}
 	c := l.job.coordinator(l.roster)
@@ -232,7 +237,8 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	p.excuseStall(c, l)
-	if p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.rework(c, l)); at.Left {
+	p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.rework(c, l))
+	if at.Left {
 		p.regroup(c)
 	}
 }

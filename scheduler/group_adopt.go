@@ -84,7 +84,9 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	}
 	p.learnSeats(known, r)
 	at := &known.seats[r.Position]
-	at.missing, at.Left, j.group.deserted = time.Time{}, false, nil
+	at.missing = time.Time{}
+	at.Left = false
+	j.group.deserted = nil
 	if r.Conducts && j.hasOtherGroup(known) { // It continues alone, as a hedge.
 		for i := 1; i < len(known.seats); i++ {
 			known.seats[i].Left, known.seats[i].missing = true, time.Time{}
@@ -101,7 +103,8 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	as := role{function: does, roster: known, position: r.Position}
 	as.peakBytes = seatBytes(j, d, known.division, at.Shards)
 	l := p.s.attach(j, d, as)
-	if known.share = 0; r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {
+	known.share = 0
+	if r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {
 		j.orphaned = p.s.now
 	}
 	if !r.Helps {
@@ -120,7 +123,8 @@ func (p *groups) learnSeats(known *roster, r Resident) {
 	confirms := !known.confirmed && !r.Helps
 	for i, said := range r.Crew {
 		at := seat{Seat: said}
-		if at.Left = said.Left || known.confirmed; !at.Left {
+		at.Left = said.Left || known.confirmed
+		if !at.Left {
 			at.missing = p.s.now
 		}
 		switch {

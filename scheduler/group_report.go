@@ -23,7 +23,8 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	lostHelper := p.lostHelper(l)
 	for _, h := range l.members()[1:] {
 		// Their reports are on the way, with their journals.
-		if h.dismissed = r.Outcome == Proved || r.Spoiled; !h.dismissed {
+		h.dismissed = r.Outcome == Proved || r.Spoiled
+		if !h.dismissed {
 			p.s.cancel(h, "the coordinator has stopped")
 		}
 	}
@@ -64,7 +65,8 @@ func (p *groups) lostHelper(c *lease) bool {
 
 // helperVanished records that a helper's worker has disappeared.
 func (p *groups) helperVanished(l *lease) {
-	if l.roster.disturbed = true; !l.device.worker.leaving() {
+	l.roster.disturbed = true
+	if !l.device.worker.leaving() {
 		l.roster.vanished = workerProcess{l.device.worker.id, l.device.worker.process}
 	}
 }

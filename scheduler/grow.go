@@ -241,7 +241,8 @@ func (p *groups) redivide(j *job, devices []*device, division Division) *group {
 			members[i].Room *= overload
 		}
 		cost = overloadCost
-		if cut, fits = j.Shape.cutInto(division.LogShards, members); !fits {
+		cut, fits = j.Shape.cutInto(division.LogShards, members)
+		if !fits {
 			return nil
 		}
 	}
@@ -281,11 +282,13 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 		return
 	}
 	left := c.left(p.s.now)
-	if warmUp = min(warmUp, left); max(before, after) < stuckShare {
+	warmUp = min(warmUp, left)
+	if max(before, after) < stuckShare {
 		left = warmUp + scale(float64(left-warmUp)*after/before)
 	}
 	for _, l := range c.members() {
-		if l.share = 0; l.begun() {
+		l.share = 0
+		if l.begun() {
 			l.expectEnd(p.s.now.Add(left + rework))
 		}
 	}
@@ -293,7 +296,9 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 
 // add grants the new members of a group their seats, and tells the other members.
 func (p *groups) add(c *lease, g *growth) {
-	j, r, old := c.job, c.roster, c.members()
+	j := c.job
+	r := c.roster
+	old := c.members()
 	p.keepStepLimit(c)
 	if !c.coordinates() {
 		c.promote()
@@ -315,7 +320,9 @@ func (p *groups) add(c *lease, g *growth) {
 		p.s.counters.Joins++
 		p.s.note(Decision{Kind: "join", Job: j.ID, Device: l.device.id, From: c.device.id, Fence: l.fence, Reason: reason})
 		grant := p.s.grantOf(l, reason)
-		grant.Joins, grant.Resumes, grant.Predicted = true, true, left
+		grant.Joins = true
+		grant.Resumes = true
+		grant.Predicted = left
 		p.s.do(grant)
 	}
 	for _, l := range old {

@@ -43,7 +43,9 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 			d.hold = hold{}
 		}
 	}
-	p.forming, p.formedAt, j.group.holds = j, p.s.now, true
+	p.forming = j
+	p.formedAt = p.s.now
+	j.group.holds = true
 	earlier := false // some device has a part from before its hold
 	for _, d := range devices {
 		if d.hold.job != j {
@@ -83,14 +85,16 @@ func (p *groups) releaseDevices(j *job) {
 			d.hold = hold{}
 		}
 	}
-	if j.group.holds = false; p.forming == j {
+	j.group.holds = false
+	if p.forming == j {
 		p.forming, p.delayed = nil, time.Time{}
 	}
 }
 
 // endHolds frees the devices that are held for the job, and the part of its tenant's limit that is kept for it.
 func (p *groups) endHolds(j *job) {
-	if p.releaseDevices(j); j.group.needs > 0 {
+	p.releaseDevices(j)
+	if j.group.needs > 0 {
 		j.group.needs, p.gathering = 0, slices.DeleteFunc(p.gathering, func(k *job) bool { return k == j })
 	}
 }

@@ -21,9 +21,15 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	}
 	s.noteReachable()
 	s.blame.workerReappeared(workerProcess{w.id, e.Process})
-	w.connected, w.level, w.otherRelease, w.seen = true, e.Level, e.OtherRelease, s.now
+	w.connected = true
+	w.level = e.Level
+	w.otherRelease = e.OtherRelease
+	w.seen = s.now
 	s.groups.workerJoined(w, e)
-	w.shares, w.outbound, w.identity, w.newcomer = !e.NoSplits, e.OutboundOnly, e.Identity, e.Newcomer
+	w.shares = !e.NoSplits
+	w.outbound = e.OutboundOnly
+	w.identity = e.Identity
+	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness
 	s.offer(w, e)
 
@@ -91,8 +97,15 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if d.uuid != o.UUID || d.aside != o.SetAside {
 			d.cellTimes = nil // they were measured on other hardware
 		}
-		d.kind, d.build, d.threads, d.memory, d.uuid, d.aside = o.Kind, build, o.Threads, o.MemoryBytes, o.UUID, o.SetAside
-		d.failures, d.restUntil, d.pauses = 0, time.Time{}, o.Pauses
+		d.kind = o.Kind
+		d.build = build
+		d.threads = o.Threads
+		d.memory = o.MemoryBytes
+		d.uuid = o.UUID
+		d.aside = o.SetAside
+		d.failures = 0
+		d.restUntil = time.Time{}
+		d.pauses = o.Pauses
 		d.gpu = IsGPU(o.Kind)
 		s.calibrate(d, o)
 	}
@@ -134,7 +147,8 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		l = s.attach(j, d, role{})
 	}
 	l.alone = l.alone && d.held() == 1 && !r.Finished // The part began before its job was isolated.
-	if l.adopted = true; r.Helps {
+	l.adopted = true
+	if r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}

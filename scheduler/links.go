@@ -41,7 +41,10 @@ func (p *groups) unreached(c *lease, position int) {
 		return
 	}
 	at := &c.roster.seats[position]
-	at.unreached, c.roster.disturbed, c.roster.severed, c.share = true, true, true, 0
+	at.unreached = true
+	c.roster.disturbed = true
+	c.roster.severed = true
+	c.share = 0
 	p.connectionFailed(c.device.worker, at.Worker)
 	for _, h := range c.members()[1:] {
 		if h.position == position {

@@ -270,7 +270,8 @@ func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, lim
 			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, SeatsMax), rooms: make([]int, 0, SeatsMax)})
 		}
 		s := &selections[at]
-		if s.add(d, room, j.Shape.Blocks, limit); s.total >= j.Shape.Blocks {
+		s.add(d, room, j.Shape.Blocks, limit)
+		if s.total >= j.Shape.Blocks {
 			return s.devices
 		}
 	}
@@ -291,7 +292,9 @@ func (s *selection) add(d *device, room, blocks, limit int) {
 	if slices.ContainsFunc(s.devices, d.sharesGPU) {
 		return
 	}
-	s.devices, s.rooms, s.total = append(s.devices, d), append(s.rooms, room), s.total+room
+	s.devices = append(s.devices, d)
+	s.rooms = append(s.rooms, room)
+	s.total = s.total + room
 	for len(s.devices) > 0 {
 		least, at := slices.Min(s.rooms), len(s.rooms)-1
 		if len(s.devices) <= limit && s.total-least < blocks {

@@ -37,7 +37,8 @@ func (p *fairness) overtake(j *job) {
 	if j.Priority <= l.lowest {
 		return
 	}
-	if l.overtakes++; l.overtakes == 1 {
+	l.overtakes++
+	if l.overtakes == 1 {
 		l.overtaken = p.s.now
 	}
 	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtaken) < overtakenFor {

@@ -201,7 +201,8 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.takeTurn(j)
 	p.s.counters.Preemptions++
-	if victim.job.killed += victim.loss(p.s.now); victim.coordinates() && !victim.open() {
+	victim.job.killed += victim.loss(p.s.now)
+	if victim.coordinates() && !victim.open() {
 		victim.job.group.endSplitting()
 	}
 	p.s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: d.id, Fence: victim.fence, Reason: fmt.Sprintf("%s after %s", reason, brief(victim.ran(p.s.now)))})

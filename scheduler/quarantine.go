@@ -44,7 +44,8 @@ func (p *quarantine) track(j *job) {
 
 func (p *quarantine) untrack(j *job) {
 	key := specKey{j.Tenant, j.Spec}
-	if p.jobs[key] = slices.DeleteFunc(p.jobs[key], func(x *job) bool { return x == j }); len(p.jobs[key]) == 0 {
+	p.jobs[key] = slices.DeleteFunc(p.jobs[key], func(x *job) bool { return x == j })
+	if len(p.jobs[key]) == 0 {
 		delete(p.jobs, key)
 	}
 }

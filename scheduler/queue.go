@@ -118,7 +118,9 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	f.jobs.push(j)
 	c.jobs.push(j)
 	s.countQueued(j, true)
-	l.count, l.lowest, f.cells = l.count+1, min(l.lowest, j.Priority), f.cells+j.Cells
+	l.count = l.count + 1
+	l.lowest = min(l.lowest, j.Priority)
+	f.cells = f.cells + j.Cells
 }
 
 // dequeue takes the job out of its queue and gives back the device held for it.
@@ -127,7 +129,8 @@ func (s *Scheduler) dequeue(j *job) {
 		j.reserved.reserved = nil
 		j.reserved = nil
 	}
-	if s.groups.endHolds(j); !j.queued {
+	s.groups.endHolds(j)
+	if !j.queued {
 		return
 	}
 	c, l := s.classes[j.Class], j.lane()
@@ -140,7 +143,8 @@ func (s *Scheduler) dequeue(j *job) {
 	c.jobs.remove(j)
 	s.countQueued(j, false)
 	j.queued, j.position.flow = false, nil
-	if l.count--; l.count == 0 {
+	l.count--
+	if l.count == 0 {
 		c.lanes.remove(l)
 	}
 }

@@ -30,7 +30,8 @@ func (r *rates) index(key string) int {
 	}
 	wider := len(r.byName)
 	if names := strings.SplitN(key, "/", 3); len(names) > 1 {
-		if wider = r.index(strings.Join(names[:len(names)-1], "/")); len(r.byName) == rateKeysMax {
+		wider = r.index(strings.Join(names[:len(names)-1], "/"))
+		if len(r.byName) == rateKeysMax {
 			return 0
 		}
 	}

@@ -74,7 +74,8 @@ func (p *groups) makeWay() {
 	for _, j := range p.waitingJobs() {
 		f := j.position.flow
 		for j != nil && p.pauseFor(j, helpers) {
-			if j = nil; f.jobs.len() > 0 {
+			j = nil
+			if f.jobs.len() > 0 {
 				j = f.jobs.first()
 			}
 		}

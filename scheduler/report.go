@@ -21,7 +21,8 @@ func (s *Scheduler) report(r Report) {
 		s.fairness.addDeviceTime(j, s.believable(l, r.Wall))
 	}
 	s.free(l)
-	if s.groups.measureLink(d.worker, r.LinkRate); l.helps() {
+	s.groups.measureLink(d.worker, r.LinkRate)
+	if l.helps() {
 		s.groups.noteHelperLink(l, r)
 	}
 	if r.Wrong { // a worker's word is enough against its own device

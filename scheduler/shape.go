@@ -104,7 +104,8 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	first := 0
 	for i, n := range c.Shares {
 		blocks := (first+n-1)/perBlock - first/perBlock + 1
-		if first += n; blocks > members[i].Room {
+		first += n
+		if blocks > members[i].Room {
 			return c, false
 		}
 		c.Time = max(c.Time, timeOf(members[i], blocks, n))

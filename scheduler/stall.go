@@ -59,7 +59,9 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	}
 	seen := &l.progress
 	elapsed := min(p.s.now.Sub(seen.at), p.s.config.SilentAfter)
-	if seen.at, seen.residentBytes = p.s.now, state.ResidentBytes; l.device.guest() != nil {
+	seen.at = p.s.now
+	seen.residentBytes = state.ResidentBytes
+	if l.device.guest() != nil {
 		seen.silent = 0
 		return
 	}

@@ -66,7 +66,8 @@ func (p *groups) endIfAbandoned(j *job) {
 	if r == nil || r.seats[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}
-	if r.seats[0].missing = (time.Time{}); j.group.deserted == r {
+	r.seats[0].missing = time.Time{}
+	if j.group.deserted == r {
 		j.orphaned = time.Time{}
 	}
 	if j.need() > 0 {
@@ -77,7 +78,8 @@ func (p *groups) endIfAbandoned(j *job) {
 
 // takeOver grants a job whose coordinator is lost to its helpers. The job waits until they have released their former leases.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
-	if p.endIfAbandoned(j); p.awaitsCoordinator(j) {
+	p.endIfAbandoned(j)
+	if p.awaitsCoordinator(j) {
 		j.decision = waiting(WaitCoordinator)
 		return false, true
 	}
@@ -93,7 +95,8 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	}
 	successors := p.successors(j)
 	if successors == nil {
-		if j.group.heirs = nil; p.forming != j { // The helpers would drop their results before the next chance.
+		j.group.heirs = nil
+		if p.forming != j { // The helpers would drop their results before the next chance.
 			p.releaseDevices(j)
 		}
 		return false, false

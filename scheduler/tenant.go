@@ -113,7 +113,8 @@ func (t *tenant) spareDevices() int {
 
 // hold counts a live lease on the device, or with -1 its end.
 func (t *tenant) hold(d *device, n int) {
-	if t.devices[d] += n; t.devices[d] == 0 {
+	t.devices[d] += n
+	if t.devices[d] == 0 {
 		delete(t.devices, d)
 	}
 }
@@ -154,12 +155,14 @@ func (p *fairness) jobChanged(e JobChanged) {
 	if j == nil {
 		return
 	}
-	if j.DevicesMax = e.DevicesMax; j.Tenant == e.Tenant && j.Priority == e.Priority {
+	j.DevicesMax = e.DevicesMax
+	if j.Tenant == e.Tenant && j.Priority == e.Priority {
 		return
 	}
 	queued := j.queued
 	p.s.dequeue(j)
-	if j.Priority = e.Priority; j.Tenant != e.Tenant {
+	j.Priority = e.Priority
+	if j.Tenant != e.Tenant {
 		for _, l := range slices.Concat(j.leases, j.group.helpers) {
 			p.meter(l.device)
 			p.refund(l)

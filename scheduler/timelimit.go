@@ -12,7 +12,8 @@ import (
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted, most := float64(d.run(j)), s.config.TimeLimitMax
 	if j.registered() {
-		if most = s.config.circuitTimeLimit(); j.blame.timedOut {
+		most = s.config.circuitTimeLimit()
+		if j.blame.timedOut {
 			return most
 		}
 		predicted = max(predicted, float64(j.Cells)/s.config.RateDefault*1e9)

@@ -82,7 +82,8 @@ func (p *fairness) urgent(t *tenant) bool {
 func (p *fairness) charge(j *job, d time.Duration) {
 	t := j.owner
 	cost := t.cost(d)
-	if t.tag += cost; j.Class == Consensus {
+	t.tag += cost
+	if j.Class == Consensus {
 		t.consensusTag += cost
 	}
 	for c, l := range t.lanes {
@@ -102,7 +103,8 @@ func (p *fairness) prepay(l *lease) {
 func (p *fairness) addPrepaid(l *lease, d time.Duration) {
 	t := l.job.owner
 	l.prepaid += d
-	if t.prepaid += d; l.job.Class == Consensus {
+	t.prepaid += d
+	if l.job.Class == Consensus {
 		t.consensusPrepaid += d
 	}
 }
@@ -130,7 +132,8 @@ func (p *fairness) credit(j *job, d time.Duration) {
 // settle closes the accounts of a lease that is about to end. The time of a feed is not device time, but it costs
 // turns.
 func (p *fairness) settle(l *lease) {
-	if p.meter(l.device); l.over() {
+	p.meter(l.device)
+	if l.over() {
 		return
 	}
 	p.chargeFeed(l)
@@ -158,7 +161,8 @@ func (p *fairness) use(l *lease, d time.Duration) {
 	p.addDeviceTime(l.job, d)
 	l.used += d
 	covered := min(d, l.prepaid)
-	if p.addPrepaid(l, -covered); d > covered {
+	p.addPrepaid(l, -covered)
+	if d > covered {
 		p.charge(l.job, d-covered)
 	}
 }
@@ -202,7 +206,8 @@ func (s *Scheduler) TakeDeviceTime() []DeviceTime { return s.fairness.takeDevice
 
 func (p *fairness) takeDeviceTime() (list []DeviceTime) {
 	for name, d := range p.deviceTime {
-		if d = d.Round(time.Millisecond); d > 0 {
+		d = d.Round(time.Millisecond)
+		if d > 0 {
 			list = append(list, DeviceTime{name, d})
 		}
 	}

@@ -14,7 +14,9 @@ const isolateAfter = 2
 // workerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced shutdown does not count.
 // During a pause, it counts against the guest and not against the paused part.
 func (p *blame) workerVanished(l *lease, reason string) {
-	j, d, w := l.job, l.device, l.device.worker
+	j := l.job
+	d := l.device
+	w := l.device.worker
 	ran := l.running() || l.begun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
 	if guest := d.guest(); guest != nil {                      // The two leases end separately, and the pause ends with the first.
 		d.head().wasHost, guest.wasGuest = true, true
@@ -27,7 +29,8 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if !counts {
 		return
 	}
-	if p.countLostWorker(j, workerProcess{w.id, w.process}); len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
+	p.countLostWorker(j, workerProcess{w.id, w.process})
+	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
 		if !l.coordinates() { // A proof that can be joined needs more memory.

@@ -128,7 +128,9 @@ func (w *world) tryOrder(o *order) {
 		if over {
 			return
 		}
-		if over, o.answered = true, !again || !o.patient && o.tries >= 2*clientTries; !o.answered {
+		over = true
+		o.answered = !again || !o.patient && o.tries >= 2*clientTries
+		if !o.answered {
 			w.client.after(w.between(time.Second/2, 2*time.Second), func() { w.tryOrder(o) })
 		}
 	}
@@ -160,7 +162,8 @@ func (v *voter) aggregate(l fsm.Layout, done func(fsm.Result, error)) {
 		l = repeated.Layout
 	default:
 		tree := v.w.planTree(&l)
-		if tree.Fill(&l); v.w.seams.Plan != nil {
+		tree.Fill(&l)
+		if v.w.seams.Plan != nil {
 			v.w.seams.Plan(&l)
 		}
 		if err := v.term.AdmitAggregation(&l, tree); err != nil {
@@ -191,14 +194,16 @@ func (w *world) planTree(l *fsm.Layout) *leaderstate.Tree {
 	}
 	level := make([]uint16, len(l.Inputs))
 	for i := range level {
-		if level[i] = uint16(i); !places[i].statement.IsAggregate() {
+		level[i] = uint16(i)
+		if !places[i].statement.IsAggregate() {
 			level[i] = add(fsm.Lift, uint16(i))
 		}
 	}
 	for len(level) > 1 {
 		var next []uint16
 		for pair := range slices.Chunk(level, 2) {
-			if next = append(next, pair[0]); len(pair) == 2 {
+			next = append(next, pair[0])
+			if len(pair) == 2 {
 				next[len(next)-1] = add(fsm.Join, pair[0], pair[1])
 			}
 		}

@@ -61,7 +61,8 @@ func (w *world) drawAttached() {
 		if q.spec.circuit == nil || q.spec.id[2]%4 == 0 {
 			continue
 		}
-		if q.spec = q.spec.attached(); w.spec(q.spec.id) == nil {
+		q.spec = q.spec.attached()
+		if w.spec(q.spec.id) == nil {
 			w.addSpec(q.spec)
 		}
 		q.caller = w.newCaller(q)
@@ -91,7 +92,8 @@ func (w *world) loseCaller() {
 
 func (w *world) vanish(c *caller) {
 	w.hit(seenCallerLost)
-	if c.away++; w.chance(0.7) {
+	c.away++
+	if w.chance(0.7) {
 		w.client.after(w.upTo(2*w.config.CallerWait), func() { c.away-- })
 	}
 }
@@ -129,7 +131,9 @@ func (w *world) attend(q *request) {
 			again()
 		case a.job != nil && a.job.Code == fault.CodeCallerAbsent:
 			w.hit(seenCallerReturned)
-			c.attending, q.answered, q.tries = false, false, 0
+			c.attending = false
+			q.answered = false
+			q.tries = 0
 			w.submit(q)
 		default:
 			c.attending = false
@@ -180,7 +184,8 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 	case a == nil: // the lease has ended
 	case c.away > 0 || !w.w.net.linked(w.w.client, w.node):
 		w.w.hit(seenFeedBroken)
-		if a.broken++; a.broken == brokenMost {
+		a.broken++
+		if a.broken == brokenMost {
 			w.failFeed(p, fault.CodeFeedStalled)
 		} else {
 			w.input(func() { w.books.FeedBroke(p) })

@@ -76,7 +76,9 @@ func (o *oracle) checkAggregates(v *voter, term uint64, c fsm.Command, r fsm.Res
 
 // submittedNode checks that a node is not proposed before its children are released.
 func (o *oracle) submittedNode(term uint64, c *fsm.SubmitNode, r fsm.Result) {
-	w, id, a := o.w, fsm.JobIDOf(c.Spec), o.aggregates.live[c.Aggregation]
+	w := o.w
+	id := fsm.JobIDOf(c.Spec)
+	a := o.aggregates.live[c.Aggregation]
 	if a == nil || fault.Is(r.Err, fault.CodeFinal) {
 		return
 	}
@@ -88,7 +90,8 @@ func (o *oracle) submittedNode(term uint64, c *fsm.SubmitNode, r fsm.Result) {
 	if len(r.Changes) == 0 {
 		return
 	}
-	if a.jobs = append(a.jobs, id); a.term != term {
+	a.jobs = append(a.jobs, id)
+	if a.term != term {
 		w.hit(seenAggregationInherited)
 	}
 	if _, released := o.first[id]; released {

@@ -168,7 +168,8 @@ func (s *watch) checkMemory(g scheduler.Grant) {
 
 // fed notes a complete feed.
 func (o *oracle) fed(job fsm.JobID) {
-	if o.feeds[job]++; o.feeds[job] == 2 {
+	o.feeds[job]++
+	if o.feeds[job] == 2 {
 		o.w.hit(seenSecondFeed)
 	}
 }
@@ -176,7 +177,8 @@ func (o *oracle) fed(job fsm.JobID) {
 // releasedAttached says that a proof comes of a feed.
 func (o *oracle) releasedAttached(job fsm.JobID) {
 	w := o.w
-	if w.hit(seenAttachedReleased); o.feeds[job] == 0 {
+	w.hit(seenAttachedReleased)
+	if o.feeds[job] == 0 {
 		w.violate("attached job %x is released without a feed", job[:4])
 	}
 	if !slices.ContainsFunc(w.requests, func(q *request) bool { return q.spec.id == job && q.caller.away == 0 }) {

@@ -62,8 +62,11 @@ func present(seats []scheduler.Seat) []scheduler.Seat {
 // seated says that a group is granted whole, to different devices, and within the limits. It takes a device from a
 // waiting job only if its job fits none of its devices, and cannot do without any of them.
 func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
-	w, sp, v := s.t.w, s.t.w.spec(fsm.JobID(g.Job)), s.View()
-	if w.hit(seenSplit); g.Resumes {
+	w := s.t.w
+	sp := s.t.w.spec(fsm.JobID(g.Job))
+	v := s.View()
+	w.hit(seenSplit)
+	if g.Resumes {
 		w.hit(seenTakeOver)
 	}
 	g.Crew = present(g.Crew)
@@ -79,7 +82,8 @@ func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
 	if !g.Resumes && !s.needsAll(sp, g.Crew) {
 		s.checkRivals(v, g, g.Crew[1:])
 	}
-	if s.checkLimits(v, g); !sp.shaped() {
+	s.checkLimits(v, g)
+	if !sp.shaped() {
 		return
 	}
 	s.checkSeats(sp, g)
@@ -95,7 +99,9 @@ func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
 
 // joined says that a new seat of a running proof is within the limits, holds a block, and is not wanted by a waiting job.
 func (s *watch) joined(g scheduler.Grant) {
-	w, sp, v := s.t.w, s.t.w.spec(fsm.JobID(g.Job)), s.View()
+	w := s.t.w
+	sp := s.t.w.spec(fsm.JobID(g.Job))
+	v := s.View()
 	w.hit(seenJoin)
 	s.checkLimits(v, g)
 	if s.device(g.Device).Standing != scheduler.StandingHeld { // A helper that has lost its coordinator is kept for the job.
@@ -153,14 +159,18 @@ func (s *watch) needsAll(sp *spec, seats []scheduler.Seat) bool {
 // checkSeats says that every seat fits its device. A new group has all shards. A group that resumes holds half of the
 // blocks, unless others can join it.
 func (s *watch) checkSeats(sp *spec, g scheduler.Grant) {
-	w, blocks, shards := s.t.w, int(sp.demand.Shape.Blocks), 1<<g.Division.LogShards
+	w := s.t.w
+	blocks := int(sp.demand.Shape.Blocks)
+	shards := 1 << g.Division.LogShards
 	first, total := 0, 0
 	for _, at := range g.Crew {
 		room, needed := sp.room(uint64(s.slot(at.Device).memory)), 1
 		if !g.Resumes {
 			needed = (first+at.Shards-1)*blocks/shards - first*blocks/shards + 1
 		}
-		if first, total = first+at.Shards, total+room; needed > room {
+		first = first + at.Shards
+		total = total + room
+		if needed > room {
 			w.violate("%s: a seat of job %x has %d blocks, but %s has the memory for %d", s.t.v.name, g.Job[:4], needed, at.Device, room)
 		}
 	}
@@ -173,7 +183,8 @@ func (s *watch) checkSeats(sp *spec, g scheduler.Grant) {
 func (s *watch) checkRefusal(a scheduler.Ask, verdict scheduler.Verdict) {
 	w := s.t.w
 	if sp := w.spec(a.Spec); sp != nil && sp.shaped() {
-		if w.hit(seenTooLarge); s.oneBuildHolds(sp, s.available(s.View()), s.deviceLimit(a.Tenant)) {
+		w.hit(seenTooLarge)
+		if s.oneBuildHolds(sp, s.available(s.View()), s.deviceLimit(a.Tenant)) {
 			w.violate("%s: job %x is refused, though a group holds it: %s", s.t.v.name, sp.id[:4], verdict.Reason)
 		}
 	}
@@ -185,7 +196,8 @@ func (o *oracle) audited(e scheduler.Audited) {
 		if !o.referring {
 			o.w.hit(seenOutvoted)
 		}
-		if o.w.hit(seenBlame); !o.lied[string(d)] {
+		o.w.hit(seenBlame)
+		if !o.lied[string(d)] {
 			o.w.violate("%s is blamed for a row that is not its own", d)
 		}
 	}

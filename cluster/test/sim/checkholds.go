@@ -19,7 +19,9 @@ func held(v scheduler.View) []scheduler.DeviceView {
 // checkHolds says that a held device is idle only while another held device has a part. Otherwise, it may wait for
 // the leader to lose a silent coordinator, and for two lease periods after that.
 func (s *watch) checkHolds(v scheduler.View) {
-	w, before, devices := s.t.w, s.heldIdle, held(v)
+	w := s.t.w
+	before := s.heldIdle
+	devices := held(v)
 	s.heldIdle, s.held = map[scheduler.DeviceID]time.Duration{}, nil
 	if len(devices) == 0 {
 		return
@@ -38,7 +40,8 @@ func (s *watch) checkHolds(v scheduler.View) {
 		if !known {
 			since = w.now
 		}
-		if s.heldIdle[d.ID] = since; w.now-since > w.config.SilentAfter+2*w.config.Lease {
+		s.heldIdle[d.ID] = since
+		if w.now-since > w.config.SilentAfter+2*w.config.Lease {
 			w.violate("%s: %s is held idle for %v, though no held device has a part", s.t.v.name, d.ID, w.now-since)
 		}
 	}

@@ -105,7 +105,8 @@ func (o *oracle) checkWitnesses(m *member) {
 	if !slices.Contains(c.witnesses, m.worker) {
 		c.witnesses = append(c.witnesses, m.worker)
 	}
-	if sp.witnesses = c.witnesses; sp.workersMax > 0 && len(c.witnesses) > int(sp.workersMax) {
+	sp.witnesses = c.witnesses
+	if sp.workersMax > 0 && len(c.witnesses) > int(sp.workersMax) {
 		o.w.violate("%d workers have seen the witness of job %x in one attempt, but the job's limit is %d", len(c.witnesses), sp.id[:4], sp.workersMax)
 	}
 }
@@ -139,7 +140,8 @@ func (s *watch) noteTrouble(r scheduler.Report) {
 	if r.Outcome == scheduler.Helped || r.Outcome == scheduler.Proved || r.Outcome == scheduler.Orphaned {
 		return
 	}
-	if s.troubled[r.Device] = w.now + apartFor; r.Spoiled {
+	s.troubled[r.Device] = w.now + apartFor
+	if r.Spoiled {
 		w.spec(fsm.JobID(r.Job)).distrusted = true
 		for _, id := range s.seats[r.Job] {
 			s.troubled[id] = w.now + apartFor

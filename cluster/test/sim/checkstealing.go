@@ -51,7 +51,8 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	at := outlook{job: sp, shape: sp.workShape(5), lead: o, device: d, seats: 1, witnesses: 1, fastest: whole, slowest: whole}
 	for done := 1 - float64(d.ends-w.now)/float64(whole); at.step < splitmodel.QueryStep; at.step++ {
 		part := at.shape.EvenPart(at.step, 1)
-		if at.left = 1 - done/part; done < part {
+		at.left = 1 - done/part
+		if done < part {
 			break
 		}
 		done -= part
@@ -68,7 +69,9 @@ func (c *crew) outlook() outlook {
 	for _, m := range c.parts {
 		if !m.gone() {
 			whole := cmp.Or(m.Whole, c.lead.Whole)
-			at.seats, at.fastest, at.slowest = at.seats+1, min(at.fastest, whole), max(at.slowest, whole)
+			at.seats = at.seats + 1
+			at.fastest = min(at.fastest, whole)
+			at.slowest = max(at.slowest, whole)
 		}
 	}
 	return at
@@ -103,7 +106,8 @@ func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 	for _, at := range s.leadingAttempts(v) {
 		if more, with := s.helpFor(v, idle, &at); more > 0 {
 			since := cmp.Or(before[at.job.id], w.now)
-			if s.understaffed[at.job.id] = since; w.now-since > w.config.JoinGrace+w.config.Lease {
+			s.understaffed[at.job.id] = since
+			if w.now-since > w.config.JoinGrace+w.config.Lease {
 				w.violate("%s: %d devices stay idle, though job %x on %s would end in %v with them, instead of %v",
 					s.t.v.name, more, at.job.id[:4], at.device.name, with.Round(time.Second), at.remaining(0, 0).Round(time.Second))
 			}
@@ -138,7 +142,9 @@ func (s *watch) leadingAttempts(v scheduler.View) (list []outlook) {
 // helpFor returns how many of the idle devices would let the proof finish clearly sooner, and its time with them. It returns 0 if
 // no number of them would.
 func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlook) (more int, with time.Duration) {
-	w, sp, alone := s.t.w, at.job, at.remaining(0, 0)
+	w := s.t.w
+	sp := at.job
+	alone := at.remaining(0, 0)
 	job, _ := s.Job(scheduler.JobID(sp.id))
 	if alone < savingMin || sp.blocksOn(at.device) == 0 || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
 		return 0, 0
@@ -164,7 +170,8 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.seats+more) {
 				continue
 			}
-			if roomy++; roomy < more {
+			roomy++
+			if roomy < more {
 				continue
 			}
 			with = at.remaining(more, sp.timeOn(d))

@@ -34,7 +34,8 @@ func (w *world) replaceWorker() {
 		next.slots = append(next.slots, &slot{name: name + "/" + strconv.Itoa(k), gpu: s.gpu, memory: s.memory, rate: s.rate, slow: 1})
 	}
 	w.tracef("fault: %s is replaced by a new %s", old.name, name)
-	if old.gone = true; old.up && w.chance(0.7) {
+	old.gone = true
+	if old.up && w.chance(0.7) {
 		old.crash(w.chance(0.7))
 	}
 	remove := name == old.name || w.chance(0.5)

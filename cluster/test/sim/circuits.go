@@ -115,7 +115,8 @@ func (w *world) register(c *circuit) {
 				if err != nil {
 					return
 				}
-				if lacking--; lacking == 0 {
+				lacking--
+				if lacking == 0 {
 					v.order(put, func(fsm.Result, error) {})
 				}
 			})

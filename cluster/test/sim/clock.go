@@ -30,7 +30,8 @@ func withMonotonic(wall time.Time, monotonic time.Duration) time.Time {
 // hours. The clocks are put right later in half of the cases, and otherwise stay wrong.
 func (w *world) jumpClock() {
 	step, h := pick(w, []time.Duration{5 * time.Second, 2 * time.Minute, 3 * time.Hour}), faultClockForward
-	if step = w.between(time.Second, step); w.chance(0.5) {
+	step = w.between(time.Second, step)
+	if w.chance(0.5) {
 		step, h = -step, faultClockBack
 	}
 	nodes := w.nodes()
@@ -46,7 +47,8 @@ func (w *world) jumpClock() {
 			n.offset += d
 		}
 	}
-	if jump(step); w.chance(0.5) {
+	jump(step)
+	if w.chance(0.5) {
 		w.later(20*time.Second, func() { jump(-step) })
 	}
 }

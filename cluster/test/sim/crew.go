@@ -64,7 +64,9 @@ type member struct {
 
 // seat adds a new part to its group.
 func (w *worker) seat(p *workerstate.Part) {
-	world, f, s := w.w, workerstate.FenceOf(p.Crew.Seats[0].Fence), w.slots[p.Device.Index]
+	world := w.w
+	f := workerstate.FenceOf(p.Crew.Seats[0].Fence)
+	s := w.slots[p.Device.Index]
 	c := world.crews[f]
 	if c == nil {
 		sp := world.spec(p.Job)
@@ -112,12 +114,15 @@ func (m *member) works() bool {
 
 // begin starts a member's part on its device. The part ends at its time limit, unless the group ends it earlier.
 func (m *member) begin() {
-	w, c, p := m.worker, m.crew, m.part
+	w := m.worker
+	c := m.crew
+	p := m.part
 	m.running, m.Whole = true, w.wholeTime(p)
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)
 	if !p.Helps() {
-		if c.ending = w.compute(p, m.Whole); c.ending.err != nil {
+		c.ending = w.compute(p, m.Whole)
+		if c.ending.err != nil {
 			course = c.ending
 		}
 	} else {
@@ -151,7 +156,8 @@ func (c *crew) Wake(after time.Duration) {
 func (m *member) leave() {
 	c := m.crew
 	delete(m.worker.members, m.part)
-	if m.running = false; m != c.lead {
+	m.running = false
+	if m != c.lead {
 		c.Wake(0)
 		return
 	}
@@ -170,7 +176,8 @@ func (c *crew) connect() (settled bool) {
 	settled = true
 	for i, seat := range seats {
 		call := &c.calls[i]
-		if call.over = call.over || seat.Left; call.over {
+		call.over = call.over || seat.Left
+		if call.over {
 			continue
 		}
 		o := w.reach(seat)
@@ -263,7 +270,8 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 		return e
 	}
 	c := m.crew
-	if m.leave(); p.Helps() {
+	m.leave()
+	if p.Helps() {
 		return e
 	}
 	for i, call := range c.calls {
@@ -271,7 +279,8 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 			w.books.Unreached(p, uint32(i))
 		}
 	}
-	if c.dismissed = e.err == nil; c.dismissed && c.spoiled {
+	c.dismissed = e.err == nil
+	if c.dismissed && c.spoiled {
 		w.w.hit(faultFalseRow)
 		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Crew, c.liar)}}}
 	}

@@ -53,14 +53,16 @@ func (d *disk) flush(wait time.Duration, done func()) {
 
 // hang has the disk stop answering, without any error.
 func (d *disk) hang() {
-	if d.hung++; d.hung == 1 {
+	d.hung++
+	if d.hung == 1 {
 		d.hungAt = d.n.w.now
 	}
 }
 
 // thaw ends one hang.
 func (d *disk) thaw() {
-	if d.hung--; d.hung > 0 {
+	d.hung--
+	if d.hung > 0 {
 		return
 	}
 	for _, e := range d.blocked {

@@ -61,7 +61,8 @@ func (w *world) sizeGroupWorkers() {
 		o.slots, o.pauses = nil, w.chance(0.6)
 		for k := range pick(w, []int{1, 1, 1, 1, 2}) {
 			s := &slot{name: o.name + "/" + strconv.Itoa(k), memory: smallestDevice << pick(w, []int{0, 1, 1, 2}), rate: middleRate * (0.6 + w.rng.Float64()), slow: 1}
-			if s.liar = w.chance(liars); s.liar {
+			s.liar = w.chance(liars)
+			if s.liar {
 				s.faults.flip = pick(w, []float64{0.3, 1})
 			}
 			o.slots = append(o.slots, s)
@@ -98,7 +99,8 @@ func (s *spec) room(memory uint64) int {
 
 // groupHolds tells whether a group of at most so many of these devices holds the job. Zero is no limit.
 func (s *spec) groupHolds(memories []uint64, most int) bool {
-	if most = lowest(seatsMost, most, int(s.workersMax)); !s.shaped() || min(most, len(memories)) < 2 {
+	most = lowest(seatsMost, most, int(s.workersMax))
+	if !s.shaped() || min(most, len(memories)) < 2 {
 		return false
 	}
 	memories, total := slices.Sorted(slices.Values(memories)), 0

@@ -56,7 +56,9 @@ func (w *worker) blocked(s *slot, memory uint64) bool {
 
 // checkGPU says that a slot gets no part while a long part has its GPU to itself.
 func (s *watch) checkGPU(g scheduler.Grant) {
-	w, o, d := s.t.w, s.t.joined[g.Worker], s.slot(g.Device)
+	w := s.t.w
+	o := s.t.joined[g.Worker]
+	d := s.slot(g.Device)
 	if !d.gpu {
 		return
 	}

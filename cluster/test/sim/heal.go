@@ -18,7 +18,9 @@ func (w *world) repair() (dead []*voter) {
 			s.troubled = s.troubled || s.faults != deviceFaults{}
 		}
 	}
-	w.net.loss, w.net.dup, w.net.jitter = 0, 0, 0
+	w.net.loss = 0
+	w.net.dup = 0
+	w.net.jitter = 0
 	for i, v := range w.voters {
 		v.disk.full = false
 		v.disk.sync = min(v.disk.sync, 5*time.Millisecond)
@@ -117,7 +119,8 @@ func (w *world) probe() {
 		w.requests = append(w.requests, q)
 		w.client.after(time.Duration(i)*time.Second, func() { w.submit(q) })
 	}
-	if w.probing = w.seams.Aggregates; w.probing {
+	w.probing = w.seams.Aggregates
+	if w.probing {
 		w.probeAggregates(w.requests[len(w.requests)-3:])
 	}
 }

@@ -19,7 +19,8 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	o, lives := s.t.w.oracle, false
 	switch e := e.(type) {
 	case scheduler.Report:
-		if lives = o.heard(s.t, e); e.Code == string(fault.CodeCorrupt) {
+		lives = o.heard(s.t, e)
+		if e.Code == string(fault.CodeCorrupt) {
 			o.w.hit(seenLie)
 		}
 	case scheduler.WorkerJoined:
@@ -31,7 +32,8 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		s.lives[e.Job.ID] = j.AcceptIndex
 	}
 	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
-	if o.stepped(s.t, e, lives, actions); o.w.checksGroups() {
+	o.stepped(s.t, e, lives, actions)
+	if o.w.checksGroups() {
 		s.checkGroupStep(e, actions)
 	}
 	return actions
@@ -59,14 +61,17 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 	for _, a := range actions {
 		switch a := a.(type) {
 		case scheduler.Grant:
-			if watch.leased(a); a.Crew != nil && a.Crew[0].Fence != a.Fence {
+			watch.leased(a)
+			if a.Crew != nil && a.Crew[0].Fence != a.Fence {
 				o.fence(t, a.Fence)
-				if watch.latest[place{a.Job, a.Device}] = a.Fence; a.Joins {
+				watch.latest[place{a.Job, a.Device}] = a.Fence
+				if a.Joins {
 					watch.joined(a)
 				}
 				continue
 			}
-			if o.granted(t, place{a.Job, a.Device}, a.Fence); len(a.Crew) > 1 || a.Resumes {
+			o.granted(t, place{a.Job, a.Device}, a.Fence)
+			if len(a.Crew) > 1 || a.Resumes {
 				watch.seated(a, actions)
 			}
 		case scheduler.Directive:
@@ -151,7 +156,8 @@ func (o *oracle) granted(t *term, p place, f scheduler.Fence) {
 		b = &burst{since: w.now}
 		watch.grants[p.job] = b
 	}
-	if b.count++; b.count == grantsMost {
+	b.count++
+	if b.count == grantsMost {
 		w.violate("%s: job %x is granted %d times within a second: %s", t.v.name, p.job[:4], grantsMost, v.Decision)
 	}
 	if strings.HasPrefix(v.Decision, "stolen") {

@@ -66,12 +66,16 @@ func (l *raftLog) cutAfter(index uint64) {
 func (l *raftLog) compact(index uint64, snapshot []byte) {
 	term := l.termAt(index)
 	l.entries = append([]entry(nil), l.entries[index-l.base:]...)
-	l.base, l.baseTerm, l.snapshot = index, term, snapshot
+	l.base = index
+	l.baseTerm = term
+	l.snapshot = snapshot
 }
 
 // install replaces everything by a snapshot from elsewhere.
 func (l *raftLog) install(index, term uint64, snapshot []byte) {
-	l.base, l.baseTerm, l.snapshot = index, term, snapshot
+	l.base = index
+	l.baseTerm = term
+	l.snapshot = snapshot
 	l.entries, l.synced = nil, index
 }
 

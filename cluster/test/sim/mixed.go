@@ -78,9 +78,16 @@ func greedyName(i int) string { return "greedy-" + strconv.Itoa(i) }
 func (w *world) setUpMix() {
 	m := w.mixed
 	w.ledger.byTenant = map[string]time.Duration{}
-	w.swarm.finalised, w.swarm.healAt, w.swarm.weak, w.noise = true, m.length, 0, 0.1
-	w.config.TimeLimitMin, w.config.TimeLimitMax, w.config.CircuitTimeLimit = 2*time.Minute, 10*time.Minute, 4*time.Hour
-	w.config.JobsMax, w.config.WaitMax, w.config.QueueDepth = 10_000, 30*time.Second, 4
+	w.swarm.finalised = true
+	w.swarm.healAt = m.length
+	w.swarm.weak = 0
+	w.noise = 0.1
+	w.config.TimeLimitMin = 2 * time.Minute
+	w.config.TimeLimitMax = 10 * time.Minute
+	w.config.CircuitTimeLimit = 4 * time.Hour
+	w.config.JobsMax = 10_000
+	w.config.WaitMax = 30 * time.Second
+	w.config.QueueDepth = 4
 	w.config.Lease = max(10*time.Second, 3*m.heartbeat)
 	w.config.SilentAfter, w.config.CallerWait = w.config.Lease/2, time.Minute
 	for i, o := range w.workers {
@@ -90,7 +97,8 @@ func (w *world) setUpMix() {
 	for i := range m.tenants {
 		c := newCircuit(greedyName(i), i%3)
 		c.blobs.ValuesBytes = uint64(len(c.values))
-		if w.addOldCircuit(c); m.backlog > 0 {
+		w.addOldCircuit(c)
+		if m.backlog > 0 {
 			w.client.after(5*time.Second, func() { w.refill(c, nil) })
 		}
 	}
@@ -160,7 +168,8 @@ func (w *world) greedySpec(c *circuit) *spec {
 		s.statement.WitnessBytes = 1 << 28
 	}
 	blocks := uint8(4) << w.rng.IntN(3)
-	if s.shape(blocks, 36<<30); !w.chance(0.1) || !s.groupHolds(w.memories(), 0) {
+	s.shape(blocks, 36<<30)
+	if !w.chance(0.1) || !s.groupHolds(w.memories(), 0) {
 		s.shape(blocks, gib<<30)
 	}
 	w.mayBeFrugal(s)

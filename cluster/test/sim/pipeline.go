@@ -127,7 +127,8 @@ func (w *worker) endFeed(p *workerstate.Part) {
 	if m := w.members[p]; m != nil {
 		w.w.oracle.checkWitnesses(m)
 	}
-	if a.complete = true; p.Attached != nil {
+	a.complete = true
+	if p.Attached != nil {
 		w.books.Fed(p)
 	}
 	w.awaitCall(p)

@@ -72,7 +72,11 @@ func (s *watch) idleFor(v scheduler.View, d scheduler.DeviceView, tenant string,
 func (s *watch) checkProgress() {
 	w := s.t.w
 	if !s.t.v.alive() || s.t.v.state.Counters().Live == 0 {
-		s.waiting, s.heldIdle, s.held, s.understaffed, s.hung = nil, nil, nil, nil, nil
+		s.waiting = nil
+		s.heldIdle = nil
+		s.held = nil
+		s.understaffed = nil
+		s.hung = nil
 		return
 	}
 	v := s.View()
@@ -89,7 +93,8 @@ func (s *watch) checkProgress() {
 // for the end of a lease that was taken back.
 func (s *watch) checkWaiting(v scheduler.View, idle []scheduler.DeviceView) {
 	w, before := s.t.w, s.waiting
-	if s.waiting = map[place]time.Duration{}; v.Queued == 0 || len(idle) == 0 {
+	s.waiting = map[place]time.Duration{}
+	if v.Queued == 0 || len(idle) == 0 {
 		return
 	}
 	for _, j := range s.eagerJobs(v) {
@@ -112,7 +117,8 @@ func (s *watch) checkWaiting(v scheduler.View, idle []scheduler.DeviceView) {
 			if !known {
 				since = w.now
 			}
-			if s.waiting[at] = since; w.now-since > w.config.JoinGrace+w.config.Lease {
+			s.waiting[at] = since
+			if w.now-since > w.config.JoinGrace+w.config.Lease {
 				w.violate("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d, j.decision)
 			}
 		}
@@ -182,12 +188,16 @@ func (s *watch) mayFeed(v scheduler.View, id scheduler.JobID, tenant string, liv
 
 // checkDiscard is rule 3, for a part that its worker stops. Work of less than a lease period is not worth protecting.
 func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
-	w, s, sp := o.w, x.slots[p.Device.Index], o.w.spec(p.Job)
+	w := o.w
+	s := x.slots[p.Device.Index]
+	sp := o.w.spec(p.Job)
 	switch reason := x.revoked[p.Fence()]; {
 	case p.Helps() && strings.Contains(reason, "pre-empted"):
 	case strings.Contains(reason, "pre-empted"):
 		w.hit(seenPreemption)
-		sp.kills, sp.killed, sp.longest = sp.kills+1, sp.killed+max(x.ran[p], time.Second), max(sp.longest, x.ran[p])
+		sp.kills = sp.kills + 1
+		sp.killed = sp.killed + max(x.ran[p], time.Second)
+		sp.longest = max(sp.longest, x.ran[p])
 		if most := killsMost * len(w.leaders); sp.kills > most && sp.killed > time.Duration(most)*sp.longest {
 			w.violate("job %x starves: it was pre-empted %d times, and has lost %v", p.Job[:4], sp.kills, sp.killed)
 		}

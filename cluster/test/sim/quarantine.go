@@ -63,7 +63,8 @@ func (o *oracle) checkCommand(v *voter, c fsm.Command, r fsm.Result) {
 	var job *spec
 	switch c := c.(type) {
 	case *fsm.SubmitJob:
-		if job = o.w.spec(r.Job.ID); v.state.SpecQuarantined(c.Tenant, job.id) {
+		job = o.w.spec(r.Job.ID)
+		if v.state.SpecQuarantined(c.Tenant, job.id) {
 			o.w.violate("job %x is accepted for %s, though the spec is quarantined", job.id[:4], c.Tenant)
 		}
 	case *fsm.ReleaseJob:

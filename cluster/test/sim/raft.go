@@ -220,7 +220,9 @@ func (v *voter) appendTo(o *voter) {
 	term, commit := v.log.term, v.commit
 	prev, ok := v.log.agrees(&o.log)
 	if !ok {
-		index, baseTerm, snapshot := v.log.base, v.log.baseTerm, v.log.snapshot
+		index := v.log.base
+		baseTerm := v.log.baseTerm
+		snapshot := v.log.snapshot
 		v.w.net.send(v.node, o.node, func() {
 			if o.heed(term, v) {
 				o.restore(index, baseTerm, snapshot)

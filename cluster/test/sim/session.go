@@ -110,7 +110,8 @@ func (s *session) receive(raw *internalv1.WorkerMessage) {
 }
 
 func (s *session) post(m leaderstate.Send) {
-	if s.out = append(s.out, m); len(s.out) > leaderstate.OutgoingCount {
+	s.out = append(s.out, m)
+	if len(s.out) > leaderstate.OutgoingCount {
 		s.stream.reset()
 	}
 	s.write()
@@ -120,14 +121,17 @@ func (s *session) post(m leaderstate.Send) {
 func (s *session) write() {
 	for len(s.out) > 0 && !s.writing && !s.stream.broken {
 		m := s.out[0]
-		if s.out = s.out[1:]; !m.Inline {
+		s.out = s.out[1:]
+		if !m.Inline {
 			s.send(m.Message)
 			continue
 		}
 		s.writing = true
 		g := m.Message.GetGrant()
 		s.t.v.witness(fsm.Digest(g.WitnessDigest), func(b []byte, err error) {
-			if s.writing, g.Witness = false, b; err == nil {
+			s.writing = false
+			g.Witness = b
+			if err == nil {
 				s.send(m.Message)
 			} else {
 				s.t.w.hit(seenWithdrawn)

@@ -39,7 +39,8 @@ func (w *world) populate() {
 	r := w.rng
 	voters := []int{1, 3, 3, 3, 5}[r.IntN(5)]
 	workers := 1 + r.IntN(workersMost)
-	if w.mixed = w.seams.mixed; w.seams.Mixed {
+	w.mixed = w.seams.mixed
+	if w.seams.Mixed {
 		w.mixed, w.seams.Attached = w.drawMix(), true
 	} else if w.seams.Groups {
 		w.mixed, w.seams.Attached = w.drawGroups(), true
@@ -56,7 +57,9 @@ func (w *world) populate() {
 
 	skewed := w.chance(0.5)
 	place := func(n *node, index int, name string) *node {
-		n.w, n.index, n.name = w, index, name
+		n.w = w
+		n.index = index
+		n.name = name
 		if skewed {
 			n.offset = time.Duration((2*r.Float64() - 1) * float64(time.Hour))
 			n.drift = (2*r.Float64() - 1) * 500e-6
@@ -185,7 +188,8 @@ func (w *world) founding() (log []entry) {
 // drawFleet draws the troubles of real fleets: disks that hang, clocks that jump, workers that are
 // replaced or that pry, and operators who quarantine.
 func (w *world) drawFleet() {
-	if w.swarm.finalised = w.chance(0.5); w.chance(0.3) {
+	w.swarm.finalised = w.chance(0.5)
+	if w.chance(0.3) {
 		w.config.DeviceWait = 40 * time.Second
 	}
 	if w.chance(0.2) {

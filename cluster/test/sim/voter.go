@@ -42,7 +42,9 @@ func (v *voter) open() {
 		v.w.violate("%s: its snapshot: %v", v.name, err)
 		state = fsm.New(clusterName)
 	}
-	v.state, v.applied, v.commit = state, v.log.base, v.log.base
+	v.state = state
+	v.applied = v.log.base
+	v.commit = v.log.base
 	v.watchLeader()
 }
 
@@ -114,7 +116,9 @@ func (v *voter) restore(index, term uint64, snapshot []byte) {
 		v.w.violate("%s: snapshot of index %d is of %d", v.name, index, state.AppliedIndex())
 	}
 	v.log.install(index, term, snapshot)
-	v.state, v.applied, v.commit = state, index, max(v.commit, index)
+	v.state = state
+	v.applied = index
+	v.commit = max(v.commit, index)
 	v.w.hit(seenInstall)
 }
 
@@ -124,7 +128,8 @@ func (v *voter) View(read func(*fsm.State)) { read(v.state) }
 // receipt gives a release.Ballot this voter's disk, and a verifier that knows the only proof.
 func (v *voter) receipt(ask release.Ask, reply func(fsm.Receipt, error)) {
 	b, err := release.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, ask)
-	if err = cmp.Or(ask.Check(), err); err != nil {
+	err = cmp.Or(ask.Check(), err)
+	if err != nil {
 		reply(fsm.Receipt{}, err)
 		return
 	}
@@ -144,7 +149,8 @@ func (v *voter) receipt(ask release.Ask, reply func(fsm.Receipt, error)) {
 		answer()
 	})
 	v.after(v.w.upTo(20*time.Millisecond), func() {
-		if verified = honest; v.w.seams.verify(honest) {
+		verified = honest
+		if v.w.seams.verify(honest) {
 			b.Verified(nil)
 		} else {
 			v.w.hit(seenRejection)

@@ -97,13 +97,17 @@ func (w *worker) open() {
 		s.stopping = nil
 	}
 	var err error
-	if w.books, err = workerstate.New(c); err != nil {
+	w.books, err = workerstate.New(c)
+	if err != nil {
 		panic(err) // of what is written here
 	}
 	for i, s := range w.slots {
 		w.books.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
 	}
-	w.ended, w.reclaimed, w.link, w.timer = map[*workerstate.Part]time.Duration{}, false, nil, timer{}
+	w.ended = map[*workerstate.Part]time.Duration{}
+	w.reclaimed = false
+	w.link = nil
+	w.timer = timer{}
 	w.arrivals, w.revoked = map[*workerstate.Part]*arrival{}, map[workerstate.Fence]string{}
 	w.endAccounts()
 	w.members = map[*workerstate.Part]*member{}
@@ -136,9 +140,12 @@ func (w *worker) input(give func()) {
 			}
 		case workerstate.Run:
 			s := w.slots[e.Part.Device.Index]
-			if w.work(s, e.Part); e.Pauses != nil {
+			w.work(s, e.Part)
+			if e.Pauses != nil {
 				w.w.hit(seenPause)
-				s.guest.part, s.paused, s.ending.took = e.Part, true, s.ends-w.w.now
+				s.guest.part = e.Part
+				s.paused = true
+				s.ending.took = s.ends - w.w.now
 				s.round++
 			}
 			w.run(e.Part)
@@ -159,7 +166,8 @@ func (w *worker) run(p *workerstate.Part) {
 		return
 	}
 	if sp := w.w.spec(p.Job); !p.Helps() && !p.Crew.GetResumes() {
-		if sp.starts++; sp.starts == 1 {
+		sp.starts++
+		if sp.starts == 1 {
 			sp.started = w.w.now
 		}
 	}
@@ -175,7 +183,8 @@ func (w *worker) stopPart(e workerstate.Stop) {
 	p := e.Part
 	w.keepWitness(p)
 	delete(w.arrivals, p)
-	if delete(w.ended, p); e.Running {
+	delete(w.ended, p)
+	if e.Running {
 		s := w.slots[p.Device.Index]
 		w.work(s, s.working)
 		w.w.oracle.checkDiscard(w, p)
@@ -215,7 +224,8 @@ func (w *worker) plan(p *workerstate.Part, e ending) {
 		if s.working == p {
 			w.work(s, nil)
 		}
-		if c.part = nil; c == &s.guest && s.paused {
+		c.part = nil
+		if c == &s.guest && s.paused {
 			w.work(s, s.part)
 			w.plan(s.part, s.ending)
 			if m := w.members[s.part]; m != nil {

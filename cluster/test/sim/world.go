@@ -101,7 +101,8 @@ func (w *world) happen(e event) {
 		w.now, w.same = e.at, 0
 	}
 	w.count++
-	if w.same++; w.same > sameMost {
+	w.same++
+	if w.same > sameMost {
 		w.violate("%d events without a step of time", sameMost)
 		w.same = 0
 	}
