@@ -20,14 +20,14 @@ func whole(id byte, c Class, took time.Duration) JobAccepted {
 func patient(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Hour, time.Hour }
 
 // finish has every device of a group report, the helpers last.
-func (f *fleet) finish(group []Grant) (next []Grant) {
+func (l *live) finish(group []Grant) (next []Grant) {
 	for i, g := range group {
 		r := reportOf(g, []Outcome{Proved, Helped}[min(i, 1)])
 		r.Wall = g.Predicted
-		if end := f.leases[g.Fence].granted.Add(r.Wall); end.After(f.at) {
-			f.at = end
+		if end := l.leases[g.Fence].granted.Add(r.Wall); end.After(l.at) {
+			l.at = end
 		}
-		next = append(next, f.step(r)...)
+		next = append(next, l.step(r)...)
 	}
 	return next
 }
@@ -61,15 +61,15 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 		change(&e.Job)
 		return e
 	}
-	wantGrants(t, newFleet(20, nil).step(job(1, func(*Job) {})), 16, "16 shards, at most 1 on one device; 5 % repeated work")
-	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.DevicesMax = 4 })), 4, "split over 4")
-	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.DevicesMax = 1 })), 1, "its tenant allows only one worker")
-	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")
-	wantGrants(t, newFleet(16, nil).step(job(1, func(j *Job) { j.Shape.Blocks, j.Shape.Extension = 4, 0.9 })), 4, "split over 4")
+	wantGrants(t, newFleet(t, 20, nil).step(job(1, func(*Job) {})), 16, "16 shards, at most 1 on one device; 5 % repeated work")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 4 })), 4, "split over 4")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 1 })), 1, "its tenant allows only one worker")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Blocks, j.Shape.Extension = 4, 0.9 })), 4, "split over 4")
 
 	large := func(j *Job) { j.Shape.WireBytes = 8 << 30 }
-	wantGrants(t, newFleet(16, nil).step(job(1, large)), 1, "the network")
-	f := newFleet(16, patient)
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, large)), 1, "the network")
+	f := newFleet(t, 16, patient)
 	group := f.step(job(1, func(*Job) {}))
 	wantGrants(t, group, 16, "assumed: 1000 Mbit/s")
 	f.at = f.at.Add(group[0].Predicted)
@@ -83,7 +83,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 
 // Busy devices are held as they become free. They take short jobs meanwhile, and the second group waits for the first.
 func TestGroupsFormOneAtATimeWhileJobsWait(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	var running []Grant
 	for i, took := range []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, 40 * time.Second} {
 		running = append(running, f.step(whole(byte(10+i), State, took))...)
@@ -115,7 +115,7 @@ func TestGroupsFormOneAtATimeWhileJobsWait(t *testing.T) {
 }
 
 func TestHelpersOfALongProofTakeOverWhileJobsWait(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	first := f.step(heavy(1, "t"))
 	if next := f.step(whole(2, State, time.Minute)); next != nil {
 		t.Fatalf("a helper of an oversized job was recalled: %+v", next)
@@ -128,7 +128,7 @@ func TestHelpersOfALongProofTakeOverWhileJobsWait(t *testing.T) {
 }
 
 func TestConsensusJobsRecallOnlyHelpersThatTheGroupCanSpare(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	f.step(heavy(1, "t"))
 	for id := range byte(3) {
 		f.step(whole(2+id, Consensus, 10*time.Second))
@@ -139,7 +139,7 @@ func TestConsensusJobsRecallOnlyHelpersThatTheGroupCanSpare(t *testing.T) {
 }
 
 func TestOversizedJobFailsAfterItsAttempts(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	group, attempts := f.step(heavy(1, "t")), 0
 	for ; group != nil; attempts++ {
 		r := reportOf(group[0], Crashed)
@@ -156,7 +156,7 @@ func TestOversizedJobFailsAfterItsAttempts(t *testing.T) {
 }
 
 func TestOnlyTheCoordinatorOfAnAttachedJobIsFed(t *testing.T) {
-	f, job := newFleet(4, nil), heavy(1, "t")
+	f, job := newFleet(t, 4, nil), heavy(1, "t")
 	job.Job.AttachedBytes = 64 << 20
 	f.step(job)
 	group := f.step(CallerSeen{JobID{1}})
@@ -167,7 +167,7 @@ func TestOnlyTheCoordinatorOfAnAttachedJobIsFed(t *testing.T) {
 }
 
 func TestGroupDoesNotWaitForAnAbsentCaller(t *testing.T) {
-	f, job := newFleet(4, patient), heavy(1, "t")
+	f, job := newFleet(t, 4, patient), heavy(1, "t")
 	job.Job.AttachedBytes = 64 << 20
 	f.step(job)
 	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")
@@ -180,7 +180,7 @@ func TestGroupDoesNotWaitForAnAbsentCaller(t *testing.T) {
 
 // Two participants cannot outvote each other, and no voter repeats a heavy job.
 func TestThirdDeviceRepeatsTheStepsOfTwo(t *testing.T) {
-	f := newFleet(3, func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 })
+	f := newFleet(t, 3, func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 })
 	first := f.step(cuttable(1, State, 2*AuditCellsMax))
 	r := reportOf(first[0], Crashed)
 	r.Spoiled = true

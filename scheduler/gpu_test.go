@@ -34,7 +34,7 @@ func TestSampledProofs(t *testing.T) {
 // A repeat that crashes costs the job nothing; the proof that has waited counts unless its GPU is quarantined by then.
 func TestSampleThatIsNotRepeated(t *testing.T) {
 	for _, quarantined := range []bool{false, true} {
-		f := newFleet(2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery = 1 })
+		f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery = 1 })
 		f.byID["a/0"].kind = "cuda:0"
 		repeat := f.step(reportOf(f.step(cuttable(1, State, 1000))[0], Proved))[0]
 		if quarantined {
@@ -50,7 +50,7 @@ func TestSampleThatIsNotRepeated(t *testing.T) {
 }
 
 func TestWorkerAccusesItsDevice(t *testing.T) {
-	f := newFleet(2, nil)
+	f := newFleet(t, 2, nil)
 	r := reportOf(f.step(cuttable(1, Transaction, 1000))[0], Unavailable)
 	r.Wrong, r.Worker = true, "b"
 	if f.step(r); len(f.quarantine.devices) > 0 {

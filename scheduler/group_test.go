@@ -7,46 +7,6 @@ import (
 	"time"
 )
 
-// fleet is a scheduler with idle workers a, b, … of one device each, which does ten million cells a second.
-type fleet struct {
-	*Scheduler
-	at time.Time
-}
-
-func newFleet(workers int, change func(*Config, *WorkerJoined)) *fleet {
-	c := DefaultConfig()
-	c.HoldOff = 0
-	var joins []WorkerJoined
-	for i := range workers {
-		w := string(rune('a' + i))
-		e := WorkerJoined{Worker: WorkerID(w), Devices: []Device{{ID: DeviceID(w + "/0"), Threads: 1, MemoryBytes: 2 << 30}}}
-		if change != nil && i > 0 {
-			change(&c, &e)
-		}
-		joins = append(joins, e)
-	}
-	f := &fleet{New(c, 2, start), start}
-	for _, e := range joins {
-		f.step(e)
-	}
-	return f
-}
-
-// step lets something happen, has workers give up what is revoked, and returns the grants that follow.
-func (f *fleet) step(e Event) (grants []Grant) {
-	actions := f.Step(f.at, e)
-	checkAll(f.Scheduler)
-	for _, a := range actions {
-		switch a := a.(type) {
-		case Grant:
-			grants = append(grants, a)
-		case Revoke:
-			grants = append(grants, f.step(Dropped{Worker: a.Worker, Fence: a.Fence, Started: true})...)
-		}
-	}
-	return grants
-}
-
 func cuttable(id byte, c Class, cells uint64) JobAccepted {
 	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, Shape: AssumedShape(4, 3<<29, cells), Accepted: start}}
 }
@@ -82,13 +42,13 @@ func TestPlan(t *testing.T) {
 		{2, 1, 40e6, "cancel the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
 		{2, 2, 40e6, "split over 2", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 6e6} }}, // a noisy calibration
 	} {
-		wantGrants(t, newFleet(c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
+		wantGrants(t, newFleet(t, c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
 	}
 }
 
 func TestNothingIsSplitWhileJobsWait(t *testing.T) {
 	for _, more := range []bool{false, true} {
-		f, job := newFleet(4, nil), cuttable(1, State, 40e6)
+		f, job := newFleet(t, 4, nil), cuttable(1, State, 40e6)
 		if r := f.Admit(f.at, Ask{More: more}).Reservation; more {
 			job.Reservation = r
 		}
@@ -103,7 +63,7 @@ func TestHelpersAreRecalled(t *testing.T) {
 		class Class
 		want  int
 	}{{0, Pruning, 1}, {2 * time.Second, Pruning, 0}, {2 * time.Second, Consensus, 1}} {
-		f := newFleet(2, nil)
+		f := newFleet(t, 2, nil)
 		f.step(cuttable(1, State, 40e6))
 		f.at = f.at.Add(c.after)
 		if got := f.step(cuttable(2, c.class, 1e6)); len(got) != c.want {
@@ -114,7 +74,7 @@ func TestHelpersAreRecalled(t *testing.T) {
 
 // Helpers take over from any number of lost coordinators, but not from a second coordinator that crashes.
 func TestHelpersTakeOver(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	first := f.step(cuttable(1, State, 40e6))
 	f.step(WorkerLost{Worker: first[0].Worker})
 	second := f.step(reportOf(first[1], Orphaned))
@@ -128,7 +88,7 @@ func TestHelpersTakeOver(t *testing.T) {
 }
 
 func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
-	f := newFleet(3, nil)
+	f := newFleet(t, 3, nil)
 	r := reportOf(f.step(cuttable(1, State, 40e6))[0], Crashed)
 	r.Spoiled = true
 	again := f.step(r)
@@ -138,7 +98,7 @@ func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
 }
 
 func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
-	f := newFleet(2, nil)
+	f := newFleet(t, 2, nil)
 	crew := f.step(cuttable(1, State, 40e6))
 	r := reportOf(crew[0], Proved)
 	r.Unreached = []DeviceID{crew[1].Device}
@@ -147,12 +107,12 @@ func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
 }
 
 func TestWholeGrantNamesTheDeviceThatCannotHelp(t *testing.T) {
-	for reason, change := range map[string]func(*fleet){
-		"b/0 has recently failed in a group": func(f *fleet) { f.groups.exclude("b/0") },
-		"b/0 is pausing after a failure":     func(f *fleet) { f.rest(f.byID["b/0"]) },
-		"b will soon be reclaimed":           func(f *fleet) { f.workers["b"].reclaimAt = f.at.Add(time.Minute) },
+	for reason, change := range map[string]func(*live){
+		"b/0 has recently failed in a group": func(f *live) { f.groups.exclude("b/0") },
+		"b/0 is pausing after a failure":     func(f *live) { f.rest(f.byID["b/0"]) },
+		"b will soon be reclaimed":           func(f *live) { f.Scheduler.workers["b"].reclaimAt = f.at.Add(time.Minute) },
 	} {
-		f := newFleet(2, nil)
+		f := newFleet(t, 2, nil)
 		change(f)
 		wantGrants(t, f.step(cuttable(1, State, 40e6)), 1, "no idle device can help: "+reason)
 	}
@@ -176,7 +136,7 @@ func TestHelperThatDeclinesForADrainIsNotExcluded(t *testing.T) {
 
 // The helper may be the first to find the new leader.
 func TestCrewIsAdopted(t *testing.T) {
-	f := &fleet{New(DefaultConfig(), 2, start), start}
+	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))
 	crew := []Seat{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
 	for i, w := range []WorkerID{"b", "a"} {
@@ -194,7 +154,7 @@ func TestCrewIsAdopted(t *testing.T) {
 
 // A conductor that beats and never ends can't keep all devices from hedging it.
 func TestStalledConductorIsHedged(t *testing.T) {
-	f := newFleet(2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
+	f := newFleet(t, 2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
 	crew := f.step(cuttable(1, State, 40e6))
 	var next []Grant
 	for next == nil && f.at.Sub(start) < 20*time.Second {
@@ -207,7 +167,7 @@ func TestStalledConductorIsHedged(t *testing.T) {
 }
 
 func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
-	f := &fleet{New(DefaultConfig(), 2, start), start}
+	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))
 	f.step(cuttable(2, State, 40e6))
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}}, Resident: []Resident{
@@ -220,12 +180,12 @@ func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
 }
 
 func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
-	f := newFleet(3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
+	f := newFleet(t, 3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
 	f.step(Heartbeat{Worker: "c", OutboundOnly: true})
 	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || len(grants[0].Crew) > 1 {
 		t.Errorf("grants %v, want one for the whole job", grants)
 	}
-	f = newFleet(2, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = true })
+	f = newFleet(t, 2, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = true })
 	f.step(Heartbeat{Worker: "b"})
 	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 2 {
 		t.Errorf("grants %v, want a split once the worker can be reached", grants)
@@ -235,5 +195,5 @@ func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
 func TestLargeInputCancelsTheGainOfASplit(t *testing.T) {
 	job := cuttable(1, Transaction, 40e6)
 	job.Job.InputBytes = 64 << 20
-	wantGrants(t, newFleet(2, nil).step(job), 1, "cancel the gain")
+	wantGrants(t, newFleet(t, 2, nil).step(job), 1, "cancel the gain")
 }

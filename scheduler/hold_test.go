@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-func (f *fleet) heldDevices() (ids []DeviceID) {
-	for _, d := range f.devices {
-		if f.groups.heldFor(d) != nil {
+func (l *live) heldDevices() (ids []DeviceID) {
+	for _, d := range l.devices {
+		if l.groups.heldFor(d) != nil {
 			ids = append(ids, d.id)
 		}
 	}
@@ -26,12 +26,12 @@ func attachedJob(e JobAccepted) JobAccepted {
 	return e
 }
 
-func (f *fleet) limit(tenant string, devices int) {
-	f.step(TenantsChanged{Own: map[string]TenantLimits{tenant: {Devices: devices}}})
+func (l *live) limit(tenant string, devices int) {
+	l.step(TenantsChanged{Own: map[string]TenantLimits{tenant: {Devices: devices}}})
 }
 
 func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
-	f := newFleet(6, patient)
+	f := newFleet(t, 6, patient)
 	f.limit("t", 4)
 	own := f.step(owned("t", whole(10, State, time.Minute)))
 	if f.step(heavy(1, "t")); f.heldDevices() != nil {
@@ -45,7 +45,7 @@ func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
 }
 
 func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "e" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "e" })
 	f.limit("t", 5)
 	f.step(whole(10, State, time.Minute))
 	f.step(heavy(1, "t"))
@@ -55,7 +55,7 @@ func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
 }
 
 func TestFormingGroupKeepsAFeed(t *testing.T) {
-	f := newFleet(6, func(c *Config, w *WorkerJoined) { patient(c, w); c.CallerWait, w.NoSplits = time.Hour, w.Worker >= "e" })
+	f := newFleet(t, 6, func(c *Config, w *WorkerJoined) { patient(c, w); c.CallerWait, w.NoSplits = time.Hour, w.Worker >= "e" })
 	busy := f.step(whole(10, State, time.Minute))
 	var fed []Grant
 	for _, e := range []JobAccepted{heavy(1, "t"), owned("t", whole(2, State, time.Second)), owned("t", whole(3, State, time.Second))} {
@@ -63,12 +63,13 @@ func TestFormingGroupKeepsAFeed(t *testing.T) {
 		fed = append(fed, f.step(CallerSeen{e.Job.ID})...)
 	}
 	wantGrants(t, fed, 1, "")
-	wantGrants(t, f.finish(busy)[:4], 4, "split over 4")
+	group := slices.DeleteFunc(f.finish(busy), func(g Grant) bool { return g.Job != JobID{1} })
+	wantGrants(t, group, 4, "split over 4")
 }
 
 // Each consensus job arrives before the one before it has ended.
 func TestConsensusJobsDoNotStarveAGroup(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	running := f.step(whole(10, State, 4*time.Second))
 	f.step(heavy(1, "t"))
 	for id := byte(20); len(running) == 1; id++ {
@@ -83,7 +84,7 @@ func TestConsensusJobsDoNotStarveAGroup(t *testing.T) {
 
 // Devices that take turns at being the earliest would each be given more work in between.
 func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
-	f := newFleet(5, patient)
+	f := newFleet(t, 5, patient)
 	f.step(whole(10, State, 10*time.Second))
 	second := f.step(whole(11, State, 30*time.Second))
 	f.step(heavy(1, "t"))
@@ -96,7 +97,7 @@ func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
 	busy := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, State, time.Hour))
 	f.step(heavy(1, "t"))
@@ -116,7 +117,7 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
 	first := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, Consensus, time.Hour))
 	for id := range byte(3) {
@@ -133,7 +134,7 @@ func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
 }
 
 func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {
-	f := newFleet(5, func(c *Config, w *WorkerJoined) {
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) {
 		if patient(c, w); w.Worker == "e" {
 			w.Devices[0].MemoryBytes = 1 << 40
 		}
@@ -150,7 +151,7 @@ func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {
 }
 
 func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {
-	f := newFleet(8, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
+	f := newFleet(t, 8, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
 	r := reportOf(f.step(heavy(1, "t"))[0], Crashed)
 	r.Spoiled = true
 	next := f.step(r)
@@ -160,7 +161,7 @@ func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {
 }
 
 func TestTakeOverKeepsALoweredLimit(t *testing.T) {
-	f := newFleet(8, nil)
+	f := newFleet(t, 8, nil)
 	first := f.step(heavy(1, "t"))
 	f.step(JobChanged{ID: JobID{1}, Tenant: "t", DevicesMax: 4})
 	wantGrants(t, f.step(WorkerLost{Worker: first[0].Worker, Dead: true}), 4, "the helpers continue")
@@ -168,7 +169,7 @@ func TestTakeOverKeepsALoweredLimit(t *testing.T) {
 
 // The survey of stranded jobs runs in the step in which the coordinator is lost.
 func TestJobIsNotParkedBeforeItsHelpersTakeOver(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	first := f.step(heavy(1, "t"))
 	f.at = f.at.Add(time.Minute)
 	f.step(Tick{})
@@ -180,7 +181,7 @@ func TestJobIsNotParkedBeforeItsHelpersTakeOver(t *testing.T) {
 }
 
 func TestNewLeaderWaitsForTheGroupOfAnOversizedJob(t *testing.T) {
-	f := newFleet(4, func(c *Config, _ *WorkerJoined) {
+	f := newFleet(t, 4, func(c *Config, _ *WorkerJoined) {
 		c.HoldOff, c.Lease, c.SilentAfter = time.Second, time.Minute, time.Minute
 	})
 	f.step(heavy(1, "t"))
@@ -193,7 +194,7 @@ func TestNewLeaderWaitsForTheGroupOfAnOversizedJob(t *testing.T) {
 }
 
 func TestAnnouncedShutdownsCostAGroupNoAttempt(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	group := f.step(heavy(1, "t"))
 	for range f.config.AttemptsMax {
 		for _, g := range group[1:] {
@@ -207,7 +208,7 @@ func TestAnnouncedShutdownsCostAGroupNoAttempt(t *testing.T) {
 }
 
 func TestGroupAvoidsAWorkerThatWasNotReached(t *testing.T) {
-	f := newFleet(6, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
+	f := newFleet(t, 6, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
 	first := f.step(heavy(1, "t"))
 	r := reportOf(first[0], Declined)
 	r.Unreached = []DeviceID{first[1].Device}
@@ -218,12 +219,12 @@ func TestGroupAvoidsAWorkerThatWasNotReached(t *testing.T) {
 }
 
 func TestLateCoordinatorKeepsTheHelpersThatItNeeds(t *testing.T) {
-	f := newFleet(4, func(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Minute, time.Minute })
+	f := newFleet(t, 4, func(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Minute, time.Minute })
 	group := f.step(heavy(1, "t"))
 	f.step(WorkerJoined{Worker: "large", Devices: []Device{{ID: "large/0", Threads: 1, MemoryBytes: 16 << 30}}})
 	for range 10 { // The large device falls silent, so it takes no hedge.
 		f.at = f.at.Add(30 * time.Second)
-		f.workers["large"].seen = start.Add(-time.Hour)
+		f.Scheduler.workers["large"].seen = start.Add(-time.Hour)
 		for _, g := range group {
 			f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence, RunningFor: f.at.Sub(start)}}})
 		}
@@ -234,7 +235,7 @@ func TestLateCoordinatorKeepsTheHelpersThatItNeeds(t *testing.T) {
 }
 
 func TestRejectedProofOfAnOversizedJobIsBlamed(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	first := f.step(heavy(1, "t"))
 	f.finish(first)
 	second := f.step(ProofRejected{Job: JobID{1}})
@@ -247,7 +248,7 @@ func TestRejectedProofOfAnOversizedJobIsBlamed(t *testing.T) {
 }
 
 func TestNoVoterChecksTheWitnessOfAnOversizedJob(t *testing.T) {
-	f := newFleet(0, nil)
+	f := newFleet(t, 0, nil)
 	e := WorkerJoined{Worker: "a"}
 	for _, id := range []DeviceID{"a/0", "a/1", "a/2", "a/3"} {
 		e.Devices = append(e.Devices, Device{ID: id, Threads: 1, MemoryBytes: 2 << 30})
@@ -262,7 +263,7 @@ func TestNoVoterChecksTheWitnessOfAnOversizedJob(t *testing.T) {
 }
 
 func TestNoVoterSettlesADisputeWithAHeavyGroup(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	group := f.step(cuttable(1, State, 2*AuditCellsMax))
 	f.finish(group)
 	f.step(ProofLost{Job: JobID{1}})
@@ -274,7 +275,7 @@ func TestNoVoterSettlesADisputeWithAHeavyGroup(t *testing.T) {
 }
 
 func TestHoldsEndWhileAJobAwaitsItsEarlierGroup(t *testing.T) {
-	f := newFleet(4, func(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Minute, time.Minute })
+	f := newFleet(t, 4, func(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Minute, time.Minute })
 	f.step(whole(10, State, 30*time.Second))
 	f.step(heavy(1, "t"))
 	f.jobs[JobID{1}].orphaned = f.at
@@ -284,7 +285,7 @@ func TestHoldsEndWhileAJobAwaitsItsEarlierGroup(t *testing.T) {
 }
 
 func TestGroupKeepsTheDeviceThatItsTenantUses(t *testing.T) {
-	f := newFleet(5, patient)
+	f := newFleet(t, 5, patient)
 	f.limit("t", 4)
 	f.step(owned("t", whole(10, State, time.Minute)))
 	other := f.step(whole(11, State, 2*time.Minute))
@@ -297,7 +298,7 @@ func TestGroupKeepsTheDeviceThatItsTenantUses(t *testing.T) {
 
 // Both jobs are in one flow. The first needs a busy device, because it may have only two.
 func TestOversizedJobPassesAJobThatWaitsForOtherDevices(t *testing.T) {
-	f := newFleet(6, func(c *Config, w *WorkerJoined) {
+	f := newFleet(t, 6, func(c *Config, w *WorkerJoined) {
 		if patient(c, w); w.Worker >= "e" {
 			w.Devices[0].MemoryBytes = 4 << 30
 		}

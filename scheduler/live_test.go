@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// live is a scheduler whose workers can grow groups. They keep their parts, and send a heartbeat every second.
+// live is a scheduler with workers that keep their parts and give up what is revoked. During pass, they send a heartbeat every second.
 type live struct {
 	*Scheduler
 	t       *testing.T
@@ -35,10 +35,38 @@ type livePart struct {
 	pulses, steps uint64
 }
 
+func emptyLive(t *testing.T, c Config) *live {
+	return &live{Scheduler: New(c, 2, start), t: t, at: start, workers: map[WorkerID]*liveWorker{}}
+}
+
+// newFleet has idle, untrusted workers a, b, … of one device each, which does ten million cells a second and cannot pause.
+// change, which may be nil, is called for each worker after the first.
+func newFleet(t *testing.T, workers int, change func(*Config, *WorkerJoined)) *live {
+	c := DefaultConfig()
+	c.HoldOff = 0
+	hellos := make([]WorkerJoined, workers)
+	for i := range hellos {
+		hellos[i] = helloOf(WorkerID(rune('a'+i)), 2<<30)
+		if change != nil && i > 0 {
+			change(&c, &hellos[i])
+		}
+	}
+	l := emptyLive(t, c)
+	for _, e := range hellos {
+		l.step(e)
+	}
+	return l
+}
+
+func helloOf(id WorkerID, memory uint64) WorkerJoined {
+	return WorkerJoined{Worker: id, Devices: []Device{{ID: DeviceID(id + "/0"), Threads: 1, MemoryBytes: memory}}}
+}
+
+// newLive is like newFleet, but its devices are trusted and can pause.
 func newLive(t *testing.T, workers int) *live {
 	c := DefaultConfig()
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
-	l := &live{Scheduler: New(c, 2, start), t: t, at: start, workers: map[WorkerID]*liveWorker{}}
+	l := emptyLive(t, c)
 	for i := range workers {
 		l.join(WorkerID(rune('a'+i)), 2<<30)
 	}
@@ -46,9 +74,10 @@ func newLive(t *testing.T, workers int) *live {
 }
 
 func (l *live) join(id WorkerID, memory uint64) {
-	device := Device{ID: DeviceID(id + "/0"), Threads: 1, MemoryBytes: memory, Pauses: true}
-	l.workers[id] = &liveWorker{hello: WorkerJoined{Worker: id, Devices: []Device{device}}}
-	l.step(l.workers[id].hello)
+	e := helloOf(id, memory)
+	e.Devices[0].Pauses = true
+	delete(l.workers, id)
+	l.step(e)
 }
 
 // rejoin opens a new session in which the worker announces its parts.
@@ -76,7 +105,11 @@ func (w *liveWorker) drop(f Fence) {
 	w.parts = slices.DeleteFunc(w.parts, func(p *livePart) bool { return p.Fence == f })
 }
 
-func (l *live) step(e Event) {
+// step lets something happen, and returns the grants that follow.
+func (l *live) step(e Event) (grants []Grant) {
+	if hello, ok := e.(WorkerJoined); ok && l.workers[hello.Worker] == nil {
+		l.workers[hello.Worker] = &liveWorker{hello: hello}
+	}
 	actions := l.Step(l.at, e)
 	checkAll(l.Scheduler)
 	checkGroups(l.Scheduler, actions)
@@ -86,7 +119,9 @@ func (l *live) step(e Event) {
 		case Grant:
 			position := max(slices.IndexFunc(a.Crew, func(s Seat) bool { return s.Fence == a.Fence }), 0)
 			w := l.workers[a.Worker]
-			w.parts, l.grants = append(w.parts, &livePart{Grant: a, position: position, began: l.at}), append(l.grants, a)
+			w.parts = append(w.parts, &livePart{Grant: a, position: position, began: l.at})
+			l.grants = append(l.grants, a)
+			grants = append(grants, a)
 		case Regroup:
 			l.workers[a.Worker].part(a.Fence).Crew = a.Crew
 		case Directive:
@@ -105,8 +140,9 @@ func (l *live) step(e Event) {
 		}
 	}
 	for _, e := range answers {
-		l.step(e)
+		grants = append(grants, l.step(e)...)
 	}
+	return grants
 }
 
 // pass lets whole seconds pass.

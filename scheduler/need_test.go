@@ -47,7 +47,7 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f, job := newFleet(c.workers, c.fleet), heavy(1, "t")
+			f, job := newFleet(t, c.workers, c.fleet), heavy(1, "t")
 			if c.job != nil {
 				c.job(&job.Job)
 			}
@@ -72,7 +72,7 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 	}
 }
 
-func wantWaiting(t *testing.T, f *fleet, id byte, reason string) {
+func wantWaiting(t *testing.T, f *live, id byte, reason string) {
 	t.Helper()
 	if v, _ := f.Job(JobID{id}); v.State != JobQueued || !strings.Contains(v.Decision, reason) {
 		t.Errorf("job %d is %+v, want it to wait with %q", id, v, reason)
@@ -80,7 +80,7 @@ func wantWaiting(t *testing.T, f *fleet, id byte, reason string) {
 }
 
 func TestWaitingJobsSayWhatTheyWaitFor(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	f.step(TenantsChanged{Own: map[string]TenantLimits{"other": {Devices: 1}}})
 	f.step(whole(1, State, time.Minute))
 	f.step(whole(2, State, time.Minute))
@@ -94,7 +94,7 @@ func TestWaitingJobsSayWhatTheyWaitFor(t *testing.T) {
 	wantWaiting(t, f, 4, "behind job "+JobID{3}.String())
 }
 
-func wantWorkers(t *testing.T, f *fleet, busy, needed int) {
+func wantWorkers(t *testing.T, f *live, busy, needed int) {
 	t.Helper()
 	if v := f.View(); v.BusyWorkers != busy || v.NeededWorkers != needed {
 		t.Errorf("%d workers are busy and %d are needed, want %d and %d", v.BusyWorkers, v.NeededWorkers, busy, needed)
@@ -102,18 +102,18 @@ func wantWorkers(t *testing.T, f *fleet, busy, needed int) {
 }
 
 func TestAutoscalerKeepsOnlyTheHelpersThatAGroupNeeds(t *testing.T) {
-	f := newFleet(16, patient)
+	f := newFleet(t, 16, patient)
 	wantGrants(t, f.step(heavy(1, "t")), 16, "")
 	wantWorkers(t, f, 4, 4)
 
-	f, job := newFleet(16, patient), heavy(1, "t")
+	f, job := newFleet(t, 16, patient), heavy(1, "t")
 	job.Job.MemoryBytes = 1 << 30
 	wantGrants(t, f.step(job), 16, "")
 	wantWorkers(t, f, 1, 1)
 }
 
 func TestAutoscalerRebuildsAGroup(t *testing.T) {
-	f := newFleet(4, patient)
+	f := newFleet(t, 4, patient)
 	group := f.step(heavy(1, "t"))
 	f.step(WorkerLost{Worker: group[3].Worker, Dead: true})
 	wantWorkers(t, f, 3, 4)
@@ -128,7 +128,7 @@ func TestAutoscalerRebuildsAGroup(t *testing.T) {
 }
 
 func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
-	f, job := newFleet(0, nil), heavy(1, "t").Job
+	f, job := newFleet(t, 0, nil), heavy(1, "t").Job
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}, {ID: "a/1", MemoryBytes: 2 << 30}}})
 	if n := f.groups.need(&job); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
 		t.Errorf("%+v", n)
@@ -137,7 +137,7 @@ func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
 
 func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 	for workers, want := range map[int]Obstacle{4: NoConnection, 5: 0} {
-		f, job := newFleet(workers, patient), heavy(1, "t").Job
+		f, job := newFleet(t, workers, patient), heavy(1, "t").Job
 		job.DevicesMax = 4
 		group := f.step(JobAccepted{Job: job})
 		r := reportOf(group[0], Declined)
@@ -151,7 +151,7 @@ func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 }
 
 func TestRefusedGroupIsDemandForAWhile(t *testing.T) {
-	f, ask := newFleet(2, patient), askFor(heavy(1, "t").Job)
+	f, ask := newFleet(t, 2, patient), askFor(heavy(1, "t").Job)
 	limited := ask
 	limited.DevicesMax = 3
 	f.Admit(f.at, limited)
@@ -175,7 +175,7 @@ func TestGroupsHaveOneBuild(t *testing.T) {
 		"two releases, neither is enough":   {"xxxyyy", true, ""},
 		"another build of the same release": {"xxxx", false, ""},
 	} {
-		f := newFleet(1+len(c.builds), func(_ *Config, e *WorkerJoined) {
+		f := newFleet(t, 1+len(c.builds), func(_ *Config, e *WorkerJoined) {
 			e.Build, e.OtherRelease = string(c.builds[e.Worker[0]-'b']), c.otherRelease
 		})
 		job, got := heavy(1, "t"), ""
@@ -193,7 +193,7 @@ func TestGroupsHaveOneBuild(t *testing.T) {
 func TestJobWaitsForAnUpgrade(t *testing.T) {
 	for builds, accepted := range map[string]bool{"rr": true, "rrx": true, "r": false, "rx": false, "xx": false} {
 		var others []WorkerJoined
-		f := newFleet(2+len(builds), func(c *Config, e *WorkerJoined) {
+		f := newFleet(t, 2+len(builds), func(c *Config, e *WorkerJoined) {
 			if patient(c, e); e.Worker != "b" {
 				others = append(others, *e)
 				e.Build = string(builds[e.Worker[0]-'c'])
@@ -229,7 +229,7 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 		threads int
 		mib     uint64
 	}{{"cpu", 1, 2048}, {"cpu", 2, 3072}, {"cpu", 64, 5120}, {"cpu", 0, 5120}, {"cuda:0", 1, 5120}} {
-		f := newFleet(0, nil)
+		f := newFleet(t, 0, nil)
 		f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", Kind: c.kind, Threads: c.threads, MemoryBytes: 2 << 30}}})
 		fits := c.mib == 2048
 		if n := f.Need(ask); n.MemoryBytes != c.mib<<20 || f.Consider(f.at, ask).OK != fits || (f.step(job) != nil) != fits {
@@ -240,7 +240,7 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 
 func TestJobRunsWhenItsSavingsArrive(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Minute} { // After a minute, the job is parked.
-		f, job := newFleet(2, patient), whole(1, State, time.Second)
+		f, job := newFleet(t, 2, patient), whole(1, State, time.Second)
 		job.Job.MemoryBytes, job.Job.SavingsPending = 5<<30, true
 		f.at = f.at.Add(wait)
 		if grants := f.step(job); grants != nil {
@@ -251,7 +251,7 @@ func TestJobRunsWhenItsSavingsArrive(t *testing.T) {
 }
 
 func TestWholeGrantNamesWhatPreventsASplit(t *testing.T) {
-	f := newFleet(4, nil)
+	f := newFleet(t, 4, nil)
 	f.step(TenantsChanged{Default: TenantLimits{Devices: 1}})
 	wantGrants(t, f.step(cuttable(1, State, 40e6)), 1, "not split: the tenant's limit on devices is 1")
 	for reason, change := range map[string]func(*Config, *WorkerJoined){
@@ -259,6 +259,6 @@ func TestWholeGrantNamesWhatPreventsASplit(t *testing.T) {
 		"the build of b differs":     func(_ *Config, e *WorkerJoined) { e.Build = "x" },
 		"b/0 has too little memory":  func(_ *Config, e *WorkerJoined) { e.Devices[0].MemoryBytes = 1 << 30 },
 	} {
-		wantGrants(t, newFleet(2, change).step(cuttable(1, State, 40e6)), 1, reason)
+		wantGrants(t, newFleet(t, 2, change).step(cuttable(1, State, 40e6)), 1, reason)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 func TestWorkerReturnsWithALongAttachedProof(t *testing.T) {
 	for fed, want := range map[bool][]DeviceID{false: {"a/0"}, true: {"b/0", "a/0"}} {
-		f, id := newFleet(2, nil), JobID{1}
+		f, id := newFleet(t, 2, nil), JobID{1}
 		beat := func(g Grant) {
 			f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence}}})
 		}

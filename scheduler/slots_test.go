@@ -19,10 +19,10 @@ func withCards(uuids ...string) WorkerJoined {
 	return e
 }
 
-func (f *fleet) wantQuarantined(t *testing.T, when string, want ...DeviceID) {
+func (l *live) wantQuarantined(t *testing.T, when string, want ...DeviceID) {
 	t.Helper()
 	var got []DeviceID
-	for _, d := range f.devices {
+	for _, d := range l.devices {
 		if d.quarantined {
 			got = append(got, d.id)
 		}
@@ -33,7 +33,7 @@ func (f *fleet) wantQuarantined(t *testing.T, when string, want ...DeviceID) {
 }
 
 func TestQuarantineCoversTheSlotsOfACardAndFollowsIt(t *testing.T) {
-	f := newFleet(0, nil)
+	f := newFleet(t, 0, nil)
 	f.step(withCards("GPU-x", "GPU-y"))
 	f.step(DeviceQuarantined{"a/2"})
 	f.wantQuarantined(t, "by the name of a slot", "a/0", "a/2")
@@ -49,7 +49,7 @@ func TestQuarantineCoversTheSlotsOfACardAndFollowsIt(t *testing.T) {
 
 func TestNodeIsQuarantinedForTwoCardsAndNotForTwoSlots(t *testing.T) {
 	for _, uuids := range [][]string{{"GPU-x", "GPU-y"}, {"GPU-y"}} {
-		f := newFleet(0, nil)
+		f := newFleet(t, 0, nil)
 		f.step(withCards("GPU-x", "GPU-y"))
 		f.step(DeviceQuarantined{"a/GPU-x"})
 		if f.quarantine.accuse("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantine.countDevices("a") != 1 {
@@ -63,7 +63,7 @@ func TestNodeIsQuarantinedForTwoCardsAndNotForTwoSlots(t *testing.T) {
 }
 
 func TestSlotsOfACardDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
-	f := newFleet(0, nil)
+	f := newFleet(t, 0, nil)
 	f.config.RepeatEvery = 1
 	f.step(withCards("GPU-x"))
 	grants := f.step(cuttable(1, State, 40e6))
@@ -81,7 +81,7 @@ func TestSlotsOfACardDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
 }
 
 func TestRatesChangeWhenACardIsSetAside(t *testing.T) {
-	f := newFleet(0, nil)
+	f := newFleet(t, 0, nil)
 	for _, c := range []struct {
 		aside         bool
 		offered, want float64

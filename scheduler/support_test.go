@@ -6,8 +6,8 @@ import (
 )
 
 // cardAndCPU is a fleet in which a/0 announces nothing, b/0 is a fast card with feature 1, and c/0 is a CPU with the features 1 and 2.
-func cardAndCPU() *fleet {
-	return newFleet(3, func(_ *Config, e *WorkerJoined) {
+func cardAndCPU(t *testing.T) *live {
+	return newFleet(t, 3, func(_ *Config, e *WorkerJoined) {
 		d := &e.Devices[0]
 		if d.Supports, d.Rates = 3, map[string]float64{registeredFamily: 1e6}; e.Worker == "b" {
 			d.Kind, d.Supports, d.Rates = "cuda:0", 1, map[string]float64{registeredFamily: 1e9}
@@ -22,7 +22,7 @@ func needing(id byte, needs uint64) JobAccepted {
 }
 
 func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
-	f := cardAndCPU()
+	f := cardAndCPU(t)
 	var grants []Grant
 	for id := range byte(6) {
 		grants = append(grants, f.step(needing(id+1, 3))...)
@@ -41,7 +41,7 @@ func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
 }
 
 func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
-	f := cardAndCPU()
+	f := cardAndCPU(t)
 	f.step(DeviceQuarantined{"a/0"})
 	f.step(DeviceQuarantined{"c/0"})
 	grants := f.step(needing(1, 3))
