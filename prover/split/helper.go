@@ -56,7 +56,9 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 		name := nameOf(s.Job, &r.step, r.chunks)
 		began := clock.now()
 		_, frames, err := p.do(r)
-		s.perShard += clock.now().Sub(began) / time.Duration(len(r.shards))
+		took := clock.now().Sub(began)
+		s.longestRequest = max(s.longestRequest, took)
+		s.perShard += took / time.Duration(len(r.shards))
 		if err != nil { // The failed step may have changed the seat, so the journal gets an entry that matches no step.
 			s.record(Entry{Name: "refused"})
 			return l.fail(err)

@@ -20,7 +20,8 @@ func (c *Coordinator) AssignShards(s *Seat, shares []int) {
 	own.held = s.Part.Holds()
 	own.capacity = s.capacity
 	if own.held != nil || !c.clock.hasTimeouts() {
-		c.awaitCalls(c.clock.after(resumeTimeout))
+		// A helper first ends its last request from the earlier coordinator, which is about as long as those of this seat.
+		c.awaitCalls(c.clock.after(2*s.longestRequest + resumeSlack))
 	}
 	c.owners = make([]*member, s.Job.Shards())
 	c.moved = make([]Move, s.Job.Shards())

@@ -11,7 +11,7 @@ import (
 // These timeouts limit how long the coordinator waits for a helper.
 const (
 	writeTimeout   = 250 * time.Millisecond // to read a request, before the coordinator starts its own shards
-	resumeTimeout  = 10 * time.Second       // to report the shards that it holds from an earlier coordinator
+	resumeSlack    = 10 * time.Second       // to report the shards that it holds from an earlier coordinator, after its last request
 	dismissTimeout = 100 * time.Millisecond // to send an answer that is no longer needed
 )
 
