@@ -1,5 +1,5 @@
 // Package worker runs a worker: it receives parts of jobs from the cluster's leader and proves them on its
-// devices (docs/internals/scheduling.md).
+// devices (docs/internals/worker.md).
 //
 // A Worker keeps one session with the current leader, which grants parts over that session. Each part waits
 // in its device's queue while its witness and key are fetched. The part is then proved, and the report is

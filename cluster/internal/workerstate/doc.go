@@ -1,5 +1,5 @@
 // Package workerstate contains a worker's logic, as a state machine without I/O. It decides which parts
-// the worker accepts, runs, reports and abandons (docs/internals/scheduling.md). The methods of Books are its inputs,
+// the worker accepts, runs, reports and abandons (docs/internals/worker.md). The methods of Books are its inputs,
 // and Effects returns the actions that the caller must perform.
 //
 // cluster/worker runs it on a real node, and cluster/test/sim runs it in simulated time.
