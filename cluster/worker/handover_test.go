@@ -164,6 +164,27 @@ func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 	})
 }
 
+// The leader has heard that the successor is fed, so it must soon hear that the device has lost the witness after all.
+func TestSuccessorWithoutTheWitnessFailsAtOnce(t *testing.T) {
+	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
+		takeover.Crew = &internalv1.Crew{LogShards: 2, Seats: takeover.Crew.Seats[2:3], Resumes: true, Open: true}
+		seatHelper(r, leader, first).Yield(new(lostCustody))
+		r.dev.set(func() { r.dev.stopsAfter = 5 * time.Second })
+		leader.revoke(workerstate.FenceOf(first.Fence), false)
+		leader.grant(takeover)
+		time.Sleep(4 * time.Second)
+		leader.take()
+		time.Sleep(2 * time.Second)
+		leader.report(r.t, workerstate.FenceOf(takeover.Fence), internalv1.Outcome_OUTCOME_UNAVAILABLE)
+	})
+}
+
+// lostCustody is the witness of a process that has died.
+type lostCustody struct{ tableCustody }
+
+func (*lostCustody) Kept() bool { return false }
+
 func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 	for name, c := range map[string]struct{ takeover, runs, displaced bool }{
 		"a takeover waits":  {takeover: true, runs: true},

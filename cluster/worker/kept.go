@@ -90,6 +90,9 @@ func (w *Worker) adoptKept(p *part) (adopted bool) {
 		adopted = kept.job == p.Job && kept.usable() && p.Crew != nil && p.ctx.Err() == nil && (p.Attached == nil || w.books.AwaitsFeed(p.Part))
 		if !adopted {
 			kept.release()
+			if p.NeedsKeptWitness() {
+				w.failFeed(p, workerstate.ErrWitnessLost)
+			}
 			return
 		}
 		p.arrival.heldWitness, p.arrival.complete = kept.heldWitness, true

@@ -50,6 +50,7 @@ func (b *Books) begin(d *Device) {
 
 // Ended takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
 func (b *Books) Ended(p *Part, result *Result, err error) {
+	p.markSuccessors()
 	b.leave(p)
 	r := outcome(result, err)
 	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.ran(b.cfg.Now()))

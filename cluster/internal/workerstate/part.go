@@ -39,6 +39,7 @@ type Part struct {
 	peakBytes int64         // predicted
 	preempts  bool
 	feed      feedState
+	inherits  bool   // it counted as fed until the helper that it succeeds had ended
 	epoch     uint64 // of the job's keys; 0 if the leader does not say
 	fence     Fence
 	state     state

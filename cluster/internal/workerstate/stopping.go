@@ -3,6 +3,8 @@ package workerstate
 import (
 	"slices"
 	"time"
+
+	"rpp-node/cluster/fault"
 )
 
 // A helper that is stopped first ends its step, because to kill its process would lose the traces and the results with
@@ -22,6 +24,23 @@ func (p *Part) succeeds() bool {
 
 // hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
 func (p *Part) hasWitness() bool { return p.feed == fed || p.succeeds() && p.Device.busy.feed == fed }
+
+// markSuccessors is for a part that is about to leave its device. It marks the parts that count on its witness.
+func (p *Part) markSuccessors() {
+	if p != p.Device.busy || p.feed != fed {
+		return
+	}
+	for _, next := range p.Device.queue {
+		next.inherits = next.inherits || next.succeeds()
+	}
+}
+
+// ErrWitnessLost ends a coordinator whose inherited witness is gone.
+var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the traces before it could take over")
+
+// NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The leader
+// counts such a coordinator as fed, so no caller would ever feed it.
+func (p *Part) NeedsKeptWitness() bool { return p.inherits && p.feed == unfed && !p.Helps() }
 
 // Displaced reports whether the device's running part has been stopped, and another job is ready for the device.
 func (d *Device) Displaced() bool {

@@ -80,6 +80,12 @@ func (w *worker) getWitness(p *workerstate.Part) {
 			end += transferTime(w.w.spec(p.Job).statement.WitnessBytes)
 		}
 		w.after(feedStep, func() { w.pull(p, end, w.w.now+sourceWait) })
+	case p.NeedsKeptWitness():
+		w.after(0, func() {
+			if w.arrivals[p] != nil {
+				w.failFeed(p, workerstate.ErrWitnessLost.Code)
+			}
+		})
 	case p.Attached != nil:
 		w.awaitFeed(p)
 	default:
