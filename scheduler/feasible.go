@@ -56,8 +56,11 @@ var rules []rule
 // Some rules ask whether another device is allowed, so the table cannot be the variable's initial value.
 func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
 
-// inService is the name of the rule that demands a session.
-const inService = "in service"
+// These rules have constants for their names, because Need judges their subjects in more detail.
+const (
+	inService  = "in service"
+	wholeProof = "whole proof"
+)
 
 // deviceRules are about the device's condition and abilities.
 func deviceRules() []rule {
@@ -68,7 +71,7 @@ func deviceRules() []rule {
 			return fmt.Sprintf("%s takes no work (%s)", d.id, s.standingReason(d))
 		},
 	}, {
-		name:    "whole proof",
+		name:    wholeProof,
 		waived:  inGroup, // See the rule "share of a proof".
 		rejects: func(_ *Scheduler, j *job, d *device) bool { return !d.fits(j) },
 		reason:  says("lacks the memory or the software version for the job"),

@@ -22,11 +22,12 @@ func (d *device) sharesGPU(e *device) bool {
 }
 
 // longNeighbour returns the long part that runs on e, if e is another slot of the device's GPU. Otherwise it returns nil.
+// An adopted part counts as long until its age is known.
 func (s *Scheduler) longNeighbour(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
 	}
-	if l := e.head(); l != nil && !l.finished && max(l.predicted, l.ran(s.now)) > longPart {
+	if l := e.head(); l != nil && !l.finished && (l.ageUnknown || l.long(s.now)) {
 		return l
 	}
 	return nil

@@ -219,3 +219,23 @@ func TestCancelledJobWithoutItsCallerIsNotTakenOver(t *testing.T) {
 		t.Errorf("%+v", l.grants[4])
 	}
 }
+
+// The attempt with the helper cannot use the idle workers, because they run the build of the other attempt.
+func TestHelpersGoToTheAttemptThatGainsMore(t *testing.T) {
+	l := newLive(t, 3)
+	l.step(lengthy(1, "t"))
+	l.pass(time.Minute)
+	l.workers["a"].mute = true
+	l.pass(30 * time.Second)
+	l.rejoin("a")
+	for _, id := range []WorkerID{"b", "c"} {
+		l.byID[DeviceID(id+"/0")].build = "older"
+	}
+	for i := range 12 {
+		l.join(WorkerID(rune('d'+i)), 2<<30)
+	}
+	l.pass(20 * time.Second)
+	if v, _ := l.Job(JobID{1}); len(v.Devices) != 2 || len(v.Helpers) < 3 || slices.Contains(v.Helpers, "c/0") {
+		t.Errorf("%+v", v)
+	}
+}

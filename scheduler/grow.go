@@ -51,6 +51,7 @@ func (p *groups) grow() {
 	maps.DeleteFunc(p.joinsAt, func(_ DeviceID, at time.Time) bool { return !p.s.now.Before(at) })
 	running, idle := p.survey()
 	for _, c := range running {
+		p.watchIdle(c, idle)
 		if at := p.joinableAt(c); at.After(p.s.now) && at.Before(p.reviewAt) {
 			p.reviewAt = at
 		}
@@ -69,12 +70,49 @@ func (p *groups) grow() {
 			if withinQuota {
 				size = c.quota
 			}
+			if p.isWary(c.lease) {
+				continue
+			}
 			if g := p.bestGrowth(c.lease, p.settled(c.lease, idle), size); g != nil {
 				p.add(c.lease, g)
 			}
 		}
 	}
 	p.rebalance(claims)
+	for _, c := range running {
+		p.yieldToRival(c, idle)
+	}
+}
+
+// yieldToRival recalls the helpers of one attempt of a hedged job, if an older attempt would end clearly earlier with the idle
+// devices. Only one attempt can have helpers. Each attempt yields at most once, so wrong predictions cannot make them alternate.
+func (p *groups) yieldToRival(c *lease, idle []*device) {
+	j := c.job
+	if len(j.leases) < 2 || c.roster.yielded || c.device.room(j) < j.Shape.Blocks {
+		return
+	}
+	for _, rival := range j.leases {
+		if rival == c || !rival.begun() || !j.hasOtherGroup(rival.roster) || !p.couldGrow(rival) {
+			continue
+		}
+		// The end of a late part is only a guess, and a younger attempt may prove as slow as the attempt that it hedges.
+		if p.s.behind(rival.device) || rival.ran(p.s.now) < c.ran(p.s.now) {
+			continue
+		}
+		g := p.possibleGrowth(rival, p.settled(rival, idle), SeatsMax)
+		if g == nil {
+			continue
+		}
+		first := min(c.left(p.s.now), rival.left(p.s.now))
+		if gain := first - rival.left(p.s.now) + g.gain; gain < max(p.s.config.rebalanceGain(), scale(float64(first)*joinGain)) {
+			continue
+		}
+		c.roster.yielded = true
+		c.roster.growAt = p.s.now.Add(p.s.config.rebalanceGain())
+		for _, h := range c.members()[1:] {
+			p.recall(h, "another proof of the job gains more from helpers")
+		}
+	}
 }
 
 // reviewNow makes the current step offer the idle devices to the groups.
@@ -93,7 +131,10 @@ func (p *groups) survey() (running []*lease, idle []*device) {
 }
 
 // mayGrow reports whether the lease is the coordinator of an open group that can admit devices now.
-func (p *groups) mayGrow(c *lease) bool {
+func (p *groups) mayGrow(c *lease) bool { return p.couldGrow(c) && !c.job.hasOtherGroup(c.roster) }
+
+// couldGrow is mayGrow as if no other attempt of the job had helpers.
+func (p *groups) couldGrow(c *lease) bool {
 	j, r := c.job, c.roster
 	if !c.open() || c.helps() || c.finished || c.progress.overdue {
 		return false
@@ -102,9 +143,6 @@ func (p *groups) mayGrow(c *lease) bool {
 		return false
 	}
 	if j.checks.wanted > 1 || !p.oversized(j) && !p.splittable(j) {
-		return false
-	}
-	if j.hasOtherGroup(r) {
 		return false
 	}
 	return !slices.ContainsFunc(r.seats, func(at seat) bool { return p.mayReturn(at) })
@@ -126,7 +164,7 @@ func (p *groups) joinableAt(c *lease) time.Time {
 // settled returns the idle devices that may join the group now. A group that lacks memory gets them at once.
 func (p *groups) settled(c *lease, idle []*device) []*device {
 	j := c.job
-	urgent := roomOfAll(j, devicesOf(c.members())) < j.Shape.Blocks
+	urgent := c.lacksRoom()
 	if p.s.now.Before(c.roster.growAt) || !urgent && (p.s.now.Before(p.joinableAt(c)) || p.starvesOwnGroup(j)) {
 		return nil
 	}
@@ -149,14 +187,19 @@ func (p *groups) leaseEnded(l *lease) {
 }
 
 // bestGrowth returns the enlargement of a group to at most so many members that saves the most time, or nil if none pays.
-func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *growth) {
+func (p *groups) bestGrowth(c *lease, candidates []*device, size int) *growth {
+	if c.job.hasOtherGroup(c.roster) { // The other attempt of a hedged job has just got helpers.
+		return nil
+	}
+	return p.possibleGrowth(c, candidates, size)
+}
+
+// possibleGrowth is bestGrowth as if no other attempt of the job had helpers.
+func (p *groups) possibleGrowth(c *lease, candidates []*device, size int) (best *growth) {
 	j, members := c.job, devicesOf(c.members())
 	size = min(size, p.sizeMax(j.DevicesMax), len(members)+p.spareFor(c), len(members)+SeatsMax-1-len(j.group.helpers),
 		len(members)+PositionsMax-len(c.roster.seats))
 	if size <= len(members) || len(candidates) == 0 || j.Shape.Blocks < 2 {
-		return nil
-	}
-	if j.hasOtherGroup(c.roster) { // The other attempt of a hedged job has just got helpers.
 		return nil
 	}
 	candidates = p.s.filter(j, forJoin).among(candidates)
@@ -187,7 +230,7 @@ func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *gro
 // leaves room for the tenant's jobs that wait for a group, which would otherwise recall the new helpers at once.
 func (p *groups) spareFor(c *lease) int {
 	j, kept := c.job, 0
-	if j.owner.limits.Devices == 0 || roomOfAll(j, devicesOf(c.members())) < j.Shape.Blocks {
+	if j.owner.limits.Devices == 0 || c.lacksRoom() {
 		return j.owner.spareDevices()
 	}
 	for _, k := range p.gathering {

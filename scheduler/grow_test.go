@@ -151,14 +151,14 @@ func TestRecalledHelperReturns(t *testing.T) {
 // A position is never used again, so a group stops growing at the limit. Its coordinator finishes the same attempt.
 func TestGroupStopsGrowingAtTheLimitOnSeats(t *testing.T) {
 	l, job := newLive(t, 2), lengthy(1, "t")
-	job.Job.Cells *= 5
+	job.Job.Cells *= 10
 	l.step(job)
 	for range PositionsMax - 1 {
 		l.wantMembers(1, 2)
 		l.step(whole(2, State, 30*time.Second))
 		l.wantMembers(1, 1)
 		l.prove(2)
-		l.pass(settleFor + time.Second)
+		l.pass(l.config.Lease + 2*time.Second)
 	}
 	l.pass(time.Minute)
 	if v, seats := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || seats != PositionsMax {

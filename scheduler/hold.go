@@ -29,11 +29,32 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	if k != p.forming {
 		return j.Class == Consensus
 	}
-	inTime := !p.s.finish(d, j).Add(j.feedTime()).After(p.formedAt)
 	if j.Class == Consensus {
-		return inTime || p.delayed.IsZero() || p.s.now.Sub(p.delayed) < p.s.config.AgeStep
+		return p.delayed.IsZero() || p.s.now.Sub(p.delayed) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
 	}
-	return inTime && p.delayed.IsZero()
+	return p.delayed.IsZero() && p.endsBeforeGroup(d, j)
+}
+
+// endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still busy.
+// A proof that idle devices are about to join does not count, because it will end earlier than is now predicted.
+func (p *groups) endsBeforeGroup(d *device, j *job) bool {
+	end := p.s.finish(d, j).Add(j.feedTime())
+	return !end.After(p.formedAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
+		if e.hold.job != p.forming || p.s.freeAt(e).Before(end) {
+			return false
+		}
+		return p.optionalHelper(e) == nil && !p.aboutToGrow(e)
+	})
+}
+
+// aboutToGrow reports whether it would pay for idle devices to join the proof that runs on the device.
+func (p *groups) aboutToGrow(d *device) bool {
+	l := d.head()
+	if l == nil {
+		return false
+	}
+	c := l.job.coordinator(l.roster)
+	return c != nil && p.mayGrow(c) && p.bestGrowth(c, p.s.filter(c.job, forSeat).among(p.s.devices), SeatsMax) != nil
 }
 
 // holdDevices holds the devices for the job's group, which becomes the forming group.

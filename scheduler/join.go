@@ -148,6 +148,9 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	l.alone = l.alone && d.held() == 1 && !r.Finished // The part began before its job was isolated.
 	l.adopted = true
+	if r.Started {
+		l.awaitAge()
+	}
 	if r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true

@@ -4,10 +4,11 @@ import "time"
 
 // leaseClock measures a part that has begun. It stands still while the part is paused.
 type leaseClock struct {
-	start     time.Time     // as far as is known, and moved by the pauses
-	predicted time.Duration // how long the part should take in all
-	paused    time.Duration // for guests
-	earlier   time.Duration // how long it ran before start, by its worker's word
+	start      time.Time     // as far as is known, and moved by the pauses
+	predicted  time.Duration // how long the part should take in all
+	paused     time.Duration // for guests
+	earlier    time.Duration // how long it ran before start, by its worker's word
+	ageUnknown bool          // it was adopted while it ran, and no heartbeat has said for how long
 }
 
 func (c *leaseClock) startClock(start time.Time, predicted time.Duration) {
@@ -22,7 +23,16 @@ func (c *leaseClock) addPause(d time.Duration) {
 }
 
 // ranEarlier records the progress that an adopted part has made under earlier leases.
-func (c *leaseClock) ranEarlier(d time.Duration) { c.earlier = d }
+func (c *leaseClock) ranEarlier(d time.Duration) {
+	c.earlier = d
+	c.ageUnknown = false
+}
+
+// awaitAge is for a running part that has just been adopted.
+func (c *leaseClock) awaitAge() { c.ageUnknown = true }
+
+// long reports whether a begun part is known or predicted to take more than longPart.
+func (c *leaseClock) long(now time.Time) bool { return max(c.predicted, c.ran(now)) > longPart }
 
 // expectEnd replaces the prediction.
 func (c *leaseClock) expectEnd(at time.Time) { c.predicted = c.ran(at) }

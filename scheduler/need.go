@@ -40,6 +40,8 @@ const (
 	NoDevice
 	// NoConnection is the only obstacle with which a job is accepted and tried, because only an attempt shows that it has ended.
 	NoConnection
+	// OtherRule is any other rule of feasible.go that applies to the capacity of a device.
+	OtherRule
 
 	groupRules = TooLittleMemory - 1
 	// workerFaults are the obstacles for which an operator must repair the workers.
@@ -52,13 +54,29 @@ func (n Need) strands() bool { return n.Obstacles&^NoConnection != 0 }
 // need compares a job with the devices that take work, whatever they do at the moment. The devices of a worker whose
 // session has ended count while their leases run.
 func (p *groups) need(j *Job) Need {
-	if i := p.holder(p.s.candidate(j)); i >= 0 {
+	candidate := p.s.candidate(j)
+	if i := p.holder(candidate); i >= 0 {
 		return Need{MemoryBytes: j.bytesOn(p.s.devices[i]), Devices: 1, Workers: 1}
 	}
 	present := slices.DeleteFunc(slices.Clone(p.s.devices), (*device).withdrawn)
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
+	lasting := p.s.filter(candidate, forCapacity).without(inService).without(wholeProof)
+	allowed := lasting.among(present)
+	n := Need{MemoryBytes: j.MemoryBytes, Obstacles: OtherRule}
+	if len(allowed) > 0 {
+		n = p.needOfGroup(j, allowed)
+	}
+	if n.strands() && len(allowed) < len(present) {
+		n.Obstacles |= OtherRule
+		n.Reason = n.describeRejected(lasting, present)
+	}
+	return n
+}
+
+// needOfGroup is need for a job that none of the present devices holds alone. It reorders those devices.
+func (p *groups) needOfGroup(j *Job, present []*device) Need {
 	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memory, b.memory) })
 	n := Need{MemoryBytes: j.bytesOn(largest)}
 	sortByCapacity(j, present)

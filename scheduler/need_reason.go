@@ -66,6 +66,20 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 	return abridged(names)
 }
 
+// describeRejected says why a filter rejects some of the devices, and then what the other devices lack.
+func (n Need) describeRejected(f filter, devices []*device) string {
+	var reasons []string
+	for _, d := range devices {
+		if why := f.why(d); why != "" {
+			reasons = append(reasons, why)
+		}
+	}
+	if n.Reason == "" {
+		return abridged(reasons) + ": add a worker that the job may use"
+	}
+	return abridged(reasons) + "; among the other devices, " + n.Reason
+}
+
 func (n Need) describeGroup(devices int) string {
 	return fmt.Sprintf("the job needs %d MiB on one device, or a group of %d devices", n.MemoryBytes>>20, devices)
 }

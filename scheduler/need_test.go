@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -260,5 +261,23 @@ func TestWholeGrantNamesWhatPreventsASplit(t *testing.T) {
 		"b/0 has too little memory":  func(_ *Config, e *WorkerJoined) { e.Devices[0].MemoryBytes = 1 << 30 },
 	} {
 		wantGrants(t, newFleet(t, 2, change).step(cuttable(1, State, 40e6)), 1, reason)
+	}
+}
+
+func TestNeedObeysEveryLastingRule(t *testing.T) {
+	defer func(table []rule) { rules = table }(rules)
+	rules = append(slices.Clone(rules), rule{
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.id == "a/0" },
+		reason:  says("is ruled out"),
+	})
+	for _, c := range []struct {
+		workers  int
+		job      JobAccepted
+		stranded bool
+	}{{1, lengthy(1, "t"), true}, {2, lengthy(1, "t"), false}, {4, heavy(1, "t"), true}, {5, heavy(1, "t"), false}} {
+		n := newFleet(t, c.workers, nil).groups.need(&c.job.Job)
+		if n.strands() != c.stranded || strings.Contains(n.Reason, "a/0 is ruled out") != c.stranded {
+			t.Errorf("%d workers: %+v", c.workers, n)
+		}
 	}
 }

@@ -21,7 +21,7 @@ var owners = map[string][]string{
 	"prepaid": {"fairness"}, "consensusPrepaid": {"fairness"}, "used": {"fairness"}, "promoted": {"fairness"},
 	"attachments": {"attachments"}, "caller": {"attachments"},
 	"function": {"role"}, "phase": {"lease"}, "revocation": {"lease"}, "thief": {"lease"}, "feed": {"lease"},
-	"start": {"leaseClock"}, "predicted": {"leaseClock"}, "paused": {"leaseClock"}, "earlier": {"leaseClock"},
+	"start": {"leaseClock"}, "predicted": {"leaseClock"}, "paused": {"leaseClock"}, "earlier": {"leaseClock"}, "ageUnknown": {"leaseClock"},
 	"killed": {"preemption"},
 }
 

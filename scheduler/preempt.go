@@ -18,7 +18,7 @@ const (
 	pauseAfter = 500 * time.Millisecond
 	// A part may be paused for as long as it has run, and for at least pausedMin.
 	pausedMin = time.Minute
-	// guestMax is the longest job of another class for which a helper is paused, because no job can pre-empt a guest.
+	// guestMax is the longest job of another class for which a helper is paused, because a guest can be killed but not paused.
 	guestMax = time.Minute
 	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
 	killMin = time.Second
@@ -32,26 +32,17 @@ type preemption struct{ s *Scheduler }
 
 // longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
 func (p *preemption) longHead(d *device) *lease {
-	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && max(l.predicted, l.ran(p.s.now)) > longPart {
+	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && l.long(p.s.now) {
 		return l
-	}
-	return nil
-}
-
-// guest is the part for which the device's running part is paused, or nil.
-func (d *device) guest() *lease {
-	if len(d.queue) > 1 {
-		if head := d.head(); head != nil {
-			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
-				return d.queue[at]
-			}
-		}
 	}
 	return nil
 }
 
 // pausableFor tells whether the part's device could run the job while the part is paused.
 func (l *lease) pausableFor(j *job) bool {
+	if l.preempts() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
+		return false
+	}
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
 	if l.open() {
@@ -62,7 +53,7 @@ func (l *lease) pausableFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.pauses && !l.job.blame.alone && (!l.split() || l.open()) && need <= d.memory-d.memory/guestMargin
+	return d.pauses && (!l.split() || l.open()) && need <= d.memory-d.memory/guestMargin
 }
 
 // length is how long the whole part takes, as far as is known.
@@ -104,6 +95,9 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 	}
 	lost := helper.lostByRecall(p.s.now)
 	longest := min(max(longPart, lost), guestMax)
+	if j.killed > 0 { // It could not make way for a consensus job again.
+		longest = longPart
+	}
 	allowance := scale(float64(helper.ran(p.s.now)+lost) * helper.job.group.pausedShare())
 	return d.run(j)+j.feedTime() <= longest && helper.paused < max(longPart, allowance)
 }
@@ -130,6 +124,9 @@ func (l *lease) lostByRecall(now time.Time) time.Duration {
 
 // preemptible reports whether some consensus job might pre-empt the device's running part.
 func (p *preemption) preemptible(d *device) bool {
+	if p.killableGuest(d) != nil {
+		return true
+	}
 	l := p.longHead(d)
 	return l != nil && d.guest() == nil && (d.pauses && p.mayPause(l) || l.killable(p.s.now))
 }
@@ -141,7 +138,7 @@ func (p *preemption) preempt(j *job) bool {
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
 	sure, likely := durationMax, durationMax
-	var pause, kill *lease
+	var pause, kill, guest *lease
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
@@ -152,6 +149,13 @@ func (p *preemption) preempt(j *job) bool {
 		switch head := d.head(); {
 		case head != nil && head.helps():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
+			if p.yieldsAfterGuest(head, j) {
+				if g := p.killableGuest(d); g == nil {
+					likely = min(likely, p.guestLeft(d))
+				} else if guest == nil || g.granted.After(guest.granted) {
+					guest = g
+				}
+			}
 		case l == nil:
 			if p.s.groups.admitsDespiteHold(d, j) {
 				sure = min(sure, wait)
@@ -173,7 +177,12 @@ func (p *preemption) preempt(j *job) bool {
 	switch {
 	case pause != nil && sure > pauseAfter && !(helperYields && pause.coordinates()):
 		p.pauseFor(j, pause)
-	case kill != nil && !helperYields && min(sure, likely) > longPart:
+	case helperYields || min(sure, likely) <= longPart:
+		return false
+	case guest != nil:
+		p.killGuest(j, guest)
+		return false
+	case kill != nil:
 		p.killFor(j, kill)
 	default:
 		return false
@@ -195,22 +204,29 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	p.s.do(p.s.attempt(l, "pause", fmt.Sprintf("%s: job %s is paused for this job", j.Class, host.job.ID)))
 }
 
+const reasonPreempted = "pre-empted by a consensus job"
+
+// countKill records that a part is killed for a consensus job, whose tenant pays for it.
+func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
+	p.s.counters.Preemptions++
+	reason := fmt.Sprintf("%s after %s", reasonPreempted, brief(ran))
+	p.s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: victim.device.id, Fence: victim.fence, Reason: reason})
+	p.s.fairness.compensate(victim, j)
+}
+
 // killFor cancels a long part, and grants the consensus job its device.
 func (p *preemption) killFor(j *job, victim *lease) {
-	const reason = "pre-empted by a consensus job"
 	d := victim.device
 	p.s.fairness.takeTurn(j)
-	p.s.counters.Preemptions++
 	victim.job.killed += victim.loss(p.s.now)
 	if victim.coordinates() && !victim.open() {
 		victim.job.group.endSplitting()
 	}
-	p.s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: d.id, Fence: victim.fence, Reason: fmt.Sprintf("%s after %s", reason, brief(victim.ran(p.s.now)))})
-	p.s.fairness.compensate(victim, j)
+	p.countKill(j, victim, victim.ran(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
 		if !l.over() {
-			p.s.cancel(l, reason)
-			p.s.again(l.job, reason)
+			p.s.cancel(l, reasonPreempted)
+			p.s.again(l.job, reasonPreempted)
 		}
 	}
 	p.s.grant(j, d, "grant", fmt.Sprintf("consensus: job %s was stopped for this job", victim.job.ID))

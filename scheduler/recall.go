@@ -233,6 +233,7 @@ func (p *groups) recallForHedge(helpers []*lease) {
 // recall takes a helper out of its group.
 func (p *groups) recall(l *lease, reason string) {
 	p.s.counters.Recalls++
+	p.noteRecall(l)
 	p.s.note(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancel(l, reason)
 	l.job.group.disinherit(l.device.id)

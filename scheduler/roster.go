@@ -24,6 +24,11 @@ type roster struct {
 	// setbacks counts the helpers that have ended although nobody asked them to. No seat is added before growAt.
 	setbacks int
 	growAt   time.Time
+	// vainJoins counts the successive joins whose helpers were recalled before they could own a shard, and vainAt is the time of the
+	// latest such join. idleSince is since when devices could have joined again. See wary.go.
+	vainJoins         int
+	vainAt, idleSince time.Time
+	yielded           bool // it has given its helpers up for another attempt of the job
 	// promisedUntil is how long the group waits for the helpers that were recalled for it.
 	promisedUntil time.Time
 	disturbed     bool // a helper was lost
@@ -107,6 +112,11 @@ func (l *lease) members() []*lease {
 		}
 	}
 	return members
+}
+
+// lacksRoom reports whether a coordinator's group has more blocks than fit its members.
+func (l *lease) lacksRoom() bool {
+	return roomOfAll(l.job, devicesOf(l.members())) < l.job.Shape.Blocks
 }
 
 func devicesOf(leases []*lease) []*device {

@@ -50,19 +50,19 @@ func (s *Scheduler) findStranded(e Event) {
 
 // demand is what decides whether a device or a group holds a job.
 type demand struct {
-	memory  uint64
-	savings ThreadSavings
-	kept    uint64
-	level   uint32
-	needs   uint64
-	shape   Shape
-	saving  uint64 // Job.AllBlocksSaving
-	// The limits are separate, because a reason names the limit that is in the way.
-	devicesMax, tenantDevices int
+	memory     uint64
+	savings    ThreadSavings
+	kept       uint64
+	level      uint32
+	needs      uint64
+	shape      Shape
+	saving     uint64 // Job.AllBlocksSaving
+	devicesMax int
+	tenant     string // whose limit on devices applies, and which any rule may look at
 }
 
 func (s *Scheduler) demand(j *job) demand {
-	return demand{j.MemoryBytes, j.Savings, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.owner.limits.Devices}
+	return demand{j.MemoryBytes, j.Savings, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says

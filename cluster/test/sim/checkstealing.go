@@ -31,6 +31,8 @@ type outlook struct {
 	seats, witnesses int
 	// fastest and slowest are the seats' times for the whole proof.
 	fastest, slowest time.Duration
+	// jobLeft is the time until the first attempt of the job ends, without further devices.
+	jobLeft time.Duration
 }
 
 // outlookOf describes the proof that a device coordinates, or proves whole. It returns false if the device has no such
@@ -103,21 +105,20 @@ func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 	if len(idle) == 0 || w.mixed == nil {
 		return
 	}
-	for _, at := range s.leadingAttempts(v) {
+	for _, at := range s.runningAttempts(v) {
 		if more, with := s.helpFor(v, idle, &at); more > 0 {
 			since := cmp.Or(before[at.job.id], w.now)
 			s.understaffed[at.job.id] = since
 			if w.now-since > w.config.JoinGrace+w.config.Lease {
 				w.violate("%s: %d devices stay idle, though job %x on %s would end in %v with them, instead of %v",
-					s.t.v.name, more, at.job.id[:4], at.device.name, with.Round(time.Second), at.remaining(0, 0).Round(time.Second))
+					s.t.v.name, more, at.job.id[:4], at.device.name, with.Round(time.Second), at.jobLeft.Round(time.Second))
 			}
 		}
 	}
 }
 
-// leadingAttempts returns an outlook for each running job whose worker the leader hears. Only one attempt of a job can have
-// helpers, so a hedged job is judged by that attempt, or else by the attempt that ends first.
-func (s *watch) leadingAttempts(v scheduler.View) (list []outlook) {
+// runningAttempts returns an outlook for each running attempt whose worker the leader hears.
+func (s *watch) runningAttempts(v scheduler.View) (list []outlook) {
 	for _, d := range v.Devices {
 		o := s.t.joined[d.Worker]
 		if d.Running == (scheduler.JobID{}) || !o.hasSession() {
@@ -127,16 +128,24 @@ func (s *watch) leadingAttempts(v scheduler.View) (list []outlook) {
 		if !ok || at.job.id != fsm.JobID(d.Running) {
 			continue
 		}
-		if job, _ := s.Job(d.Running); len(job.Devices) > 1 && len(job.Helpers) > 0 && at.seats == 1 {
-			continue
-		}
-		if i := slices.IndexFunc(list, func(other outlook) bool { return other.job == at.job }); i < 0 {
-			list = append(list, at)
-		} else if at.remaining(0, 0) < list[i].remaining(0, 0) {
-			list[i] = at
+		at.jobLeft = at.remaining(0, 0)
+		list = append(list, at)
+	}
+	helped := map[*spec]bool{}
+	for i := range list {
+		at := &list[i]
+		helped[at.job] = helped[at.job] || at.seats > 1
+		for _, other := range list {
+			if other.job == at.job {
+				at.jobLeft = min(at.jobLeft, other.jobLeft)
+			}
 		}
 	}
-	return list
+	// The end of a job is unknown while its helpers work for an attempt that has no outlook.
+	return slices.DeleteFunc(list, func(at outlook) bool {
+		job, _ := s.Job(scheduler.JobID(at.job.id))
+		return len(job.Devices) > 1 && len(job.Helpers) > 0 && !helped[at.job]
+	})
 }
 
 // helpFor returns how many of the idle devices would let the proof finish clearly sooner, and its time with them. It returns 0 if
@@ -144,7 +153,7 @@ func (s *watch) leadingAttempts(v scheduler.View) (list []outlook) {
 func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlook) (more int, with time.Duration) {
 	w := s.t.w
 	sp := at.job
-	alone := at.remaining(0, 0)
+	alone := at.jobLeft
 	job, _ := s.Job(scheduler.JobID(sp.id))
 	if alone < savingMin || sp.blocksOn(at.device) == 0 || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
 		return 0, 0
@@ -157,8 +166,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	for _, d := range idle {
 		if o := s.t.joined[d.Worker]; o.grows && o.build == at.lead.build && s.dependable(d.ID) && s.connects(at.lead, o) {
 			x := s.slot(d.ID)
-			// A second slot adds no speed to a proof that already has the GPU.
-			if !x.gpu || x == o.slots[0] && o.neighbour(x) == nil {
+			if !x.gpu || o.addsGPU(x, sp, able) {
 				able = append(able, x)
 			}
 		}

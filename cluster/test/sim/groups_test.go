@@ -47,6 +47,8 @@ func TestRareSituations(t *testing.T) {
 		"a suspected job has finished while its worker was cut off":       {1527, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
+		"a proof on a held device is about to be joined":                  {810331, Seams{Groups: true}},
+		"a new leader adopts an overdue proof that needs a whole GPU":     {820237, Seams{Mixed: true}},
 		"a proof is rejected during an upgrade":                           {700604, Seams{Groups: true}},
 		"another proof is rejected during an upgrade":                     {700702, Seams{Groups: true}},
 		"two coordinators of one proof hang":                              {700790, Seams{Groups: true}},

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
 )
 
@@ -52,6 +54,18 @@ func (w *worker) neighbour(s *slot) *workerstate.Part {
 func (w *worker) blocked(s *slot, memory uint64) bool {
 	p := w.neighbour(s)
 	return p != nil && (p.Exclusive() || memory > gpuShare)
+}
+
+// addsGPU reports whether an idle slot could begin a part of the job now, on a GPU that neither the job nor the chosen slots have.
+func (w *worker) addsGPU(s *slot, sp *spec, chosen []*slot) bool {
+	memory := sp.demand.MemoryBytes
+	if !sp.shaped() {
+		memory = uint64(proving.SeatBytes(int64(memory), sp.demand.Cells))
+	}
+	if p := w.neighbour(s); w.blocked(s, memory) || p != nil && p.Job == sp.id {
+		return false
+	}
+	return !slices.ContainsFunc(chosen, func(other *slot) bool { return slices.Contains(w.slots, other) })
 }
 
 // checkGPU says that a slot gets no part while a long part has its GPU to itself.

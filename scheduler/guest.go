@@ -1,0 +1,61 @@
+package scheduler
+
+import (
+	"slices"
+	"time"
+)
+
+// A device has at most one guest, and a helper's guest may take up to guestMax. A consensus job that would wait for such a
+// guest therefore kills it. The helper makes way for the consensus job once the worker has dropped the guest.
+
+// guest is the part for which the device's running part is paused, or nil.
+func (d *device) guest() *lease {
+	if len(d.queue) > 1 {
+		if head := d.head(); head != nil {
+			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
+				return d.queue[at]
+			}
+		}
+	}
+	return nil
+}
+
+// guestLeft predicts how long the device's guest still takes. It is 0 if there is no guest.
+func (p *preemption) guestLeft(d *device) time.Duration {
+	g := d.guest()
+	if g == nil {
+		return 0
+	}
+	return (g.predict() - p.s.now.Sub(g.granted)).Abs()
+}
+
+// killableGuest returns the device's guest if a consensus job should not wait for it, and otherwise nil. Only a job that has
+// never been killed qualifies, so no guest starves.
+func (p *preemption) killableGuest(d *device) *lease {
+	g := d.guest()
+	if g == nil || g.job.Class == Consensus || p.guestLeft(d) <= longPart {
+		return nil
+	}
+	if g.job.killed > 0 || g.job.caller.absent {
+		return nil
+	}
+	return g
+}
+
+// yieldsAfterGuest reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.
+func (p *preemption) yieldsAfterGuest(helper *lease, j *job) bool {
+	d := helper.device
+	if len(d.queue) != 2 || !d.queue[1].preempts() || !p.s.groups.wants(j, d) {
+		return false
+	}
+	return helper.pausableFor(j) && p.mayPause(helper) || p.s.groups.spares(helper, true)
+}
+
+// killGuest cancels a guest for a consensus job, which stays queued.
+func (p *preemption) killGuest(j *job, guest *lease) {
+	ran := p.s.now.Sub(guest.granted)
+	guest.job.killed += max(ran, killMin)
+	p.countKill(j, guest, ran)
+	p.s.cancel(guest, reasonPreempted)
+	p.s.again(guest.job, reasonPreempted)
+}
