@@ -51,6 +51,16 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	return wait
 }
 
+// behindNeighbour reports whether a part that should be running may be waiting for another slot of its GPU. Later parts do not
+// overtake it, so a worker cannot use this excuse for ever.
+func (l *lease) behindNeighbour() bool {
+	d := l.device
+	return d.gpu && !l.running() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		other := e.head()
+		return d.sharesGPU(e) && other != nil && other.running() && !other.granted.After(l.start)
+	})
+}
+
 // card names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker
 // vouches for the UUID, and it must not be able to have the GPU of another worker quarantined.
 func (d *device) card() DeviceID {

@@ -41,6 +41,9 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 			s.lose(l, "the worker no longer lists the lease")
 		}
 	}
+	if l := d.head(); l != nil && l.fence != state.Running && l.behindNeighbour() {
+		l.stillBlocked(s.now)
+	}
 	s.attachments.followFeeds(d, state)
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over() {
 		s.started(l, state.RunningFor)

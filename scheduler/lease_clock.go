@@ -8,11 +8,13 @@ type leaseClock struct {
 	predicted  time.Duration // how long the part should take in all
 	paused     time.Duration // for guests
 	earlier    time.Duration // how long it ran before start, by its worker's word
+	blocked    time.Duration // for how long after start it has still waited for its GPU
 	ageUnknown bool          // it was adopted while it ran, and no heartbeat has said for how long
 }
 
 func (c *leaseClock) startClock(start time.Time, predicted time.Duration) {
 	c.start = start
+	c.blocked = 0
 	c.predicted = predicted
 }
 
@@ -21,6 +23,13 @@ func (c *leaseClock) addPause(d time.Duration) {
 	c.start = c.start.Add(d)
 	c.paused += d
 }
+
+// stillBlocked records that the part has waited for its GPU until now. It becomes late meanwhile, so that other devices take its
+// work, but the wait counts toward neither its time limit nor its device's rate.
+func (c *leaseClock) stillBlocked(now time.Time) { c.blocked = now.Sub(c.start) }
+
+// unblockedAt is the earliest time at which the part can really have begun.
+func (c *leaseClock) unblockedAt() time.Time { return c.start.Add(c.blocked) }
 
 // ranEarlier records the progress that an adopted part has made under earlier leases.
 func (c *leaseClock) ranEarlier(d time.Duration) {

@@ -31,7 +31,7 @@ func (s *Scheduler) disbelieve() {
 		if l == nil || !s.disbelieved(l) {
 			continue
 		}
-		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, brief(s.now.Sub(l.start)), brief(l.predicted))
+		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, brief(s.now.Sub(l.unblockedAt())), brief(l.predicted))
 		s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		l.job.blame.avoid(d)
 		s.cancel(l, reason)
@@ -48,9 +48,9 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 // device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
 func (s *Scheduler) disbelieveAt(l *lease) time.Time {
 	if l.job.registered() || l.costly() {
-		return l.start.Add(l.timeLimit + s.config.Lease)
+		return l.unblockedAt().Add(l.timeLimit + s.config.Lease)
 	}
-	return s.lateAt(l).Add(s.config.Lease)
+	return s.lateAt(l).Add(l.blocked + s.config.Lease)
 }
 
 // costly tells whether the part is predicted to be long, or was long when this leader adopted it.
@@ -73,7 +73,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 // doubt takes back what a worker says of the speed of a device that loses a part which it has
 // had for longer than it should take. Its next proof says better.
 func (s *Scheduler) doubt(l *lease) {
-	d, ran := l.device, s.now.Sub(l.start)
+	d, ran := l.device, s.now.Sub(l.unblockedAt())
 	if s.trusted(d) || !l.begun() || l.helps() || ran <= l.predicted {
 		return
 	}

@@ -115,7 +115,7 @@ func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
 	if l.adopted && wall > s.now.Sub(l.granted) {
 		return 0
 	}
-	least := s.now.Sub(l.start)/2 - wallSlack
+	least := s.now.Sub(l.unblockedAt())/2 - wallSlack
 	if l.job.attached() && !l.begun() { // the end of the feed is not known
 		least = 0
 	}

@@ -95,8 +95,8 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	}
 	successors := p.successors(j)
 	if successors == nil {
-		j.group.heirs = nil
-		if p.forming != j { // The helpers would drop their results before the next chance.
+		j.group.heirs = nil // The helpers would drop their results before the next chance.
+		if p.forming != j {
 			p.releaseDevices(j)
 		}
 		return false, false

@@ -49,6 +49,7 @@ func TestRareSituations(t *testing.T) {
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
 		"a proof on a held device is about to be joined":                  {810331, Seams{Groups: true}},
 		"a new leader adopts an overdue proof that needs a whole GPU":     {820237, Seams{Mixed: true}},
+		"an adopted part waits for its GPU beyond its time limit":         {822593, Seams{Mixed: true}},
 		"a proof is rejected during an upgrade":                           {700604, Seams{Groups: true}},
 		"another proof is rejected during an upgrade":                     {700702, Seams{Groups: true}},
 		"two coordinators of one proof hang":                              {700790, Seams{Groups: true}},
