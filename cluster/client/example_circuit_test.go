@@ -18,11 +18,14 @@ func ExampleClient_ProveCircuit() {
 	f := field.KoalaBear
 	b := air.NewBuilder(f, "roots", 1, 1)
 	b.AssertEqual(b.Main(0).Square(), b.Public(0))
-	circuit, err := p3.Compile(p3.Config{}, b)
+	circuit, err := p3.Compile(p3.Config{Strict: true}, b)
 	if err != nil {
 		log.Fatal(err)
 	}
-	statement := p3.Statement{LogHeights: []int{8}, Publics: [][]field.Elem{{f.FromUint(49)}}}
+	statement, err := circuit.Statement(p3.Integers{LogHeights: []int{8}, Publics: [][]uint64{{49}}})
+	if err != nil {
+		log.Fatal(err)
+	}
 	trace := matrix.Matrix{Width: 1, Values: slices.Repeat([]field.Elem{f.FromUint(7)}, 256)}
 
 	c, err := client.Open("me")

@@ -70,6 +70,8 @@ type Description interface {
 	HashWarning() string
 	// Warning is key.Warning. logHeights is nil, or has a height for each table.
 	Warning(logHeights []int) string
+	// RevealedBuses is the function of that name.
+	RevealedBuses() []string
 }
 
 // Contents are the parts of a definition file.

@@ -1,7 +1,10 @@
 package p3
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -10,53 +13,124 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/authoring"
+	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
 
-// Circuit is a compiled circuit. It is safe for concurrent use, and the garbage collector frees its memory.
-type Circuit struct {
+// ErrClosed is the error of every method of a circuit after Close.
+var ErrClosed = errors.New("p3: the circuit is closed; compile it again")
+
+// Circuit is a compiled circuit. It is safe for concurrent use. Close frees its memory; otherwise the garbage
+// collector does so eventually.
+type Circuit struct{ handle *handle }
+
+// handle is what the copies of a Circuit share.
+type handle struct {
+	mu       sync.RWMutex // every call holds it for reading
+	compiled *compiled    // nil after Close
+	cleanup  runtime.Cleanup
+}
+
+// compiled is an open circuit.
+type compiled struct {
 	config Config
-	tables *air.Circuit // not packed
+	// written has the author's tables, and tables also has their blinding messages. Neither is packed.
+	written, tables *air.Circuit
+	notes           []authoring.Notes // by table
+	// unprovable is the first mistake that can leave the intended traces without a proof, or nil.
+	unprovable error
 	// usual serves most statements. Its key owns the commitment to the preprocessed columns, which all layouts share.
 	usual *layout
 	// others maps a fingerprint to its *layout.
-	others *sync.Map
+	others sync.Map
 }
 
 // Compile checks the tables, and commits to their preprocessed columns. The order of the tables is the order of the
 // traces and of the lists in a Statement. Later changes to the builders do not affect the circuit.
+//
+// Some mistakes give a valid circuit that does not mean what its author wrote. Compile logs a warning with the source
+// line of each. With Config.Strict, it returns them in an error that wraps [air.ErrCircuit].
 func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
-	switch {
-	case config.Threads < 0:
-		return nil, fmt.Errorf("p3: Config.Threads is %d, but must not be negative", config.Threads)
-	case config.Hash > merkle.BLAKE3:
-		return nil, fmt.Errorf("%w: Config.Hash is no hash suite of the 31-bit fields", system.ErrProtocol)
+	if err := config.check(); err != nil {
+		return nil, err
 	}
-	circuit, err := collect(tables)
+	written, err := collect(tables)
 	if err != nil {
 		return nil, err
 	}
-	c := &Circuit{config: config, tables: circuit, others: new(sync.Map)}
-	s, err := c.pack(usualShape(circuit))
+	c := &compiled{config: config, written: written, tables: written}
+	for _, b := range tables {
+		c.notes = append(c.notes, notesOf(b))
+	}
+	if config.BlindBuses {
+		c.tables = blindTables(written)
+	}
+	if err := c.report(c.findMistakes()); err != nil {
+		return nil, err
+	}
+	if err := c.commit(); err != nil {
+		return nil, err
+	}
+	h := &handle{compiled: c}
+	h.cleanup = runtime.AddCleanup(h, release, c.usual.key)
+	return &Circuit{h}, nil
+}
+
+// commit makes the usual layout.
+func (c *compiled) commit() error {
+	s, err := c.pack(usualShape(c.tables))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := addSalts(s); err != nil {
-		return nil, err
+	if err := checkPreprocessedHeights(s); err != nil {
+		return err
 	}
-	key, err := engine.NewKey(s, config.cpu())
-	if err != nil {
-		return nil, err
+	cpu := c.config.cpu()
+	return c.config.withMemory(context.Background(), keyDemand(s, cpu.Workers()), func() error {
+		addSalts(s)
+		key, err := engine.NewKey(s, cpu)
+		if err != nil {
+			return err
+		}
+		c.usual, err = newLayout(key)
+		if err != nil {
+			release(key)
+		}
+		return err
+	})
+}
+
+// open returns the compiled circuit, which stays open until the caller calls done.
+func (c *Circuit) open() (_ *compiled, done func(), _ error) {
+	if c == nil || c.handle == nil {
+		return nil, nil, fmt.Errorf("%w: the circuit does not come from p3.Compile", air.ErrCircuit)
 	}
-	c.usual, err = newLayout(key)
-	if err != nil {
-		release(key)
-		return nil, err
+	h := c.handle
+	h.mu.RLock()
+	if h.compiled == nil {
+		h.mu.RUnlock()
+		return nil, nil, ErrClosed
 	}
-	runtime.AddCleanup(c.usual, release, key) // Copies of the circuit share this layout.
-	return c, nil
+	return h.compiled, h.mu.RUnlock, nil
+}
+
+// Close waits for the running calls, and then frees the memory of the circuit and of its copies. It may be called
+// again, and always returns nil.
+func (c *Circuit) Close() error {
+	if c == nil || c.handle == nil {
+		return nil
+	}
+	h := c.handle
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.compiled != nil {
+		h.cleanup.Stop()
+		release(h.compiled.usual.key)
+		h.compiled = nil
+	}
+	return nil
 }
 
 // release returns the Merkle tree of a key, which lies outside the Go heap, to the operating system.
@@ -65,12 +139,19 @@ func release(key *engine.Key) {
 	memory.Shed()
 }
 
+// notesOf returns a copy of a builder's notes.
+func notesOf(b *air.Builder) authoring.Notes {
+	notes := *hidden.Of(b).(*authoring.Notes)
+	notes.Periodic = maps.Clone(notes.Periodic)
+	return notes
+}
+
 // collect returns the valid circuit that the builders describe.
 func collect(builders []*air.Builder) (*air.Circuit, error) {
 	if len(builders) == 0 {
 		return nil, fmt.Errorf("%w: a circuit needs at least one table", air.ErrCircuit)
 	}
-	var tables, asPacked []air.Table
+	var tables []air.Table
 	for i, b := range builders {
 		switch {
 		case b == nil || b.Field() != field.KoalaBear && b.Field() != field.BabyBear:
@@ -79,52 +160,64 @@ func collect(builders []*air.Builder) (*air.Circuit, error) {
 			return nil, fmt.Errorf("%w: table %d is over %s, but table 0 is over %s", air.ErrCircuit, i, b.Field().Name(), builders[0].Field().Name())
 		}
 		t := b.Table()
-		if mistake := findMistake(b.Field(), &t); mistake != "" {
-			return nil, fmt.Errorf("%w: table %d (%q): %s", air.ErrCircuit, i, t.Name, mistake)
+		if err := checkTable(b.Field(), &t, notesOf(b)); err != nil {
+			return nil, fmt.Errorf("%w: table %d (%q): %w", air.ErrCircuit, i, t.Name, err)
 		}
 		t.Prep = slices.Clone(t.Prep)
 		tables = append(tables, t)
-		t.Packed = true // This selects the limits of a user's circuit, which exceed those of the built-in families.
-		asPacked = append(asPacked, t)
 	}
-	f := builders[0].Field()
-	if err := (&air.Circuit{Field: f, Tables: asPacked}).Validate(); err != nil {
-		return nil, err
-	}
-	return &air.Circuit{Field: f, Tables: tables}, nil
+	circuit := &air.Circuit{Field: builders[0].Field(), Tables: tables}
+	return circuit, withUsersLimits(circuit).Validate()
 }
 
-// findMistake describes a wrong use of a table's builder, or returns "".
-func findMistake(f *field.Field, t *air.Table) string {
-	used := slices.Clone(t.Constraints)
-	for _, l := range t.Lookups {
-		for _, tuple := range l.Tuples {
-			used = append(append(used, tuple.Fields...), tuple.Count)
+// withUsersLimits marks the tables as packed. That selects the limits of a user's circuit, which exceed those of the
+// built-in families.
+func withUsersLimits(c *air.Circuit) *air.Circuit {
+	marked := &air.Circuit{Field: c.Field, Tables: slices.Clone(c.Tables)}
+	for i := range marked.Tables {
+		marked.Tables[i].Packed = true
+	}
+	return marked
+}
+
+// checkTable explains the wrong uses of a builder that leave no valid table.
+func checkTable(f *field.Field, t *air.Table, notes authoring.Notes) error {
+	used := slices.Concat(t.Constraints, t.LookupNodes())
+	switch {
+	case slices.Contains(used, -1) && len(notes.Foreign) > 0:
+		return atSite(errors.New("a constraint or a message has a zero air.Expr, or an expression of another table's builder"), notes.Foreign[0])
+	case t.PrepWidth > 0 && len(t.Prep) == 0:
+		return errors.New("the preprocessed columns have no values")
+	case !f.Reduced(t.Prep):
+		return errors.New("a preprocessed value is not below the modulus; make elements with Field.FromUint")
+	}
+	for k := range t.Periodic {
+		if _, err := toElements(f, notes.Periodic[k].Values); err != nil {
+			return atSite(fmt.Errorf("periodic column %d: %w", k, err), notes.Periodic[k].Site)
 		}
 	}
-	switch {
-	case len(used) > 0 && slices.Min(used) < 0:
-		return "a constraint or a message has a zero air.Expr, or an expression of another table's builder"
-	case t.PrepWidth > 0 && len(t.Prep) == 0:
-		return "the preprocessed columns have no values"
-	case !f.Reduced(t.Prep):
-		return "a preprocessed value is not below the modulus; make elements with Field.FromUint"
-	}
-	return ""
+	return nil
 }
 
-// addSalts checks that the preprocessed columns can be extended, and gives those of a hiding circuit salts of zero. The
-// columns are public, and a verifier that compiles the circuit itself must get the same commitment.
-func addSalts(s *system.System) error {
+// checkPreprocessedHeights checks that the preprocessed columns can be extended.
+func checkPreprocessedHeights(s *system.System) error {
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
 		most := system.MaxLogRows(s.Ext.Base) - s.LogExtension(i)
 		if t.PrepWidth > 0 && bits.Len(uint(t.PrepHeight()))-1 > most {
 			return fmt.Errorf("%w: %s: the preprocessed columns have %d rows, but the limit is 2^%d", system.ErrHeights, s.Circuit.TableLabel(i), t.PrepHeight(), most)
 		}
-		if s.Hides() {
-			s.PrepSalts = append(s.PrepSalts, make([]field.Elem, s.PrepSaltElements(i)))
-		}
 	}
 	return nil
+}
+
+// addSalts gives the preprocessed columns of a hiding circuit salts of zero. The columns are public, and a verifier
+// that compiles the circuit itself must get the same commitment.
+func addSalts(s *system.System) {
+	if !s.Hides() {
+		return
+	}
+	for i := range s.Circuit.Tables {
+		s.PrepSalts = append(s.PrepSalts, make([]field.Elem, s.PrepSaltElements(i)))
+	}
 }

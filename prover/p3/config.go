@@ -2,6 +2,9 @@ package p3
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
 	"runtime"
 
 	"rpp-node/prover/device"
@@ -12,13 +15,13 @@ import (
 )
 
 // Config chooses the protocol. With its zero value, every proof has at least 100 proven bits. The prover and the
-// verifier must agree on Hash, FRI and Hiding.
+// verifier must agree on Hash, FRI, Hiding and BlindBuses, and also on Strict if their statements have periodic values.
 type Config struct {
 	// Hash is the hash suite of the Merkle trees and the transcript. The default is Poseidon2.
 	Hash merkle.Kind
 	// FRI replaces all default parameters unless it is zero. The defaults are blow-up 4, arity 8, 110 queries and 12 bits of
 	// grinding before the queries. If every table has fewer than 8 rows, the default is 512 queries, because each query
-	// then proves less.
+	// then proves less. If FRI lacks the arity or the queries, each of its zero fields keeps its default.
 	FRI fri.Params
 	// Hiding makes zero-knowledge proofs. With the default parameters, every table then needs at least 256 rows.
 	Hiding bool
@@ -27,6 +30,31 @@ type Config struct {
 	Floor float64
 	// Threads limits the CPU threads of one call. The default is runtime.GOMAXPROCS.
 	Threads int
+	// Strict makes Compile refuse the mistakes that it otherwise logs. It also binds each proof to the periodic values
+	// of its statement, which changes the bytes of such a proof, and of no other proof. New programs should set it.
+	Strict bool
+	// BlindBuses adds random messages between the tables that share a bus, so that a proof does not confirm a guess of
+	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.
+	BlindBuses bool
+	// MemoryLimit bounds the predicted bytes that one call of Compile, Prove or Export adds to the process. The default is
+	// whatever the operating system grants.
+	MemoryLimit int64
+	// Logger receives the warnings of Compile. The default is slog.Default().
+	Logger *slog.Logger
+}
+
+func (c *Config) check() error {
+	switch {
+	case c.Threads < 0:
+		return fmt.Errorf("p3: Config.Threads is %d, but must not be negative", c.Threads)
+	case c.MemoryLimit < 0:
+		return fmt.Errorf("p3: Config.MemoryLimit is %d, but must not be negative", c.MemoryLimit)
+	case c.Hash > merkle.BLAKE3:
+		return fmt.Errorf("%w: Config.Hash is no hash suite of the 31-bit fields", system.ErrProtocol)
+	case c.BlindBuses && !c.Hiding:
+		return errors.New("p3: Config.BlindBuses hides nothing by itself; also set Config.Hiding")
+	}
+	return nil
 }
 
 // These values are part of the promise, because they decide the bytes of a proof.
@@ -38,17 +66,25 @@ const (
 	shortTableQueries = 512
 )
 
-var defaultFRI = fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 110, QueryPoWBits: 12}
+// DefaultFRI returns the default of Config.FRI for statements that have a table of at least 8 rows.
+func DefaultFRI() fri.Params {
+	return fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 110, QueryPoWBits: 12}
+}
 
 // params returns the FRI parameters for a statement whose tallest table has 2^logHeight rows.
 func (c *Config) params(logHeight int) fri.Params {
-	if c.FRI != (fri.Params{}) {
+	if c.FRI.MaxLogArity != 0 && c.FRI.NumQueries != 0 {
 		return c.FRI
 	}
-	params := defaultFRI
+	defaults := DefaultFRI()
 	if logHeight < usualLogHeight && !c.Hiding { // Hiding refuses such tables.
-		params.NumQueries = shortTableQueries
+		defaults.NumQueries = shortTableQueries
 	}
+	params := c.FRI
+	params.LogBlowup = cmp.Or(params.LogBlowup, defaults.LogBlowup)
+	params.MaxLogArity = cmp.Or(params.MaxLogArity, defaults.MaxLogArity)
+	params.NumQueries = cmp.Or(params.NumQueries, defaults.NumQueries)
+	params.QueryPoWBits = cmp.Or(params.QueryPoWBits, defaults.QueryPoWBits)
 	return params
 }
 

@@ -5,4 +5,5 @@
 // docs/use/go.md is the guide, and has the Rust configuration that verifies the default proofs.
 //
 // The package uses no files and no network. A hiding proof takes its seed from crypto/rand. No goroutine outlives a call.
+// It also builds for WebAssembly and Windows.
 package p3

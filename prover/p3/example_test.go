@@ -21,10 +21,11 @@ func Example() {
 	b.When(b.Transition(), func() { b.AssertEqual(b.Next(0), b.Main(1)) })
 	b.When(b.Transition(), func() { b.AssertEqual(b.Next(1), b.Main(0).Add(b.Main(1))) })
 	b.When(b.Last(), func() { b.AssertEqual(b.Main(1), b.Public(0)) })
-	circuit, err := p3.Compile(p3.Config{}, b)
+	circuit, err := p3.Compile(p3.Config{Strict: true}, b)
 	if err != nil {
 		log.Fatal(err)
 	}
+	defer circuit.Close()
 
 	trace := matrix.New(1<<10, 2)
 	x, y := f.FromUint(0), f.FromUint(1)
@@ -32,7 +33,10 @@ func Example() {
 		trace.Row(i)[0], trace.Row(i)[1] = x, y
 		x, y = y, f.Add(x, y)
 	}
-	statement := p3.Statement{LogHeights: []int{10}, Publics: [][]field.Elem{{x}}}
+	statement, err := circuit.Statement(p3.Integers{LogHeights: []int{10}, Publics: [][]uint64{{377841674}}})
+	if err != nil {
+		log.Fatal(err)
+	}
 	proof, err := circuit.Prove(context.Background(), statement, trace)
 	if err != nil {
 		log.Fatal(err)
@@ -66,7 +70,7 @@ func permutationTraces(f *field.Field, rows int) []matrix.Matrix {
 // A bus shows that two tables contain the same numbers.
 func Example_bus() {
 	f := field.KoalaBear
-	circuit, err := p3.Compile(p3.Config{}, permutationTables(f)...)
+	circuit, err := p3.Compile(p3.Config{Strict: true}, permutationTables(f)...)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -83,13 +87,43 @@ func Example_bus() {
 	fmt.Println(err)
 	// Output:
 	// valid: true
-	// witness does not satisfy the circuit: table "counter": constraint 1 does not vanish on row 6
+	// witness does not satisfy the circuit: table "counter": constraint 1 does not vanish on row 6 (example_test.go:52)
+}
+
+// Only the active rows of a table offer their squares, and the other table looks up a repeating pattern.
+func Example_conditions() {
+	f := field.KoalaBear
+	squares := air.NewBuilder(f, "squares", 4, 0)
+	active, x, y, count := squares.Main(0), squares.Main(1), squares.Main(2), squares.Main(3)
+	squares.If(active, func() {
+		squares.AssertEqual(x.Square(), y)
+		squares.Provide("square", count, x, y)
+	})
+	roots := air.NewBuilder(f, "roots", 1, 0)
+	roots.Send("square", roots.Const(1), 1, roots.Main(0), roots.FixedPeriodic(4, 9))
+	circuit, err := p3.Compile(p3.Config{Strict: true}, squares, roots)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	entries, queries := matrix.New(8, 4), matrix.New(2, 1)
+	for i, root := range []uint64{2, 3} {
+		copy(entries.Row(i), []field.Elem{f.One(), f.FromUint(root), f.FromUint(root * root), f.One()})
+		queries.Row(i)[0] = f.FromUint(root)
+	}
+	statement := p3.Statement{LogHeights: []int{3, 1}}
+	proof, err := circuit.Prove(context.Background(), statement, entries, queries)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("valid:", circuit.Verify(statement, proof) == nil)
+	// Output: valid: true
 }
 
 // A hiding proof does not reveal the order of the numbers.
 func Example_hiding() {
 	f := field.KoalaBear
-	circuit, err := p3.Compile(p3.Config{Hiding: true}, permutationTables(f)...)
+	circuit, err := p3.Compile(p3.Config{Strict: true, Hiding: true, BlindBuses: true}, permutationTables(f)...)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -104,7 +138,7 @@ func Example_hiding() {
 
 // The file has the proof that Plonky3 makes for the same two tables in prover/rust/tests/local/go_library.rs.
 func ExampleCircuit_Verify() {
-	circuit, err := p3.Compile(p3.Config{}, permutationTables(field.KoalaBear)...)
+	circuit, err := p3.Compile(p3.Config{Strict: true}, permutationTables(field.KoalaBear)...)
 	if err != nil {
 		log.Fatal(err)
 	}

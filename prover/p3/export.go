@@ -2,6 +2,7 @@ package p3
 
 import (
 	"bytes"
+	"context"
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/matrix"
@@ -16,7 +17,12 @@ type Files struct {
 // Export encodes the inputs of a proof. It checks their shapes, but not the constraints. Without traces, it returns only
 // the two files that a verifier needs.
 func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
-	l, err := c.checkStatement(&st)
+	circuit, done, err := c.open()
+	if err != nil {
+		return Files{}, err
+	}
+	defer done()
+	l, err := circuit.checkStatement(&st)
 	if err != nil {
 		return Files{}, err
 	}
@@ -25,11 +31,15 @@ func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 	if len(traces) == 0 {
 		return files, nil
 	}
-	if err := checkTraces(s.Circuit, &st, traces); err != nil {
+	if err := checkTraces(circuit.written, &st, traces); err != nil {
 		return Files{}, err
 	}
-	encoded := bytes.NewBuffer(make([]byte, 0, definition.TracesBytes(s, st.LogHeights)))
-	err = definition.WriteTraces(encoded, traces)
-	files.Traces = encoded.Bytes()
+	size := definition.TracesBytes(s, st.LogHeights)
+	err = circuit.config.withMemory(context.Background(), demand{heap: size + circuit.blindingBytes(&st)}, func() error {
+		encoded := bytes.NewBuffer(make([]byte, 0, size))
+		err := definition.WriteTraces(encoded, circuit.blindTraces(traces))
+		files.Traces = encoded.Bytes()
+		return err
+	})
 	return files, err
 }

@@ -40,7 +40,7 @@ func usualShape(c *air.Circuit) *Statement {
 }
 
 // pack returns the system for the heights and the periods of a statement.
-func (c *Circuit) pack(st *Statement) (*system.System, error) {
+func (c *compiled) pack(st *Statement) (*system.System, error) {
 	rules := make([]lookup.Rules, len(c.tables.Tables))
 	for i := range rules {
 		rules[i] = lookup.Rules{HintRaises: true, Hiding: c.config.Hiding, LogHeight: st.LogHeights[i]}
@@ -54,7 +54,7 @@ func (c *Circuit) pack(st *Statement) (*system.System, error) {
 }
 
 // layoutFor returns the layout for a statement that fits the usual layout.
-func (c *Circuit) layoutFor(st *Statement) (*layout, error) {
+func (c *compiled) layoutFor(st *Statement) (*layout, error) {
 	usual := c.usual.key
 	periodic := slices.ContainsFunc(c.tables.Tables, func(t air.Table) bool { return t.Periodic > 0 })
 	if !periodic && c.config.params(slices.Max(st.LogHeights)) == usual.Sys.FRI {

@@ -41,8 +41,10 @@ func heights(log int) p3.Statement { return p3.Statement{LogHeights: []int{log, 
 // The Rust tests require that Plonky3 makes and accepts the same file.
 func TestDefaultProofHasTheBytesOfPlonky3(t *testing.T) {
 	f := field.KoalaBear
-	c := must(p3.Compile(p3.Config{}, permutationTables(f)...))
-	testenv.Golden(t, "testdata/permutation.proof", must(c.Prove(t.Context(), heights(5), permutationTraces(f, 32)...)), false)
+	for _, config := range []p3.Config{{}, {Strict: true}} {
+		c := must(p3.Compile(config, permutationTables(f)...))
+		testenv.Golden(t, "testdata/permutation.proof", must(c.Prove(t.Context(), heights(5), permutationTraces(f, 32)...)), false)
+	}
 }
 
 func TestDefaultsReachTheFloorAtEveryHeight(t *testing.T) {
@@ -132,11 +134,7 @@ func TestPreprocessedAndPeriodicColumns(t *testing.T) {
 }
 
 func TestMemoryLastsAsLongAsACopyOfTheCircuit(t *testing.T) {
-	f := field.KoalaBear
-	trace := permutationTraces(f, 1<<16)[0]
-	b := air.NewBuilder(f, "fixed", 1, 0)
-	b.SetPreprocessed(1, trace.Values)
-	b.AssertEqual(b.Main(0), b.Prep(0))
+	b, st, trace := fixedTable()
 	mapped := func() int64 {
 		runtime.GC()
 		bytes, _ := memory.Mapped()
@@ -146,7 +144,6 @@ func TestMemoryLastsAsLongAsACopyOfTheCircuit(t *testing.T) {
 	if mapped() == 0 {
 		t.Fatal("the key holds no memory outside the heap")
 	}
-	st := p3.Statement{LogHeights: []int{16}}
 	if err := copied.Verify(st, must(copied.Prove(t.Context(), st, trace))); err != nil {
 		t.Error(err)
 	}
@@ -172,7 +169,8 @@ func TestInvalidTracesAreLocated(t *testing.T) {
 			t.Errorf("a false constraint: %v", err)
 		}
 		err = proveWith(1, f.FromUint(1000))
-		if e, ok := errors.AsType[*p3.BusError](err); !ok || e.Bus != "numbers" {
+		if e, ok := errors.AsType[*p3.BusError](err); !ok || e.Bus != "numbers" || e.Table != "shuffled" || e.Row != 77 ||
+			!strings.Contains(err.Error(), `table "counter", row 178, is left over on the other side (example_test.go:`) {
 			t.Errorf("an unbalanced bus: %v", err)
 		}
 		err = proveWith(1, field.Elem(f.Modulus()))
@@ -196,6 +194,17 @@ func TestFloorApplies(t *testing.T) {
 	for _, err := range []error{oneRow, refusal, strict.Verify(heights(5), made)} {
 		if _, ok := errors.AsType[*soundness.BelowFloorError](err); !ok {
 			t.Errorf("%v, want a refusal below the floor", err)
+		}
+	}
+}
+
+func TestIncompleteParametersKeepTheOtherDefaults(t *testing.T) {
+	more, complete := p3.DefaultFRI(), fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 90}
+	more.NumQueries = 150
+	for given, want := range map[fri.Params]fri.Params{{}: p3.DefaultFRI(), {NumQueries: 150}: more, complete: complete} {
+		c := must(p3.Compile(p3.Config{FRI: given}, permutationTables(field.KoalaBear)...))
+		if got := must(definition.Decode(must(c.Export(heights(5))).Definition)).FRI; got != want {
+			t.Errorf("%+v gives %+v, want %+v", given, got, want)
 		}
 	}
 }
@@ -247,7 +256,7 @@ func TestInvalidCircuitsAreRefused(t *testing.T) {
 			t.Errorf("circuit %d: %v", i, err)
 		}
 	}
-	for _, config := range []p3.Config{{Threads: -1}, {Hash: merkle.Poseidon2W8}, {Hash: 99}, {FRI: fri.Params{NumQueries: 100}}} {
+	for _, config := range []p3.Config{{Threads: -1}, {Hash: merkle.Poseidon2W8}, {Hash: 99}, {FRI: fri.Params{NumQueries: -1}}, {BlindBuses: true}, {MemoryLimit: -1}} {
 		if _, err := p3.Compile(config, good...); err == nil {
 			t.Errorf("%+v is accepted", config)
 		}

@@ -5,12 +5,13 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"runtime"
+	"fmt"
+	"slices"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -21,32 +22,89 @@ type BusError = engine.BusError
 
 // Prove returns a proof that the traces satisfy the circuit and the statement. It does not change the traces.
 //
-// For invalid traces, the error wraps [air.ErrWitness]. An [*air.ConstraintError] names the failing table, row and
-// constraint, and a [*BusError] names an unbalanced bus. No error contains the value of a cell. A proof that would be
-// below the floor is refused with a [*soundness.BelowFloorError]. When the context ends, Prove finishes its current step and
-// returns the context's error.
+// For invalid traces, the error wraps [air.ErrWitness], and its text has the source line. Within it, errors.As finds an
+// [*air.ConstraintError], which names the failing table, row and constraint, or a [*BusError]. No error contains the value
+// of a cell. A proof that would be below the floor is refused with a [*soundness.BelowFloorError], and a proof that does not
+// fit with [ErrMemory]. When the context ends, Prove finishes its current step and returns the context's error.
 func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matrix) ([]byte, error) {
 	if ctx == nil {
 		return nil, errors.New("p3: the context is nil; pass context.Background()")
 	}
-	l, err := c.checkStatement(&st)
+	circuit, done, err := c.open()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := registered.NewClaim(l.verifying, &st, c.config.floor()); err != nil {
+	defer done()
+	l, err := circuit.checkStatement(&st)
+	if err != nil {
 		return nil, err
 	}
-	if err := checkTraces(l.key.Sys.Circuit, &st, traces); err != nil {
+	if _, err := registered.NewClaim(l.verifying, &st, circuit.config.floor()); err != nil {
 		return nil, err
 	}
-	defer runtime.KeepAlive(c.usual) // Its cleanup releases the key.
-	defer memory.Shed()              // The buffers of a proof must not stay with a program that makes no further proof.
+	if err := checkTraces(circuit.written, &st, traces); err != nil {
+		return nil, err
+	}
+	var proof []byte
+	need := proofDemand(l.key.Sys, &st, circuit.config.cpu().Workers())
+	need.heap += circuit.blindingBytes(&st)
+	err = circuit.config.withMemory(ctx, need, func() (err error) {
+		proof, err = circuit.prove(ctx, l.key, &st, traces)
+		return err
+	})
+	return proof, err
+}
+
+func (c *compiled) prove(ctx context.Context, key *engine.Key, st *Statement, traces []matrix.Matrix) ([]byte, error) {
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	proof, err := l.key.Prove(&st, traces, &seed, stark.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
-	if errors.Is(err, stark.ErrContradiction) {
-		return nil, cmp.Or(engine.Diagnose(l.key.Sys, &st, traces, ctx.Err), err)
+	blinded := c.blindTraces(traces)
+	proof, err := key.Prove(st, blinded, &seed, stark.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
+	if !errors.Is(err, stark.ErrContradiction) {
+		return proof, err
 	}
-	return proof, err
+	reason := c.locate(ctx, st, traces)
+	if reason == nil { // The traces are valid, so the circuit is at fault.
+		reason = cmp.Or(engine.Diagnose(key.Sys, st, blinded, ctx.Err), err)
+	}
+	if c.unprovable != nil && ctx.Err() == nil {
+		return nil, fmt.Errorf("%w; a possible cause is an %w", reason, c.unprovable)
+	}
+	return nil, reason
+}
+
+// locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,
+// because packing merges their lookups.
+func (c *compiled) locate(ctx context.Context, st *Statement, traces []matrix.Matrix) error {
+	err := withUsersLimits(c.written).Locate(traces, st.Publics, st.Periodic, ctx.Err)
+	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
+		return atSite(e, siteOf(c.notes[e.TableIndex].Constraints, e.Constraint))
+	}
+	e, ok := errors.AsType[*air.BalanceError](err)
+	if !ok {
+		return err
+	}
+	other := e.Counterpart
+	if other != nil && c.isFreeQuery(other) && !c.isFreeQuery(e) {
+		e, other = other, e
+	}
+	err = &BusError{Bus: e.Bus, Table: e.Table, TableIndex: e.TableIndex, Row: e.Row, SharedName: e.SharedName}
+	err = atSite(err, siteOf(c.notes[e.TableIndex].Lookups, e.Lookup))
+	if other != nil {
+		err = fmt.Errorf("%w; the message of %s, row %d, is left over on the other side", err, c.written.TableLabel(other.TableIndex), other.Row)
+		err = atSite(err, siteOf(c.notes[other.TableIndex].Lookups, other.Lookup))
+	}
+	return err
+}
+
+// isFreeQuery reports whether a message has a weight, and a column that no constraint reads. All constraints hold when a
+// bus is blamed, so such a column is more likely to be wrong than the other side of a permutation.
+func (c *compiled) isFreeQuery(e *air.BalanceError) bool {
+	g := graph{table: &c.written.Tables[e.TableIndex]}
+	message := g.table.Lookups[e.Lookup].Tuples[0]
+	constrained := g.reach(g.table.Constraints)
+	return message.Weight > 0 && slices.ContainsFunc(message.Fields, func(id air.NodeID) bool {
+		return g.table.Nodes[id].Op == air.OpMain && !constrained[id]
+	})
 }

@@ -16,23 +16,27 @@ import (
 //
 //   - LogHeights are the base-2 logarithms of the numbers of rows. They are required.
 //   - Publics are the public values. The list may be nil if no table has any.
-//   - Periodic has one period of each periodic column. The list may be nil if no table has any.
+//   - Periodic has one period of each column from NewPeriodic. The list may be nil if no table has any.
 //   - Start is the state of a transcript that has been used before, and is usually zero.
 //
-// A verifier must choose the statement itself. A prover that chooses the heights or the periodic columns proves another claim.
+// The elements are in Montgomery form; [Circuit.Statement] makes them from ordinary integers.
+//
+// A verifier must check that the whole statement is the claim that it wants. Without Config.Strict, it must
+// never take periodic values from the prover, which could then prove a false claim.
 type Statement = verifier.Statement
 
 // checkStatement completes a statement, checks that it fits the circuit, and returns its layout.
-func (c *Circuit) checkStatement(st *Statement) (*layout, error) {
-	if c == nil || c.usual == nil {
-		return nil, fmt.Errorf("%w: the circuit does not come from p3.Compile", air.ErrCircuit)
-	}
+func (c *compiled) checkStatement(st *Statement) (*layout, error) {
 	s := c.usual.verifying
 	if err := s.CheckHeights(st.LogHeights); err != nil {
 		return nil, fmt.Errorf("Statement.LogHeights: %w", err)
 	}
 	if st.Publics == nil {
 		st.Publics = make([][]field.Elem, len(st.LogHeights))
+	}
+	varies := slices.ContainsFunc(st.Periodic, func(columns [][]field.Elem) bool { return len(columns) > 0 })
+	if err := c.addFixedPeriodic(st); err != nil {
+		return nil, err
 	}
 	if err := cmp.Or(s.CheckPublics(st.Publics), s.CheckPeriodic(st.Periodic, st.LogHeights)); err != nil {
 		return nil, err
@@ -41,12 +45,17 @@ func (c *Circuit) checkStatement(st *Statement) (*layout, error) {
 	if _, err := definition.DecodeStatement(definition.EncodeStatement(st), s); err != nil {
 		return nil, fmt.Errorf("the statement cannot be encoded: %w", err)
 	}
+	if varies && c.config.Strict {
+		if err := bindPeriodic(s, st); err != nil {
+			return nil, err
+		}
+	}
 	return c.layoutFor(st)
 }
 
 // checkTraces refuses traces that have the wrong shape for a checked statement, or a cell that is no field element.
 func checkTraces(c *air.Circuit, st *Statement, traces []matrix.Matrix) error {
-	if err := c.CheckShape(traces, st.Publics); err != nil {
+	if err := withUsersLimits(c).CheckShape(traces, st.Publics); err != nil {
 		return err
 	}
 	for i, t := range traces {

@@ -15,11 +15,16 @@ var ErrRejected = errors.New("p3: the proof is rejected")
 // Other errors do not depend on the proof. If the statement has fewer proven bits than the floor, the error is a
 // [*soundness.BelowFloorError].
 func (c *Circuit) Verify(st Statement, proof []byte) error {
-	l, err := c.checkStatement(&st)
+	circuit, done, err := c.open()
 	if err != nil {
 		return err
 	}
-	claim, err := registered.NewClaim(l.verifying, &st, c.config.floor())
+	defer done()
+	l, err := circuit.checkStatement(&st)
+	if err != nil {
+		return err
+	}
+	claim, err := registered.NewClaim(l.verifying, &st, circuit.config.floor())
 	if err != nil {
 		return err
 	}

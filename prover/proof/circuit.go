@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 )
@@ -47,7 +48,8 @@ func (v *Verifier) VerifyCircuit(file, definitionFile, statementFile []byte) (*C
 	return p, nil
 }
 
-func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
+func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (_ *CircuitProof, err error) {
+	defer memory.Catch(&err)
 	o := registered.ClaimOptions{
 		ProofName: "the file", DefinitionName: "the definition", StatementName: "the given statement",
 		Device: device.NewCPU(runtime.GOMAXPROCS(0)), MemoryLimit: cmp.Or(v.MemoryLimit, defaultMemoryLimit),

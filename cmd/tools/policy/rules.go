@@ -152,6 +152,7 @@ var purityExceptions = []exception{
 	{"prover/testenv", "syscall", "puts the programs of a test into a process group; testOnly keeps it out of the product"},
 	{"prover/ntt", "os", "reads RPP_NTT_TILES, which chooses between two methods that compute the same bytes"},
 	{"prover/p3", "crypto/rand", "is an entry point, which draws the seed of a hiding proof as the commands do"},
+	{"prover/p3", "log/slog", "is an entry point, which warns of an author's mistakes through the caller's logger or the default logger"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
 

@@ -1,0 +1,169 @@
+package p3
+
+import (
+	"slices"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+)
+
+// graph has what is known about the nodes of a valid table without a trace.
+type graph struct {
+	table  *air.Table
+	scales []rowScales // by node
+	signs  []signs     // by node
+}
+
+func newGraph(f *field.Field, t *air.Table) *graph {
+	g := &graph{table: t, scales: scalesOf(t)}
+	g.findSigns(f)
+	return g
+}
+
+// reach marks the nodes on which the given nodes depend.
+func (g *graph) reach(roots []air.NodeID) []bool {
+	reached := make([]bool, len(g.table.Nodes))
+	for _, id := range roots {
+		reached[id] = true
+	}
+	for id, n := range slices.Backward(g.table.Nodes) {
+		if !reached[id] || n.Op.Leaf() || n.Op == air.OpSub && n.A == n.B {
+			continue
+		}
+		reached[n.A] = true
+		if n.Op != air.OpNeg {
+			reached[n.B] = true
+		}
+	}
+	return reached
+}
+
+// unreadPublics returns the public values that no constraint and no message reads, apart from the exceptions.
+func (g *graph) unreadPublics(except []int) (unread []int) {
+	read := make([]bool, g.table.Publics)
+	for _, i := range except {
+		read[i] = true
+	}
+	for id, reached := range g.reach(slices.Concat(g.table.Constraints, g.table.LookupNodes())) {
+		if n := g.table.Nodes[id]; reached && n.Op == air.OpPublic {
+			read[n.A] = true
+		}
+	}
+	for i := range read {
+		if !read[i] {
+			unread = append(unread, i)
+		}
+	}
+	return unread
+}
+
+// vanishesWith reports whether a count is zero wherever one of the conditions is, because it has all their factors.
+// A negative condition belongs to another table.
+func (g *graph) vanishesWith(count air.NodeID, conditions []int32) bool {
+	if len(conditions) == 0 || g.signs[count] == 0 {
+		return true
+	}
+	own := g.factors(int32(count))
+	for _, condition := range conditions {
+		if condition < 0 {
+			return false
+		}
+		for _, factor := range g.factors(condition) {
+			if !slices.Contains(own, factor) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// factors returns the factors of a product that can be zero.
+func (g *graph) factors(product int32) (factors []int32) {
+	seen := map[int32]bool{}
+	for open := []int32{product}; len(open) > 0; open = open[1:] {
+		id := open[0]
+		switch n := g.table.Nodes[id]; {
+		case seen[id], n.Op == air.OpConst && n.Value != 0:
+		case n.Op == air.OpMul:
+			open = append(open, n.A, n.B)
+		case n.Op == air.OpNeg:
+			open = append(open, n.A)
+		default:
+			factors = append(factors, id)
+		}
+		seen[id] = true
+	}
+	return factors
+}
+
+// signs is the set of signs that a node can have as the count of a message. It is empty for a node that is always zero.
+type signs uint8
+
+const (
+	positive signs = 1 << iota
+	negative
+)
+
+func signOf(f *field.Field, e field.Elem) signs {
+	switch {
+	case e == 0:
+		return 0
+	case f.Uint(e) > f.Modulus()/2:
+		return negative
+	}
+	return positive
+}
+
+func (s signs) negated() signs { return s&positive<<1 | s&negative>>1 }
+
+func (s signs) times(o signs) (product signs) {
+	if s&positive != 0 {
+		product |= o
+	}
+	if s&negative != 0 {
+		product |= o.negated()
+	}
+	return product
+}
+
+// findSigns takes a main column to be positive if it is a bit, or a multiplicity that no constraint reads. Other
+// constraints may be meant to allow both signs, as x² = 1 does.
+func (g *graph) findSigns(f *field.Field) {
+	t := g.table
+	one := air.Node{Op: air.OpConst, Value: f.One()}
+	constrained := g.reach(t.Constraints)
+	bit := make([]bool, len(t.Nodes))
+	for id, n := range t.Nodes {
+		if !constrained[id] || n.Op != air.OpMul {
+			continue
+		}
+		if right := t.Nodes[n.B]; right.Op == air.OpSub && right.A == n.A && t.Nodes[right.B] == one { // as AssertBool makes it
+			bit[n.A] = true
+		}
+	}
+	preprocessed := make([]signs, t.PrepWidth)
+	for i, e := range t.Prep {
+		preprocessed[i%t.PrepWidth] |= signOf(f, e)
+	}
+	g.signs = make([]signs, len(t.Nodes))
+	for id, n := range t.Nodes {
+		switch {
+		case n.Op == air.OpConst:
+			g.signs[id] = signOf(f, n.Value)
+		case n.Op == air.OpPrep:
+			g.signs[id] = preprocessed[n.B]
+		case bit[id], n.Op == air.OpMain && !constrained[id], n.Op == air.OpSub && t.Nodes[n.A] == one && bit[n.B]:
+			g.signs[id] = positive
+		case n.Op == air.OpNeg:
+			g.signs[id] = g.signs[n.A].negated()
+		case n.Op == air.OpAdd:
+			g.signs[id] = g.signs[n.A] | g.signs[n.B]
+		case n.Op == air.OpSub:
+			g.signs[id] = g.signs[n.A] | g.signs[n.B].negated()
+		case n.Op == air.OpMul:
+			g.signs[id] = g.signs[n.A].times(g.signs[n.B])
+		default:
+			g.signs[id] = positive | negative
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package p3
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"sync"
+
+	"rpp-node/prover/driver"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// ErrMemory is wrapped by the error of a call that needs more memory than Config.MemoryLimit or the operating system
+// allows. The circuit stays usable.
+var ErrMemory = errors.New("p3: not enough memory")
+
+// arenaBytes is the step in which the Go heap takes address space.
+const arenaBytes = 64 << 20
+
+// demand is the predicted memory of a call, in bytes outside the Go heap and inside it.
+type demand struct{ mapped, heap int64 }
+
+// keyDemand predicts the memory that the commitment to the preprocessed columns adds.
+func keyDemand(s *system.System, workers int) demand {
+	m := driver.KeyPlan{Sys: s}.Memory(workers)
+	return demand{mapped: m.Tree + m.Building, heap: m.Heap}
+}
+
+// proofDemand predicts the memory that a proof adds to its key and its traces. At the collector's default pace, the Go
+// heap has as much garbage as live data.
+func proofDemand(s *system.System, st *Statement, workers int) demand {
+	f := driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{})
+	var constants int64
+	for _, h := range st.LogHeights {
+		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())
+	}
+	return demand{mapped: f.Buffers, heap: 2 * (f.Heap + min(constants, ntt.MaxConstantBytes))}
+}
+
+// withMemory runs work that has the given demand. The system may still refuse a buffer, for example
+// because the rest of the program has grown since the check.
+func (c *Config) withMemory(ctx context.Context, d demand, work func() error) error {
+	bytes := d.mapped + d.heap
+	if c.MemoryLimit > 0 && bytes > c.MemoryLimit {
+		return fmt.Errorf("%w: the call needs %d MiB, but Config.MemoryLimit is %d MiB; raise the limit, or use fewer threads or shorter tables",
+			ErrMemory, driver.Mebibytes(bytes), c.MemoryLimit>>20)
+	}
+	err := runReserved(ctx, d, work)
+	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {
+		return fmt.Errorf("%w: %w", ErrMemory, err)
+	}
+	return err
+}
+
+func runReserved(ctx context.Context, d demand, work func() error) (err error) {
+	if err := reserve(ctx, d); err != nil {
+		return err
+	}
+	defer unreserve(d)
+	defer memory.Catch(&err)
+	return work()
+}
+
+// running counts the predicted memory of the calls that run in this process.
+var running struct {
+	sync.Mutex
+	bytes   int64
+	waiters []chan struct{} // closed when a call ends
+}
+
+// reserve checks in advance that the process can get the memory, because Go ends a program whose heap cannot grow.
+// If it does not fit beside the running calls, it waits for those calls.
+func reserve(ctx context.Context, d demand) error {
+	for {
+		retry, err := tryReserve(d)
+		if retry == nil {
+			return err
+		}
+		select {
+		case <-retry:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// tryReserve reserves the memory, refuses it, or returns a channel that says when to try again.
+func tryReserve(d demand) (retry chan struct{}, err error) {
+	if d == (demand{}) {
+		return nil, nil
+	}
+	running.Lock()
+	defer running.Unlock()
+	total := running.bytes + d.mapped + d.heap
+	need := total + min(total, arenaBytes)
+	if memory.Probe(need) != nil {
+		if running.bytes > 0 {
+			retry = make(chan struct{})
+			running.waiters = append(running.waiters, retry)
+			return retry, nil
+		}
+		if err := memory.Probe(need - min(d.heap, idleHeapBytes())); err != nil {
+			return nil, err
+		}
+	}
+	running.bytes = total
+	return nil, nil
+}
+
+// idleHeapBytes collects the garbage of earlier calls, and returns what the Go heap can then hold without growing.
+func idleHeapBytes() int64 {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapIdle)
+}
+
+func unreserve(d demand) {
+	memory.Shed() // The buffers of a call must not stay with a program that makes no further call.
+	running.Lock()
+	defer running.Unlock()
+	running.bytes -= d.mapped + d.heap
+	for _, waiter := range running.waiters {
+		close(waiter)
+	}
+	running.waiters = nil
+}

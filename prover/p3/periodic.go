@@ -1,0 +1,62 @@
+package p3
+
+import (
+	"fmt"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+	"rpp-node/prover/system"
+)
+
+// variablePeriodic returns the numbers of a table's periodic columns whose values come from the statement.
+func (c *compiled) variablePeriodic(table int) (columns []int) {
+	for k := range c.written.Tables[table].Periodic {
+		if c.notes[table].Periodic[k].Values == nil {
+			columns = append(columns, k)
+		}
+	}
+	return columns
+}
+
+// addFixedPeriodic gives a statement new lists of periodic columns, which also have the values of FixedPeriodic.
+func (c *compiled) addFixedPeriodic(st *Statement) error {
+	all := make(air.Periodic, len(c.written.Tables))
+	if st.Periodic != nil && len(st.Periodic) != len(all) {
+		return fmt.Errorf("%w: %d lists for %d tables", air.ErrPeriodic, len(st.Periodic), len(all))
+	}
+	for i := range all {
+		given := st.Periodic.Of(i)
+		variable := c.variablePeriodic(i)
+		if len(given) != len(variable) {
+			return fmt.Errorf("%w: %s takes %d periodic columns from the statement, but %d are given",
+				air.ErrPeriodic, c.written.TableLabel(i), len(variable), len(given))
+		}
+		all[i] = make([][]field.Elem, c.written.Tables[i].Periodic)
+		for k, column := range c.notes[i].Periodic {
+			all[i][k], _ = toElements(c.written.Field, column.Values) // Compile has checked the values.
+		}
+		for place, k := range variable {
+			all[i][k] = given[place]
+		}
+	}
+	st.Periodic = all
+	return nil
+}
+
+// bindPeriodic makes the start of the transcript depend on the periodic columns. Plonky3's transcript does not observe
+// them, so a prover could otherwise choose them after it has seen the challenges. These steps decide the bytes of a proof.
+func bindPeriodic(s *system.System, st *Statement) error {
+	transcript, err := s.Challenger().Start(s.Ext, &st.Start)
+	if err != nil {
+		return err
+	}
+	for _, columns := range st.Periodic {
+		for _, column := range columns {
+			transcript.Observe("period", s.Ext.Base.FromUint(uint64(len(column))))
+			transcript.Observe("periodic column", column...)
+		}
+	}
+	transcript.Sample() // A challenger over bytes keeps all its input until the next sample.
+	st.Start = transcript.State()
+	return nil
+}
