@@ -65,6 +65,7 @@ compare-rust: build ## time the Rust crate against tuned and default builds of P
 compare-shards: ## time state/block-512 on one worker, split and as a bundle; measure heavy proofs on up to 16 workers, and work stealing (needs cargo and 12 GiB; variable: PAIRS)
 	@export PAIRS=$(PAIRS); code=0; \
 		.ci/gate $@ sharing ./cluster/local 'Test(Sharing|Bundle)Speed' split-heavy ./cluster/test/process TestHeavySplitSpeed || code=1; \
+		.ci/gate $@ servers ./cluster/test/servers 'TestServers.*' || code=1; \
 		.ci/stealing $@ || code=1; \
 		exit $$code
 

@@ -1,12 +1,14 @@
 package shapetest
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
@@ -193,4 +195,13 @@ func (d Design) Traces(random *rand.Rand) (traces []matrix.Matrix) {
 		traces = append(traces, t.trace(d.Ext.Base, random))
 	}
 	return traces
+}
+
+// Files returns the three files of a valid proof.
+func (d Design) Files(tb testing.TB) (circuit, statement, traces []byte) {
+	var file bytes.Buffer
+	if err := definition.WriteTraces(&file, d.Traces(rand.New(rand.NewPCG(1, 2)))); err != nil {
+		tb.Fatal(err)
+	}
+	return definition.Encode(d.System(tb)), definition.EncodeStatement(d.Statement()), file.Bytes()
 }

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"maps"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
@@ -8,6 +9,7 @@ import (
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
+	"slices"
 )
 
 // Under Plan.Even, every shard has an equal part of each quotient and of each opening: its sample. Package sampling
@@ -87,25 +89,32 @@ func inChunkOrder[T field.Element](j *Job, each tree.For, results []ResultOf[T])
 	if !j.Plan.Even {
 		return results
 	}
-	ordered := ResultOf[T]{Values: map[int][]T{}}
-	for table := range j.LogHeights {
-		if !j.EvaluatedByShards(table) {
-			ordered.Values[table] = results[len(results)-1].Values[table]
-			continue
+	byTable := make([][]T, len(j.LogHeights))
+	each(len(byTable), func(from, to int) {
+		for table := from; table < to; table++ {
+			byTable[table] = orderedValues(j, each, table, results)
 		}
-		values := make([]T, 1<<j.LogQuotient(table))
-		if ordered.Values[table] = values; j.samplesQuotient(table) {
-			j.recombine(each, table, field.Flatten(values), func(shard int) []field.Elem { return field.Flatten(results[shard].Values[table]) })
-			continue
-		}
-		for shard := range j.Shards() {
-			part := results[shard].Values[table]
-			for _, rows := range j.evaluates(table, shard) {
-				part = part[copy(values[rows.from:rows.to], part):]
-			}
+	})
+	return []ResultOf[T]{{Values: maps.Collect(slices.All(byTable))}}
+}
+
+// orderedValues is inChunkOrder for one table.
+func orderedValues[T field.Element](j *Job, each tree.For, table int, results []ResultOf[T]) []T {
+	if !j.EvaluatedByShards(table) {
+		return results[len(results)-1].Values[table]
+	}
+	values := make([]T, 1<<j.LogQuotient(table))
+	if j.samplesQuotient(table) {
+		j.recombine(each, table, field.Flatten(values), func(shard int) []field.Elem { return field.Flatten(results[shard].Values[table]) })
+		return values
+	}
+	for shard := range j.Shards() {
+		part := results[shard].Values[table]
+		for _, rows := range j.evaluates(table, shard) {
+			part = part[copy(values[rows.from:rows.to], part):]
 		}
 	}
-	return []ResultOf[T]{ordered}
+	return values
 }
 
 // recombine adds the coefficients of a table's chunks to dst, from the coefficients of the shards' r_j.
@@ -117,7 +126,7 @@ func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder fu
 	log, words := set.LogLength(), len(dst)/shards
 	perChunk := 1 << (j.LogHeights[table] - log)
 	weights := matrix.New(shards, shards) // by K coefficients of dst, and by shard
-	for shard := range shards {
+	weigh := func(shard int) {
 		basis := set.Basis(f, shard)
 		for first := 0; first < shards; first += perChunk {
 			wrap, power := f.Exp2(j.point(logRows, first<<log), j.LogHeights[table]), f.One()
@@ -130,7 +139,13 @@ func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder fu
 			}
 		}
 	}
-	parallel.Blocks(each, words, 8*pieceWords, func(from, to int) {
+	each(shards, func(from, to int) {
+		for shard := from; shard < to; shard++ {
+			weigh(shard)
+		}
+	})
+	parallel.Blocks(each, len(dst), 4*lightValues, func(from, to int) { clear(dst[from:to]) }) // A read would fault each page twice.
+	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
 		var scratch [pieceWords]field.Elem
 		for ; from < to; from += pieceWords {
 			n := min(pieceWords, to-from)

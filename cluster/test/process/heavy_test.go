@@ -19,6 +19,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/test/servers"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
@@ -26,8 +27,10 @@ import (
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
-// TestHeavySplitSpeed measures what a split saves of the time and the memory of the shapes A and B. Each ratio of
-// times is the median of PAIRS rounds, in each of which the whole proof and the splits take turns.
+func TestParticipant(t *testing.T) { servers.Participate(t) }
+
+// TestHeavySplitSpeed measures the CPU time, the memory and the upload of a split of shape A, and checks the latency that
+// package servers computes against two real workers. Each ratio of times is the median of PAIRS rounds.
 func TestHeavySplitSpeed(t *testing.T) {
 	testenv.Gate(t, "compare-shards")
 	rounds, err := strconv.Atoi(cmp.Or(os.Getenv("PAIRS"), "5"))
@@ -36,7 +39,9 @@ func TestHeavySplitSpeed(t *testing.T) {
 	}
 	h := newHeavyFleet(t, program(t))
 	h.useRust()
-	a, b := newHeavyJob(t, shapetest.A), newHeavyJob(t, shapetest.B)
+	circuit, statement, traces := shapetest.A.Files(t)
+	a := servers.NewJob(t, circuit, statement, traces)
+	const shards, linkBits = 16, 10e9
 
 	h.addWorkers(1, 5<<30)
 	wholeBytes := h.peakBytes(h.prove(nil))
@@ -46,19 +51,17 @@ func TestHeavySplitSpeed(t *testing.T) {
 		ratios[name] = append(ratios[name], float64(part)/float64(whole))
 	}
 	for range rounds {
-		alone, many := a.run(1), a.run(16)
-		add("a16", a.latency(many), a.latency(alone))
-		add("cpu16", summedCPU(many), summedCPU(alone))
-		add("a4", a.latency(a.run(4)), a.latency(alone))
-		add("b4", b.latency(b.run(4)), b.latency(b.run(1)))
-		a.checkMemory(many)
+		many := a.Run(servers.Group{Cores: 1, Shares: servers.Even(16, shards)})
+		add("cpu16", summedCPU(many), summedCPU(a.Run(servers.Group{Cores: 1})))
+		checkReservedMemory(t, a, many)
 
 		two := named(h.prove(nil).leases, "conduct")
 		if len(two) != 1 {
 			t.Fatalf("two workers have not shared the proof: %v", two)
 		}
 		time.Sleep(3 * time.Second) // Idle devices free buffers of this size, so the next proof starts as cold as a new process.
-		add("two", a.latency(a.run(2)), time.Duration(two[0].DurationUs)*time.Microsecond)
+		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, shards)})
+		add("two", servers.TermsOf(pair[0], pair[1]).Sum()+a.Transfers(2, linkBits), time.Duration(two[0].DurationUs)*time.Microsecond)
 	}
 
 	h.stopWorkers()
@@ -68,23 +71,28 @@ func TestHeavySplitSpeed(t *testing.T) {
 		t.Fatalf("%d participants: %s", len(r.leases), r.leases[0].Reason)
 	}
 	figure := func(name string) float64 { return median(ratios[name]) }
-	memory, sent := float64(h.peakBytes(r))/float64(wholeBytes), float64(r.sent)/float64(a.witnessBytes)
-	fmt.Printf("split-heavy a4=%.2f a16=%.2f b4=%.2f cpu16=%.2f memory16=%.2f sent=%.2f\n", figure("a4"), figure("a16"), figure("b4"), figure("cpu16"), memory, sent)
-	fmt.Printf("split-heavy computed_over_measured=%.2f for two real workers; a4, a16 and b4 are computed from CPU times and bytes\n", figure("two"))
+	memory, sent := float64(h.peakBytes(r))/float64(wholeBytes), float64(r.sent)/float64(a.WitnessBytes)
+	fmt.Printf("split-heavy cpu16=%.2f memory16=%.2f sent=%.2f computed_over_measured=%.2f\n", figure("cpu16"), memory, sent, figure("two"))
 	above := func(value, limit float64) bool { return math.Round(100*value) > math.Round(100*limit) }
-	if above(figure("a4"), 0.32) || above(figure("a16"), 0.14) || above(figure("b4"), 0.36) || above(figure("cpu16"), 1.8) ||
-		above(memory, 0.3) || above(sent, 1.1) || sent < 1 || above(math.Abs(figure("two")-1), 0.15) {
-		t.Error("want at most a4=0.32 a16=0.14 b4=0.36 cpu16=1.8 memory16=0.3 sent=1.1, and a computed latency within 15 % of the measured latency")
+	if above(figure("cpu16"), 1.8) || above(memory, 0.3) || above(sent, 1.1) || sent < 1 || above(math.Abs(figure("two")-1), 0.15) {
+		t.Error("want at most cpu16=1.8 memory16=0.3 sent=1.1, and a computed latency within 15 % of the measured latency")
 	}
 }
 
-// checkMemory compares the peaks of a run with what the scheduler reserves.
-func (h *heavyJob) checkMemory(runs []participantRun) {
-	m := h.job.Split
+func summedCPU(runs []servers.Measurement) (sum time.Duration) {
+	for _, run := range runs {
+		sum += run.CPU
+	}
+	return sum
+}
+
+// checkReservedMemory compares the peaks of a run with what the scheduler reserves.
+func checkReservedMemory(t *testing.T, job *servers.Job, runs []servers.Measurement) {
+	m := job.Split
 	reserved := m.SeatBytes + int64((m.Blocks+len(runs)-1)/len(runs))*m.BlockBytes
 	for i, run := range runs {
 		if run.PeakBytes > reserved {
-			h.t.Errorf("participant %d has used %d MiB, but %d MiB are reserved", i, run.PeakBytes>>20, reserved>>20)
+			t.Errorf("participant %d has used %d MiB, but %d MiB are reserved", i, run.PeakBytes>>20, reserved>>20)
 		}
 	}
 }

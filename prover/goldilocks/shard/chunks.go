@@ -36,7 +36,7 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 func chunksOf[T field.Element](j *Job, each tree.For, results []ResultOf[T]) (chunks []matrix.Matrix) {
 	results = inChunkOrder(j, each, results)
 	for _, m := range j.Round(system.Quotient).Mats {
-		chunks = append(chunks, CodewordRowsOf(field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
+		chunks = append(chunks, codewordRows(each, field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
 	}
 	return chunks
 }

@@ -73,25 +73,38 @@ type wordKey struct{ log, shard int }
 // codeword returns the shard of the codeword after so many rounds, with the input of its height
 // rolled in if that is cut.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
-	j := p.job
-	key := wordKey{j.logFolded(p.arities[:rounds]), shard}
-	word := p.words[key]
+	key := wordKey{p.job.logFolded(p.arities[:rounds]), shard}
 	switch {
-	case word != nil:
+	case p.words[key] != nil:
 	case rounds == 0:
-		word = p.reduce(seen, key.log, shard)
+		p.words[key] = p.reduce(seen, key.log, shard)
 		memory.Shed() // the buffers of the reduction, before the trees of folding need more
 	default:
-		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
-		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)
-		if slices.Contains(j.CutHeights(), key.log) {
-			input := p.reduce(seen, key.log, shard)
-			parallel.Blocks(p.dev.For, len(word), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], input[from:to], a, beta) })
-			delete(p.reduced, key) // only a step that comes again needs it
+		p.fold(seen, rounds, []int{shard})
+	}
+	return p.words[key]
+}
+
+// fold makes the missing codewords of some shards after so many rounds, side by side.
+func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
+	log, a, beta := p.job.logFolded(p.arities[:rounds]), p.arities[rounds-1], seen.Betas[rounds-1]
+	shards = slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.words[wordKey{log, shard}] != nil })
+	words, inputs := make([][]T, len(shards)), make([][]T, len(shards))
+	for i, shard := range shards {
+		words[i] = p.codeword(seen, rounds-1, shard)
+		if slices.Contains(p.job.CutHeights(), log) {
+			inputs[i] = p.reduce(seen, log, shard)
 		}
 	}
-	p.words[key] = word
-	return word
+	device.Each(p.dev, len(shards), func(i int) {
+		word := FoldWordOf(p.dev, p.x, words[i], log+a, a, shards[i]*(len(words[i])>>a), beta)
+		parallel.Blocks(p.dev.For, len(inputs[i]), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], inputs[i][from:to], a, beta) })
+		words[i] = word
+	})
+	for i, shard := range shards {
+		p.words[wordKey{log, shard}] = words[i]
+		delete(p.reduced, wordKey{log, shard}) // Only a step that comes again needs it.
+	}
 }
 
 // gather returns the shard of the codeword, and of every shorter input.

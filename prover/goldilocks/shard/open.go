@@ -3,34 +3,64 @@
 package shard
 
 import (
+	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
 )
 
-// open evaluates, for every matrix that is cut, the part of its polynomials that its rows
-// in the shard contribute.
-func (p *participant[T]) open(s *StepOf[T], shard int) ResultOf[T] {
-	j := p.job
-	o := NewOpenerOf(j, p.dev.For, p.ch.Zeta)
-	var out ResultOf[T]
-	for _, r := range j.Rounds {
-		for i := range r.Mats {
-			m := &r.Mats[i]
-			if from, to := j.opens(s.Spread, m, shard); from < to && s.Seen.has(r.Kind) {
-				rows, sum := p.shardRows(r.Kind, i, shard), OpenSumOf[T]{Round: r.Kind, Mat: i}
-				first := shard * rows.Height()
-				rows = rows.Rows(from-first, to-first)
-				if set, ok := j.matrixSamples(m); ok {
-					sum.Points = o.openSample(m, set, rows, shard)
-				} else {
-					sum.Points = o.sums(m, rows, from, m.LogHeight)
+// opening is one shard's rows of one matrix, and the place for their sums.
+type opening struct {
+	mat  *system.Mat
+	rows matrix.Matrix
+	from int
+	sum  int // in the shard's result
+}
+
+// open evaluates, for every matrix that is cut, the part of its polynomials that its rows in each shard contribute.
+// The shards must all fit the slots at once.
+func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
+	out := make([]ResultOf[T], len(shards))
+	var tasks []func()
+	for i, shard := range shards {
+		for _, sameHeight := range p.openings(s, shard, &out[i]) {
+			tasks = append(tasks, func() {
+				o := NewOpenerOf(p.job, p.dev.For, p.ch.Zeta)
+				for _, part := range sameHeight {
+					out[i].Sums[part.sum].Points = o.openPart(part, shard)
 				}
-				out.Sums = append(out.Sums, sum)
-			}
+			})
 		}
 	}
+	device.Each(p.dev, len(tasks), func(i int) { tasks[i]() })
 	return out
+}
+
+// openings lists what a shard opens by log height, because the matrices of one height share their weights. It adds
+// an empty sum to the result for each of them.
+func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
+	byHeight := map[int][]opening{}
+	for _, r := range p.job.Rounds {
+		for i := range r.Mats {
+			m := &r.Mats[i]
+			from, to := p.job.opens(s.Spread, m, shard)
+			if from >= to || !s.Seen.has(r.Kind) {
+				continue
+			}
+			rows := p.shardRows(r.Kind, i, shard)
+			first := shard * rows.Height()
+			byHeight[m.LogHeight] = append(byHeight[m.LogHeight], opening{m, rows.Rows(from-first, to-first), from, len(out.Sums)})
+			out.Sums = append(out.Sums, OpenSumOf[T]{Round: r.Kind, Mat: i})
+		}
+	}
+	return byHeight
+}
+
+func (o *OpenerOf[T]) openPart(part opening, shard int) [][]T {
+	if set, ok := o.j.matrixSamples(part.mat); ok {
+		return o.openSample(part.mat, set, part.rows, shard)
+	}
+	return o.sums(part.mat, part.rows, part.from, part.mat.LogHeight)
 }
 
 // Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.

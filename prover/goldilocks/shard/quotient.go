@@ -5,8 +5,10 @@ package shard
 import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/air/packet"
+	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/system"
+	"slices"
 )
 
 // evaluate computes the shards' values of the quotient of each table that is cut.
@@ -46,6 +48,7 @@ type shardValues[T field.Element] struct {
 // domain, the shards need the same further cosets, each of which is extended only once.
 func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	j := p.job
+	block = slices.DeleteFunc(slices.Clone(block), func(s shardValues[T]) bool { return j.Evaluates(table, s.shard) == 0 })
 	var parts []span // each covers all shards' rows in one part of the quotient domain
 	for _, s := range block {
 		for k, rows := range j.evaluates(table, s.shard) {
@@ -58,14 +61,17 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	for k, part := range parts {
 		q := p.newQuotient(table, part)
 		for _, s := range block {
-			switch rows := j.evaluates(table, s.shard); {
-			case len(rows) == 0:
-			case k == 0:
-				s.byTable[table] = q.evaluate(rows[k].from, rows[k].to)
-			default:
-				s.byTable[table] = append(s.byTable[table], q.evaluate(rows[k].from, rows[k].to)...)
-			}
+			rows := j.evaluates(table, s.shard)[k]
+			q.prefetch(rows.from, rows.to)
 		}
+		device.Each(p.dev, len(block), func(i int) {
+			s, rows := block[i], j.evaluates(table, block[i].shard)[k]
+			values := q.evaluate(rows.from, rows.to)
+			if k > 0 {
+				values = append(s.byTable[table], values...)
+			}
+			s.byTable[table] = values
+		})
 		q.close()
 	}
 }
@@ -73,14 +79,14 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 func (p *participant[T]) Quotient(table, from, to int) []T {
 	q := p.newQuotient(table, span{from, to})
 	defer q.close()
+	q.prefetch(from, to)
 	return q.evaluate(from, to)
 }
 
-// evaluate returns the quotient on rows [from, to), which lie within the rows that newQuotient was given.
+// evaluate returns the quotient on rows [from, to), which have been prefetched.
 func (q *quotientJob[T]) evaluate(from, to int) []T {
-	q.prefetch(from, to)
 	out := make([]T, to-from)
-	workers := spare[*quotientWorker[T]]{make: q.newWorker}
+	workers := &q.workers
 	one := workers.take()
 	size := min(one.size, to-from)
 	workers.put(one)
@@ -105,6 +111,7 @@ type quotientJob[T field.Element] struct {
 	perm     *source[T]
 	prep     *source[T]
 	periodic periodicRows
+	workers  spare[*quotientWorker[T]]
 }
 
 func (p *participant[T]) newQuotient(table int, rows span) *quotientJob[T] {
@@ -113,11 +120,13 @@ func (p *participant[T]) newQuotient(table int, rows span) *quotientJob[T] {
 		terminal = p.terminals[table]
 	}
 	e := constraints(p.job, table, &p.ch, terminal)
-	return &quotientJob[T]{
+	q := &quotientJob[T]{
 		p: p, domain: p.job.quotientDomain(table), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
 		main: p.newSource(system.Main, table, rows), perm: p.newSource(system.Permutation, table, rows), prep: p.newSource(system.Preprocessed, table, rows),
 		periodic: p.extendPeriodic(table),
 	}
+	q.workers.make = q.newWorker
+	return q
 }
 
 // close gives back the rows that were made only for this quotient.

@@ -20,11 +20,11 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int
 	_, cpu := p.dev.(*device.CPU)
 	if cpu && e.coefficients {
 		for _, inPlace := range [...]bool{false, true} {
-			for c, rows := range cosets {
-				if rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
+			device.Each(p.dev, len(cosets), func(c int) {
+				if rows := cosets[c]; rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
 					p.evaluateCoset(rows, e.Values, log, c<<logHeight)
 				}
-			}
+			})
 		}
 		return
 	}

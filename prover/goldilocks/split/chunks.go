@@ -4,12 +4,16 @@ package split
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
+	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/internal/parallel"
 )
 
 // The chunks of the quotient are the one large part of a step. Each helper gets them once, in a frame for each
@@ -40,34 +44,58 @@ func (c *Coordinator) relayChunks() {
 	}()
 }
 
-// chunkFrames encodes the chunks.
-func chunkFrames(j *shard.Job, chunks []matrix.Matrix) (frames []frame) {
-	for _, chunk := range chunks {
-		frames = append(frames, frameOf(func(c *coder) { c.elems(j.Sys.Ext, chunk.Values) }))
+// chunkFrames encodes the chunks without copying them, and returns their name. Each frame is in three parts: the header,
+// the chunk's own memory, and the digest.
+func chunkFrames(each tree.For, chunks []matrix.Matrix) (parts []frame, name Digest) {
+	digests := hashChunks(each, chunks)
+	for i, chunk := range chunks {
+		payload := field.Bytes(chunk.Values)
+		parts = append(parts, appendHeader(nil, len(payload)), payload, digests[i][:])
 	}
-	return frames
+	return parts, chunksName(digests)
+}
+
+func hashChunks(each tree.For, chunks []matrix.Matrix) []Digest {
+	digests := make([]Digest, len(chunks))
+	each(len(chunks), func(from, to int) {
+		for i := from; i < to; i++ {
+			digests[i] = blake3.Sum256(field.Bytes(chunks[i].Values))
+		}
+	})
+	return digests
 }
 
 // receiveChunks returns the chunks if they have the given name.
-func receiveChunks(l *Link, j *shard.Job, name Digest) (chunks []matrix.Matrix, err error) {
+func receiveChunks(l *Link, j *shard.Job, each tree.For, name Digest) ([]matrix.Matrix, error) {
 	if l == nil {
 		return nil, fmt.Errorf("%w: the chunks are to come through a relay, but there is none", ErrFrame)
 	}
-	var digests []Digest
-	for _, m := range j.Round(system.Quotient).Mats {
-		chunk := matrix.New(1<<j.LogHeights[m.Table], j.Sys.Ext.D)
-		visit := func(c *coder) { c.elems(j.Sys.Ext, chunk.Values) }
-		f, err := l.receiveFrame(sizeOf(visit), visit)
-		if err != nil {
+	mats := j.Round(system.Quotient).Mats
+	chunks, stated := make([]matrix.Matrix, len(mats)), make([]Digest, len(mats))
+	each(len(mats), func(from, to int) {
+		for i := from; i < to; i++ {
+			chunks[i] = matrix.New(1<<j.LogHeights[mats[i].Table], j.Sys.Ext.D)
+			clear(chunks[i].Values) // The workers share the page faults.
+		}
+	})
+	for i, chunk := range chunks {
+		if err := l.receiveUnchecked(field.Bytes(chunk.Values), &stated[i]); err != nil {
 			return nil, err
 		}
-		chunks = append(chunks, chunk)
-		digests = append(digests, f.digest())
 	}
-	if chunksName(digests) != name {
+	if !slices.Equal(hashChunks(each, chunks), stated) {
+		return nil, l.fail(errChecksum)
+	}
+	if chunksName(stated) != name {
 		return nil, fmt.Errorf("%w: the chunks differ from those that the request names", ErrFrame)
 	}
-	return chunks, nil
+	_, err := parallel.FirstError(each, len(chunks), func(_, i int) error {
+		if !j.Sys.Ext.Base.Reduced(chunks[i].Values) {
+			return fmt.Errorf("%w: a word is out of range", ErrFrame)
+		}
+		return nil
+	})
+	return chunks, l.fail(err)
 }
 
 // chunksName names the chunks by the digests of their frames.

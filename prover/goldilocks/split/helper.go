@@ -44,7 +44,7 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 		}
 		if r.delivery != alreadySent {
 			var err error
-			if chunks, err = receiveChunks(map[delivery]*Link{following: l, relayed: relay}[r.delivery], s.Job, r.chunks); err != nil {
+			if chunks, err = receiveChunks(map[delivery]*Link{following: l, relayed: relay}[r.delivery], s.Job, p.dev.For, r.chunks); err != nil {
 				return l.fail(err)
 			}
 			digest = r.chunks

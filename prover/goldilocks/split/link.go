@@ -33,13 +33,19 @@ type Digest = [digestBytes]byte
 // frame is a payload with its header and its digest.
 type frame []byte
 
-// frameOf encodes a message. The header has the length and its complement, because a reader would wait
+var errChecksum = fmt.Errorf("%w: checksum mismatch", ErrFrame)
+
+// appendHeader encodes the length of a payload and its complement, because a reader would wait
 // forever for the end of a frame whose length was increased by corruption.
+func appendHeader(b []byte, n int) []byte {
+	b = binary.LittleEndian.AppendUint32(b, uint32(n))
+	return binary.LittleEndian.AppendUint32(b, ^uint32(n))
+}
+
+// frameOf encodes a message.
 func frameOf(visit func(*coder)) frame {
 	n := sizeOf(visit)
-	c := &coder{mode: writing, b: make([]byte, headerBytes, headerBytes+n+digestBytes)}
-	binary.LittleEndian.PutUint32(c.b, uint32(n))
-	binary.LittleEndian.PutUint32(c.b[4:], ^uint32(n))
+	c := &coder{mode: writing, b: appendHeader(make([]byte, 0, headerBytes+n+digestBytes), n)}
 	visit(c)
 	digest := blake3.Sum256(c.b[headerBytes:])
 	return append(c.b, digest[:]...)
@@ -65,26 +71,51 @@ func (l *Link) receive(limit int, visit func(*coder)) error {
 	return err
 }
 
-func (l *Link) receiveFrame(limit int, visit func(*coder)) (frame, error) {
+func (l *Link) receiveFrame(limit int, visit func(*coder)) (digest Digest, err error) {
+	n, err := l.readHeader(0, limit)
+	if err != nil {
+		return digest, err
+	}
+	payload := make([]byte, n)
+	if err := l.readPayload(payload, &digest); err != nil {
+		return digest, err
+	}
+	if blake3.Sum256(payload) != digest {
+		return digest, l.fail(errChecksum)
+	}
+	return digest, l.fail(decode(payload, visit))
+}
+
+// receiveUnchecked reads a frame whose payload has a known length. The caller checks the digest.
+func (l *Link) receiveUnchecked(payload []byte, digest *Digest) error {
+	if _, err := l.readHeader(len(payload), len(payload)); err != nil {
+		return err
+	}
+	return l.readPayload(payload, digest)
+}
+
+// readHeader returns the length of the next payload, which must lie within the bounds.
+func (l *Link) readHeader(least, most int) (int, error) {
 	if l.Err != nil {
-		return nil, l.Err
+		return 0, l.Err
 	}
 	var header [headerBytes]byte
 	if _, err := io.ReadFull(l.Stream, header[:]); err != nil {
-		return nil, l.fail(err)
+		return 0, l.fail(err)
 	}
 	n := int(binary.LittleEndian.Uint32(header[:]))
-	if binary.LittleEndian.Uint32(header[4:]) != ^uint32(n) || n > limit {
-		return nil, l.fail(fmt.Errorf("%w: header %x, want at most %d bytes", ErrFrame, header, limit))
+	if binary.LittleEndian.Uint32(header[4:]) != ^uint32(n) || n < least || n > most {
+		return 0, l.fail(fmt.Errorf("%w: header %x, want %d to %d bytes", ErrFrame, header, least, most))
 	}
-	f := make(frame, headerBytes+n+digestBytes)
-	b := f[copy(f, header[:]):]
-	if _, err := io.ReadFull(l.Stream, b); err != nil {
-		return nil, l.fail(fmt.Errorf("%w: truncated: %v", ErrFrame, err))
+	return n, nil
+}
+
+func (l *Link) readPayload(payload []byte, digest *Digest) error {
+	for _, part := range [...][]byte{payload, digest[:]} {
+		if _, err := io.ReadFull(l.Stream, part); err != nil {
+			return l.fail(fmt.Errorf("%w: truncated: %v", ErrFrame, err))
+		}
 	}
-	l.Received += int64(len(f))
-	if blake3.Sum256(b[:n]) != f.digest() {
-		return nil, l.fail(fmt.Errorf("%w: checksum mismatch", ErrFrame))
-	}
-	return f, l.fail(decode(b[:n], visit))
+	l.Received += int64(headerBytes + len(payload) + digestBytes)
+	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/internal/parallel"
 )
 
 // foldRound is one folding round as made: by the shards, or here.
@@ -239,7 +240,7 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 		if err != nil {
 			return err
 		}
-		in := codec.BatchOpening{Siblings: siblings, Rows: make([][][]field.Elem, len(at)), Salts: j.Salts(shard.TreeID{Round: round.Kind}, at)}
+		in := codec.BatchOpening{Siblings: siblings, Rows: make([][][]field.Elem, len(at)), Salts: c.salts(shard.TreeID{Round: round.Kind}, at)}
 		for q, i := range at {
 			in.Rows[q] = make([][]field.Elem, len(round.Mats))
 			for m := range round.Mats {
@@ -263,7 +264,7 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 			return err
 		}
 		at := query.leaves
-		out := codec.RoundOpeningOf[T]{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(query.step.Tree, at)}
+		out := codec.RoundOpeningOf[T]{LogArity: uint8(r.logArity), Siblings: siblings, Salts: c.salts(query.step.Tree, at)}
 		for q, i := range at {
 			var row []T
 			if r.cut {
@@ -277,6 +278,16 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 		p.Rounds = append(p.Rounds, out)
 	}
 	return nil
+}
+
+// salts is Job.Salts on all workers.
+func (c *conductor[T]) salts(id shard.TreeID, leaves []int) [][][]field.Elem {
+	if c.job.Trees(id).Salt == 0 {
+		return nil
+	}
+	salts, workers := make([][][]field.Elem, len(leaves)), c.dev.Workers()
+	parallel.Blocks(c.dev.For, len(leaves), 1+len(leaves)/workers, func(from, to int) { copy(salts[from:], c.job.Salts(id, leaves[from:to])) })
+	return salts
 }
 
 func (c *conductor[T]) elements(flat []field.Elem) []T {

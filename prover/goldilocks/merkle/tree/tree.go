@@ -106,7 +106,7 @@ func (t *Tree) build(loop For, dropped, stop int) {
 	for w := width; len(t.layers) == 0 || w >= stop; w /= 2 {
 		t.layers = append(t.layers, take(w))
 	}
-	wholeBatches(loop, width, func(from, to int) { t.private().fromRows(t.layers[0][from:to], dropped, from) })
+	wholeBatches(loop, width, t.granule(width, dropped), func(from, to int) { t.private().fromRows(t.layers[0][from:to], dropped, from) })
 	for k := 1; k < len(t.layers); {
 		k += t.grow(loop, k)
 	}
@@ -124,8 +124,18 @@ const (
 	fusedLevels = 4
 )
 
-// wholeBatches runs a loop whose ranges begin at multiples of batch, however finely it cuts.
-func wholeBatches(loop For, n int, body func(from, to int)) {
+// granule is the least number of nodes in a task, for a level whose nodes have 2^below rows each. Salts are derived in
+// blocks, so a task that reads only a part of a block wastes the rest.
+func (t *Tree) granule(width, below int) int {
+	const saltBlockRows, leastTasks = 1 << 10, 64
+	if t.salter == nil {
+		return batch
+	}
+	return max(batch, min(saltBlockRows>>below, width/leastTasks))
+}
+
+// wholeBatches runs a loop whose ranges begin at multiples of a power of two, however finely it cuts.
+func wholeBatches(loop For, n, batch int, body func(from, to int)) {
 	loop(n, func(from, to int) {
 		from, to = (from+batch-1)&^(batch-1), min(n, (to+batch-1)&^(batch-1))
 		if from < to {
@@ -145,7 +155,7 @@ func (t *Tree) grow(loop For, k int) (made int) {
 		return 1
 	}
 	if t.hasRows(width) {
-		wholeBatches(loop, width, func(from, to int) { up(t.private(), layers, from, to) })
+		wholeBatches(loop, width, t.granule(width, 0), func(from, to int) { up(t.private(), layers, from, to) })
 		return 1
 	}
 	for made < fusedLevels && made+1 < len(layers) && !t.hasRows(width>>made) {
