@@ -232,6 +232,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 	@.ci/gate $@ shards ./cluster/test/process TestShardsGate \
 		heavy-faults ./cluster/test/process TestHeavyFaultsGate \
 		join ./cluster/test/process TestJoinGate \
+		large-key ./cluster/test/process TestLargeKeyGate \
 		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 

@@ -2,6 +2,7 @@ package split
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"flag"
 	"fmt"
@@ -57,8 +58,9 @@ func (v *vector) seat(plan shard.Plan) (*Seat, *participant[field.E]) {
 // tap is a direction of a stream. It keeps its frames, and may spoil one.
 type tap struct {
 	frames [][]byte
-	spoil  int // which, from 1
-	bit    int // is flipped; a negative one cuts the stream there
+	begun  []byte // the parts of the next frame
+	spoil  int    // which, from 1
+	bit    int    // is flipped; a negative one cuts the stream there
 }
 
 type tapped struct {
@@ -66,7 +68,17 @@ type tapped struct {
 	*tap
 }
 
-func (s tapped) Write(b []byte) (int, error) {
+func (s tapped) Write(part []byte) (int, error) {
+	s.begun = append(s.begun, part...)
+	if len(s.begun) < headerBytes+int(binary.LittleEndian.Uint32(s.begun))+digestBytes {
+		return len(part), nil
+	}
+	_, err := s.writeFrame(s.begun)
+	s.begun = nil
+	return len(part), err
+}
+
+func (s tapped) writeFrame(b []byte) (int, error) {
 	if s.frames = append(s.frames, b); len(s.frames) == s.spoil {
 		if s.bit < 0 {
 			defer s.Close()
@@ -94,7 +106,7 @@ func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request[field.E
 				t.Fatal(err)
 			}
 			if frames = frames[1:]; r.delivery == following {
-				frames = frames[len(chunkFrames(j, blankChunks(j))):]
+				frames = frames[len(blankChunks(j)):]
 			}
 			if !yield(r, b) {
 				return

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path"
@@ -24,7 +23,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/definition"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/testenv"
 )
@@ -50,36 +48,29 @@ func newHeavyFleet(t *testing.T, bin string, changes ...func(*config.Config)) *h
 }
 
 // useRust has the crate's example prove shape A, with RPP_AS as its only setting.
-func (h *heavyFleet) useRust() {
+func (h *heavyFleet) useRust() { h.useRustProgram("examples/heavy", []string{"--example", "heavy"}) }
+
+// useRustProgram builds the program that cargo's flags select.
+func (h *heavyFleet) useRustProgram(name string, flags []string, args ...string) {
 	if _, err := exec.LookPath("cargo"); err != nil {
 		testenv.SkipMissing(h.t, "needs cargo")
 	}
 	target := cmp.Or(os.Getenv("CARGO_TARGET_DIR"), h.t.TempDir())
-	build := exec.Command("cargo", "build", "--release", "--locked", "--manifest-path", "../../../prover/rust/Cargo.toml", "--target-dir", target, "--example", "heavy")
+	build := exec.Command("cargo", "build", "--release", "--locked", "--manifest-path", "../../../prover/rust/Cargo.toml", "--target-dir", target)
+	build.Args = append(build.Args, flags...)
 	if out, err := build.CombinedOutput(); err != nil {
-		h.t.Fatalf("building the example: %v\n%s", err, out)
+		h.t.Fatalf("building %s: %v\n%s", name, err, out)
 	}
 	h.must(os.Symlink(h.bin, filepath.Join(h.dir, "rpp-node")))
 	h.program = func() *exec.Cmd {
-		cmd := exec.Command(filepath.Join(target, "release", "examples", "heavy"))
+		cmd := exec.Command(filepath.Join(target, "release", name), args...)
 		cmd.Env = []string{"PATH=" + h.dir, "RPP_AS=" + h.user}
 		return cmd
 	}
 }
 
-// filesOf returns the function that makes the three files of a design's job.
-func filesOf(d shapetest.Design) func(testing.TB) (circuit, statement, traces []byte) {
-	return func(tb testing.TB) (circuit, statement, traces []byte) {
-		var file bytes.Buffer
-		if err := definition.WriteTraces(&file, d.Traces(rand.New(rand.NewPCG(1, 2)))); err != nil {
-			tb.Fatal(err)
-		}
-		return definition.Encode(d.System(tb)), definition.EncodeStatement(d.Statement()), file.Bytes()
-	}
-}
-
 // useCommand has the command line prove a design.
-func (h *heavyFleet) useCommand(d shapetest.Design) { h.useFiles(filesOf(d)(h.t)) }
+func (h *heavyFleet) useCommand(d shapetest.Design) { h.useFiles(d.Files(h.t)) }
 
 // useFiles has the command line prove a job, whose files have the returned name with three suffixes.
 func (h *heavyFleet) useFiles(circuit, statement, traces []byte) (stem string) {

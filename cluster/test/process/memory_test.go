@@ -40,15 +40,15 @@ var wideGoldilocks = shapetest.Goldilocks{
 }
 
 var memoryCases = []memoryCase{
-	{"wide", 4, filesOf(wideDesign(18, 0))},
-	{"frugal", 1, filesOf(wideDesign(18, 0))},
-	{"lookups", 4, filesOf(wideDesign(18, 4))},
+	{"wide", 4, wideDesign(18, 0).Files},
+	{"frugal", 1, wideDesign(18, 0).Files},
+	{"lookups", 4, wideDesign(18, 4).Files},
 	{"goldilocks", 4, wideGoldilocks.Files},
-	{"stored", 4, filesOf(shapetest.Design{
+	{"stored", 4, shapetest.Design{
 		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Grinding: 16,
 		Tables: []shapetest.Table{{LogRows: 18, Free: 20, Derived: 40, Terms: 1, Degree: 3}},
-	})},
-	{"a16", 16, filesOf(shapetest.A)},
+	}.Files},
+	{"a16", 16, shapetest.A.Files},
 }
 
 // TestSplitMemory compares the peak memory of each worker, with its device, with that of 'prove --frugal' and

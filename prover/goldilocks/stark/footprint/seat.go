@@ -11,9 +11,8 @@ import (
 // SeatProcessBytes is the memory of a participant's process beside its proof.
 const SeatProcessBytes = 24 << 20
 
-// The coordinator keeps the quotient's values in order, and as the frames of the chunks. Until they are in order, it also
-// has them as frames and as results.
-const lastingCopies, passingCopies = 2, 2
+// Every participant keeps the quotient's chunks. Until they are in order, the coordinator also has the values as frames and as results.
+const passingCopies = 2
 
 // Seat predicts the memory of a participant of a split with 2^logShards shards.
 func (p Proof) Seat(logShards int) SeatSize {
@@ -53,7 +52,7 @@ func (p Proof) Seat(logShards int) SeatSize {
 	z.Trees += laterTrees + blockConstants
 	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
 	z.Mapped += l.seatScratch()
-	heap += lastingCopies*l.quotient() + max(0, passingCopies*l.quotient()-words) // The codewords are made later.
+	heap += l.quotient() + l.packed(l.quotient()) + max(0, passingCopies*l.quotient()-words) // The codewords are made later.
 	z.Other = SeatProcessBytes + WithGarbage(heap+constants) + int64(l.Workers)*l.thread()
 	return z
 }
