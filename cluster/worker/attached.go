@@ -74,20 +74,21 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 
 // receiveWitness receives a feed into a new memory file, which nobody can change afterwards.
 func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, error) {
-	return w.spoolWitness(p, p.Attached.Bytes, func(s *spool) error {
+	return w.spoolWitness(p, p.Attached.Bytes, newFileSpool, func(s *spool) error {
 		return feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace)
 	})
 }
 
 // spoolWitness has fill write and check a part's witness, which the later seats of its group can read meanwhile.
-func (w *Worker) spoolWitness(p *part, size int64, fill func(*spool) error) (*spool, error) {
-	s, err := newFileSpool(size)
+func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spool, error), fill func(*spool) error) (*spool, error) {
+	s, err := create(size)
 	if err != nil {
 		return nil, err
 	}
 	w.update(func() { p.arrival.spool, p.arrival.size = s, size })
 	began := w.cfg.Now()
-	if err = fill(s); err == nil {
+	err = fill(s)
+	if err == nil && s.file != nil {
 		err = s.file.seal()
 	}
 	if err != nil {

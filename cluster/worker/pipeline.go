@@ -106,7 +106,7 @@ func (w *Worker) pullFrom(p *part, from *internalv1.Seat, asked *internalv1.Piec
 func storePiece(dst io.Writer, m, asked *internalv1.Piece, most uint64) error {
 	if e := m.Extent; e != nil {
 		file, ok := dst.(panelWriter)
-		if !ok {
+		if !ok || file.panels.file == nil {
 			return errors.New("it sends the cargo in panel order")
 		}
 		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, m.Data)

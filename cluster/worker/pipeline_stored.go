@@ -1,20 +1,16 @@
 package worker
 
 import (
-	"errors"
-	"io"
 	"os"
 	"runtime/debug"
 	"slices"
 	"unsafe"
 
-	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/registered"
 )
@@ -67,7 +63,7 @@ func (w *Worker) holdStored(p *part, s *spool) {
 
 // storeInFile moves a witness to a memory file, and frees each piece that it has written. It overwrites the witness also after an error.
 func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
-	s, err := w.spoolWitness(p, int64(len(witness)), func(s *spool) error {
+	s, err := w.spoolWitness(p, int64(len(witness)), newFileSpool, func(s *spool) error {
 		for piece := range slices.Chunk(witness, registered.MaxInlineBytes) {
 			if _, err := s.Write(piece); err != nil {
 				return err
@@ -130,34 +126,20 @@ func (w *Worker) offerStored(p *part, in *inputs) {
 	w.update(func() { p.arrival.spool = s })
 }
 
-// pullStored gets a stored witness of so many bytes from the part's group. See pullFile for the second try.
+// pullStored gets a stored witness of so many bytes from the part's group into the Go heap.
 func (w *Worker) pullStored(p *part, in *inputs, size int64) ([]byte, error) {
 	if size < 0 || size > circuit.MaxWitnessBytes {
 		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", size, circuit.MaxWitnessBytes)
 	}
-	witness, err := w.pullStoredFrom(p, int(p.Crew.Seat)-1, in, size)
-	if errors.Is(err, errWrongWitness) {
-		return w.pullStoredFrom(p, 0, in, size)
+	store := &storedWitness{in: in}
+	_, err := w.pullSpool(p, size, func(size int64) (*spool, error) {
+		store.discard() // what an earlier try has left
+		store = &storedWitness{in: in, bytes: make([]byte, size)}
+		return &spool{store: store, changed: make(chan struct{})}, nil
+	})
+	if err != nil {
+		store.discard()
+		return nil, err
 	}
-	return witness, err
-}
-
-func (w *Worker) pullStoredFrom(p *part, seat int, in *inputs, size int64) ([]byte, error) {
-	store, hash := &storedWitness{in: in, bytes: make([]byte, size)}, blake3.New()
-	s := &spool{store: store, changed: make(chan struct{})}
-	w.update(func() { p.arrival.spool = s })
-	err := w.pull(p, seat, internalv1.Cargo_CARGO_TRACES, size, io.MultiWriter(s, hash))
-	switch {
-	case err != nil:
-		err = &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the group did not send the witness: " + err.Error()}
-	case [32]byte(hash.Sum(nil)) != p.Spec.Witness:
-		err = errWrongWitness
-	default:
-		s.end()
-		return store.bytes, nil
-	}
-	w.update(func() { p.arrival.spool = nil })
-	s.Close()
-	store.discard()
-	return nil, err
+	return store.bytes, nil
 }

@@ -1,16 +1,16 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 
-	"github.com/zeebo/blake3"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/worker/device"
 )
 
@@ -29,37 +29,41 @@ func (w *Worker) pullWitness(p *part) {
 	})
 }
 
-// pullFile gets a witness of so many bytes into a memory file. A wrong witness may be the fault of any earlier seat, so
-// the second try asks the coordinator.
+// pullFile gets a witness of so many bytes into a memory file.
 func (w *Worker) pullFile(p *part, size int64) (*spool, error) {
-	s, err := w.pullFileFrom(p, int(p.Crew.Seat)-1, size)
-	if errors.Is(err, errWrongWitness) {
-		return w.pullFileFrom(p, 0, size)
+	return w.pullSpool(p, size, newFileSpool)
+}
+
+// pullSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
+// the second try asks the coordinator.
+func (w *Worker) pullSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
+	for _, seat := range []int{int(p.Crew.Seat) - 1, 0} {
+		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, seat, size, s) })
+		if !errors.Is(err, errWrongWitness) {
+			break
+		}
 	}
 	return s, err
 }
 
-func (w *Worker) pullFileFrom(p *part, seat int, size int64) (*spool, error) {
-	return w.spoolWitness(p, size, func(s *spool) error {
-		hash := blake3.New()
-		if err := w.pull(p, seat, internalv1.Cargo_CARGO_TRACES, size, panelWriter{io.MultiWriter(s, hash), s}); err != nil {
-			return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}
-		}
-		digest := [32]byte(hash.Sum(nil))
-		if s.scattered() > 0 {
-			var err error
-			if digest, err = s.digest(); err != nil {
-				return err
-			}
-		}
-		if digest != p.Spec.Witness {
-			return errWrongWitness
-		}
-		return nil
-	})
+// pullChecked fills a spool with the witness, beginning at a seat, and checks its digest.
+func (w *Worker) pullChecked(p *part, seat int, size int64, s *spool) error {
+	sink := feed.NewSink(s)
+	pullErr := w.pull(p, seat, internalv1.Cargo_CARGO_TRACES, size, panelWriter{sink, s})
+	digest, err := sink.Wait()
+	if err := cmp.Or(err, pullErr); err != nil {
+		return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}
+	}
+	if s.scattered() > 0 {
+		digest, err = s.digest()
+	}
+	if err == nil && digest != p.Spec.Witness {
+		return errWrongWitness
+	}
+	return err
 }
 
-// panelWriter is the destination of a pull that can also take pieces in panel order.
+// panelWriter is the destination of a pull that can also take pieces in panel order, if its spool is in a memory file.
 type panelWriter struct {
 	io.Writer
 	panels *spool

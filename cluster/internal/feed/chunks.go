@@ -2,6 +2,7 @@ package feed
 
 import (
 	"encoding/binary"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -18,6 +19,7 @@ type chunker struct {
 	raw, packed   []byte        // each starts with room for a head
 	encoder       *zstd.Encoder // nil if nothing is compressed
 	skip, skipped int           // chunks to skip from now on, and after the last attempt
+	bottleneck    bottleneck
 }
 
 func newChunker(b Blob) (*chunker, error) {
@@ -51,16 +53,18 @@ func (c *chunker) next() (encoded []byte, size int) {
 	return c.raw[:headBytes+size], size
 }
 
-// compress fills packed, and reports whether that saves a tenth.
+// compress fills packed if the link is slow, and reports whether that saves a tenth.
 func (c *chunker) compress(body []byte) bool {
-	if c.encoder == nil || len(body) == 0 {
+	if c.encoder == nil || len(body) == 0 || !c.bottleneck.isLink() {
 		return false
 	}
 	if c.skip > 0 {
 		c.skip--
 		return false
 	}
+	began := time.Now()
 	c.packed = c.encoder.EncodeAll(body, c.packed[:headBytes])
+	c.bottleneck.compressed(time.Since(began))
 	if 10*(len(c.packed)-headBytes) <= 9*len(body) {
 		c.skipped = 0
 		return true

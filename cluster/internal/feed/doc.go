@@ -9,7 +9,7 @@
 //
 //   - The caller and the worker authenticate each other with TLS 1.3, also through a relay. A relay
 //     sees only ciphertext, and keeps only fixed buffers.
-//   - A receiver never writes more than the size that the lease gives, and holds at most two chunks
+//   - A receiver never writes more than the size that the lease gives, and holds at most three chunks
 //     besides. It decompresses a chunk only to the size that the chunk must have.
 //   - Every read and write of traces has a deadline, so a stalled or trickling feed ends.
 //   - No error contains bytes of the traces.

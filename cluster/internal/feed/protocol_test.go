@@ -109,6 +109,7 @@ func TestGolden(t *testing.T) {
 func TestOnlyChunksThatShrinkAreCompressed(t *testing.T) {
 	kinds := func(b Blob) (list string) {
 		for c := must(newChunker(b)); ; {
+			c.bottleneck = bottleneck{link: verySlowWrite}
 			encoded, size := c.next()
 			if size == 0 {
 				return list

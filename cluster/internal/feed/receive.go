@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -9,7 +10,6 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fault"
 )
@@ -48,29 +48,15 @@ func Receive(c net.Conn, r Request, want Witness, w io.Writer, pace Pace) error 
 	if err := write(c, answerYes); err != nil {
 		return errorOf(0, err)
 	}
-	in := receiver{conn: c, raw: make([]byte, min(want.Size, chunkBytes))}
+	in := receiver{conn: c, raw: make([]byte, min(want.Size, chunkBytes)), previous: make([]byte, min(want.Size, chunkBytes))}
 	defer in.close()
-	hash := blake3.New()
-	due := time.Now().Add(pace.Grace)
-	for left := want.Size; ; {
-		due = due.Add(pace.PerChunk)
-		_ = c.SetReadDeadline(time.Now().Add(min(pace.Silence, time.Until(due)))) // the read reports a closed connection
-		chunk, err := in.chunk(int(min(left, chunkBytes)))
-		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received", ErrStalled, want.Size-left, want.Size)
-		} else if err != nil {
-			return err
-		}
-		if left == 0 {
-			break
-		}
-		_, _ = hash.Write(chunk) // a hash never fails
-		if _, err := w.Write(chunk); err != nil {
-			return err
-		}
-		left -= int64(len(chunk))
+	sink := NewSink(w)
+	readErr := in.copyTo(sink, want.Size, pace)
+	digest, writeErr := sink.Wait()
+	if err := cmp.Or(writeErr, readErr); err != nil {
+		return err
 	}
-	if [32]byte(hash.Sum(nil)) != want.Digest {
+	if digest != want.Digest {
 		return rejected("their digest is not the job's")
 	}
 	return nil
@@ -94,7 +80,29 @@ func rejected(format string, args ...any) error {
 type receiver struct {
 	conn        net.Conn
 	raw, packed []byte
+	previous    []byte        // the chunk that the sink may still read
 	decoder     *zstd.Decoder // nil until a chunk is compressed
+}
+
+// copyTo reads the chunks of so many bytes, and the end mark.
+func (r *receiver) copyTo(sink *Sink, size int64, pace Pace) error {
+	due := time.Now().Add(pace.Grace)
+	for left := size; ; {
+		due = due.Add(pace.PerChunk)
+		_ = r.conn.SetReadDeadline(time.Now().Add(min(pace.Silence, time.Until(due)))) // the read reports a closed connection
+		chunk, err := r.chunk(int(min(left, chunkBytes)))
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received", ErrStalled, size-left, size)
+		}
+		if err != nil || left == 0 {
+			return err
+		}
+		if _, err := sink.Write(chunk); err != nil {
+			return err
+		}
+		r.raw, r.previous = r.previous, r.raw
+		left -= int64(len(chunk))
+	}
 }
 
 // chunk reads a chunk that must have the given uncompressed size. Size 0 is the end mark.
@@ -138,6 +146,7 @@ func (r *receiver) decompress(length, size int) (_ []byte, err error) {
 // close overwrites the copies of the traces.
 func (r *receiver) close() {
 	clear(r.raw)
+	clear(r.previous)
 	clear(r.packed)
 	if r.decoder != nil {
 		r.decoder.Close()

@@ -24,7 +24,8 @@ type Target struct {
 // Blob is a job's witness.
 type Blob struct {
 	Pieces [][]byte // Send only reads them
-	// Compress must be false for a hiding job, because the sizes of chunks would reveal its traces.
+	// Compress allows compression on a slow link. It must be false for a hiding job, because the sizes of
+	// chunks would reveal its traces.
 	Compress bool
 	// Progress, if not nil, is told how many uncompressed bytes this attempt has sent.
 	Progress func(sent int64)
@@ -157,8 +158,11 @@ func send(c net.Conn, r Request, b Blob) error {
 			<-verdict
 			return lost
 		}
-		_ = c.SetWriteDeadline(time.Now().Add(sendTimeout)) // the write reports a closed connection
-		if _, err = c.Write(encoded); err == nil && size > 0 && b.Progress != nil {
+		began := time.Now()
+		_ = c.SetWriteDeadline(began.Add(sendTimeout)) // the write reports a closed connection
+		_, err = c.Write(encoded)
+		chunks.bottleneck.wrote(time.Since(began), len(encoded) < size)
+		if err == nil && size > 0 && b.Progress != nil {
 			sent += int64(size)
 			b.Progress(sent)
 		}
