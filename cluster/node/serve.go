@@ -156,8 +156,15 @@ func (n *Node) pageSources() health.Sources {
 	}
 }
 
+// httpServer is an http.Server or a transport.Server.
+type httpServer interface {
+	Serve(net.Listener) error
+	Shutdown(context.Context) error
+	Close() error
+}
+
 // serve runs an HTTP server on a listener until the node closes.
-func (n *Node) serve(name string, s *http.Server, l net.Listener) {
+func (n *Node) serve(name string, s httpServer, l net.Listener) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -19,6 +19,8 @@ type conn struct {
 	now      func() time.Time
 	identity identity.Identity // written by the handshake's goroutine before anybody else has it
 	brief    bool              // as identity: without a certificate that counts, for one call
+	http2    bool              // as identity
+	windows  windows           // set when it is admitted
 
 	inAll, inHost *list.Element // under handshakes.mu
 

@@ -2,33 +2,9 @@ package transport
 
 import (
 	"context"
-	"log/slog"
 	"net"
 	"net/http"
-
-	"rpp-node/cluster/crash"
 )
-
-// NewServer serves a handler on Listener.HTTP; Serve it there. Handlers learn from
-// PeerOf who calls. Bodies and streams have no deadline of the server's: handlers bound
-// them.
-func NewServer(h http.Handler, log *slog.Logger) *http.Server {
-	return &http.Server{
-		Handler:           h,
-		ConnContext:       ConnContext,
-		ReadHeaderTimeout: headerTimeout,
-		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    maxHeaderBytes,
-		ErrorLog:          crash.ServerLog(log, slog.LevelDebug),
-		HTTP2: &http.HTTP2Config{
-			MaxConcurrentStreams: streamsPerConn,
-			MaxReadFrameSize:     frameBytes,
-			SendPingTimeout:      pingAfter,
-			PingTimeout:          pingTimeout,
-			WriteByteTimeout:     writeByteTimeout,
-		},
-	}
-}
 
 // HTTPClient makes calls over HTTP/2 to nodes as wanted. Connections are shared by all
 // calls to an address, and a dead one is found out by pings; a call's own deadline is its
@@ -64,10 +40,11 @@ func (d *Dialer) httpTransport(g *generation, want Want) *http.Transport {
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		DisableCompression:     true,
 		HTTP2: &http.HTTP2Config{
-			MaxReadFrameSize: frameBytes,
-			SendPingTimeout:  pingAfter,
-			PingTimeout:      pingTimeout,
-			WriteByteTimeout: writeByteTimeout,
+			MaxReadFrameSize:          frameBytes,
+			MaxReceiveBufferPerStream: nodeWindows.streamBytes, // the window of the connection is 1 GiB
+			SendPingTimeout:           pingAfter,
+			PingTimeout:               pingTimeout,
+			WriteByteTimeout:          writeByteTimeout,
 		},
 	}
 }

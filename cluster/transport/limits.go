@@ -82,6 +82,22 @@ const (
 	refusalLogSpacing = time.Second
 )
 
+// windows are the bytes that an HTTP/2 peer may send before a handler reads them. They bound both the bytes of one
+// round trip and the memory that the peer can occupy. Where the window of the connection is the larger, an
+// unread stream does not block the others.
+type windows struct{ streamBytes, connectionBytes int }
+
+// Go documents only windows below 4 MiB, but accepts larger ones. TestBytesPerRoundTrip checks that.
+var (
+	nodeWindows  = windows{16 << 20, 64 << 20}
+	userWindows  = windows{4 << 20, 8 << 20}
+	smallWindows = windows{1 << 20, 1 << 20}
+)
+
+// So many connections have userWindows, in all and of one tenant. Further connections of users have smallWindows, like
+// those without a certificate.
+const userWindowsCount, userWindowsPerTenant = 16, 4
+
 // Of carrying a proof, some 340 KiB, with few system calls.
 const (
 	// frameBytes lets a proof be one frame of HTTP/2; a client of net/http would have it in

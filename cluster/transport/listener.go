@@ -194,7 +194,8 @@ func (l *Listener) serve(c *conn) {
 	}
 	protocol := t.ConnectionState().NegotiatedProtocol
 	if err == nil {
-		if protocol == ProtocolHTTP2 && !c.brief {
+		c.http2 = protocol == ProtocolHTTP2
+		if c.http2 && !c.brief {
 			c.Conn = &wire{Conn: c.Conn} // before anybody else has it
 		}
 		err = l.admit(c)

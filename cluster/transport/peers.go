@@ -16,6 +16,7 @@ type peers struct {
 	count     int                         // under mu
 	anonymous int                         // under mu
 	tenants   share.Pool                  // under mu; the connections of validators
+	widened   share.Pool                  // under mu; the connections with userWindows, by tenant
 }
 
 // peer is an identity, or an address for those that have none.
@@ -35,7 +36,7 @@ func peerOf(c *conn) peer {
 // The last sixteenth of all connections is reserved for operators and voters.
 func newPeers(l Limits) *peers {
 	size := int64(l.Connections+1) / 2
-	return &peers{limits: l, open: map[peer]map[*conn]struct{}{}, tenants: share.Pool{Size: size, Spare: size / 4}}
+	return &peers{limits: l, open: map[peer]map[*conn]struct{}{}, tenants: share.Pool{Size: size, Spare: size / 4}, widened: share.Pool{Size: userWindowsCount}}
 }
 
 // admit counts a connection in, or says which limit forbids it. A peer's new connection
@@ -67,11 +68,25 @@ func (p *peers) admit(c *conn) error {
 		p.open[key] = map[*conn]struct{}{}
 	}
 	p.open[key][c] = struct{}{}
+	c.windows = p.takeWindows(c)
 	p.count++
 	if anonymous {
 		p.anonymous++
 	}
 	return nil
+}
+
+// takeWindows chooses the windows of a new connection. The caller holds mu.
+func (p *peers) takeWindows(c *conn) windows {
+	switch tenant := c.identity.Tenant; {
+	case !c.http2 || c.brief:
+		return smallWindows
+	case c.identity.Role.Node():
+		return nodeWindows
+	case p.widened.Held(tenant) < userWindowsPerTenant && p.widened.Take(tenant, 1):
+		return userWindows
+	}
+	return smallWindows
 }
 
 // release counts a connection out, once.
@@ -87,6 +102,9 @@ func (p *peers) release(c *conn) {
 		delete(p.open, key)
 	}
 	p.count--
+	if c.windows == userWindows {
+		p.widened.Release(c.identity.Tenant, 1)
+	}
 	if c.identity.Role == identity.Validator {
 		p.tenants.Release(c.identity.Tenant, 1)
 	}
