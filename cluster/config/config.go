@@ -43,7 +43,7 @@ const MaxGPUSlots = 8
 
 // Devices configures the processes that make proofs on the node.
 type Devices struct {
-	Count            int      `toml:"count" comment:"Number of device processes. -1 means one on a worker and none on a voter."`
+	Count            int      `toml:"count" comment:"Number of device processes. -1 means none on a voter. On a worker, it means one for every 32 cores as far as the memory allows, or one if threads is set."`
 	Threads          int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
 	Memory           Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
 	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the leader's value applies."`

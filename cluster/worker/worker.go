@@ -11,8 +11,8 @@ import (
 
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -78,7 +78,7 @@ func New(cfg Config) (*Worker, error) {
 	}
 	c := workerstate.Config{
 		Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, AggregateSet: cfg.AggregateSet, Shares: cfg.Peers != nil, Grows: cfg.Peers != nil,
-		KeepsWitness: !handover.FreesPieces, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
+		KeepsWitness: !device.FreesPieces(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
 	}
 	if c.Cost == nil {
 		c.Cost = predictor()

@@ -73,6 +73,22 @@ type kubeObject struct {
 type kubeContainer struct {
 	Name         string
 	VolumeMounts []struct{ Name string } `yaml:"volumeMounts"`
+	Env          []struct {
+		Name      string
+		ValueFrom struct {
+			ResourceFieldRef struct{ Resource string } `yaml:"resourceFieldRef"`
+		} `yaml:"valueFrom"`
+	}
+}
+
+// Go sees a pod's limit on CPUs, but not its request.
+func TestWorkerPodUsesOnlyItsShare(t *testing.T) {
+	for _, v := range manifests(t)["Deployment/rpp-worker"].Spec.Template.Spec.Containers[0].Env {
+		if v.Name == "GOMAXPROCS" && v.ValueFrom.ResourceFieldRef.Resource == "requests.cpu" {
+			return
+		}
+	}
+	t.Error("the worker's threads do not follow its request for CPUs")
 }
 
 func manifests(t *testing.T) map[string]kubeObject {

@@ -55,6 +55,8 @@ spec:
           env:
             - {name: RPP_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: RPP_TOKEN_FILE, value: /tokens/worker}
+            # Without this variable, the worker would start a thread for every core of its node.
+            - {name: GOMAXPROCS, valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: "1"}}}
           ports:
             - {name: api, containerPort: 7400}
             - {name: gossip, containerPort: 7401}

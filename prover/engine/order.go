@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/driver/admission"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
@@ -74,7 +73,7 @@ func (r *Order) job(o *Options) *driver.Job {
 		shape.Key = driver.DividedKey
 	}
 	if o.Handover != nil {
-		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), !handover.FreesPieces
+		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), o.Handover.FreesLate()
 	} else {
 		shape.BorrowsTraces = g != nil && g.Expanded == nil && driver.CanBorrow(r.TracesInMemory)
 	}

@@ -17,6 +17,8 @@ type Memory interface {
 	Free(offset, size int64)
 	// Settle follows the last call of Free. The bytes that have not been freed stay at their addresses.
 	Settle()
+	// FreesLate reports whether Free takes effect only in Settle.
+	FreesLate() bool
 }
 
 // Holder has the traces of a witness that has been taken over.
@@ -50,6 +52,9 @@ func New(witness []byte, m Memory) *Witness { return &Witness{bytes: witness, me
 
 // Bytes returns the witness. Once it has been taken over, the bytes of its tables are unspecified.
 func (w *Witness) Bytes() []byte { return w.bytes }
+
+// FreesLate reports whether the whole witness exists beside the prover's copy until that copy is complete.
+func (w *Witness) FreesLate() bool { return w.memory.FreesLate() }
 
 // Holder returns the holder of the traces, or nil if the witness has not been taken over.
 func (w *Witness) Holder() Holder {

@@ -25,8 +25,9 @@ import (
 // spoilingMemory overwrites the bytes that are freed.
 type spoilingMemory []byte
 
-func (spoilingMemory) Claim() error { return nil }
-func (spoilingMemory) Settle()      {}
+func (spoilingMemory) Claim() error    { return nil }
+func (spoilingMemory) Settle()         {}
+func (spoilingMemory) FreesLate() bool { return false }
 
 func (m spoilingMemory) Free(offset, size int64) {
 	copy(m[offset:], bytes.Repeat([]byte{0xff}, int(size)))

@@ -77,8 +77,9 @@ type mappedFile struct {
 	file  *os.File
 	bytes []byte
 	claim func() error
-	//lint:ignore U1000 Only systems other than Linux use it.
-	freed freedRanges
+
+	freesLate bool        // the system cannot punch holes into the file
+	freed     freedRanges // only if freesLate is set
 }
 
 // mapFile maps the next memory file that the worker has passed.
@@ -108,7 +109,7 @@ func (s *server) mapFile() (_ *mappedFile, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("device: mapping attached traces: %w", err)
 	}
-	return &mappedFile{file: file, bytes: mapped}, nil
+	return &mappedFile{file: file, bytes: mapped, freesLate: !FreesPieces()}, nil
 }
 
 // Claim implements handover.Memory.

@@ -4,14 +4,16 @@ package device
 
 import "golang.org/x/sys/unix"
 
-// freedRanges is empty, because Linux frees each range at once.
-type freedRanges struct{}
-
-// Free implements handover.Memory.
-func (m *mappedFile) Free(offset, size int64) {
-	// After a failure, the pages go with the file.
-	_ = unix.Fallocate(int(m.file.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, size)
+// FreesPieces reports whether this system can free a part of a memory file. Some sandboxes, such as gVisor, cannot.
+func FreesPieces() bool {
+	fd, err := unix.MemfdCreate("rpp-probe", unix.MFD_CLOEXEC)
+	if err != nil {
+		return false
+	}
+	defer unix.Close(fd)
+	return punchHole(fd, 0, int64(unix.Getpagesize())) == nil
 }
 
-// Settle implements handover.Memory.
-func (*mappedFile) Settle() {}
+func punchHole(fd int, offset, size int64) error {
+	return unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, size)
+}

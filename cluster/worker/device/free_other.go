@@ -2,55 +2,9 @@
 
 package device
 
-import (
-	"bytes"
-	"cmp"
-	"slices"
-	"sync"
-	"unsafe"
+import "errors"
 
-	"golang.org/x/sys/unix"
-)
+// FreesPieces reports whether this system can free a part of a memory file.
+func FreesPieces() bool { return false }
 
-// freedRanges records what is no longer needed of a memory file that can be freed only as a whole.
-type freedRanges struct {
-	mu     sync.Mutex
-	ranges []byteRange // guarded by mu
-}
-
-type byteRange struct{ from, to int64 }
-
-// Free implements handover.Memory.
-func (m *mappedFile) Free(offset, size int64) {
-	m.freed.mu.Lock()
-	defer m.freed.mu.Unlock()
-	m.freed.ranges = append(m.freed.ranges, byteRange{offset, offset + size})
-}
-
-// Settle implements handover.Memory. It replaces the file by anonymous memory, in which only the
-// bytes that are still needed take up pages.
-func (m *mappedFile) Settle() {
-	size := int64(len(m.bytes))
-	freed := append(m.freed.ranges, byteRange{size, size})
-	slices.SortFunc(freed, func(a, b byteRange) int { return cmp.Compare(a.from, b.from) })
-	kept, end := map[int64][]byte{}, int64(0)
-	for _, r := range freed {
-		if end < r.from {
-			kept[end] = bytes.Clone(m.bytes[end:r.from])
-		}
-		end = max(end, r.to)
-	}
-	// Only the kept pages become writable, so that the others do not count towards RLIMIT_DATA.
-	if _, err := unix.MmapPtr(-1, 0, unsafe.Pointer(&m.bytes[0]), uintptr(size), unix.PROT_READ, unix.MAP_ANON|unix.MAP_PRIVATE|unix.MAP_FIXED); err != nil {
-		panic("device: cannot replace the mapping of a witness: " + err.Error())
-	}
-	for offset, b := range kept {
-		page := offset &^ int64(unix.Getpagesize()-1)
-		if err := unix.Mprotect(m.bytes[page:offset+int64(len(b))], unix.PROT_READ|unix.PROT_WRITE); err != nil {
-			panic("device: cannot restore the statement of a witness: " + err.Error())
-		}
-		copy(m.bytes[offset:], b)
-		clear(b) // It may hold the seed.
-	}
-	m.file.Close()
-}
+func punchHole(int, int64, int64) error { return errors.ErrUnsupported }

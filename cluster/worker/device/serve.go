@@ -243,12 +243,12 @@ func (s *server) attempt(t *Task, links *links, o engine.Options) (proof, error)
 	return k.Make(sp, t.Witness, o)
 }
 
-// circuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
-const circuitThreads = 32
+// CircuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
+const CircuitThreads = 32
 
 // circuitCPU proves registered circuits. With more threads, a job could need more memory than the leader planned.
 func (s *server) circuitCPU() *device.CPU {
-	return device.NewCPU(min(s.cpu.Workers(), circuitThreads))
+	return device.NewCPU(min(s.cpu.Workers(), CircuitThreads))
 }
 
 func (s *server) options(begin func(stark.Stage)) engine.Options {

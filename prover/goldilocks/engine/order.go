@@ -13,7 +13,6 @@ import (
 	"rpp-node/prover/goldilocks/mask"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/spec"
 )
 
@@ -76,7 +75,7 @@ func (r *Order) job(o *Options) *driver.Job {
 		shape.Key = driver.DividedKey
 	}
 	if o.Handover != nil {
-		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), !handover.FreesPieces
+		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), o.Handover.FreesLate()
 	} else {
 		shape.BorrowsTraces = g != nil && g.Expanded == nil && driver.CanBorrow(r.TracesInMemory)
 	}

@@ -1,6 +1,7 @@
 package devices
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -56,19 +57,43 @@ type Share struct {
 // Shares divides the machine's cores and memory among a node's devices, except where the
 // configuration sets them.
 func Shares(d config.Devices, worker bool, cards int) Share {
+	return machine{cores: runtime.GOMAXPROCS(0), bytes: host.TotalMemory() / 4 * 3}.shares(d, worker, cards)
+}
+
+// machine is what all devices of a node may use together.
+type machine struct {
+	cores int
+	bytes int64
+}
+
+// deviceBytesMin is the memory that each device must get if a machine is to have several by default.
+const deviceBytesMin = 4 << 30
+
+// defaultCount returns the number of CPU devices that users' circuits need to use all cores, as far as the memory allows.
+// A worker whose threads are configured has one device.
+func (m machine) defaultCount(d config.Devices) int {
+	if d.Threads > 0 {
+		return 1
+	}
+	needed := (m.cores + device.CircuitThreads - 1) / device.CircuitThreads
+	fitting := int(m.bytes / cmp.Or(int64(d.Memory), deviceBytesMin))
+	return max(min(needed, fitting, worker.MaxDevices), 1)
+}
+
+func (m machine) shares(d config.Devices, worker bool, cards int) Share {
 	s := Share{Count: d.Count, Threads: d.Threads, Memory: int64(d.Memory)}
 	if s.Count < 0 {
 		s.Count = 0
 		if worker && cards == 0 {
-			s.Count = 1
+			s.Count = m.defaultCount(d)
 		}
 	}
 	n := max(s.Count+cards, 1)
 	if s.Threads == 0 {
-		s.Threads = max(runtime.GOMAXPROCS(0)/n, 1)
+		s.Threads = max(m.cores/n, 1)
 	}
 	if s.Memory == 0 {
-		s.Memory = host.TotalMemory() / 4 * 3 / int64(n)
+		s.Memory = m.bytes / int64(n)
 	}
 	return s
 }

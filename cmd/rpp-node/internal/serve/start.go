@@ -45,7 +45,7 @@ func (c *StartCmd) Run(e *cli.Env) error { return c.run(e, identity.Voter, c.Dev
 // WorkerCmd runs a worker.
 type WorkerCmd struct {
 	runFlags
-	Devices *int `help:"Number of CPU devices (proving processes) to run. Each device makes one proof at a time. Default: 1, or 0 if the worker uses a GPU." placeholder:"N" signed:""`
+	Devices *int `help:"Number of CPU devices (proving processes) to run. Each device makes one proof at a time. Default: one for every 32 cores, 1 with --threads, or 0 if the worker uses a GPU." placeholder:"N" signed:""`
 }
 
 func (c *WorkerCmd) Help() string {
