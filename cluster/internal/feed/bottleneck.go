@@ -5,8 +5,8 @@ import "time"
 const (
 	// leastCost is the time in which a fast CPU compresses a chunk. A faster link, from about 2 Gbit/s, never gets compression.
 	leastCost = 4 * time.Millisecond
-	// The link counts as slow after slowWrites more slow writes than fast ones, or after one write of verySlowWrite. A short
-	// pause of either end therefore changes nothing.
+	// The link counts as slow after slowWrites more slow writes than fast ones, so a pause of either end changes nothing.
+	// A write of verySlowWrite counts twice, because such a link needs compression soon to keep the Pace.
 	slowWrites    = 4
 	verySlowWrite = time.Second
 	// Before it measures the link again, a sender compresses for runFactor times what one chunk can save, but at most for longestRun.
@@ -19,7 +19,7 @@ const (
 type bottleneck struct {
 	cost  time.Duration // of compressing a chunk
 	link  time.Duration // of writing an uncompressed chunk, when the link was last found slow
-	spent time.Duration // on compression since then, less the time for writing the results
+	spent time.Duration // on compression since then
 
 	slow    int           // slow writes, less fast writes
 	fastest time.Duration // of these slow writes
@@ -34,12 +34,8 @@ func (b *bottleneck) compressed(took time.Duration) {
 	b.spent += took
 }
 
-// wrote records the time for writing a chunk.
-func (b *bottleneck) wrote(took time.Duration, compressed bool) {
-	if compressed {
-		b.spent = max(b.spent-took, 0)
-		return
-	}
+// wrote records the time for writing an uncompressed chunk.
+func (b *bottleneck) wrote(took time.Duration) {
 	b.cost -= b.cost / 64 // One interrupted attempt must not end compression for good.
 	if took <= max(b.cost, leastCost) {
 		b.slow = max(b.slow-1, 0)
@@ -50,7 +46,10 @@ func (b *bottleneck) wrote(took time.Duration, compressed bool) {
 		b.fastest = took
 	}
 	b.slow++
-	if b.slow == slowWrites || took >= verySlowWrite {
+	if took >= verySlowWrite {
+		b.slow++
+	}
+	if b.slow >= slowWrites {
 		*b = bottleneck{cost: b.cost, link: b.fastest}
 	}
 }

@@ -161,7 +161,9 @@ func send(c net.Conn, r Request, b Blob) error {
 		began := time.Now()
 		_ = c.SetWriteDeadline(began.Add(sendTimeout)) // the write reports a closed connection
 		_, err = c.Write(encoded)
-		chunks.bottleneck.wrote(time.Since(began), len(encoded) < size)
+		if len(encoded) == headBytes+size {
+			chunks.bottleneck.wrote(time.Since(began))
+		}
 		if err == nil && size > 0 && b.Progress != nil {
 			sent += int64(size)
 			b.Progress(sent)

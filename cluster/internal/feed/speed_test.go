@@ -89,7 +89,9 @@ func TestFeedIsAlmostAsFastAsTheBetterChoice(t *testing.T) {
 					}
 					emptyAt = max(emptyAt, now) + transferTime(size, rate)
 					wait := max(emptyAt-transferTime(bufferBytes, rate)-now, 0)
-					b.wrote(wait, size < chunkBytes)
+					if size == chunkBytes {
+						b.wrote(wait)
+					}
 					now += wait
 					best += min(transferTime(chunkBytes, rate), max(cost, transferTime(packedBytes, rate)))
 				}
@@ -104,8 +106,8 @@ func TestFeedIsAlmostAsFastAsTheBetterChoice(t *testing.T) {
 func TestPausesOfAFastLinkCauseNoCompression(t *testing.T) {
 	var b bottleneck
 	for range 100 {
-		for _, ms := range []time.Duration{1, 1, 1, 300, 50} {
-			b.wrote(ms*time.Millisecond, false)
+		for _, ms := range []time.Duration{1, 1, 1, 3000, 50} {
+			b.wrote(ms * time.Millisecond)
 			if b.isLink() {
 				t.Fatalf("the link counts as slow: %+v", b)
 			}

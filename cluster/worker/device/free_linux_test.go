@@ -35,7 +35,7 @@ func refuseHoles(t *testing.T) {
 
 func TestWitnessIsFreedWithoutHolePunching(t *testing.T) {
 	const name, size, kept = "witness-without-holes", 1 << 20, 100
-	testenv.FullOnly(t) // An emulator has no seccomp filters.
+	testenv.FullOnly(t, "an emulator has no seccomp filters")
 	refuseHoles(t)
 	fd, err := unix.MemfdCreate(name, unix.MFD_CLOEXEC)
 	if err != nil {
