@@ -103,6 +103,8 @@ type Config struct {
 	TimeLimitMin, TimeLimitMax time.Duration
 	// CircuitTimeLimit replaces TimeLimitMax for the jobs of tenants' own circuits, unless it is zero.
 	CircuitTimeLimit time.Duration
+	// LongCircuits lets the limit of such a job exceed CircuitTimeLimit if its prediction asks for that.
+	LongCircuits bool
 
 	// DecisionsMax is how many decisions View remembers.
 	DecisionsMax int

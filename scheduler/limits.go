@@ -31,8 +31,8 @@ const (
 
 	wallSlack   = 2 * time.Second // between what a worker and we say that a part took
 	durationMax = 365 * 24 * time.Hour
-	rateLimit   = 1e15 // cells a second
-	cellsLimit  = 1 << 40
+	rateLimit   = 1e15    // cells a second
+	cellsLimit  = 1 << 46 // about 2,000 CPU hours
 )
 
 // SeatsMax bounds the devices that share one proof at a time.

@@ -10,15 +10,23 @@ import (
 // circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
 // rate of one thread, and the longest time if it has run out of time before.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
-	predicted, most := float64(d.run(j)), s.config.TimeLimitMax
-	if j.registered() {
-		most = s.config.circuitTimeLimit()
-		if j.blame.timedOut {
-			return most
-		}
-		predicted = max(predicted, float64(j.Cells)/s.config.RateDefault*1e9)
+	predicted := float64(d.run(j))
+	if !j.registered() {
+		return min(s.config.timeFor(predicted), s.config.TimeLimitMax)
 	}
-	return min(max(scale(predicted*s.config.TimeLimitFactor), s.config.TimeLimitMin), most)
+	limit := s.config.timeFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
+	if j.blame.timedOut {
+		limit = max(limit, s.config.circuitTimeLimit())
+	}
+	if s.config.LongCircuits {
+		return limit
+	}
+	return min(limit, s.config.circuitTimeLimit())
+}
+
+// timeFor is the time limit for a prediction in nanoseconds, before any maximum applies.
+func (c *Config) timeFor(predicted float64) time.Duration {
+	return max(scale(predicted*c.TimeLimitFactor), c.TimeLimitMin)
 }
 
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
@@ -60,7 +68,7 @@ func (p *blame) outOfTime(l *lease, said string) {
 	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
 	sole := !p.s.another(j) && !p.s.now.Before(p.s.joinUntil) // after an election, other workers may have yet to join
-	hopeless := l.timeLimit == p.s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.blame.timedOut || sole)
+	hopeless := l.timeLimit >= p.s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.blame.timedOut || sole)
 	j.blame.noteTimeout()
 	if hopeless || j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.fail(j, CodeTimeLimit, reason)

@@ -20,6 +20,11 @@ type Circuits interface {
 	Configure(context.Context, Caller, *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error)
 }
 
+// pieceStore is the optional part of Circuits. That interface is promised, and cannot get another method.
+type pieceStore interface {
+	StorePiece(context.Context, Caller, *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error)
+}
+
 // circuits serves CircuitService.
 type circuits struct{ s *Server }
 
@@ -27,6 +32,16 @@ func (c circuits) Register(ctx context.Context, req *connect.Request[rppv1.Regis
 	return answer(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
 		return first(checkRegisterCircuit(r), ownTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Register)
+}
+
+func (c circuits) StorePiece(ctx context.Context, req *connect.Request[rppv1.StorePieceRequest]) (*connect.Response[rppv1.StorePieceResponse], error) {
+	store, ok := c.s.Circuits.(pieceStore)
+	if !ok {
+		return nil, c.s.toWire(ctx, fault.New(fault.CodeVersion, "this server does not store preprocessed values in pieces"))
+	}
+	return answer(ctx, c.s, req, func(r *rppv1.StorePieceRequest) error {
+		return first(checkStorePiece(r), ownTenant(ctx, &r.Tenant, true))
+	}, store.StorePiece)
 }
 
 func (c circuits) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
@@ -53,9 +68,16 @@ func (c circuits) Configure(ctx context.Context, req *connect.Request[rppv1.Conf
 
 func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {
 	if n := len(r.Body) + len(r.Values); n > DefinitionBytesMax {
-		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d", n, DefinitionBytesMax)
+		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d; send larger values in pieces", n, DefinitionBytesMax)
+	}
+	if len(r.Values) > 0 && len(r.PieceDigests) > 0 {
+		return badField("piece_digests", "cannot be used together with values")
 	}
 	return first(checkBytes("body", r.Body, DefinitionBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
+}
+
+func checkStorePiece(r *rppv1.StorePieceRequest) error {
+	return first(checkDigest("pieces_digest", r.PiecesDigest), checkBytes("data", r.Data, valuesPieceBytesMax), checkTenant("tenant", r.Tenant))
 }
 
 func checkRegistration(tenant string, fingerprint []byte) error {

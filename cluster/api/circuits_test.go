@@ -19,6 +19,10 @@ func (d circuitDesk) Register(ctx context.Context, c Caller, r *rppv1.RegisterCi
 	return note(ctx, d.desk, c, r, &rppv1.RegisterCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
 }
 
+func (d circuitDesk) StorePiece(ctx context.Context, c Caller, r *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.StorePieceResponse{})
+}
+
 func (d circuitDesk) Get(ctx context.Context, c Caller, r *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
 	return note(ctx, d.desk, c, r, &rppv1.GetCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
 }

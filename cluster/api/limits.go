@@ -20,8 +20,11 @@ const (
 	DeadlineMax          = 366 * 24 * time.Hour
 	PriorityMax          = 1000 // and its negative is the lowest priority
 
-	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values.
+	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values, in one request.
+	// Larger values are sent in pieces.
 	DefinitionBytesMax = 72 << 20
+
+	valuesPieceBytesMax = 16 << 20 // fsm.PieceBytes
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	releasedBytesMax = container.MaxRegisteredBytes
@@ -70,6 +73,7 @@ const (
 	profileBodyMax  = profiling.MaxBytes + slackBytes
 	journalBytesMax = 1 << 20
 
+	valuesPieceBodyMax = valuesPieceBytesMax + slackBytes
 	aggregationBodyMax = 128 << 10
 )
 

@@ -148,11 +148,12 @@ var routes = actions(map[identity.Action]route{
 	identity.KeySpendLeaf:         short(leader, unique),
 	identity.KeyListValidators:    short(leader, harmless),
 
-	identity.CircuitRegister:  heavy(leader, large, circuitBodyMax, keyed),
-	identity.CircuitGet:       short(leader, harmless),
-	identity.CircuitList:      short(leader, harmless),
-	identity.CircuitRemove:    short(leader, unique),
-	identity.CircuitConfigure: short(leader, idempotent),
+	identity.CircuitRegister:   heavy(leader, large, circuitBodyMax, keyed),
+	identity.CircuitStorePiece: heavy(leader, large, valuesPieceBodyMax, harmless),
+	identity.CircuitGet:        short(leader, harmless),
+	identity.CircuitList:       short(leader, harmless),
+	identity.CircuitRemove:     short(leader, unique),
+	identity.CircuitConfigure:  short(leader, idempotent),
 
 	identity.AggregateSubmit:        heavy(leader, large, aggregationBodyMax, keyed),
 	identity.AggregateGet:           short(leader, harmless),

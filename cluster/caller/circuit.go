@@ -3,11 +3,14 @@ package caller
 import (
 	"bytes"
 	"runtime"
+	"sync"
 
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
@@ -19,10 +22,24 @@ type Circuit struct {
 	decoded      custom.Circuit // decoded from body, exactly as a voter decodes it
 	body, values []byte
 	fingerprint  [32]byte
+	// needsCheck says that the values must be compared with their commitment before they are registered.
+	needsCheck bool
+	// digests hashes the values at its first call.
+	digests func() (valuesDigests, error)
 }
 
-// NewCircuit reads a definition file. It refuses a circuit that no cluster accepts.
+// valuesDigests are the fields of a registration that follow from the values.
+type valuesDigests struct {
+	whole  fsm.Digest
+	pieces fsm.Pieces
+}
+
+// NewCircuit reads a definition file. It refuses a circuit that no cluster accepts. A file of more than
+// api.DefinitionBytesMax is not copied, so it may be a mapping, and must not change while the circuit is in use.
 func NewCircuit(definitionFile []byte) (*Circuit, error) {
+	if len(definitionFile) > api.DefinitionBytesMax {
+		return NewLargeCircuit(definitionFile, Commit)
+	}
 	s, err := decode.File(definitionFile)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
@@ -30,38 +47,88 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 	return CircuitOf(s)
 }
 
-// CheckCircuit refuses a circuit that no cluster accepts, as far as that is known without its preprocessed values.
-func CheckCircuit(s custom.Circuit) error {
-	if size := s.ValuesBytes(); size > api.DefinitionBytesMax {
-		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.DefinitionBytesMax)
+// NewLargeCircuit is NewCircuit for a file that is not copied. It calls commit, which must act like Commit, only if the
+// file lacks the commitment to its values.
+func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values []byte) ([]byte, error)) (*Circuit, error) {
+	body, values, err := decode.Parts(definitionFile)
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
 	}
-	return nil
+	s, err := decode.Body(body)
+	if err == nil && s.LacksCommitment() {
+		body, err = commit(s, values)
+	}
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	return CircuitWith(bytes.Clone(body), values)
+}
+
+// Commit gives a circuit its preprocessed values, and returns its body with their commitment. It fails if the circuit
+// already has another commitment.
+func Commit(s custom.Circuit, values []byte) (body []byte, err error) {
+	if err := s.ReadValues(bytes.NewReader(values), int64(len(values))); err != nil {
+		return nil, err
+	}
+	if err := s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0); err != nil {
+		return nil, err
+	}
+	return s.Body(), nil
 }
 
 // CircuitOf is NewCircuit for a definition that has been decoded. If the definition lacks the commitment to its
 // preprocessed values, CircuitOf computes the commitment and stores it in s.
 func CircuitOf(s custom.Circuit) (*Circuit, error) {
-	if err := CheckCircuit(s); err != nil {
-		return nil, err
-	}
+	stated := !s.LacksCommitment()
 	switch {
 	case s.LacksValues():
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
-	case s.LacksCommitment():
+	case !stated:
 		if err := s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0); err != nil {
 			return nil, jobspec.CircuitError(err)
 		}
 	}
-	c, err := openCircuit(s.Body())
+	c, err := CircuitWith(s.Body(), s.Values())
 	if err != nil {
 		return nil, err
 	}
-	c.values = s.Values()
-	if n := len(c.body) + len(c.values); n > api.DefinitionBytesMax {
-		return nil, fault.New(fault.CodeTooBig, "the definition has %d bytes, but the limit is %d", n, api.DefinitionBytesMax)
-	}
+	c.needsCheck = stated && len(c.values) > 0
 	return c, nil
 }
+
+// CircuitWith returns the circuit of a body that has its commitment, and keeps both slices. Only a worker will compare
+// the values with that commitment.
+func CircuitWith(body, values []byte) (*Circuit, error) {
+	c, err := openCircuit(body)
+	if err != nil {
+		return nil, err
+	}
+	c.values = values
+	c.digests = sync.OnceValues(c.hashValues)
+	return c, nil
+}
+
+func (c *Circuit) inPieces() bool { return len(c.body)+len(c.values) > api.DefinitionBytesMax }
+
+func (c *Circuit) hashValues() (d valuesDigests, err error) {
+	if !c.inPieces() {
+		return valuesDigests{whole: fsm.DigestOf(c.values)}, nil
+	}
+	err = readValues(func() { d.pieces = fsm.PiecesOf(c.values) })
+	d.whole = d.pieces.Digest()
+	return d, err
+}
+
+// readValues calls read, and returns an error if the values are the mapping of a file that has shrunk.
+func readValues(read func()) error {
+	if mapped.Read(read) != nil {
+		return fault.New(fault.CodeCircuit, "the definition file became shorter, or unreadable, while it was in use")
+	}
+	return nil
+}
+
+// SlowToRegister reports whether the preprocessed values may take longer to check and send than an ordinary call may take.
+func (c *Circuit) SlowToRegister() bool { return len(c.values) >= askFirstBytes }
 
 // openCircuit returns a circuit without its preprocessed values, which is enough to verify proofs.
 func openCircuit(body []byte) (*Circuit, error) {
@@ -75,17 +142,15 @@ func openCircuit(body []byte) (*Circuit, error) {
 // checkValues compares the preprocessed values with their commitment. The fingerprint covers only the commitment, so
 // a registration with damaged values would fail every later job of the circuit.
 func (c *Circuit) checkValues() error {
-	if len(c.values) == 0 {
+	if !c.needsCheck {
 		return nil
 	}
 	s, err := decode.Registered(c.body) // c.decoded is shared, and must not change
 	if err != nil {
 		return err
 	}
-	if err := s.ReadValues(bytes.NewReader(c.values), int64(len(c.values))); err != nil {
-		return err
-	}
-	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0)
+	_, err = Commit(s, c.values)
+	return err
 }
 
 // Circuit returns the definition without its preprocessed values. It must not be changed.

@@ -46,6 +46,8 @@ type CircuitRequest struct {
 	Progress func(Feeding)
 	// Activity, if it is not nil, gets a phrase for the user when Submit begins a step that may take long.
 	Activity func(string)
+	// Uploading, if it is not nil, is called while large preprocessed values are sent.
+	Uploading Uploading
 }
 
 // Feeding says how far the traces have been sent to a worker.
@@ -64,6 +66,7 @@ type CircuitJob struct {
 	submission *rppv1.SubmitRequest // without the witness
 	pieces     [][]byte             // the witness
 	size       int64
+	valuesSent bool // Register has succeeded
 }
 
 // NewCircuitJob checks a request and computes its job's ID, without calling the cluster. The ID covers the definition,

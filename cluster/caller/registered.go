@@ -19,23 +19,6 @@ const (
 	registerTries = 3
 )
 
-// RegisterCircuit registers a circuit for a tenant, with an optional label, which replaces an earlier label if the
-// cluster supports that. An empty tenant means the caller's own.
-func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, name string) (*rppv1.RegisterCircuitResponse, error) {
-	if err := circuit.checkValues(); err != nil {
-		return nil, jobspec.CircuitError(err)
-	}
-	resp, err := c.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{
-		Tenant: tenant, Name: name, Body: circuit.body, Values: circuit.values,
-	}))
-	if fault.Is(err, fault.CodeVersion) {
-		return nil, errOlderRelease("registered circuits")
-	} else if err != nil {
-		return nil, err
-	}
-	return resp.Msg, nil
-}
-
 // errOlderRelease explains why a voter does not know the calls of a feature.
 func errOlderRelease(feature string) error {
 	return fault.New(fault.CodeNotFinalised, "a voter runs a release that does not support %s", feature)
@@ -58,26 +41,24 @@ func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.Su
 
 // submitRegistering submits the job, and registers its circuit whenever the cluster does not have it.
 func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitResponse, error) {
-	c, req := j.caller, j.submission
-	missing, get := false, &rppv1.GetCircuitRequest{Tenant: req.Tenant, Fingerprint: req.CircuitFingerprint}
-	if !j.Attached() && j.size >= askFirstBytes {
+	if err := j.Register(ctx, 0); err != nil {
+		return nil, err
+	}
+	missing := false
+	if !j.valuesSent && !j.Attached() && j.size >= askFirstBytes {
 		// After any other error, Submit decides.
-		_, err := c.Circuits.Get(ctx, connect.NewRequest(get))
+		_, err := j.registration(ctx, 0)
 		missing = fault.Is(err, fault.CodeNoCircuit)
 	}
 	for try := 0; ; try++ {
 		if missing {
-			j.announce("registering the circuit")
-			if err := j.checkFloors(ctx); err != nil {
-				return nil, err
-			}
-			if _, err := c.RegisterCircuit(ctx, j.request.Circuit, req.Tenant, j.request.Name); err != nil {
+			if err := j.register(ctx); err != nil {
 				return nil, err
 			}
 		}
 		resp, err := j.call(ctx)
 		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
-			if _, asked := c.Circuits.Get(ctx, connect.NewRequest(get)); fault.Is(asked, fault.CodeVersion) {
+			if _, asked := j.registration(ctx, 0); fault.Is(asked, fault.CodeVersion) {
 				return nil, errOlderRelease("registered circuits")
 			}
 		}

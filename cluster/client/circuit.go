@@ -13,7 +13,8 @@ import (
 type Circuit struct{ circuit *caller.Circuit }
 
 // NewCircuit reads a definition file, which must include the preprocessed values if the circuit has any. It refuses
-// a circuit that exceeds a limit of every cluster.
+// a circuit that exceeds a limit of every cluster. A file of more than 72 MiB is not copied, so it may be a mapping,
+// and must not change while the circuit is in use.
 func NewCircuit(definitionFile []byte) (*Circuit, error) {
 	c, err := caller.NewCircuit(definitionFile)
 	if err != nil {
@@ -52,7 +53,7 @@ type Feeding = caller.Feeding
 // CircuitRequest describes a proof of a program's own circuit.
 type CircuitRequest struct {
 	Circuit *Circuit
-	// Statement and Traces are the contents of the two files, together at most 16 GiB. They must not change during the
+	// Statement and Traces are the contents of the two files, together at most 256 GiB. They must not change during the
 	// call. Attached traces are not copied, so they may be a mapping of a large file. If that file shrinks, the call fails.
 	Statement, Traces []byte
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.

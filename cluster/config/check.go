@@ -109,8 +109,8 @@ func (c *Config) checkDevices() error {
 		return wrong("devices.memory", "%s: a device needs at least 64MiB", d.Memory)
 	case d.TimeLimit < Duration(time.Second) || d.TimeLimit > Duration(24*time.Hour):
 		return wrong("devices.time_limit", "%s: want 1s to 24h", d.TimeLimit)
-	case d.CircuitTimeLimit < Duration(time.Second) || d.CircuitTimeLimit > Duration(24*time.Hour):
-		return wrong("devices.circuit_time_limit", "%s: want 1s to 24h", d.CircuitTimeLimit)
+	case d.UsualCircuitTime() < time.Second || d.UsualCircuitTime() > 365*24*time.Hour:
+		return wrong("devices.circuit_time_limit", "%s: want 0s, or 1s to 8760h", d.CircuitTimeLimit)
 	}
 	return nil
 }

@@ -1,6 +1,9 @@
 package config
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Config is a node's configuration.
 type Config struct {
@@ -47,10 +50,15 @@ type Devices struct {
 	Threads          int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
 	Memory           Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
 	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the leader's value applies."`
-	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. The shorter of the worker's and the leader's value applies."`
+	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. 0s means one hour, or 20 times the predicted time of one thread if that is longer. The shorter of the worker's and the leader's value applies."`
 	UseGPU           bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU counts as one device for threads and memory, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
 	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the cards that 'rpp-node gpu list' shows."`
 	GPUSlots         int      `toml:"gpu_slots" comment:"Number of proofs that each GPU makes at a time, from 1 to 8. 0 means up to 4, as far as the GPU's threads and memory allow."`
+}
+
+// UsualCircuitTime is the time limit for a user's circuit whose prediction does not ask for more.
+func (d Devices) UsualCircuitTime() time.Duration {
+	return cmp.Or(time.Duration(d.CircuitTimeLimit), time.Hour)
 }
 
 // Limits holds the limits on accepting and scheduling jobs.
@@ -108,7 +116,7 @@ func Default() Config {
 		Node:    Node{Data: "rpp-node"},
 		Listen:  Listen{API: "127.0.0.1:7400", Gossip: "127.0.0.1:7401", HTTP: "127.0.0.1:7402"},
 		Cluster: Cluster{SecurityFloor: 100},
-		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute), CircuitTimeLimit: Duration(time.Hour)},
+		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute)},
 		Limits: Limits{
 			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
 			GPURepeat: 1000, SplitMax: 16, SplitCells: 1 << 23, SplitMbit: 1000, PoolTimeout: Duration(2 * time.Minute),

@@ -90,7 +90,7 @@ func TestErrorsNameTheKey(t *testing.T) {
 		"[devices]\nthreads = -1":                     "devices.threads",
 		"[devices]\nmemory = \"1MiB\"":                "devices.memory",
 		"[devices]\nmemory = \"much\"":                "devices.memory",
-		"[devices]\ncircuit_time_limit = \"0s\"":      "devices.circuit_time_limit",
+		"[devices]\ncircuit_time_limit = \"1ms\"":     "devices.circuit_time_limit",
 		"[devices]\ntime_limit = \"1\"":               "devices.time_limit",
 		"[limits]\nqueue_jobs = 0":                    "limits.queue_jobs",
 		"[limits]\nqueue_jobs = 10\ntenant_jobs = 11": "limits.tenant_jobs",

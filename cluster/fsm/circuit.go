@@ -34,6 +34,8 @@ type CircuitBlobs struct {
 	BodyBytes    uint64
 	ValuesDigest Digest // of the preprocessed values; zero if the circuit has none
 	ValuesBytes  uint64
+	// Pieces is set if the values are stored in pieces. ValuesDigest is then Pieces.Digest, and names no blob.
+	Pieces Pieces
 	// Shards is the number of parts into which a job without a shape can be split; below 2, such a job is
 	// never split. It follows from the body, and is recorded so that scheduling does not need the body.
 	Shards uint32
@@ -41,17 +43,43 @@ type CircuitBlobs struct {
 	Needs uint64
 }
 
-// Blobs yields the digest and the size of the body, and then of the values if there are any.
+// Blobs yields the digest and the size of the body, and then of the values or of each of their pieces.
 func (b CircuitBlobs) Blobs() iter.Seq2[Digest, uint64] {
 	return func(yield func(Digest, uint64) bool) {
-		if yield(b.Fingerprint, b.BodyBytes) && b.ValuesBytes != 0 {
+		if !yield(b.Fingerprint, b.BodyBytes) {
+			return
+		}
+		if b.ValuesBytes != 0 && b.Pieces == "" {
 			yield(b.ValuesDigest, b.ValuesBytes)
+		}
+		for i := range b.Pieces.Count() {
+			if !yield(b.Pieces.At(i), PieceSize(b.ValuesBytes, i)) {
+				return
+			}
 		}
 	}
 }
 
-// Bytes is what the circuit counts against its tenant's quota.
+// HasBlob reports whether Blobs yields a digest.
+func (b CircuitBlobs) HasBlob(d Digest) bool {
+	for blob := range b.Blobs() {
+		if blob == d {
+			return true
+		}
+	}
+	return false
+}
+
+// Bytes is the disk space of the circuit.
 func (b CircuitBlobs) Bytes() uint64 { return b.BodyBytes + b.ValuesBytes }
+
+// QuotaBytes is what the circuit counts against MaxTenantCircuitBytes.
+func (b CircuitBlobs) QuotaBytes() uint64 {
+	if b.Pieces != "" {
+		return b.BodyBytes + b.ValuesBytes/PiecesDiscount
+	}
+	return b.Bytes()
+}
 
 func (b *CircuitBlobs) walk(w *wire.Coder) {
 	w.Fixed(b.Fingerprint[:], "fingerprint")
@@ -71,7 +99,10 @@ const smallCircuitBytes = 64 << 20
 // VersionOfSize returns the log version that a node must know to hold these blobs. It is 0 if every release that
 // has registered circuits can hold them.
 func (b CircuitBlobs) VersionOfSize() uint32 {
-	if b.Bytes() > smallCircuitBytes {
+	switch {
+	case b.Pieces != "":
+		return HeavyVersion
+	case b.Bytes() > smallCircuitBytes:
 		return LargeCircuitsVersion
 	}
 	return 0
@@ -80,8 +111,8 @@ func (b CircuitBlobs) VersionOfSize() uint32 {
 // CheckSize refuses blobs that a voter might be unable to store, given the log version in force.
 func (b CircuitBlobs) CheckSize(inForce uint32) *fault.Error {
 	if version := b.VersionOfSize(); version > inForce {
-		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but a definition of more than %d MiB requires version %d",
-			inForce, smallCircuitBytes>>20, version)
+		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but a definition of %d MiB requires version %d",
+			inForce, b.Bytes()>>20, version)
 	}
 	return nil
 }
@@ -90,7 +121,9 @@ func (b *CircuitBlobs) check() *fault.Error {
 	switch {
 	case b.BodyBytes == 0 || (b.ValuesBytes == 0) != (b.ValuesDigest == Digest{}):
 		return fault.New(fault.CodeField, "circuit %s: the body is empty, or the size of the values does not match their digest", b.Fingerprint)
-	case b.BodyBytes > MaxTenantCircuitBytes || b.ValuesBytes > MaxTenantCircuitBytes-b.BodyBytes:
+	case b.Pieces != "" && (!b.Pieces.Covers(b.ValuesBytes) || b.ValuesDigest != b.Pieces.Digest()):
+		return fault.New(fault.CodeField, "circuit %s: the pieces do not match the size or the digest of the values", b.Fingerprint)
+	case max(b.BodyBytes, b.ValuesBytes) > MaxPieces*PieceBytes || b.QuotaBytes() > MaxTenantCircuitBytes:
 		return fault.New(fault.CodeTooBig, "circuit %s is larger than a tenant's quota of %d bytes", b.Fingerprint, MaxTenantCircuitBytes)
 	}
 	return nil

@@ -22,7 +22,7 @@ func circuitLab() *lab {
 func circuitID(circuit int) Digest { return Digest{byte(circuit), byte(circuit >> 8)} }
 
 func putCircuit(tenant string, circuit int) *PutCircuit {
-	return &PutCircuit{Tenant: tenant, Name: "fibonacci", CircuitBlobs: CircuitBlobs{circuitID(circuit), 100, Digest{byte(circuit), byte(circuit >> 8), 1}, 200, 4, 0x21}}
+	return &PutCircuit{Tenant: tenant, Name: "fibonacci", CircuitBlobs: CircuitBlobs{circuitID(circuit), 100, Digest{byte(circuit), byte(circuit >> 8), 1}, 200, "", 4, 0x21}}
 }
 
 func putSized(tenant string, circuit int, valuesBytes uint64) *PutCircuit {

@@ -110,6 +110,7 @@ const (
 	kindSetIssuer         kind = 181
 	kindSetOperator       kind = 182
 	kindRemoveVoter       kind = 183
+	kindPutPieces         kind = 184
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -162,6 +163,7 @@ var later = map[kind]uint8{
 	kindSetIssuer:   8,
 	kindSetOperator: 8,
 	kindRemoveVoter: 8,
+	kindPutPieces:   8,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -236,6 +238,7 @@ var commands = map[kind]func() Command{
 	kindSetIssuer:         func() Command { return new(SetIssuer) },
 	kindSetOperator:       func() Command { return new(SetOperator) },
 	kindRemoveVoter:       func() Command { return new(RemoveVoter) },
+	kindPutPieces:         func() Command { return new(encodedPieces) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond
@@ -297,8 +300,11 @@ func decode(b []byte) (Command, error) {
 
 // decoded returns a command that was read, with the type that its proposer used.
 func decoded(c Command) Command {
-	if encoded, ok := c.(*encodedSubmit); ok {
+	switch encoded := c.(type) {
+	case *encodedSubmit:
 		return &encoded.SubmitJob
+	case *encodedPieces:
+		return &encoded.PutCircuit
 	}
 	return c
 }

@@ -21,7 +21,7 @@ func (s *State) holdings() map[string]holding {
 	all := map[string]holding{}
 	for _, c := range s.circuits {
 		h := all[c.Tenant]
-		all[c.Tenant] = holding{h.count + 1, h.bytes + c.Bytes()}
+		all[c.Tenant] = holding{h.count + 1, h.bytes + c.QuotaBytes()}
 	}
 	return all
 }
@@ -35,13 +35,13 @@ func (s *State) roomFor(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error)
 	held := s.holdings()
 	own, total := holding{held[key.tenant].count + 1, held[key.tenant].bytes + bytes}, len(s.circuits)+1
 	if replaced := s.circuits[key]; replaced != nil {
-		own, total = holding{own.count - 1, own.bytes - replaced.Bytes()}, total-1
+		own, total = holding{own.count - 1, own.bytes - replaced.QuotaBytes()}, total-1
 	}
 	var evicted []*Circuit
 	if own.exceedsQuota() {
 		for _, c := range s.evictable(func(c *Circuit) bool { return c.Tenant == key.tenant && c.key() != key }) {
 			evicted = append(evicted, c)
-			if own = (holding{own.count - 1, own.bytes - c.Bytes()}); !own.exceedsQuota() {
+			if own = (holding{own.count - 1, own.bytes - c.QuotaBytes()}); !own.exceedsQuota() {
 				return evicted, nil
 			}
 		}

@@ -110,10 +110,10 @@ func (s *State) HasWitness(d Digest) bool {
 // WitnessQuarantined reports whether the quarantine has an entry for that witness.
 func (s *State) WitnessQuarantined(d Digest) bool { return s.checkNotQuarantined(d) != nil }
 
-// HasCircuitBlob reports whether any registered circuit has a body or values with that digest.
+// HasCircuitBlob reports whether any registered circuit has a blob with that digest.
 func (s *State) HasCircuitBlob(d Digest) bool {
 	for _, c := range s.circuits {
-		if c.Fingerprint == d || c.ValuesBytes != 0 && c.ValuesDigest == d {
+		if c.HasBlob(d) {
 			return true
 		}
 	}

@@ -16,12 +16,20 @@ type PutCircuit struct {
 	CircuitBlobs
 }
 
-func (*PutCircuit) kind() kind { return kindPutCircuit }
+func (c *PutCircuit) kind() kind {
+	if c.Pieces != "" {
+		return kindPutPieces
+	}
+	return kindPutCircuit
+}
 
 func (c *PutCircuit) walk(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxCircuitNameBytes, "name")
 	c.CircuitBlobs.walk(w)
+	if c.Pieces != "" {
+		c.Pieces.walk(w)
+	}
 }
 
 // AdmitCircuit returns the error with which the command would be refused now. The leader asks
@@ -52,7 +60,7 @@ func (c *PutCircuit) plan(s *State) ([]*Circuit, *fault.Error) {
 	if err := s.checkIdle(key); err != nil {
 		return nil, err
 	}
-	return s.roomFor(key, c.Bytes())
+	return s.roomFor(key, c.QuotaBytes())
 }
 
 func (c *PutCircuit) apply(t *change) *fault.Error {

@@ -158,6 +158,7 @@ func largeCircuitSamples() []Command { return append(announce(7, 0, 1, 2), &Fina
 func callSamples() []Command {
 	return append(announce(8, 0, 1, 2), &Finalise{Version: 8},
 		&SetIssuer{Issuer: Issuer{Chain: [][]byte{[]byte("issuer")}, Roots: [][]byte{[]byte("new"), []byte("old")}, SignedMS: 900_000}},
+		putPieces("omega", 4, PieceBytes+1),
 		&SetOperator{Voter: n(0), Operator: NodeID{7}},
 		&RemoveVoter{Voter: n(3), Operator: NodeID{8}, KeepPoolTokens: true},
 		&Call{ID: d(60), Leader: n(0), Term: 3},

@@ -248,7 +248,12 @@ func (f *Frozen) walk(c *wire.Coder) {
 	}
 	if f.version >= CircuitsVersion {
 		f.policy.walk(c)
-		records(c, &f.circuits, MaxCircuits, "circuits", (*Circuit).walk)
+		records(c, &f.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
+			circuit.walk(c)
+			if f.version >= HeavyVersion {
+				circuit.Pieces.walk(c)
+			}
+		})
 	}
 	if f.version >= AggregatesVersion {
 		records(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).walk)

@@ -55,11 +55,12 @@ const (
 
 // CircuitService.
 const (
-	CircuitRegister  Action = "/rpp.v1.CircuitService/Register"
-	CircuitGet       Action = "/rpp.v1.CircuitService/Get"
-	CircuitList      Action = "/rpp.v1.CircuitService/List"
-	CircuitRemove    Action = "/rpp.v1.CircuitService/Remove"
-	CircuitConfigure Action = "/rpp.v1.CircuitService/Configure"
+	CircuitRegister   Action = "/rpp.v1.CircuitService/Register"
+	CircuitStorePiece Action = "/rpp.v1.CircuitService/StorePiece"
+	CircuitGet        Action = "/rpp.v1.CircuitService/Get"
+	CircuitList       Action = "/rpp.v1.CircuitService/List"
+	CircuitRemove     Action = "/rpp.v1.CircuitService/Remove"
+	CircuitConfigure  Action = "/rpp.v1.CircuitService/Configure"
 )
 
 // AggregateService.
@@ -211,11 +212,12 @@ var rights = map[Action]map[Role]Scope{
 	KeySpendLeaf:         {Validator: All, Operator: All},
 	KeyListValidators:    {Validator: All, Operator: All, Auditor: All},
 
-	CircuitRegister:  {Validator: OwnTenant, Operator: All},
-	CircuitGet:       {Validator: OwnTenant, Operator: All, Auditor: All},
-	CircuitList:      {Validator: OwnTenant, Operator: All, Auditor: All},
-	CircuitRemove:    {Validator: OwnTenant, Operator: All},
-	CircuitConfigure: {Operator: All},
+	CircuitRegister:   {Validator: OwnTenant, Operator: All},
+	CircuitStorePiece: {Validator: OwnTenant, Operator: All},
+	CircuitGet:        {Validator: OwnTenant, Operator: All, Auditor: All},
+	CircuitList:       {Validator: OwnTenant, Operator: All, Auditor: All},
+	CircuitRemove:     {Validator: OwnTenant, Operator: All},
+	CircuitConfigure:  {Operator: All},
 
 	AggregateSubmit:        {Validator: OwnTenant, Operator: All},
 	AggregateGet:           {Validator: OwnTenant, Operator: All, Auditor: All},

@@ -1,6 +1,7 @@
 package jobspec
 
 import (
+	"slices"
 	"testing"
 
 	"rpp-node/cluster/fsm"
@@ -13,8 +14,10 @@ import (
 
 // The leader assumes a shape for a job without one, so a job that must stay whole needs a shape that says so.
 func TestTooLargeQuotientStaysWhole(t *testing.T) {
-	d := shapetest.Design{Ext: field.BabyBear5, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Tables: []shapetest.Table{{LogRows: 23, Free: 9, Derived: 1, Terms: 1, Degree: 9}}}
-	shape := ShapeOf(driver.SplitOf(d.System(t), []int{23}, func(int, int) driver.SeatSize { return driver.SeatSize{Blocks: 8} }))
+	const tables, logRows = 64, 25
+	table := shapetest.Table{LogRows: logRows, Free: 9, Derived: 1, Terms: 1, Degree: 9}
+	d := shapetest.Design{Ext: field.BabyBear5, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Tables: slices.Repeat([]shapetest.Table{table}, tables)}
+	shape := ShapeOf(driver.SplitOf(d.System(t), slices.Repeat([]int{logRows}, tables), func(int, int) driver.SeatSize { return driver.SeatSize{Blocks: 8} }))
 	if shape == (fsm.Shape{}) || SchedulerShape(shape).Valid() {
 		t.Errorf("the shape is %+v", shape)
 	}

@@ -25,15 +25,36 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, custom.Circuit, error) 
 	if want := s.ValuesBytes(); int64(len(values)) != want {
 		return fsm.CircuitBlobs{}, nil, fault.New(fault.CodeCircuit, "there are %d bytes of preprocessed values, but the circuit needs %d", len(values), want)
 	}
-	blobs := fsm.CircuitBlobs{Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(len(values)), Shards: 1}
-	blobs.Needs = uint64(s.Needs())
+	blobs := registrationOf(body, s)
 	if len(values) != 0 {
 		blobs.ValuesDigest = fsm.DigestOf(values)
+	}
+	return blobs, s, nil
+}
+
+// OpenInPieces is OpenCircuit for values of which only the digests of the pieces are known.
+func OpenInPieces(body []byte, pieces fsm.Pieces) (fsm.CircuitBlobs, error) {
+	s, err := openBody(body)
+	if err != nil {
+		return fsm.CircuitBlobs{}, err
+	}
+	blobs := registrationOf(body, s)
+	if !pieces.Covers(blobs.ValuesBytes) {
+		return blobs, fault.New(fault.CodeCircuit, "the circuit has %d bytes of preprocessed values, which need one digest for every %d bytes", blobs.ValuesBytes, fsm.PieceBytes)
+	}
+	blobs.Pieces, blobs.ValuesDigest = pieces, pieces.Digest()
+	return blobs, nil
+}
+
+// registrationOf returns the part of a registration that follows from the body.
+func registrationOf(body []byte, s custom.Circuit) fsm.CircuitBlobs {
+	blobs := fsm.CircuitBlobs{
+		Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(s.ValuesBytes()), Shards: 1, Needs: uint64(s.Needs()),
 	}
 	if splitsWithoutShape(s) {
 		blobs.Shards = 1 << s.Scheme().FRI.LogBlowup
 	}
-	return blobs, s, nil
+	return blobs
 }
 
 // splitsWithoutShape reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
@@ -100,7 +121,7 @@ func (c *Circuits) System(ctx context.Context, fingerprint fsm.Digest) (custom.C
 }
 
 // Leased returns the body and the preprocessed values of the circuit of a grant's job. values is nil if
-// the circuit has none. A worker never writes them to its disk.
+// the circuit has none, or has them in pieces. A worker never writes them to its disk.
 func (c *Circuits) Leased(ctx context.Context, g *internalv1.Grant) (body, values []byte, err error) {
 	sp, err := spec.Decode(g.Spec)
 	if err != nil {
@@ -109,11 +130,20 @@ func (c *Circuits) Leased(ctx context.Context, g *internalv1.Grant) (body, value
 	if n := len(g.CircuitValuesDigest); n != 0 && n != len(fsm.Digest{}) {
 		return nil, nil, fault.New(fault.CodeField, "grant: the digest of the circuit's values has %d bytes", n)
 	}
-	if body, err = c.leasedBlob(ctx, g, sp.Fingerprint); err != nil || len(g.CircuitValuesDigest) == 0 {
+	if body, err = c.leasedBlob(ctx, g, sp.Fingerprint); err != nil || len(g.CircuitValuesDigest) == 0 || len(g.CircuitPieces) > 0 {
 		return body, nil, err
 	}
 	values, err = c.leasedBlob(ctx, g, fsm.Digest(g.CircuitValuesDigest))
 	return body, values, err
+}
+
+// Download returns a blob of the circuit of a grant's job, checked against its digest. It bypasses the cache.
+func (c *Circuits) Download(ctx context.Context, g *internalv1.Grant, digest fsm.Digest) ([]byte, error) {
+	b, err := c.source.Leased(ctx, g, digest)
+	if err == nil && fsm.DigestOf(b) != digest {
+		return nil, fault.New(fault.CodeCorrupt, "blob %s of a registered circuit: digest mismatch", digest)
+	}
+	return b, err
 }
 
 func (c *Circuits) leasedBlob(ctx context.Context, g *internalv1.Grant, digest fsm.Digest) ([]byte, error) {
@@ -121,10 +151,7 @@ func (c *Circuits) leasedBlob(ctx context.Context, g *internalv1.Grant, digest f
 		own := false
 		b, release, err := c.leased.Acquire(ctx, digest, func(ctx context.Context) ([]byte, int64, error) {
 			own = true
-			b, err := c.source.Leased(ctx, g, digest)
-			if err == nil && fsm.DigestOf(b) != digest {
-				err = fault.New(fault.CodeCorrupt, "blob %s of a registered circuit: digest mismatch", digest)
-			}
+			b, err := c.Download(ctx, g, digest)
 			return b, int64(cap(b)) + leasedOverheadBytes, err
 		})
 		if err == nil {

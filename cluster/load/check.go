@@ -21,7 +21,7 @@ const (
 
 	lineBytesMax = 2 << 20
 	nameBytesMax = 300
-	cellsMax     = 1 << 40
+	cellsMax     = 1 << 46
 	atMax        = 1 << 45 // beyond the year 3000
 )
 

@@ -107,18 +107,21 @@ func usedOnce(t *testing.T) (figures string) {
 		count, len(circuits), len(jobs), state>>10, needed>>10, growth>>20)
 }
 
+// gateCells is the most work of a job in the gate, which takes one core a few minutes.
+const gateCells = 1 << 31
+
 // costliestCircuits returns the circuits at the limits. A small gate takes 1/256 of each limit.
 func costliestCircuits(t *testing.T) []zeros {
 	shift := 0
 	if testenv.Scale(t) > 1 {
 		shift = 8
 	}
-	// largest returns the largest number up to most for which the cluster accepts the circuit.
+	// largest returns the largest number up to most for which the cluster accepts the circuit, within gateCells.
 	largest := func(most int, circuit func(int) zeros) int {
 		return sort.Search(most, func(n int) bool {
 			z := circuit(n + 1)
-			_, _, err := registered.PrepareAttached(z.system(t), "loud", z.statement(0), [32]byte{})
-			return errors.Is(err, registered.ErrLimit)
+			_, job, err := registered.PrepareAttached(z.system(t), "loud", z.statement(0), [32]byte{})
+			return errors.Is(err, registered.ErrLimit) || job.Cost.Cells > gateCells
 		})
 	}
 	nodes := registered.MaxNodes >> shift
@@ -168,7 +171,7 @@ func costliest(t *testing.T) (figures string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Logf("%+v has %.0f%% of the most work", z, 100*float64(job.Cost.Cells)/registered.MaxCells)
+		t.Logf("%+v has %.0f%% of the most work", z, 100*float64(job.Cost.Cells)/gateCells)
 		flood.Go(func() error {
 			for round := 0; ; {
 				r.Statement = z.statement(round)

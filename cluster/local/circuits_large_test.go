@@ -23,14 +23,24 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// largeCircuit returns a job whose circuit has 68 MiB of preprocessed zeros.
+// largeCircuit returns a job whose circuit has 68 MiB of preprocessed values.
 func largeCircuit(t *testing.T) caller.CircuitRequest {
 	t.Helper()
-	const logRows, prepWidth = 16, 272
+	r, _ := wideCircuit(t, 272)
+	return r
+}
+
+// wideCircuit returns a job whose circuit has 256 KiB of values for each preprocessed column, and the definition file.
+func wideCircuit(t *testing.T, prepWidth int) (caller.CircuitRequest, []byte) {
+	t.Helper()
+	const logRows = 16
 	f, params := field.KoalaBear, fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 2}
 	table := air.Table{
 		Name: "large", Width: 1, PrepWidth: prepWidth, Prep: make([]field.Elem, prepWidth<<logRows), Packed: true, MaxDegree: air.NoDegreeHint,
 		Nodes: []air.Node{{Op: air.OpMain}, {Op: air.OpPrep}, {Op: air.OpSub, A: 0, B: 1}}, Constraints: []air.NodeID{2},
+	}
+	for row := range 1 << logRows {
+		table.Prep[row*prepWidth+1] = f.FromUint(uint64(row))
 	}
 	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Keccak, params,
 		system.DefaultProtocol(merkle.Keccak, params)))(t)
@@ -38,17 +48,18 @@ func largeCircuit(t *testing.T) caller.CircuitRequest {
 	if err := definition.WriteTraces(&traces, []matrix.Matrix{matrix.New(1<<logRows, 1)}); err != nil {
 		t.Fatal(err)
 	}
+	file := definition.Encode(s)
 	return caller.CircuitRequest{
-		Circuit: must(caller.NewCircuit(definition.Encode(s)))(t), Traces: traces.Bytes(),
+		Circuit: must(caller.NewCircuit(file))(t), Traces: traces.Bytes(),
 		Statement: definition.EncodeStatement(&verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}),
-	}
+	}, file
 }
 
 // refusesLargeCircuit checks that a cluster stores no blob that a downgraded node could not read.
 func (w *world) refusesLargeCircuit(ctx context.Context, t *testing.T) {
 	t.Helper()
 	_, err := w.op.RegisterCircuit(ctx, largeCircuit(t).Circuit, "acme", "")
-	if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "more than 64 MiB") {
+	if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "68 MiB requires version 7") {
 		t.Errorf("a large circuit: %v", err)
 	}
 }

@@ -159,7 +159,8 @@ func schedulerConfig(s *self.Self) scheduler.Config {
 	l := s.Config.Limits
 	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
 	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
-	c.TimeLimitMax, c.CircuitTimeLimit = time.Duration(s.Config.Devices.TimeLimit), time.Duration(s.Config.Devices.CircuitTimeLimit)
+	c.TimeLimitMax, c.CircuitTimeLimit = time.Duration(s.Config.Devices.TimeLimit), s.Config.Devices.UsualCircuitTime()
+	c.LongCircuits = s.Config.Devices.CircuitTimeLimit == 0
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c
 }

@@ -6,18 +6,50 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
+	"rpp-node/scheduler"
 )
 
-// The costliest job must be able to finish on one core with the default configuration.
-func TestTimeLimitCoversTheLimitOnWork(t *testing.T) {
+// grantedTime returns the time limit that a leader gives to a user's job on a device with many threads.
+func grantedTime(t *testing.T, c config.Config, cells uint64) time.Duration {
+	t.Helper()
+	now := time.Unix(1000, 0)
+	s := scheduler.New(schedulerConfig(&self.Self{Config: c}), 1, now)
+	now = now.Add(time.Hour)
+	s.Step(now, scheduler.WorkerJoined{Worker: "w", Devices: []scheduler.Device{{ID: "w/0", Threads: 32, MemoryBytes: 1 << 40}}})
+	job := scheduler.Job{ID: scheduler.JobID{1}, Tenant: "t", RateKey: "registered/f/h", Cells: cells, Accepted: now}
+	for _, action := range s.Step(now, scheduler.JobAccepted{Job: job}) {
+		if grant, ok := action.(scheduler.Grant); ok {
+			return grant.TimeLimit
+		}
+	}
+	t.Fatal("the job was not granted")
+	return 0
+}
+
+// By default, a job must be able to finish even if a single core is left of its group.
+func TestTimeLimitFollowsTheWork(t *testing.T) {
 	const (
 		mispredicted = 2 // the count of work, and the luck of grinding
-		repeated     = 3 // a job without a valid proof is proved, checked row by row, and proved again
+		repeated     = 3 // frugal mode, or a job without a valid proof that is checked row by row and proved again
 		slowed       = 2 // a core that is slower, or shared
 	)
-	c := schedulerConfig(&self.Self{Config: config.Default()})
-	if need := mispredicted * repeated * slowed * registered.MaxWorkNanoseconds * time.Nanosecond; c.CircuitTimeLimit < need {
-		t.Errorf("the time limit is %s, but a job may need %s", c.CircuitTimeLimit, need.Round(time.Second))
+	for _, work := range []time.Duration{time.Second, 215 * time.Second, time.Hour, 100 * time.Hour} {
+		limit := grantedTime(t, config.Default(), uint64(work/driver.CellCost))
+		if limit < mispredicted*repeated*slowed*work || limit > max(2*time.Minute, 21*work) {
+			t.Errorf("%s of work has the time limit %s", work, limit)
+		}
+	}
+	if limit := grantedTime(t, config.Default(), registered.MaxCells); limit < repeated*registered.MaxCells*driver.CellCost {
+		t.Errorf("the most work has the time limit %s", limit)
+	}
+}
+
+func TestOperatorsTimeLimitApplies(t *testing.T) {
+	c := config.Default()
+	c.Devices.CircuitTimeLimit = config.Duration(time.Hour)
+	if limit := grantedTime(t, c, registered.MaxCells); limit != time.Hour {
+		t.Errorf("the time limit is %s", limit)
 	}
 }

@@ -32,7 +32,7 @@ const (
 var feeder = identity.NodeID{7}
 
 // anyCircuit serves a circuit under every lease.
-type anyCircuit struct{}
+type anyCircuit struct{ Circuits }
 
 func (anyCircuit) Leased(context.Context, *internalv1.Grant) (body, values []byte, err error) {
 	return []byte("body"), nil, nil

@@ -22,7 +22,9 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	adopted := w.adoptKept(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
 	in.task.Advance = func(done, begun uint32) { p.Advance(done, begun, w.cfg.Now()) }
-	relay := w.relayQuotient(p)
+	in.task.QuotientBytes = offsetOf(g.QuotientBytes)
+	relay := w.relayQuotient(p, in.task.QuotientBytes)
+	awaitValues := w.fetchValues(p, g)
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
 		in.task.Witness, err = w.children(p, g)
@@ -34,6 +36,9 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	}
 	if err == nil && p.Attached != nil {
 		err = w.awaitWitness(p)
+	}
+	if err == nil {
+		err = awaitValues(in.task)
 	}
 	w.lendWitness(p, in.task)
 	links, unreached, lost := calls()

@@ -65,16 +65,29 @@ func createSharedMemory() (writable, readable *os.File, err error) {
 func (f *memoryFile) Write(b []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	n, err := f.put(b, f.written)
+	f.written += n
+	return n, err
+}
+
+// WriteAt implements io.WriterAt.
+func (f *memoryFile) WriteAt(b []byte, offset int64) (int, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.put(b, int(offset))
+}
+
+// put writes all bytes or none. The caller holds mu.
+func (f *memoryFile) put(b []byte, offset int) (int, error) {
 	switch {
 	case f.mapped == nil:
 		return 0, os.ErrClosed
 	case f.sealed:
 		return 0, os.ErrPermission
-	case len(b) > len(f.mapped)-f.written:
+	case len(b) > len(f.mapped)-offset:
 		return 0, io.ErrShortWrite
 	}
-	f.written += copy(f.mapped[f.written:], b)
-	return len(b), nil
+	return copy(f.mapped[offset:], b), nil
 }
 
 // ReadAt implements io.ReaderAt.

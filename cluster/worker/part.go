@@ -16,6 +16,8 @@ type part struct {
 	begun  bool    // guarded by Worker.mu; its device works on it
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
+	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
+
 	arrival  arrival
 	quotient *spool // guarded by Worker.mu; nil unless its group relays the quotient
 	meter    meter  // of what it sends to its group

@@ -22,7 +22,7 @@ type quotientRelay struct {
 }
 
 // relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
-func (w *Worker) relayQuotient(p *part) Link {
+func (w *Worker) relayQuotient(p *part, size int64) Link {
 	if len(p.Crew.GetSeats()) < relaySeats && !p.Crew.GetOpen() || p.Crew.LogShards == 0 {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (w *Worker) relayQuotient(p *part) Link {
 	r := &quotientRelay{spool: s, helps: p.Helps()}
 	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
 		w.tasks.Go(func() {
-			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, device.MaxUnreadBytes, s) == nil {
+			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, device.MaxUnreadBytes(size), s) == nil {
 				s.end()
 			} else {
 				r.cancel()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
@@ -65,6 +66,8 @@ type Circuits interface {
 	// Leased returns the body of the definition and the preprocessed values that a grant names,
 	// checked against their digests. The worker only reads them.
 	Leased(ctx context.Context, g *internalv1.Grant) (body, values []byte, err error)
+	// Download returns a piece of large values, which Leased leaves out, checked against its digest.
+	Download(ctx context.Context, g *internalv1.Grant, piece fsm.Digest) ([]byte, error)
 }
 
 // Witnesses finds the witnesses of granted parts.
@@ -147,6 +150,11 @@ type Task struct {
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte
+	// ValuesFile is the memory file that replaces large Values. It has ValuesPadding further bytes. The worker closes it.
+	ValuesFile    *os.File
+	ValuesPadding int64
+	// QuotientBytes is the size of the quotient that a group passes on, or 0 if it is unknown.
+	QuotientBytes int64
 	// WitnessFile is the memory file that replaces Witness in an attached job, and in a large stored job. The worker closes it.
 	WitnessFile *os.File
 	// WitnessPadding is the number of bytes that WitnessFile has after the witness.

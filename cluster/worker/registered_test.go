@@ -14,7 +14,7 @@ import (
 )
 
 // leasedCircuits serves a circuit only under the first lease.
-type leasedCircuits struct{}
+type leasedCircuits struct{ Circuits }
 
 func (leasedCircuits) Leased(_ context.Context, g *internalv1.Grant) (body, values []byte, err error) {
 	if g.Fence.Sequence != 1 {

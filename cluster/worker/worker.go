@@ -62,6 +62,7 @@ type Worker struct {
 	books   *workerstate.Books
 	parts   map[*workerstate.Part]*part         // waiting or running
 	kept    map[*workerstate.Device]keptWitness // guarded by mu
+	values  []*largeValues                      // guarded by mu; the most recently used come first
 	changed chan struct{}
 
 	calibrated bool                    // guarded by mu
@@ -131,6 +132,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		w.tasks.Go(func() { errs[i] = d.Close() })
 	}
 	w.tasks.Wait()
+	w.closeValues()
 	return errors.Join(errs...)
 }
 

@@ -49,7 +49,7 @@ spec:
         - name: node
           image: rpp-node
           imagePullPolicy: IfNotPresent
-          command: [rpp-container, worker, --drain-timeout=61m] # covers devices.circuit_time_limit
+          command: [rpp-container, worker, --drain-timeout=61m] # covers a proof of one hour
           # On spot nodes, add this line with your cloud's notice from docs/operate/operating.md:
           # args: [--reclaim-signal=TERM, --reclaim-notice=10s]
           env:

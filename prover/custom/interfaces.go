@@ -20,8 +20,9 @@ import (
 
 // Reader reads the definitions of one instance.
 type Reader interface {
-	// Size, Read and DecodeBody are the functions of package definition.
+	// Size, BodySize, Read and DecodeBody are the functions of package definition.
 	Size(file io.ReaderAt) (int64, error)
+	BodySize(file io.ReaderAt) (int64, error)
 	Read(file io.ReaderAt, size int64) (Circuit, error)
 	DecodeBody(body []byte) (Circuit, error)
 	// Open, Split and Load are the functions of package registered.
@@ -95,6 +96,7 @@ type Jobs interface {
 	Prepare(tenant string, witness []byte) (*spec.Spec, registered.Job, error)
 	PrepareAttached(tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, registered.Job, error)
 	PrepareStored(tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, registered.Job, error)
+	Estimate(statementFile []byte) (registered.Job, error)
 	Verify(sp *spec.Spec, file []byte) error
 	ModelThreads(logHeights []int, witnessBytes int64) registered.ThreadModel
 }

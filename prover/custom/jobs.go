@@ -21,4 +21,8 @@ func (c circuit) PrepareStored(tenant string, statementFile []byte, witnessDiges
 	return registered.PrepareStored(c.s, tenant, statementFile, witnessDigest)
 }
 
+func (c circuit) Estimate(statementFile []byte) (registered.Job, error) {
+	return registered.Estimate(c.s, statementFile)
+}
+
 func (c circuit) Verify(sp *spec.Spec, file []byte) error { return registered.Verify(c.s, sp, file) }

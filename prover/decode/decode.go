@@ -2,9 +2,11 @@ package decode
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 
 	"rpp-node/prover/custom"
+	"rpp-node/prover/definition"
 	goldilocks "rpp-node/prover/goldilocks/custom"
 )
 
@@ -30,6 +32,21 @@ func Read(file io.ReaderAt, size int64) (custom.Circuit, error) {
 
 // File reads a definition file from memory.
 func File(file []byte) (custom.Circuit, error) { return Read(bytes.NewReader(file), int64(len(file))) }
+
+// Parts returns the body and the preprocessed values of a definition file. Unlike Split, it never reads the values.
+func Parts(file []byte) (body, values []byte, err error) {
+	const flagBytes = 4
+	data := bytes.NewReader(file)
+	size, err := Size(data)
+	if err != nil {
+		return nil, nil, err
+	}
+	if size != data.Size() {
+		return nil, nil, fmt.Errorf("%w: the definition has %d bytes, but announces %d", definition.ErrFile, len(file), size)
+	}
+	end, err := readerOf(data).BodySize(data)
+	return file[:end:end], file[end+flagBytes:], err
+}
 
 // Body reads the body of a definition.
 func Body(body []byte) (custom.Circuit, error) {

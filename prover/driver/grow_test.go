@@ -159,7 +159,7 @@ func TestPausedHelperGetsItsShardsBack(t *testing.T) {
 
 // The coordinator has room for a quarter of the blocks, so it cannot finish alone.
 func TestGroupWaitsForTheReplacementOfALostHelper(t *testing.T) {
-	for delay, want := range map[time.Duration]error{3 * time.Second: nil, time.Minute: split.ErrTooFew} {
+	for delay, want := range map[time.Duration]error{3 * time.Second: nil, 10 * time.Minute: nil, 2 * time.Hour: split.ErrTooFew} {
 		m := newTeam(t, hidingDesign, 3)
 		m.plan, m.members[0].room = eightShards, 2
 		err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {

@@ -36,5 +36,5 @@ type Split struct {
 	WireBytes int64
 }
 
-// MaxWireBytes bounds the quotient of a proof that a cluster splits. Each worker buffers all of it.
-const MaxWireBytes = 1 << 30
+// MaxWireBytes guards the size of the quotient of a proof that a cluster splits. Each worker buffers all of it.
+const MaxWireBytes = 256 << 30

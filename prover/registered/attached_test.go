@@ -97,10 +97,10 @@ func TestWitnessPiecesDropThePadding(t *testing.T) {
 func TestPrepareAttachedRefuses(t *testing.T) {
 	sc := newScene(2)
 	table := &sc.tables[0]
-	table.Prep, table.PrepLogHeight, sc.statement.LogHeights, table.Width = nil, 20, []int{20}, 1<<12
+	table.Prep, table.PrepLogHeight, sc.statement.LogHeights, table.Width = nil, 20, []int{20}, 1<<16
 	s, statement := must(Open(sc.body())), definition.EncodeStatement(&sc.statement)
 	if _, _, err := PrepareAttached(s, "acme", statement, [32]byte{}); !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), "the statement and the traces") {
-		t.Errorf("traces of 16 GiB: %v", err)
+		t.Errorf("traces of 256 GiB: %v", err)
 	}
 	_, _, err := PrepareAttached(s, "acme", statement[1:], [32]byte{})
 	if _, ok := errors.AsType[*engine.InvalidWitness](err); !ok {

@@ -8,17 +8,17 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/definition"
 )
 
 // The limits of a job's inputs and of its proof, in bytes.
 const (
 	MaxBodyBytes      = 16 << 20
-	MaxValuesBytes    = 256 << 20
+	MaxValuesBytes    = definition.MaxValuesBytes
 	MaxStatementBytes = container.MaxStatementBytes
 	// MaxWitnessBytes bounds the witness of a stored job, and MaxAttachedBytes that of an attached job.
 	MaxWitnessBytes  = 64 << 20
-	MaxAttachedBytes = 16 << 30
+	MaxAttachedBytes = definition.MaxTracesBytes
 	MaxProofBytes    = container.MaxRegisteredProofBytes
 )
 
@@ -49,11 +49,9 @@ const (
 	MinPartialRounds, MaxPartialRounds = 8, 64
 )
 
-// MaxCells bounds the work of one proof (Job.Cost.Cells).
-const MaxCells = 1 << 31
-
-// MaxWorkNanoseconds is the CPU time that MaxCells stand for on one AVX2 core.
-const MaxWorkNanoseconds = MaxCells * driver.CellCost
+// MaxCells guards the arithmetic on the work of one proof (Job.Cost.Cells). It stands for about 2,000 CPU hours.
+// Memory, the time limit and the tenant's quotas are what bounds a real job.
+const MaxCells = 1 << 46
 
 var (
 	// ErrLimit is wrapped by the errors for a circuit or a job that exceeds one of the limits.

@@ -46,7 +46,7 @@ func TestOpenLimits(t *testing.T) {
 		{"columns", func(sc *scene) { sc.tables[0].Width = MaxColumns }},
 		{"lookup columns", func(sc *scene) { sc.tables[0].Lookups = slices.Repeat(sc.tables[0].Lookups, MaxLookups+1) }},
 		{"operations", func(sc *scene) { l := &sc.tables[0].Lookups[0]; l.Tuples = slices.Repeat(l.Tuples, 1<<13) }},
-		{"preprocessed values", func(sc *scene) { t := &sc.tables[0]; t.Prep, t.PrepWidth, t.PrepLogHeight = nil, 65, 20 }},
+		{"preprocessed values", func(sc *scene) { t := &sc.tables[0]; t.Prep, t.PrepWidth, t.PrepLogHeight = nil, 1<<12+1, 20 }},
 		{"proof-of-work bits", func(sc *scene) { sc.fri.QueryPoWBits = MaxPoWBits + 1 }},
 		{"proof-of-work bits", func(sc *scene) { sc.fri.CommitPoWBits = MaxPoWBits + 1 }},
 		{"proof-of-work bits", func(sc *scene) { sc.protocol.LookupPoWBits = MaxPoWBits + 1 }},
@@ -118,11 +118,8 @@ func TestPrepareRefuses(t *testing.T) {
 
 	large := newScene(2)
 	large.tables[0].Width, large.fri.NumQueries = 1<<13, MaxQueries
-	slow := newScene(2)
-	slow.tables[0].Prep, slow.tables[0].PrepLogHeight, slow.statement.LogHeights, slow.tables[0].Width = nil, 22, []int{22}, 1<<12
 	for want, b := range map[string]blobs{
 		"bytes that the proof can have":         {body: large.body(), witness: EncodeWitness(definition.EncodeStatement(&large.statement), nil)},
-		"cells of work":                         {body: slow.body(), witness: EncodeWitness(definition.EncodeStatement(&slow.statement), nil)},
 		"bytes of the statement:":               {body: b.body, witness: EncodeWitness(make([]byte, MaxStatementBytes+1), traces)},
 		"bytes of the statement and the traces": {body: b.body, witness: make([]byte, MaxWitnessBytes+1)},
 	} {

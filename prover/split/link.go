@@ -33,11 +33,22 @@ type frame []byte
 
 var errChecksum = fmt.Errorf("%w: checksum mismatch", ErrFrame)
 
+// everyByte repeats a byte in a word.
+const everyByte = 0x01010101
+
 // appendHeader encodes the length of a payload and its complement, because a reader would wait
-// forever for the end of a frame whose length was increased by corruption.
+// forever for the end of a frame whose length was increased by corruption. Bits 32 to 39 of the length flip
+// each byte of the complement.
 func appendHeader(b []byte, n int) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(n))
-	return binary.LittleEndian.AppendUint32(b, ^uint32(n))
+	return binary.LittleEndian.AppendUint32(b, ^uint32(n)^uint32(n>>32)*everyByte)
+}
+
+func lengthOf(header []byte) (n int, valid bool) {
+	low := binary.LittleEndian.Uint32(header)
+	flipped := binary.LittleEndian.Uint32(header[4:]) ^ ^low
+	high := flipped & 0xff
+	return int(high)<<32 | int(low), flipped == high*everyByte
 }
 
 // frameOf encodes a message.
@@ -101,8 +112,8 @@ func (l *Link) readHeader(least, most int) (int, error) {
 	if _, err := io.ReadFull(l.Stream, header[:]); err != nil {
 		return 0, l.fail(err)
 	}
-	n := int(binary.LittleEndian.Uint32(header[:]))
-	if binary.LittleEndian.Uint32(header[4:]) != ^uint32(n) || n < least || n > most {
+	n, valid := lengthOf(header[:])
+	if !valid || n < least || n > most {
 		return 0, l.fail(fmt.Errorf("%w: header %x, want %d to %d bytes", ErrFrame, header, least, most))
 	}
 	return n, nil

@@ -21,8 +21,13 @@ func (r *rig) submitNeeding(needs capability.Set, shards uint32, attached bool) 
 }
 
 func (r *rig) submitWith(blobs fsm.CircuitBlobs, attached bool) fsm.CircuitBlobs {
+	return r.submitUnder(fsm.CircuitsVersion, blobs, attached, func(*fsm.SubmitJob, *fsm.CircuitBlobs) {})
+}
+
+// submitUnder is submitWith for a log version. It lets change edit the job and its circuit.
+func (r *rig) submitUnder(version uint32, blobs fsm.CircuitBlobs, attached bool, change func(*fsm.SubmitJob, *fsm.CircuitBlobs)) fsm.CircuitBlobs {
 	for _, v := range r.voters {
-		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
+		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: version})
 	}
 	blobs.Fingerprint, blobs.BodyBytes, blobs.ValuesDigest = fsm.Digest{1}, 10, fsm.Digest{2}
 	c := submission("t", "job")
@@ -32,7 +37,8 @@ func (r *rig) submitWith(blobs fsm.CircuitBlobs, attached bool) fsm.CircuitBlobs
 		Family: c.Family, Variant: c.Variant, Profile: c.Profile, Hash: c.Hash, Field: "babybear", Fingerprint: c.Fingerprint, Tenant: "t", LogHeights: []int{20},
 		Attached: attached,
 	}).Encode()
-	r.commit(&fsm.Finalise{Version: fsm.CircuitsVersion})
+	change(c, &blobs)
+	r.commit(&fsm.Finalise{Version: version})
 	r.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
 	r.commit(&fsm.PutCircuit{Tenant: "t", CircuitBlobs: blobs})
 	r.commit(c)
@@ -106,6 +112,40 @@ func TestJobOfALargeCircuitWaitsForANewWorker(t *testing.T) {
 		t.Errorf("grants: %v", got)
 	}
 	r.granted(join("newer", fsm.LargeCircuitsVersion))
+}
+
+func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
+	const light = "a light job"
+	for name, change := range map[string]func(*fsm.SubmitJob, *fsm.CircuitBlobs){
+		light:              func(*fsm.SubmitJob, *fsm.CircuitBlobs) {},
+		"much work":        func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.Cells++ },
+		"large traces":     func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.WitnessBytes = 17 << 30 },
+		"a large quotient": func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.Shape.WireBytes = 1<<30 + 1 },
+		"values in pieces": func(_ *fsm.SubmitJob, b *fsm.CircuitBlobs) {
+			b.Pieces = fsm.PiecesOf(make([]byte, b.ValuesBytes))
+			b.ValuesDigest = b.Pieces.Digest()
+		},
+	} {
+		r := newRig(t)
+		versions := map[*Session]uint32{}
+		for worker, version := range map[string]uint32{"a": fsm.HeavyVersion - 1, "b": fsm.HeavyVersion, "c": fsm.HeavyVersion} {
+			h := hello(worker)
+			h.CommandVersion = version
+			versions[r.open(worker, worker, h)] = version
+		}
+		r.submitUnder(fsm.HeavyVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1}, false, func(c *fsm.SubmitJob, b *fsm.CircuitBlobs) {
+			c.Cells = 1 << 31
+			c.Shape = fsm.Shape{Blocks: 16, SeatBytes: 1, BlockBytes: 1}
+			change(c, b)
+		})
+		parts := map[uint32]int{}
+		for s, version := range versions {
+			parts[version] += len(sent(r, s, grants))
+		}
+		if parts[fsm.HeavyVersion] == 0 || (parts[fsm.HeavyVersion-1] > 0) != (name == light) {
+			t.Errorf("%s: the parts by the workers' versions are %v", name, parts)
+		}
+	}
 }
 
 // The state machine does not import the prover, so it has its own constant.

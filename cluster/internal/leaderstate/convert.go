@@ -269,9 +269,10 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 }
 
 // levelOf is level for a job. An older worker could not even read a circuit with later features, or download a large circuit.
+// It would call the witness of a heavy job invalid.
 func (t *Term) levelOf(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
-	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.VersionOfSize())
+	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.VersionOfSize(), jobspec.VersionOfJob(j))
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

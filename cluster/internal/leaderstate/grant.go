@@ -62,7 +62,9 @@ func (t *Term) grant(a scheduler.Grant) {
 	}
 	if c := t.circuitOf(j); c.ValuesBytes != 0 {
 		g.CircuitValuesDigest = c.ValuesDigest[:]
+		g.CircuitPieces, g.CircuitValuesBytes = []byte(c.Pieces), c.ValuesBytes
 	}
+	g.QuotientBytes = j.Shape.WireBytes
 	kind := jobspec.KindOfJob(&j.Statement)
 	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes

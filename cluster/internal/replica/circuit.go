@@ -19,19 +19,41 @@ import (
 
 // StoreCircuit stores a circuit that keys.OpenCircuit has checked, and returns when a quorum of the
 // voters has synced it. The voters that have not answered by then fetch it after its registration.
+// Values in pieces must have been stored before.
 func (rep *Replica) StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error {
-	var voters []fsm.NodeID
-	rep.Machine.View(func(s *fsm.State) { voters = s.Voters() })
 	// The leader serves the circuit to the workers, so it must be among the quorum.
 	if err := rep.storeCircuit(blobs, body, values); err != nil {
 		return err
 	}
+	req := &internalv1.StoreCircuitRequest{
+		Body: body, Fingerprint: blobs.Fingerprint[:], Values: values, ValuesDigest: blobs.ValuesDigest[:], PieceDigests: []byte(blobs.Pieces),
+	}
+	return rep.completeQuorum(ctx, func(ctx context.Context, voter fsm.NodeID) error { return rep.storeCircuitOn(ctx, voter, req) })
+}
+
+// StorePiece is StoreCircuit for one piece of a circuit's values. This node must have computed the digest itself.
+func (rep *Replica) StorePiece(ctx context.Context, digest fsm.Digest, piece []byte) error {
+	if err := rep.StoreWitness(digest, piece); err != nil {
+		return err
+	}
+	return rep.completeQuorum(ctx, func(ctx context.Context, voter fsm.NodeID) error {
+		return rep.StoreWitnessOn(ctx, voter, fsm.JobID{}, digest, piece)
+	})
+}
+
+// completeQuorum calls store for all other voters, and returns when they and this node are a quorum.
+func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Context, fsm.NodeID) error) error {
+	var voters []fsm.NodeID
+	rep.Machine.View(func(s *fsm.State) { voters = s.Voters() })
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
-	req := &internalv1.StoreCircuitRequest{Body: body, Fingerprint: blobs.Fingerprint[:], Values: values, ValuesDigest: blobs.ValuesDigest[:]}
 	answers := make(chan error, len(voters))
 	for _, voter := range voters {
-		go func() { answers <- rep.storeCircuitOn(ctx, voter, req) }()
+		if voter == rep.ID {
+			answers <- nil
+		} else {
+			go func() { answers <- store(ctx, voter) }()
+		}
 	}
 	lacking := len(voters)/2 + 1
 	failed := error(fault.New(fault.CodeNoMember, "no voter is known"))
@@ -49,9 +71,6 @@ func (rep *Replica) StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, bo
 }
 
 func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *internalv1.StoreCircuitRequest) error {
-	if voter == rep.ID {
-		return nil // it was stored first
-	}
 	c, ok := rep.Peers.Of(voter)
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
@@ -74,7 +93,7 @@ func (srv *Server) StoreCircuit(_ context.Context, _ api.Caller, req *internalv1
 	if srv.Replica.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters store circuits")
 	}
-	blobs, _, err := keys.OpenCircuit(req.Body, req.Values)
+	blobs, err := openStored(req)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +103,15 @@ func (srv *Server) StoreCircuit(_ context.Context, _ api.Caller, req *internalv1
 	return &internalv1.StoreCircuitResponse{}, srv.Replica.storeCircuit(blobs, req.Body, req.Values)
 }
 
-// CircuitBlob returns the body or the values of a registered circuit. If the local copy is missing or
+func openStored(req *internalv1.StoreCircuitRequest) (fsm.CircuitBlobs, error) {
+	if len(req.PieceDigests) > 0 && len(req.Values) == 0 {
+		return keys.OpenInPieces(req.Body, fsm.Pieces(req.PieceDigests))
+	}
+	blobs, _, err := keys.OpenCircuit(req.Body, req.Values)
+	return blobs, err
+}
+
+// CircuitBlob returns a blob of a registered circuit. If the local copy is missing or
 // damaged, it is fetched from another voter. It never returns an artifact that no registration names.
 func (rep *Replica) CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error) {
 	registered := false

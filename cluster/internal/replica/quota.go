@@ -37,7 +37,8 @@ type stray struct {
 }
 
 // SetStray counts an artifact for a tenant, for as long as the voters keep an artifact that nothing refers to.
-// The fingerprint of a circuit counts only while the tenant has no such circuit. Zero bytes end the count.
+// The fingerprint of a circuit, or the digest of its pieces, counts only while the tenant has no such circuit.
+// Zero bytes end the count.
 func (rep *Replica) SetStray(tenant string, d fsm.Digest, bytes uint64) {
 	all := &rep.strays
 	all.mu.Lock()
@@ -60,10 +61,11 @@ func (rep *Replica) strayBytes(s *fsm.State, tenant string) (bytes uint64) {
 	all, now := &rep.strays, rep.Now()
 	all.mu.Lock()
 	defer all.mu.Unlock()
+	inPieces := sync.OnceValue(func() map[fsm.Digest]bool { return s.ValuesInPieces(tenant) })
 	for d, x := range all.byTenant[tenant] {
 		if now.Sub(x.since).Abs() > artifact.DefaultPin {
 			delete(all.byTenant[tenant], d)
-		} else if _, registered := s.Circuit(tenant, d); !registered {
+		} else if _, registered := s.Circuit(tenant, d); !registered && !inPieces()[d] {
 			bytes += x.bytes
 		}
 	}

@@ -43,9 +43,7 @@ func (srv *Server) StoreWitness(ctx context.Context, _ api.Caller, req *internal
 func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	d := artifact.Digest(req.Digest)
 	info, err := srv.Replica.Artifacts.Stat(d)
-	// A quorum without this leader may have released the child of a node, or the local copy may have been damaged.
-	if errors.Is(err, artifact.ErrNotFound) && srv.leased(ctx, caller, req, isChildProof) == nil &&
-		srv.Replica.Ensure(ctx, artifact.Proof, fsm.Digest(d)) == nil {
+	if errors.Is(err, artifact.ErrNotFound) && srv.fetchInput(ctx, caller, req) {
 		info, err = srv.Replica.Artifacts.Stat(d)
 	}
 	if err != nil {
@@ -69,6 +67,18 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 		return nil, err
 	}
 	return &internalv1.ChunkResponse{Data: data, Count: uint32(count), Size: uint64(size), Remaining: remaining}, nil
+}
+
+// fetchInput reports whether it has fetched an artifact that a worker's job needs. A quorum without this leader may have
+// stored a circuit or released the child of a node, or the local copy may have been damaged.
+func (srv *Server) fetchInput(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) bool {
+	switch {
+	case srv.leased(ctx, caller, req, isChildProof) == nil:
+		return srv.Replica.Ensure(ctx, artifact.Proof, fsm.Digest(req.Digest)) == nil
+	case srv.leased(ctx, caller, req, isCircuitBlob) == nil:
+		return srv.Replica.Ensure(ctx, artifact.Witness, fsm.Digest(req.Digest)) == nil
+	}
+	return false
 }
 
 func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact.Kind, req *internalv1.ChunkRequest) error {
@@ -119,15 +129,13 @@ func (srv *Server) leased(ctx context.Context, caller api.Caller, req *internalv
 // isInput reports whether a job is proved from an artifact. It ignores the kind of the artifact, because the witness
 // of an import is also a proof.
 func isInput(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
-	if c, ok := s.CircuitOf(j); ok {
-		for blob := range c.Blobs() {
-			if blob == d {
-				return true
-			}
-		}
-	}
 	// An attached job can name the digest of another tenant's stored witness.
-	return jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters && j.WitnessDigest == d || isChildProof(s, j, d)
+	return jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters && j.WitnessDigest == d || isCircuitBlob(s, j, d) || isChildProof(s, j, d)
+}
+
+func isCircuitBlob(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
+	c, ok := s.CircuitOf(j)
+	return ok && c.HasBlob(d)
 }
 
 func isChildProof(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {

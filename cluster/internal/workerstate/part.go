@@ -57,6 +57,9 @@ type Part struct {
 func (p *Part) Deadline() time.Time { return p.deadline }
 func (p *Part) Fence() Fence        { return p.fence }
 
+// PeakBytes is the memory that the part is predicted to need.
+func (p *Part) PeakBytes() int64 { return p.peakBytes }
+
 // Info is what a device is; it does not change.
 type Info struct {
 	Name    string // unique on its worker

@@ -15,9 +15,9 @@ import (
 type ahead struct {
 	sending sync.Mutex
 	held    []device.HeldKey // guarded by gone.mu
-	// values has the digest of the preprocessed values behind each held key. Two registrations can
+	// values identifies the preprocessed values behind each held key. Two registrations can
 	// give one fingerprint different values, and the false ones must fail on every device.
-	values map[device.HeldKey][32]byte // guarded by sending
+	values map[device.HeldKey]valuesID // guarded by sending
 	gone   *evictions
 	// progress is the Task.Progress of the task whose answer is being read. It belongs to whoever has the device's turn.
 	progress func(steps uint64)

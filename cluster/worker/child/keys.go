@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -186,6 +187,11 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 // load gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
 func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err error) {
 	key := keyOf(t)
+	if t.ValuesFile != nil {
+		if err := device.SendFile(p.files, t.ValuesFile, t.ValuesPadding); err != nil {
+			return nil, err
+		}
+	}
 	if err := device.Write(p.in, p.loadMessage(t, spare)); err != nil {
 		return nil, err
 	}
@@ -198,7 +204,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 		return m, nil
 	}
 	p.loaded(t, spare, h.Keys)
-	values := map[device.HeldKey][32]byte{key: t.ValuesDigest}
+	values := map[device.HeldKey]valuesID{key: valuesOf(t)}
 	for _, k := range h.Keys {
 		if k != key {
 			values[k] = p.values[k]
@@ -208,9 +214,18 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	return nil, nil
 }
 
+// valuesID identifies the preprocessed values behind a key. If the worker has downloaded the same values into another
+// file, the key is loaded again, because the process would otherwise keep a second copy in memory.
+type valuesID struct {
+	digest [32]byte
+	file   *os.File
+}
+
+func valuesOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile} }
+
 func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
 	if jobspec.KindOf(t.Spec).Key == jobspec.RegisteredKey {
-		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values}
+		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, Mapped: t.ValuesFile != nil}
 	}
 	load := &device.Load{HeldKey: keyOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
 	if spare && t.Beside != nil {
@@ -222,7 +237,7 @@ func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
 // holds reports whether the process has the key of a task, as far as it has said. An import needs no key.
 // The caller holds sending.
 func (p *process) holds(t *worker.Task) bool {
-	return jobspec.KindOf(t.Spec).Key == jobspec.NoKey || slices.Contains(p.heldKeys(), keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
+	return jobspec.KindOf(t.Spec).Key == jobspec.NoKey || slices.Contains(p.heldKeys(), keyOf(t)) && p.values[keyOf(t)] == valuesOf(t)
 }
 
 // lostKey reports whether an answer says that the process lacks the key of a task. That happens if the task before

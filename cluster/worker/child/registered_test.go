@@ -86,6 +86,6 @@ func TestEvictedKeyIsLoadedAgain(t *testing.T) {
 	task, want := circuitTask(t)
 	// This is the worker's view if it has sent the task before it heard that the key was evicted.
 	r.current.held = []device.HeldKey{keyOf(task)}
-	r.current.values = map[device.HeldKey][32]byte{keyOf(task): task.ValuesDigest}
+	r.current.values = map[device.HeldKey]valuesID{keyOf(task): valuesOf(task)}
 	r.proveCircuit(t, task, want)
 }

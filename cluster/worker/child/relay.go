@@ -24,6 +24,8 @@ type relay struct {
 	ended   chan struct{}
 	flushed sync.WaitGroup
 
+	quotientBytes int64 // set by start
+
 	mu  sync.Mutex
 	out map[uint8]*device.Queue // guarded by mu; nil after the end
 }
@@ -36,6 +38,7 @@ func (p *process) relay(id uint64) *relay {
 
 // start starts two goroutines for each link; they end with it. The process hears of its end, or of ctx's.
 func (r *relay) start(ctx context.Context, t *worker.Task) {
+	r.quotientBytes = t.QuotientBytes
 	for i, l := range t.Links {
 		r.send(uint8(i), l)
 		go r.receive(ctx, uint8(i), l)
@@ -80,7 +83,7 @@ func (r *relay) send(link uint8, l worker.Link) bool {
 		l.Close()
 		return false
 	}
-	out := device.NewQueue()
+	out := device.NewQueue(r.quotientBytes)
 	r.out[link] = out
 	r.flushed.Go(func() {
 		for data := out.Take(); data != nil && l.Send(&internalv1.Piece{Data: data}) == nil; {

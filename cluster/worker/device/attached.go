@@ -14,7 +14,7 @@ import (
 // standardFiles is the descriptor of the Unix socket on which a device's process receives memory files.
 const standardFiles = 3
 
-// SendFile passes a memory file over a Unix socket. It must precede the Task frame that needs the file.
+// SendFile passes a memory file over a Unix socket. It must precede the frame that needs the file.
 // The padding is the number of bytes that the file has after the witness.
 func SendFile(socket, file *os.File, padding int64) error {
 	c, err := file.SyscallConn()

@@ -28,10 +28,12 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		l.HeldKey, l.Family, l.Variant = r.heldKey(), r.name(), r.name()
 		l.Blob = r.rest(MaxKeyBytes)
 		m = l
-	case KindCircuit:
-		l := &LoadCircuit{Fingerprint: [32]byte(r.take(32))}
+	case KindCircuit, KindMapped:
+		l := &LoadCircuit{Fingerprint: [32]byte(r.take(32)), Mapped: k == KindMapped}
 		l.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, len(b))))
-		l.Values = r.rest(registered.MaxValuesBytes)
+		if !l.Mapped {
+			l.Values = r.rest(maxInlineValuesBytes)
+		}
 		m = l
 	case KindPiece:
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}

@@ -59,6 +59,7 @@ func samples() []Message {
 		&Recovered{Recover{ID: 9, Position: 640}, handover.Piece{Extent: handover.Extent{Offset: 8000, Run: 4, Stride: 800}, Data: []byte("two rows"), Continues: true}},
 		&Leave{ID: 9},
 		&Advance{ID: 9, Done: 250_000, Begun: 500_000},
+		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Mapped: true},
 	}
 }
 

@@ -12,6 +12,8 @@ type intake struct {
 	came chan struct{} // of one: something was put since the last take
 	// interrupt, if set, is offered each message at once, and reports whether it has handled it.
 	interrupt func(Message) bool
+	// quotientBytes is the size of the largest quotient that the device could hold.
+	quotientBytes int64
 
 	mu      sync.Mutex
 	waiting []received // guarded by mu; oldest first
@@ -37,10 +39,10 @@ type join struct {
 	in *Queue
 }
 
-func newLinks(t *Task) *links {
+func (b *intake) newLinks(t *Task) *links {
 	l := &links{task: t.ID, joins: make(chan join, math.MaxUint8+1), byLink: map[uint8]*Queue{}}
 	for i := range t.Links {
-		l.byLink[i] = NewQueue()
+		l.byLink[i] = NewQueue(b.quotientBytes)
 		l.given = append(l.given, l.byLink[i])
 	}
 	return l
@@ -62,13 +64,13 @@ func (b *intake) read(in io.Reader) {
 			continue
 		case *Join:
 			if m.ID == latest.task && latest.byLink != nil && latest.byLink[m.Position] == nil {
-				latest.byLink[m.Position] = NewQueue()
+				latest.byLink[m.Position] = NewQueue(b.quotientBytes)
 				latest.joins <- join{m, latest.byLink[m.Position]} // There is room for every position.
 			}
 			continue
 		case *Task:
 			if m.Role != Whole {
-				latest = newLinks(m)
+				latest = b.newLinks(m)
 			}
 		}
 		if b.put(received{m, err, latest}); err != nil {

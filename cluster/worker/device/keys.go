@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
@@ -17,12 +18,43 @@ import (
 type loadedKey struct {
 	fingerprint key.Digest
 	chainID     uint64
-	bytes       int64 // that it takes in memory, about
+	bytes       int64 // that it takes in memory, about; see size
 	peak        int64 // of the largest proof with it; read only if the memory has a bound; 0 for a registered circuit
 	keys        prover
 }
 
 func (k loadedKey) name() HeldKey { return HeldKey{ChainID: k.chainID, Fingerprint: k.fingerprint} }
+
+// size is about the memory of the key. That of a registered circuit can change with each proof.
+func (k loadedKey) size() int64 {
+	if circuit, ok := k.keys.(circuitKey); ok {
+		return circuit.Bytes()
+	}
+	return k.bytes
+}
+
+// large reports whether the key has its values in a memory file. It would take minutes to build such a key again.
+func (k loadedKey) large() bool {
+	circuit, ok := k.keys.(circuitKey)
+	return ok && circuit.values != nil
+}
+
+// shrink frees what is cheap to compute again, and reports whether the key has become smaller.
+func (k loadedKey) shrink() bool {
+	before := k.size()
+	circuit, _ := k.keys.(circuitKey)
+	if cache, ok := circuit.JobKey.(interface{ Shrink() }); ok {
+		cache.Shrink()
+	}
+	return k.size() < before
+}
+
+func sizeOf(keys []loadedKey) (total int64) {
+	for _, k := range keys {
+		total += k.size()
+	}
+	return total
+}
 
 // key finds a loaded key and marks it as the most recently used.
 func (s *server) key(sp *spec.Spec) (prover, error) {
@@ -51,14 +83,31 @@ func (s *server) load(l *Load) error {
 // loadCircuit makes the key of a registered circuit. If the circuit has none, the answer fails the
 // job that waits for it.
 func (s *server) loadCircuit(l *LoadCircuit) error {
-	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
-		return s.write(failure(0, Usage{}, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)))
+	var k circuitKey
+	if l.Mapped {
+		file, err := s.mapFile()
+		if err != nil {
+			return err
+		}
+		k.values = file
+		l.Values = file.bytes
 	}
-	k, err := decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey)
+	made, err := s.circuitKey(l)
 	if err != nil {
+		if l.Mapped {
+			k.values.close()
+		}
 		return s.write(failure(0, Usage{}, err))
 	}
-	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: circuitKey{JobKey: k}}, &Load{})
+	k.JobKey = made
+	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: k}, &Load{})
+}
+
+func (s *server) circuitKey(l *LoadCircuit) (custom.JobKey, error) {
+	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
+		return nil, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)
+	}
+	return decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey)
 }
 
 // admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
@@ -73,27 +122,28 @@ func (s *server) admitKey(need int64) error {
 	return err
 }
 
-// makeRoom evicts keys until work that needs so many bytes fits the memory limit beside those that
+// makeRoom shrinks and then evicts keys until work that needs so many bytes fits the memory limit beside those that
 // are left. The last inUse keys are part of the work, and stay.
 func (s *server) makeRoom(need int64, inUse int) {
-	var others int64
-	for _, k := range s.keys[:len(s.keys)-inUse] {
-		others += k.bytes
-	}
 	var evicted []HeldKey
-	for len(s.keys) > inUse && need+others > s.o.MemoryLimit {
-		others -= s.keys[0].bytes
-		evicted = append(evicted, s.keys[0].name())
-		s.evictOldest()
+	for len(s.keys) > inUse {
+		others := s.keys[:len(s.keys)-inUse]
+		if need+sizeOf(others) <= s.o.MemoryLimit {
+			break
+		}
+		if !slices.ContainsFunc(others, loadedKey.shrink) {
+			evicted = append(evicted, s.keys[0].name())
+			s.evict(0)
+		}
 	}
 	if len(evicted) > 0 {
 		_ = s.write(&Evicted{Keys: evicted}) // A broken pipe shows when the answer is written.
 	}
 }
 
-func (s *server) evictOldest() {
-	s.keys[0].keys.Release()
-	s.keys = slices.Delete(s.keys, 0, 1)
+func (s *server) evict(index int) {
+	s.keys[index].keys.Release()
+	s.keys = slices.Delete(s.keys, index, index+1)
 }
 
 // keep adds a key, evicts those that no longer fit, and tells the worker which ones are held.
@@ -110,8 +160,14 @@ func (s *server) keep(k loadedKey, how *Load) error {
 	} else {
 		s.keys = append(s.keys, k)
 	}
-	for !s.fit(s.keys) {
-		s.evictOldest()
+	for !s.fitBudget(s.keys) {
+		oldest := s.budgeted(s.keys)[0].name()
+		s.evict(slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.name() == oldest }))
+	}
+	for !s.fitMemory(s.keys) {
+		if !slices.ContainsFunc(s.keys, loadedKey.shrink) {
+			s.evict(0)
+		}
 	}
 	h := &Held{}
 	for _, k := range s.keys {
@@ -132,27 +188,44 @@ func (s *server) insertSpare(k loadedKey, displace []HeldKey) {
 			staying = append(staying, old)
 		}
 	}
-	if !s.fit(staying) {
+	if !s.fitBudget(staying) || !s.fitMemory(staying) {
 		k.keys.Release()
 		return
 	}
 	s.keys = append(oldest, staying...)
 }
 
-// fit says whether there is room for all keys: whichever is in use, beside it and its largest
-// proof. One alone always has it, or no proof would be made.
-func (s *server) fit(keys []loadedKey) bool {
-	var total int64
-	for _, k := range keys {
-		total += k.bytes
+// maxLargeKeys is the number of large keys that stay until a job needs their memory. Without a memory limit, only one does.
+const maxLargeKeys = 4
+
+// budgeted returns the keys that count against Options.KeyBytes, which are all but the latest large keys.
+func (s *server) budgeted(keys []loadedKey) []loadedKey {
+	exempt := 1
+	if s.o.MemoryLimit > 0 {
+		exempt = maxLargeKeys
 	}
-	for _, k := range keys {
-		others := total - k.bytes
-		if others > s.o.keyBytes() || s.o.MemoryLimit > 0 && others > max(s.o.MemoryLimit-k.peak, 0) {
-			return false
+	counted := slices.Clone(keys)
+	for i, k := range slices.Backward(keys) {
+		if exempt > 0 && k.large() {
+			exempt--
+			counted = slices.Delete(counted, i, i+1)
 		}
 	}
-	return len(keys) <= MaxKeys
+	return counted
+}
+
+// fitBudget reports whether the keys that are not in use stay within their budget, whichever key is in use.
+// A single key always does, or no proof would be made.
+func (s *server) fitBudget(keys []loadedKey) bool {
+	counted := s.budgeted(keys)
+	total := sizeOf(counted)
+	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, func(k loadedKey) bool { return total-k.size() > s.o.keyBytes() })
+}
+
+// fitMemory reports whether the other keys fit the memory limit beside each key and its largest proof.
+func (s *server) fitMemory(keys []loadedKey) bool {
+	total := sizeOf(keys)
+	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, func(k loadedKey) bool { return total-k.size() > max(s.o.MemoryLimit-k.peak, 0) })
 }
 
 // keyBytes bounds what keys that are not in use may take.

@@ -28,15 +28,22 @@ const (
 	maxViolationBytes = 4 * definition.MaxNameBytes
 	// MaxStages bounds the stages of a proof.
 	MaxStages = 32
-	// MaxPieceBytes bounds a piece of a stream between participants, MaxUnreadBytes what waits in one:
-	// the quotient of the tallest proof that is split.
-	MaxPieceBytes  = 256 << 10
-	MaxUnreadBytes = driver.MaxWireBytes + 64<<20
+	// MaxPieceBytes bounds a piece of a stream between participants.
+	MaxPieceBytes = 256 << 10
+	// maxInlineValuesBytes bounds the preprocessed values in a frame. A worker passes large values in a memory file.
+	maxInlineValuesBytes = 256 << 20
 	// maxRecoveredBytes bounds the data of a Recovered. Each answer waits for a time slice beside the running step, so it is large.
 	maxRecoveredBytes = 4 << 20
 	// maxJournalBytes holds proving.MaxEntries.
 	maxJournalBytes = 1 << 20
 )
+
+// MaxUnreadBytes bounds what waits in a stream between the participants of a proof whose quotient has at most that size.
+// An older leader does not state the size, but splits no quotient above 1 GiB.
+func MaxUnreadBytes(quotientBytes int64) int64 {
+	bytes := min(max(quotientBytes, 1<<30), driver.MaxWireBytes)
+	return bytes + bytes/16
+}
 
 const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 
@@ -45,7 +52,8 @@ var maxPayload = map[Kind]int{
 	KindLoad:      40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindSpare:     40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindPreload:   1 + MaxKeys*40 + 40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
-	KindCircuit:   32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
+	KindCircuit:   32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
+	KindMapped:    32 + 4 + registered.MaxBodyBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindCutSeat:   8 + 7 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,

@@ -27,6 +27,7 @@ const (
 	KindYield     Kind = 14
 	KindRecover   Kind = 15
 	KindLeave     Kind = 16
+	KindMapped    Kind = 17
 
 	KindReady     Kind = 129
 	KindHeld      Kind = 130
@@ -68,6 +69,8 @@ type Load struct {
 type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
+	// Mapped says that a memory file, which SendFile has passed before, replaces Values.
+	Mapped bool
 }
 
 // Task asks for a proof. The device answers with a Stage when one begins, unless it has
@@ -233,7 +236,12 @@ func (*Proved) kind() Kind    { return KindProved }
 func (*Failed) kind() Kind    { return KindFailed }
 func (*Measured) kind() Kind  { return KindMeasured }
 
-func (*LoadCircuit) kind() Kind { return KindCircuit }
+func (m *LoadCircuit) kind() Kind {
+	if m.Mapped {
+		return KindMapped
+	}
+	return KindCircuit
+}
 
 func (m *Load) kind() Kind {
 	if len(m.Displace) > 0 {

@@ -33,7 +33,17 @@ func encoded(made *proving.Made, err error) (proof, error) {
 }
 
 // circuitKey is the prover of a registered circuit.
-type circuitKey struct{ custom.JobKey }
+type circuitKey struct {
+	custom.JobKey
+	values *mappedFile // nil unless the preprocessed values are large; the key may use them in place
+}
+
+func (k circuitKey) Release() {
+	k.JobKey.Release()
+	if k.values != nil {
+		k.values.close()
+	}
+}
 
 func (k circuitKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
 	return encoded(k.JobKey.Make(sp, witness, o))

@@ -5,7 +5,8 @@ import "sync"
 // Queue holds the pieces of one direction of a stream, so that who puts them never waits: the pipes of a
 // device carry several streams.
 type Queue struct {
-	came chan struct{} // of one
+	came  chan struct{} // of one
+	limit int
 
 	mu     sync.Mutex // guards the rest
 	pieces [][]byte
@@ -13,15 +14,17 @@ type Queue struct {
 	ended  bool
 }
 
-// NewQueue returns an empty one.
-func NewQueue() *Queue { return &Queue{came: make(chan struct{}, 1)} }
+// NewQueue returns an empty queue with room for a quotient of that size.
+func NewQueue(quotientBytes int64) *Queue {
+	return &Queue{came: make(chan struct{}, 1), limit: int(MaxUnreadBytes(quotientBytes))}
+}
 
 // Put adds a piece. An empty one ends the stream, and so does more than any step has.
 func (q *Queue) Put(piece []byte) {
 	const overhead = 64
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > MaxUnreadBytes; !q.ended {
+	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > q.limit; !q.ended {
 		q.pieces, q.bytes = append(q.pieces, piece), q.bytes+len(piece)
 	}
 	select {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -59,7 +60,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		return fmt.Errorf("device: %w", err)
 	}
 	s.custody.yielded = make(chan struct{}, 1)
-	box := intake{came: make(chan struct{}, 1), interrupt: s.interrupt}
+	box := intake{came: make(chan struct{}, 1), interrupt: s.interrupt, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.custody.yielded)
 		box.read(in)

@@ -15,7 +15,8 @@ var Definitions Reader = reader{}
 
 type reader struct{}
 
-func (reader) Size(file io.ReaderAt) (int64, error) { return definition.Size(file) }
+func (reader) Size(file io.ReaderAt) (int64, error)     { return definition.Size(file) }
+func (reader) BodySize(file io.ReaderAt) (int64, error) { return definition.BodySize(file) }
 func (reader) Read(file io.ReaderAt, size int64) (Circuit, error) {
 	return wrap(definition.Read(file, size))
 }

@@ -32,7 +32,6 @@ const MaxFullRounds = shared.MaxFullRounds
 const MinPartialRounds = shared.MinPartialRounds
 const MaxPartialRounds = shared.MaxPartialRounds
 const MaxCells = shared.MaxCells
-const MaxWorkNanoseconds = shared.MaxWorkNanoseconds
 
 var ErrLimit = shared.ErrLimit
 var ErrMinimum = shared.ErrMinimum

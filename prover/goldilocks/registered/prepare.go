@@ -47,11 +47,25 @@ func PrepareStored(s *system.System, tenant string, statementFile []byte, witnes
 	return prepareUnread(s, statementFile, &spec.Spec{Tenant: tenant, Witness: witnessDigest})
 }
 
+// Estimate returns what an attached job would cost, or why a cluster would refuse it. The system may lack its
+// preprocessed commitment.
+func Estimate(s *system.System, statementFile []byte) (Job, error) {
+	if err := cmp.Or(atMost("bytes of the definition", len(definition.EncodeBody(s)), MaxBodyBytes), checkLimits(s)); err != nil {
+		return Job{}, err
+	}
+	_, job, err := prepareStatement(s, statementFile, &spec.Spec{Tenant: "estimate", Attached: true})
+	return job, err
+}
+
 // prepareUnread is prepare for a witness without padding, whose outline follows from its statement.
 func prepareUnread(s *system.System, statementFile []byte, sp *spec.Spec) (*spec.Spec, Job, error) {
 	if err := Check(s); err != nil {
 		return nil, Job{}, err
 	}
+	return prepareStatement(s, statementFile, sp)
+}
+
+func prepareStatement(s *system.System, statementFile []byte, sp *spec.Spec) (*spec.Spec, Job, error) {
 	st, err := readStatement(s, statementFile)
 	if err != nil {
 		return nil, Job{}, blame(err)

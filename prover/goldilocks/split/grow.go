@@ -18,6 +18,8 @@ const (
 	// A group that lacks the memory for all shards waits for a joiner for half as long as it has run, within these bounds.
 	shortageMin = 5 * time.Second
 	shortageMax = 20 * time.Second
+	// It waits joinerMax longer for a joiner that has come, but must still get gigabytes of traces or preprocessed values.
+	joinerMax = time.Hour
 )
 
 // open reports whether helpers can join the proof.
@@ -165,10 +167,14 @@ func (b *barrier) awaitJoiner() (left time.Duration) {
 	if b.orphanDeadline.IsZero() {
 		b.orphanDeadline = now.Add(min(max(now.Sub(b.Coordinator.began)/2, shortageMin), shortageMax))
 	}
-	if !now.Before(b.orphanDeadline) || !b.clock.hasTimeouts() {
+	deadline := b.orphanDeadline
+	if slices.ContainsFunc(b.members, func(m *member) bool { return m.joining }) {
+		deadline = deadline.Add(joinerMax)
+	}
+	if !now.Before(deadline) || !b.clock.hasTimeouts() {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
-	return max(b.orphanDeadline.Sub(now), 0)
+	return max(deadline.Sub(now), 0)
 }
 
 // worthExtending returns those of a member's pending shards of the first step that it should extend together with the

@@ -17,6 +17,7 @@ import (
 
 // Register checks a definition, stores it on a quorum of voters, and then commits the registration. It stores the
 // definition even if it is already registered, because that restores a circuit whose files were lost.
+// Values in pieces must be stored first, so Register may only answer which pieces it needs.
 func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -38,25 +39,52 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	}
 	var former fsm.Circuit
 	svc.Machine.View(func(s *fsm.State) { former, _ = s.Circuit(req.Tenant, blobs.Fingerprint) })
+	bytes := blobs.Bytes() // that this call stores
+	if blobs.Pieces != "" {
+		if former.CircuitBlobs == blobs && svc.hasAll(blobs) {
+			return svc.respond(ctx, caller, &fsm.Result{Circuit: &former, Existing: true}, req.Name)
+		}
+		missing, err := svc.missingPieces(req.Tenant, blobs)
+		if err != nil || len(missing) > 0 {
+			return &rppv1.RegisterCircuitResponse{MissingPieces: missing}, err
+		}
+		bytes = blobs.BodyBytes
+	}
 	if former.CircuitBlobs != blobs { // the same blobs take no more space
-		unreserve, err := svc.Replica.Reserve(req.Tenant, blobs.Bytes())
+		unreserve, err := svc.reserve(req.Tenant, bytes, bytes)
 		if err != nil {
 			return nil, err
 		}
 		defer unreserve()
-		if err := svc.budget.charge(req.Tenant, blobs.Bytes(), svc.Now()); err != nil {
-			return nil, err
-		}
 	}
-	svc.Replica.SetStray(req.Tenant, blobs.Fingerprint, blobs.Bytes()) // The blobs outlast a failure or a removal.
+	svc.Replica.SetStray(req.Tenant, blobs.Fingerprint, bytes) // The blobs outlast a failure or a removal.
 	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
 	note := fsm.NewNote("circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
 	result, err := complete(func() (*fsm.Result, error) { return svc.Commit.Step(ctx, caller, put, note) })
-	if err == nil {
-		result, err = svc.rename(ctx, caller, result, req.Name)
+	if err != nil {
+		return nil, err
 	}
+	return svc.respond(ctx, caller, result, req.Name)
+}
+
+// reserve counts bytes against a tenant's disk space until done is called, and charges the tenant's budget.
+func (svc *Service) reserve(tenant string, bytes, charge uint64) (done func(), err error) {
+	done, err = svc.Replica.Reserve(tenant, bytes)
+	if err != nil {
+		return nil, err
+	}
+	if err := svc.budget.charge(tenant, charge, svc.Now()); err != nil {
+		done()
+		return nil, err
+	}
+	return done, nil
+}
+
+// respond gives a registered circuit its name, and describes it.
+func (svc *Service) respond(ctx context.Context, caller api.Caller, put *fsm.Result, name string) (*rppv1.RegisterCircuitResponse, error) {
+	result, err := svc.rename(ctx, caller, put, name)
 	if err != nil {
 		return nil, err
 	}
@@ -88,6 +116,9 @@ func (svc *Service) check(ctx context.Context, req *rppv1.RegisterCircuitRequest
 		return fsm.CircuitBlobs{}, err
 	}
 	defer done()
+	if len(req.PieceDigests) > 0 {
+		return openInPieces(req)
+	}
 	if len(req.Values) == 0 {
 		if req.Body, req.Values, err = decode.Split(req.Body); err != nil {
 			return fsm.CircuitBlobs{}, jobspec.CircuitError(err)

@@ -21,7 +21,8 @@ type Service struct {
 	Replica Replica
 	Now     func() time.Time
 
-	budget budget
+	budget  budget
+	uploads uploads
 }
 
 // Get returns one of a tenant's circuits.
@@ -98,8 +99,12 @@ func (svc *Service) find(ctx context.Context, tenant string, fingerprint fsm.Dig
 
 func circuitMessage(s *fsm.State, c fsm.Circuit) *rppv1.Circuit {
 	live, finished := s.CircuitJobs(c.Tenant, c.Fingerprint)
-	return &rppv1.Circuit{
+	m := &rppv1.Circuit{
 		Tenant: c.Tenant, Fingerprint: c.Fingerprint[:], Name: c.Name, BodyBytes: c.BodyBytes, ValuesBytes: c.ValuesBytes,
 		RegisteredMs: c.RegisteredMS, LastUsedMs: c.LastUsedMS, LiveJobs: uint32(live), FinishedJobs: uint32(finished),
 	}
+	if c.ValuesBytes != 0 {
+		m.ValuesDigest = c.ValuesDigest[:]
+	}
+	return m
 }

@@ -40,6 +40,11 @@ func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err e
 	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {
 		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", errTooLarge, j.MemoryBytes>>20, limit>>20)
 	}
+	var circuit fsm.Circuit
+	ref.Machine.View(func(s *fsm.State) { circuit, _ = s.CircuitOf(j) })
+	if circuit.Pieces != "" || jobspec.VersionOfJob(j) != 0 {
+		return nil, fmt.Errorf("%w: it has %d cells of work, and a definition of %d MiB", errTooLarge, j.Cells, circuit.Bytes()>>20)
+	}
 	if done, err = ref.Slots.Acquire(ctx, ""); err != nil {
 		return nil, err
 	}
@@ -75,7 +80,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut
 	}
 	task := &worker.Task{Spec: s, Role: role, Cut: cut, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
 	if kind.Untrusted {
-		task.TimeLimit = time.Duration(ref.Self.Config.Devices.CircuitTimeLimit)
+		task.TimeLimit = ref.Self.Config.Devices.UsualCircuitTime()
 	}
 	if kind.Witness != jobspec.FromChildren { // the catalog loads the children of a node
 		if task.Witness, err = ref.Replica.Witness(ctx, j.WitnessDigest); err != nil {

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
@@ -126,8 +127,20 @@ func explainHiding(err error) error {
 	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
 }
 
-// ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts.
+// ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts. Only the second result has
+// the preprocessed values of a large file.
 func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {
+	large, err := largecircuit.Map(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if large != nil {
+		circuit, err := caller.NewLargeCircuit(large, largecircuit.Commit)
+		if err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", name, err)
+		}
+		return circuit.Circuit(), circuit, nil
+	}
 	s, err := readDefinition(name)
 	if err != nil {
 		return nil, nil, err

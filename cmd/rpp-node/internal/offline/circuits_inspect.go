@@ -1,16 +1,20 @@
 package offline
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/alecthomas/kong"
+	"github.com/zeebo/blake3"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
+	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/soundness"
@@ -78,6 +82,7 @@ type inspection struct {
 	ExpectedBytes int64            `json:"expected_memory_bytes"`
 	FrugalBytes   int64            `json:"frugal_memory_bytes"`
 	ProofBytes    int64            `json:"expected_proof_bytes"`
+	Cluster       inspectedCluster `json:"cluster"`
 	Split         *inspectedSplit  `json:"split,omitempty"` // absent if a cluster would not split the proof
 	Warnings      []string         `json:"warnings"`
 }
@@ -109,7 +114,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	s, err := readDefinition(c.Circuit)
+	s, largeValues, err := c.definition()
 	if err != nil {
 		return err
 	}
@@ -118,6 +123,9 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return err
 	}
 	r := inspect(s, st)
+	if s.LacksValues() && largeValues == nil {
+		r.Warnings = append(r.Warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")
+	}
 	r.AssumedTables = c.assumedTables(s)
 	if r.Soundness, err = st.Soundness(); err != nil {
 		return err
@@ -125,14 +133,14 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	r.Device, r.Threads = dev.Name(), dev.Workers()
 	r.ExpectedBytes = st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak
 	r.FrugalBytes = st.Choose(dev.Workers(), driver.Mode{Frugal: true}).Footprint.Peak
-	r.Split = inspectSplit(s, st, dev.Workers())
+	r.Cluster, r.Split = inspectCluster(s, st, dev.Workers())
 	r.ProofBytes = st.ProofBytes()
 	if took, err := st.ProofTime(dev, time.Now); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))
 	} else {
 		r.ExpectedMS = float64(took.Microseconds()) / 1000
 	}
-	if r.Fingerprint, err = fingerprintOf(s, dev); err != nil {
+	if r.Fingerprint, err = fingerprintOf(s, largeValues, dev); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The fingerprint cannot be computed: %v.", err))
 	}
 	if c.Statement != "" {
@@ -144,9 +152,30 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	return r.print(e, s)
 }
 
+// definition reads the circuit. It leaves large preprocessed values in their file, and returns a mapping of them.
+func (c *circuitsInspectCmd) definition() (s custom.Circuit, largeValues []byte, err error) {
+	large, err := largecircuit.Map(c.Circuit)
+	if err != nil {
+		return nil, nil, err
+	}
+	if body, values, err := decode.Parts(large); err == nil {
+		s, err = decode.Body(body)
+		return s, values, err
+	}
+	s, err = readDefinition(c.Circuit) // It also explains what is wrong with a large file.
+	return s, nil, err
+}
+
 // fingerprintOf computes the preprocessed commitment if the definition lacks it, because the
 // fingerprint covers that commitment.
-func fingerprintOf(s custom.Circuit, dev *device.CPU) (string, error) {
+func fingerprintOf(s custom.Circuit, largeValues []byte, dev *device.CPU) (string, error) {
+	if s.LacksCommitment() && largeValues != nil {
+		body, _ := largecircuit.RememberedBody(s, largeValues)
+		if body == nil {
+			return "", errors.New("the definition has no preprocessed commitment, which takes long to compute; 'rpp-node circuits register' computes it")
+		}
+		return fmt.Sprintf("%x", blake3.Sum256(body)), nil
+	}
 	if s.LacksCommitment() {
 		if err := s.CommitValues(dev, host.AvailableMemory()); err != nil {
 			return "", err
@@ -243,9 +272,6 @@ func inspectionWarnings(s custom.Circuit, st custom.Statement) []string {
 	warnings := securityWarnings(s, st.LogHeights())
 	if slices.ContainsFunc(s.Tables(), func(t custom.Table) bool { return t.Periodic > 0 }) {
 		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
-	}
-	if s.LacksValues() {
-		warnings = append(warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")
 	}
 	return warnings
 }

@@ -72,11 +72,9 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 		took := time.Duration(r.ExpectedMS * float64(time.Millisecond))
 		fmt.Fprintf(e.Out, "Expected time: about %s on %s with %s\n", twoDigits(took), r.Device, output.Count(r.Threads, "thread"))
 	}
-	fmt.Fprintf(e.Out, "Expected memory: %d MiB", proving.Mebibytes(r.ExpectedBytes))
-	if frugal := proving.Mebibytes(r.FrugalBytes); frugal < proving.Mebibytes(r.ExpectedBytes) {
-		fmt.Fprintf(e.Out, ", or %d MiB in frugal mode", frugal)
-	}
-	fmt.Fprintf(e.Out, "\nExpected proof size: about %d KiB\n", (r.ProofBytes+1023)>>10)
+	fmt.Fprintf(e.Out, "Expected memory: %s\n", describeMemory(r.ExpectedBytes, r.FrugalBytes))
+	fmt.Fprintf(e.Out, "Expected proof size: about %d KiB\n", (r.ProofBytes+1023)>>10)
+	fmt.Fprintln(e.Out, r.Cluster)
 	if h := r.Split; h != nil {
 		fmt.Fprintf(e.Out, "Computed split: %d blocks, %.0f %% repeated work; each of 4 workers needs %d MiB, and each of 16 needs %d MiB\n",
 			h.Blocks, 100*h.Repeated, proving.Mebibytes(h.BytesOf4), proving.Mebibytes(h.BytesOf16))
@@ -85,6 +83,15 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
 	}
 	return nil
+}
+
+// describeMemory names the memory of frugal mode only if that mode saves some.
+func describeMemory(normalBytes, frugalBytes int64) string {
+	normal, frugal := proving.Mebibytes(normalBytes), proving.Mebibytes(frugalBytes)
+	if frugal < normal {
+		return fmt.Sprintf("%d MiB, or %d MiB in frugal mode", normal, frugal)
+	}
+	return fmt.Sprintf("%d MiB", normal)
 }
 
 // twoDigits rounds an estimate to two significant digits.

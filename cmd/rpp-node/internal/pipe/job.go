@@ -3,6 +3,8 @@ package pipe
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"io"
 	"regexp"
 	"time"
 
@@ -89,9 +91,18 @@ func (c *call) circuit(q *request) (*caller.Circuit, error) {
 	defer c.giveBack() // a call must not delay other calls while it waits for the cluster
 	plan := func(s custom.Circuit) (demand, error) {
 		size := decodedBytes(q.body) + int64(len(q.body)) + s.ValuesBytes()
-		return demand{key: size, building: size, modes: []int64{0}}, caller.CheckCircuit(s)
+		return demand{key: size, building: size, modes: []int64{0}}, nil
 	}
-	g, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) { return caller.CircuitOf(s) })
+	g, err := c.acquireWith(q, plan, func(s custom.Circuit, size int64) (cachedKey, error) {
+		if size != s.ValuesBytes() {
+			return nil, fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", errProtocol, size, s.ValuesBytes())
+		}
+		values := make([]byte, size)
+		if _, err := io.ReadFull(c.socket, values); err != nil {
+			return nil, fmt.Errorf("%w: the preprocessed values end early: %v", errProtocol, err)
+		}
+		return caller.CircuitWith(s.Body(), values) // The crate has compared the values with their commitment.
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +119,9 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 	}
 	id := job.ID()
 	submit := func(ctx context.Context) error {
+		if err := job.Register(ctx, 0); err != nil {
+			return err
+		}
 		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 		defer cancel()
 		_, err := job.Submit(ctx)

@@ -23,6 +23,21 @@ func decodedBytes(body []byte) int64 { return 6 * int64(len(body)) }
 // acquire waits until the call has its key and its memory, which it holds until giveBack. The function plan may
 // refuse the circuit, and must not keep it. The function build runs only if the cache lacks the key.
 func (c *call) acquire(q *request, plan func(custom.Circuit) (demand, error), build func(custom.Circuit) (cachedKey, error)) (grant, error) {
+	return c.acquireWith(q, plan, func(s custom.Circuit, size int64) (cachedKey, error) {
+		if s.ValuesBytes() > 0 {
+			if err := s.ReadValues(c.socket, size); err != nil {
+				return nil, err
+			}
+		}
+		return build(s)
+	})
+}
+
+// keyReader makes the key of a circuit whose preprocessed values, of the given size, wait in the call's socket.
+type keyReader func(s custom.Circuit, size int64) (cachedKey, error)
+
+// acquireWith is acquire for a function that reads the values itself.
+func (c *call) acquireWith(q *request, plan func(custom.Circuit) (demand, error), build keyReader) (grant, error) {
 	id := keyID{blake3.Sum256(q.body), q.valuesChecksum, q.action == actionSubmit}
 	c.claim = &claim{id: id, bytes: int64(len(q.body) + 2*len(q.statement))} // the statement is also held decoded
 	grants := c.budget.join(c.claim)
@@ -44,7 +59,7 @@ func (c *call) acquire(q *request, plan func(custom.Circuit) (demand, error), bu
 
 // supply is acquire for a call that has to supply the key. The values stay in the socket until their memory is
 // reserved. Once they have arrived, the key is finished even if the client cancels, because other calls may wait for it.
-func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit) (demand, error), build func(custom.Circuit) (cachedKey, error)) (g grant, err error) {
+func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit) (demand, error), build keyReader) (g grant, err error) {
 	s, err := decode.Body(q.body)
 	if err != nil {
 		return g, err
@@ -71,12 +86,7 @@ func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit)
 	if d.key > keptBytes {
 		defer returnMemory()
 	}
-	if s.ValuesBytes() > 0 {
-		if err := s.ReadValues(c.socket, size); err != nil {
-			return g, err
-		}
-	}
-	if g.key, err = build(s); err == nil {
+	if g.key, err = build(s, size); err == nil {
 		c.budget.built(c.claim, g.key)
 	}
 	return g, err

@@ -12,6 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
@@ -56,8 +57,14 @@ func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
 		return err
 	}
 	offline.WarnInsecure(e.Err, circuit.Circuit())
-	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.RegisterCircuit(ctx, circuit, c.Tenant, c.Name)
+	call := c.Call
+	if circuit.SlowToRegister() {
+		call = c.CallMany
+	}
+	return call(func(ctx context.Context, to *caller.Caller) error {
+		notes := terminal.NewNotes(e.Err)
+		resp, err := to.RegisterShowing(ctx, circuit, c.Tenant, c.Name, uploadNotes(notes))
+		notes.Clear()
 		if err != nil {
 			return err
 		}

@@ -49,6 +49,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	c.circuit = r.Circuit
 	r.Progress = feedNotes(notes)
 	r.Activity = notes.Doing
+	r.Uploading = uploadNotes(notes)
 	return c.open(e, notes, func(to *caller.Caller) (submission, error) {
 		notes.Doing(fmt.Sprintf("hashing %s of traces", output.Bytes(uint64(len(r.Traces)))))
 		job, err := to.NewCircuitJob(r)
@@ -67,7 +68,11 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 			}
 			return resp, err
 		}
-		return submission{submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+		register := func(ctx context.Context) error {
+			defer notes.Clear()
+			return job.Register(ctx, c.Timeout)
+		}
+		return submission{register: register, submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 			return job.Wait(ctx, see)
 		}}, nil
 	})
@@ -100,22 +105,32 @@ func (c *proofsSubmitCmd) delivery() caller.Delivery {
 	return caller.Automatic
 }
 
-// feedNotes returns a function that shows the progress of a feed: at every percent on a terminal, and at every quarter
-// elsewhere.
 func feedNotes(n *terminal.Notes) func(caller.Feeding) {
+	show := transferNotes(n)
+	return func(f caller.Feeding) { show("the traces to "+f.Worker, f.Sent, f.Total) }
+}
+
+func uploadNotes(n *terminal.Notes) caller.Uploading {
+	show := transferNotes(n)
+	return func(sent, total int64) { show("the preprocessed values", sent, total) }
+}
+
+// transferNotes returns a function that shows the progress of a transfer: at every percent on a terminal, and at every quarter
+// elsewhere.
+func transferNotes(n *terminal.Notes) func(what string, sent, total int64) {
 	steps, shown := int64(4), int64(-1)
 	if n.Rewritten() {
 		steps = 100
 	}
-	return func(f caller.Feeding) {
+	return func(what string, sent, total int64) {
 		note := func(percent int64) string {
-			return fmt.Sprintf("sending the traces to %s: %d%% of %s", f.Worker, percent, output.Bytes(uint64(f.Total)))
+			return fmt.Sprintf("sending %s: %d%% of %s", what, percent, output.Bytes(uint64(total)))
 		}
-		if step := steps * f.Sent / f.Total; step != shown {
+		if step := steps * sent / total; step != shown {
 			shown = step
 			n.Say(note(100 * step / steps))
 		}
-		n.Doing(note(100 * f.Sent / f.Total))
+		n.Doing(note(100 * sent / total))
 	}
 }
 

@@ -50,7 +50,7 @@ type proofsSubmitCmd struct {
 
 	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The circuit is registered at its first use." placeholder:"FILE" type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." placeholder:"FILE" type:"path"`
-	Traces    string `help:"With --circuit: the traces file, of at most 16 GiB. Every worker that is given the job reads it." placeholder:"FILE" type:"path"`
+	Traces    string `help:"With --circuit: the traces file, of at most 256 GiB. Every worker that is given the job reads it." placeholder:"FILE" type:"path"`
 	Name      string `help:"With --circuit: a label for the circuit, if this command registers it. Default: the NAME of the argument, or no label."`
 	Attach    bool   `help:"With --circuit: send the traces straight to the worker, so that no voter stores them. The command must wait for the proof. This is the default for hiding circuits and for more than 64 MiB." xor:"delivery"`
 	Store     bool   `help:"With --circuit: let the voters store the traces, even if the circuit hides, so that the job continues without this command. The limit is 64 MiB." xor:"delivery"`
@@ -126,8 +126,10 @@ func (c *proofsSubmitCmd) readWitness() ([]byte, error) {
 
 // submission hands one job to a cluster, and follows it there.
 type submission struct {
-	submit func(context.Context) (*rppv1.SubmitResponse, error)
-	watch  func(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error)
+	// register, if set, comes first. It may take longer than --timeout.
+	register func(context.Context) error
+	submit   func(context.Context) (*rppv1.SubmitResponse, error)
+	watch    func(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error)
 }
 
 // open connects to the cluster, and follows the submitted job as far as the flags ask.
@@ -164,6 +166,11 @@ func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.Sub
 }
 
 func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
+	if s.register != nil {
+		if err := s.register(ctx); err != nil {
+			return c.withAdvice(err)
+		}
+	}
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
 	n.Doing("submitting the job")

@@ -1528,7 +1528,9 @@ type StoreCircuitRequest struct {
 	// The preprocessed values; empty if the circuit has none.
 	Values []byte `protobuf:"bytes,3,opt,name=values,proto3" json:"values,omitempty"`
 	// BLAKE3-256 of the values; all zero if the circuit has none.
-	ValuesDigest  []byte `protobuf:"bytes,4,opt,name=values_digest,json=valuesDigest,proto3" json:"values_digest,omitempty"`
+	ValuesDigest []byte `protobuf:"bytes,4,opt,name=values_digest,json=valuesDigest,proto3" json:"values_digest,omitempty"`
+	// Instead of the values: the digests of their pieces, of which values_digest is then the digest.
+	PieceDigests  []byte `protobuf:"bytes,5,opt,name=piece_digests,json=pieceDigests,proto3" json:"piece_digests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1587,6 +1589,13 @@ func (x *StoreCircuitRequest) GetValues() []byte {
 func (x *StoreCircuitRequest) GetValuesDigest() []byte {
 	if x != nil {
 		return x.ValuesDigest
+	}
+	return nil
+}
+
+func (x *StoreCircuitRequest) GetPieceDigests() []byte {
+	if x != nil {
+		return x.PieceDigests
 	}
 	return nil
 }
@@ -4978,7 +4987,13 @@ type Grant struct {
 	PredictedMs int64 `protobuf:"varint,20,opt,name=predicted_ms,json=predictedMs,proto3" json:"predicted_ms,omitempty"`
 	// The device pauses its running part for this part. Meanwhile, heartbeats list the paused part as running, with a
 	// time that stands still, and this part as waiting.
-	Preempts      bool `protobuf:"varint,21,opt,name=preempts,proto3" json:"preempts,omitempty"`
+	Preempts bool `protobuf:"varint,21,opt,name=preempts,proto3" json:"preempts,omitempty"`
+	// If the preprocessed values are stored in pieces: the digests of the pieces, one after the other.
+	CircuitPieces []byte `protobuf:"bytes,22,opt,name=circuit_pieces,json=circuitPieces,proto3" json:"circuit_pieces,omitempty"`
+	// The size of the preprocessed values.
+	CircuitValuesBytes uint64 `protobuf:"varint,23,opt,name=circuit_values_bytes,json=circuitValuesBytes,proto3" json:"circuit_values_bytes,omitempty"`
+	// The size of the quotient, if the job can be split.
+	QuotientBytes uint64 `protobuf:"varint,24,opt,name=quotient_bytes,json=quotientBytes,proto3" json:"quotient_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5158,6 +5173,27 @@ func (x *Grant) GetPreempts() bool {
 		return x.Preempts
 	}
 	return false
+}
+
+func (x *Grant) GetCircuitPieces() []byte {
+	if x != nil {
+		return x.CircuitPieces
+	}
+	return nil
+}
+
+func (x *Grant) GetCircuitValuesBytes() uint64 {
+	if x != nil {
+		return x.CircuitValuesBytes
+	}
+	return 0
+}
+
+func (x *Grant) GetQuotientBytes() uint64 {
+	if x != nil {
+		return x.QuotientBytes
+	}
+	return 0
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -5672,12 +5708,13 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\awitness\x18\x01 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x10\n" +
 	"\x03job\x18\x03 \x01(\fR\x03job\"\x16\n" +
-	"\x14StoreWitnessResponse\"\x92\x01\n" +
+	"\x14StoreWitnessResponse\"\xb7\x01\n" +
 	"\x13StoreCircuitRequest\x12\x17\n" +
 	"\x04body\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04body\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x1b\n" +
 	"\x06values\x18\x03 \x01(\fB\x03\x80\x01\x01R\x06values\x12#\n" +
-	"\rvalues_digest\x18\x04 \x01(\fR\fvaluesDigest\"\x16\n" +
+	"\rvalues_digest\x18\x04 \x01(\fR\fvaluesDigest\x12#\n" +
+	"\rpiece_digests\x18\x05 \x01(\fR\fpieceDigests\"\x16\n" +
 	"\x14StoreCircuitResponse\"\x89\x01\n" +
 	"\x0eReceiptRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12\x1d\n" +
@@ -5966,7 +6003,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x91\x05\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x91\x06\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -5990,7 +6027,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\x12!\n" +
 	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\x12!\n" +
 	"\fpredicted_ms\x18\x14 \x01(\x03R\vpredictedMs\x12\x1a\n" +
-	"\bpreempts\x18\x15 \x01(\bR\bpreempts\"\xcc\x01\n" +
+	"\bpreempts\x18\x15 \x01(\bR\bpreempts\x12%\n" +
+	"\x0ecircuit_pieces\x18\x16 \x01(\fR\rcircuitPieces\x120\n" +
+	"\x14circuit_values_bytes\x18\x17 \x01(\x04R\x12circuitValuesBytes\x12%\n" +
+	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\"\xcc\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +

@@ -38,7 +38,9 @@ type Circuit struct {
 	// The number of the circuit's jobs that have not ended.
 	LiveJobs uint32 `protobuf:"varint,8,opt,name=live_jobs,json=liveJobs,proto3" json:"live_jobs,omitempty"`
 	// The number of the circuit's jobs that have ended and are still retained.
-	FinishedJobs  uint32 `protobuf:"varint,9,opt,name=finished_jobs,json=finishedJobs,proto3" json:"finished_jobs,omitempty"`
+	FinishedJobs uint32 `protobuf:"varint,9,opt,name=finished_jobs,json=finishedJobs,proto3" json:"finished_jobs,omitempty"`
+	// The BLAKE3-256 digest of the values, or of the registration's piece_digests. It is empty without values.
+	ValuesDigest  []byte `protobuf:"bytes,10,opt,name=values_digest,json=valuesDigest,proto3" json:"values_digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -136,6 +138,13 @@ func (x *Circuit) GetFinishedJobs() uint32 {
 	return 0
 }
 
+func (x *Circuit) GetValuesDigest() []byte {
+	if x != nil {
+		return x.ValuesDigest
+	}
+	return nil
+}
+
 // CircuitSettings are the operator's settings for registered circuits.
 type CircuitSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -211,7 +220,10 @@ type RegisterCircuitRequest struct {
 	Body []byte `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
 	// With a body by itself: the preprocessed values, as they stand at the end of a definition file. Together with
 	// the body, they may have at most 72 MiB.
-	Values        []byte `protobuf:"bytes,4,opt,name=values,proto3" json:"values,omitempty"`
+	Values []byte `protobuf:"bytes,4,opt,name=values,proto3" json:"values,omitempty"`
+	// Instead of values that exceed that limit: the BLAKE3-256 digests of their pieces, one after the other. Every
+	// piece but the last has 16 MiB.
+	PieceDigests  []byte `protobuf:"bytes,5,opt,name=piece_digests,json=pieceDigests,proto3" json:"piece_digests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -274,11 +286,21 @@ func (x *RegisterCircuitRequest) GetValues() []byte {
 	return nil
 }
 
+func (x *RegisterCircuitRequest) GetPieceDigests() []byte {
+	if x != nil {
+		return x.PieceDigests
+	}
+	return nil
+}
+
 type RegisterCircuitResponse struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Circuit *Circuit               `protobuf:"bytes,1,opt,name=circuit,proto3" json:"circuit,omitempty"`
 	// The tenant had already registered the circuit.
-	Existing      bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
+	Existing bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
+	// If this list is not empty, the circuit is not registered yet. Send the pieces with these indices to StorePiece,
+	// and then repeat the request.
+	MissingPieces []uint32 `protobuf:"varint,3,rep,packed,name=missing_pieces,json=missingPieces,proto3" json:"missing_pieces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -327,6 +349,121 @@ func (x *RegisterCircuitResponse) GetExisting() bool {
 	return false
 }
 
+func (x *RegisterCircuitResponse) GetMissingPieces() []uint32 {
+	if x != nil {
+		return x.MissingPieces
+	}
+	return nil
+}
+
+type StorePieceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty means the caller's own tenant.
+	Tenant string `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	// The BLAKE3-256 digest of the registration's piece_digests.
+	PiecesDigest []byte `protobuf:"bytes,2,opt,name=pieces_digest,json=piecesDigest,proto3" json:"pieces_digest,omitempty"`
+	// The position of the piece, from 0.
+	Index uint32 `protobuf:"varint,3,opt,name=index,proto3" json:"index,omitempty"`
+	// The bytes of the piece.
+	Data          []byte `protobuf:"bytes,4,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StorePieceRequest) Reset() {
+	*x = StorePieceRequest{}
+	mi := &file_rpp_v1_circuits_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StorePieceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StorePieceRequest) ProtoMessage() {}
+
+func (x *StorePieceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_circuits_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StorePieceRequest.ProtoReflect.Descriptor instead.
+func (*StorePieceRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *StorePieceRequest) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
+func (x *StorePieceRequest) GetPiecesDigest() []byte {
+	if x != nil {
+		return x.PiecesDigest
+	}
+	return nil
+}
+
+func (x *StorePieceRequest) GetIndex() uint32 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *StorePieceRequest) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+type StorePieceResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StorePieceResponse) Reset() {
+	*x = StorePieceResponse{}
+	mi := &file_rpp_v1_circuits_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StorePieceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StorePieceResponse) ProtoMessage() {}
+
+func (x *StorePieceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_circuits_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StorePieceResponse.ProtoReflect.Descriptor instead.
+func (*StorePieceResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{5}
+}
+
 type GetCircuitRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty means the caller's own tenant.
@@ -340,7 +477,7 @@ type GetCircuitRequest struct {
 
 func (x *GetCircuitRequest) Reset() {
 	*x = GetCircuitRequest{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[4]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -352,7 +489,7 @@ func (x *GetCircuitRequest) String() string {
 func (*GetCircuitRequest) ProtoMessage() {}
 
 func (x *GetCircuitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[4]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -365,7 +502,7 @@ func (x *GetCircuitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCircuitRequest.ProtoReflect.Descriptor instead.
 func (*GetCircuitRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *GetCircuitRequest) GetTenant() string {
@@ -400,7 +537,7 @@ type GetCircuitResponse struct {
 
 func (x *GetCircuitResponse) Reset() {
 	*x = GetCircuitResponse{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[5]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -412,7 +549,7 @@ func (x *GetCircuitResponse) String() string {
 func (*GetCircuitResponse) ProtoMessage() {}
 
 func (x *GetCircuitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[5]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -425,7 +562,7 @@ func (x *GetCircuitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCircuitResponse.ProtoReflect.Descriptor instead.
 func (*GetCircuitResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *GetCircuitResponse) GetCircuit() *Circuit {
@@ -452,7 +589,7 @@ type ListCircuitsRequest struct {
 
 func (x *ListCircuitsRequest) Reset() {
 	*x = ListCircuitsRequest{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[6]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -464,7 +601,7 @@ func (x *ListCircuitsRequest) String() string {
 func (*ListCircuitsRequest) ProtoMessage() {}
 
 func (x *ListCircuitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[6]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -477,7 +614,7 @@ func (x *ListCircuitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCircuitsRequest.ProtoReflect.Descriptor instead.
 func (*ListCircuitsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ListCircuitsRequest) GetTenant() string {
@@ -498,7 +635,7 @@ type ListCircuitsResponse struct {
 
 func (x *ListCircuitsResponse) Reset() {
 	*x = ListCircuitsResponse{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[7]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -510,7 +647,7 @@ func (x *ListCircuitsResponse) String() string {
 func (*ListCircuitsResponse) ProtoMessage() {}
 
 func (x *ListCircuitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[7]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -523,7 +660,7 @@ func (x *ListCircuitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCircuitsResponse.ProtoReflect.Descriptor instead.
 func (*ListCircuitsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ListCircuitsResponse) GetCircuits() []*Circuit {
@@ -551,7 +688,7 @@ type RemoveCircuitRequest struct {
 
 func (x *RemoveCircuitRequest) Reset() {
 	*x = RemoveCircuitRequest{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[8]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -563,7 +700,7 @@ func (x *RemoveCircuitRequest) String() string {
 func (*RemoveCircuitRequest) ProtoMessage() {}
 
 func (x *RemoveCircuitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[8]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -576,7 +713,7 @@ func (x *RemoveCircuitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveCircuitRequest.ProtoReflect.Descriptor instead.
 func (*RemoveCircuitRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RemoveCircuitRequest) GetTenant() string {
@@ -603,7 +740,7 @@ type RemoveCircuitResponse struct {
 
 func (x *RemoveCircuitResponse) Reset() {
 	*x = RemoveCircuitResponse{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[9]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -615,7 +752,7 @@ func (x *RemoveCircuitResponse) String() string {
 func (*RemoveCircuitResponse) ProtoMessage() {}
 
 func (x *RemoveCircuitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[9]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -628,7 +765,7 @@ func (x *RemoveCircuitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveCircuitResponse.ProtoReflect.Descriptor instead.
 func (*RemoveCircuitResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RemoveCircuitResponse) GetCircuit() *Circuit {
@@ -648,7 +785,7 @@ type ConfigureCircuitsRequest struct {
 
 func (x *ConfigureCircuitsRequest) Reset() {
 	*x = ConfigureCircuitsRequest{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[10]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -660,7 +797,7 @@ func (x *ConfigureCircuitsRequest) String() string {
 func (*ConfigureCircuitsRequest) ProtoMessage() {}
 
 func (x *ConfigureCircuitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[10]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -673,7 +810,7 @@ func (x *ConfigureCircuitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureCircuitsRequest.ProtoReflect.Descriptor instead.
 func (*ConfigureCircuitsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ConfigureCircuitsRequest) GetSettings() *CircuitSettings {
@@ -692,7 +829,7 @@ type ConfigureCircuitsResponse struct {
 
 func (x *ConfigureCircuitsResponse) Reset() {
 	*x = ConfigureCircuitsResponse{}
-	mi := &file_rpp_v1_circuits_proto_msgTypes[11]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -704,7 +841,7 @@ func (x *ConfigureCircuitsResponse) String() string {
 func (*ConfigureCircuitsResponse) ProtoMessage() {}
 
 func (x *ConfigureCircuitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_circuits_proto_msgTypes[11]
+	mi := &file_rpp_v1_circuits_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -717,7 +854,7 @@ func (x *ConfigureCircuitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureCircuitsResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureCircuitsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_circuits_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ConfigureCircuitsResponse) GetSettings() *CircuitSettings {
@@ -731,7 +868,7 @@ var File_rpp_v1_circuits_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_circuits_proto_rawDesc = "" +
 	"\n" +
-	"\x15rpp/v1/circuits.proto\x12\x06rpp.v1\"\xa2\x02\n" +
+	"\x15rpp/v1/circuits.proto\x12\x06rpp.v1\"\xc7\x02\n" +
 	"\aCircuit\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x12\n" +
@@ -743,19 +880,29 @@ const file_rpp_v1_circuits_proto_rawDesc = "" +
 	"\flast_used_ms\x18\a \x01(\x03R\n" +
 	"lastUsedMs\x12\x1b\n" +
 	"\tlive_jobs\x18\b \x01(\rR\bliveJobs\x12#\n" +
-	"\rfinished_jobs\x18\t \x01(\rR\ffinishedJobs\"\x8d\x01\n" +
+	"\rfinished_jobs\x18\t \x01(\rR\ffinishedJobs\x12#\n" +
+	"\rvalues_digest\x18\n" +
+	" \x01(\fR\fvaluesDigest\"\x8d\x01\n" +
 	"\x0fCircuitSettings\x12\x18\n" +
 	"\aenabled\x18\x01 \x01(\bR\aenabled\x124\n" +
 	"\x16floor_conjectured_bits\x18\x02 \x01(\rR\x14floorConjecturedBits\x12*\n" +
-	"\x11floor_proven_bits\x18\x03 \x01(\rR\x0ffloorProvenBits\"z\n" +
+	"\x11floor_proven_bits\x18\x03 \x01(\rR\x0ffloorProvenBits\"\x9f\x01\n" +
 	"\x16RegisterCircuitRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
 	"\x04body\x18\x03 \x01(\fB\x03\x80\x01\x01R\x04body\x12\x1b\n" +
-	"\x06values\x18\x04 \x01(\fB\x03\x80\x01\x01R\x06values\"`\n" +
+	"\x06values\x18\x04 \x01(\fB\x03\x80\x01\x01R\x06values\x12#\n" +
+	"\rpiece_digests\x18\x05 \x01(\fR\fpieceDigests\"\x87\x01\n" +
 	"\x17RegisterCircuitResponse\x12)\n" +
 	"\acircuit\x18\x01 \x01(\v2\x0f.rpp.v1.CircuitR\acircuit\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"j\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\x12%\n" +
+	"\x0emissing_pieces\x18\x03 \x03(\rR\rmissingPieces\"\x7f\n" +
+	"\x11StorePieceRequest\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12#\n" +
+	"\rpieces_digest\x18\x02 \x01(\fR\fpiecesDigest\x12\x14\n" +
+	"\x05index\x18\x03 \x01(\rR\x05index\x12\x17\n" +
+	"\x04data\x18\x04 \x01(\fB\x03\x80\x01\x01R\x04data\"\x14\n" +
+	"\x12StorePieceResponse\"j\n" +
 	"\x11GetCircuitRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x1b\n" +
@@ -776,9 +923,11 @@ const file_rpp_v1_circuits_proto_rawDesc = "" +
 	"\x18ConfigureCircuitsRequest\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.rpp.v1.CircuitSettingsR\bsettings\"P\n" +
 	"\x19ConfigureCircuitsResponse\x123\n" +
-	"\bsettings\x18\x01 \x01(\v2\x17.rpp.v1.CircuitSettingsR\bsettings2\x81\x03\n" +
+	"\bsettings\x18\x01 \x01(\v2\x17.rpp.v1.CircuitSettingsR\bsettings2\xc6\x03\n" +
 	"\x0eCircuitService\x12K\n" +
-	"\bRegister\x12\x1e.rpp.v1.RegisterCircuitRequest\x1a\x1f.rpp.v1.RegisterCircuitResponse\x12A\n" +
+	"\bRegister\x12\x1e.rpp.v1.RegisterCircuitRequest\x1a\x1f.rpp.v1.RegisterCircuitResponse\x12C\n" +
+	"\n" +
+	"StorePiece\x12\x19.rpp.v1.StorePieceRequest\x1a\x1a.rpp.v1.StorePieceResponse\x12A\n" +
 	"\x03Get\x12\x19.rpp.v1.GetCircuitRequest\x1a\x1a.rpp.v1.GetCircuitResponse\"\x03\x90\x02\x01\x12F\n" +
 	"\x04List\x12\x1b.rpp.v1.ListCircuitsRequest\x1a\x1c.rpp.v1.ListCircuitsResponse\"\x03\x90\x02\x01\x12E\n" +
 	"\x06Remove\x12\x1c.rpp.v1.RemoveCircuitRequest\x1a\x1d.rpp.v1.RemoveCircuitResponse\x12P\n" +
@@ -796,20 +945,22 @@ func file_rpp_v1_circuits_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_circuits_proto_rawDescData
 }
 
-var file_rpp_v1_circuits_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_rpp_v1_circuits_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_rpp_v1_circuits_proto_goTypes = []any{
 	(*Circuit)(nil),                   // 0: rpp.v1.Circuit
 	(*CircuitSettings)(nil),           // 1: rpp.v1.CircuitSettings
 	(*RegisterCircuitRequest)(nil),    // 2: rpp.v1.RegisterCircuitRequest
 	(*RegisterCircuitResponse)(nil),   // 3: rpp.v1.RegisterCircuitResponse
-	(*GetCircuitRequest)(nil),         // 4: rpp.v1.GetCircuitRequest
-	(*GetCircuitResponse)(nil),        // 5: rpp.v1.GetCircuitResponse
-	(*ListCircuitsRequest)(nil),       // 6: rpp.v1.ListCircuitsRequest
-	(*ListCircuitsResponse)(nil),      // 7: rpp.v1.ListCircuitsResponse
-	(*RemoveCircuitRequest)(nil),      // 8: rpp.v1.RemoveCircuitRequest
-	(*RemoveCircuitResponse)(nil),     // 9: rpp.v1.RemoveCircuitResponse
-	(*ConfigureCircuitsRequest)(nil),  // 10: rpp.v1.ConfigureCircuitsRequest
-	(*ConfigureCircuitsResponse)(nil), // 11: rpp.v1.ConfigureCircuitsResponse
+	(*StorePieceRequest)(nil),         // 4: rpp.v1.StorePieceRequest
+	(*StorePieceResponse)(nil),        // 5: rpp.v1.StorePieceResponse
+	(*GetCircuitRequest)(nil),         // 6: rpp.v1.GetCircuitRequest
+	(*GetCircuitResponse)(nil),        // 7: rpp.v1.GetCircuitResponse
+	(*ListCircuitsRequest)(nil),       // 8: rpp.v1.ListCircuitsRequest
+	(*ListCircuitsResponse)(nil),      // 9: rpp.v1.ListCircuitsResponse
+	(*RemoveCircuitRequest)(nil),      // 10: rpp.v1.RemoveCircuitRequest
+	(*RemoveCircuitResponse)(nil),     // 11: rpp.v1.RemoveCircuitResponse
+	(*ConfigureCircuitsRequest)(nil),  // 12: rpp.v1.ConfigureCircuitsRequest
+	(*ConfigureCircuitsResponse)(nil), // 13: rpp.v1.ConfigureCircuitsResponse
 }
 var file_rpp_v1_circuits_proto_depIdxs = []int32{
 	0,  // 0: rpp.v1.RegisterCircuitResponse.circuit:type_name -> rpp.v1.Circuit
@@ -820,17 +971,19 @@ var file_rpp_v1_circuits_proto_depIdxs = []int32{
 	1,  // 5: rpp.v1.ConfigureCircuitsRequest.settings:type_name -> rpp.v1.CircuitSettings
 	1,  // 6: rpp.v1.ConfigureCircuitsResponse.settings:type_name -> rpp.v1.CircuitSettings
 	2,  // 7: rpp.v1.CircuitService.Register:input_type -> rpp.v1.RegisterCircuitRequest
-	4,  // 8: rpp.v1.CircuitService.Get:input_type -> rpp.v1.GetCircuitRequest
-	6,  // 9: rpp.v1.CircuitService.List:input_type -> rpp.v1.ListCircuitsRequest
-	8,  // 10: rpp.v1.CircuitService.Remove:input_type -> rpp.v1.RemoveCircuitRequest
-	10, // 11: rpp.v1.CircuitService.Configure:input_type -> rpp.v1.ConfigureCircuitsRequest
-	3,  // 12: rpp.v1.CircuitService.Register:output_type -> rpp.v1.RegisterCircuitResponse
-	5,  // 13: rpp.v1.CircuitService.Get:output_type -> rpp.v1.GetCircuitResponse
-	7,  // 14: rpp.v1.CircuitService.List:output_type -> rpp.v1.ListCircuitsResponse
-	9,  // 15: rpp.v1.CircuitService.Remove:output_type -> rpp.v1.RemoveCircuitResponse
-	11, // 16: rpp.v1.CircuitService.Configure:output_type -> rpp.v1.ConfigureCircuitsResponse
-	12, // [12:17] is the sub-list for method output_type
-	7,  // [7:12] is the sub-list for method input_type
+	4,  // 8: rpp.v1.CircuitService.StorePiece:input_type -> rpp.v1.StorePieceRequest
+	6,  // 9: rpp.v1.CircuitService.Get:input_type -> rpp.v1.GetCircuitRequest
+	8,  // 10: rpp.v1.CircuitService.List:input_type -> rpp.v1.ListCircuitsRequest
+	10, // 11: rpp.v1.CircuitService.Remove:input_type -> rpp.v1.RemoveCircuitRequest
+	12, // 12: rpp.v1.CircuitService.Configure:input_type -> rpp.v1.ConfigureCircuitsRequest
+	3,  // 13: rpp.v1.CircuitService.Register:output_type -> rpp.v1.RegisterCircuitResponse
+	5,  // 14: rpp.v1.CircuitService.StorePiece:output_type -> rpp.v1.StorePieceResponse
+	7,  // 15: rpp.v1.CircuitService.Get:output_type -> rpp.v1.GetCircuitResponse
+	9,  // 16: rpp.v1.CircuitService.List:output_type -> rpp.v1.ListCircuitsResponse
+	11, // 17: rpp.v1.CircuitService.Remove:output_type -> rpp.v1.RemoveCircuitResponse
+	13, // 18: rpp.v1.CircuitService.Configure:output_type -> rpp.v1.ConfigureCircuitsResponse
+	13, // [13:19] is the sub-list for method output_type
+	7,  // [7:13] is the sub-list for method input_type
 	7,  // [7:7] is the sub-list for extension type_name
 	7,  // [7:7] is the sub-list for extension extendee
 	0,  // [0:7] is the sub-list for field type_name
@@ -847,7 +1000,7 @@ func file_rpp_v1_circuits_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_circuits_proto_rawDesc), len(file_rpp_v1_circuits_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -19,5 +19,8 @@ func (x *SubmitRequest) LogValue() slog.Value       { return redact.LogValue(x) 
 func (x *RegisterCircuitRequest) Format(f fmt.State, _ rune) { redact.Format(f, x) }
 func (x *RegisterCircuitRequest) LogValue() slog.Value       { return redact.LogValue(x) }
 
+func (x *StorePieceRequest) Format(f fmt.State, _ rune) { redact.Format(f, x) }
+func (x *StorePieceRequest) LogValue() slog.Value       { return redact.LogValue(x) }
+
 func (x *GetCircuitResponse) Format(f fmt.State, _ rune) { redact.Format(f, x) }
 func (x *GetCircuitResponse) LogValue() slog.Value       { return redact.LogValue(x) }

@@ -35,6 +35,9 @@ const (
 const (
 	// CircuitServiceRegisterProcedure is the fully-qualified name of the CircuitService's Register RPC.
 	CircuitServiceRegisterProcedure = "/rpp.v1.CircuitService/Register"
+	// CircuitServiceStorePieceProcedure is the fully-qualified name of the CircuitService's StorePiece
+	// RPC.
+	CircuitServiceStorePieceProcedure = "/rpp.v1.CircuitService/StorePiece"
 	// CircuitServiceGetProcedure is the fully-qualified name of the CircuitService's Get RPC.
 	CircuitServiceGetProcedure = "/rpp.v1.CircuitService/Get"
 	// CircuitServiceListProcedure is the fully-qualified name of the CircuitService's List RPC.
@@ -51,6 +54,9 @@ type CircuitServiceClient interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
 	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
 	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
+	// StorePiece stores a piece of large preprocessed values, which Register has asked for, on a majority of the voters.
+	// After C412-no-such-circuit, call Register again: the leader has changed, or has given the upload up.
+	StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error)
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
@@ -76,6 +82,12 @@ func NewCircuitServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			httpClient,
 			baseURL+CircuitServiceRegisterProcedure,
 			connect.WithSchema(circuitServiceMethods.ByName("Register")),
+			connect.WithClientOptions(opts...),
+		),
+		storePiece: connect.NewClient[v1.StorePieceRequest, v1.StorePieceResponse](
+			httpClient,
+			baseURL+CircuitServiceStorePieceProcedure,
+			connect.WithSchema(circuitServiceMethods.ByName("StorePiece")),
 			connect.WithClientOptions(opts...),
 		),
 		get: connect.NewClient[v1.GetCircuitRequest, v1.GetCircuitResponse](
@@ -109,16 +121,22 @@ func NewCircuitServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 
 // circuitServiceClient implements CircuitServiceClient.
 type circuitServiceClient struct {
-	register  *connect.Client[v1.RegisterCircuitRequest, v1.RegisterCircuitResponse]
-	get       *connect.Client[v1.GetCircuitRequest, v1.GetCircuitResponse]
-	list      *connect.Client[v1.ListCircuitsRequest, v1.ListCircuitsResponse]
-	remove    *connect.Client[v1.RemoveCircuitRequest, v1.RemoveCircuitResponse]
-	configure *connect.Client[v1.ConfigureCircuitsRequest, v1.ConfigureCircuitsResponse]
+	register   *connect.Client[v1.RegisterCircuitRequest, v1.RegisterCircuitResponse]
+	storePiece *connect.Client[v1.StorePieceRequest, v1.StorePieceResponse]
+	get        *connect.Client[v1.GetCircuitRequest, v1.GetCircuitResponse]
+	list       *connect.Client[v1.ListCircuitsRequest, v1.ListCircuitsResponse]
+	remove     *connect.Client[v1.RemoveCircuitRequest, v1.RemoveCircuitResponse]
+	configure  *connect.Client[v1.ConfigureCircuitsRequest, v1.ConfigureCircuitsResponse]
 }
 
 // Register calls rpp.v1.CircuitService.Register.
 func (c *circuitServiceClient) Register(ctx context.Context, req *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error) {
 	return c.register.CallUnary(ctx, req)
+}
+
+// StorePiece calls rpp.v1.CircuitService.StorePiece.
+func (c *circuitServiceClient) StorePiece(ctx context.Context, req *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error) {
+	return c.storePiece.CallUnary(ctx, req)
 }
 
 // Get calls rpp.v1.CircuitService.Get.
@@ -146,6 +164,9 @@ type CircuitServiceHandler interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
 	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
 	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
+	// StorePiece stores a piece of large preprocessed values, which Register has asked for, on a majority of the voters.
+	// After C412-no-such-circuit, call Register again: the leader has changed, or has given the upload up.
+	StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error)
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
@@ -167,6 +188,12 @@ func NewCircuitServiceHandler(svc CircuitServiceHandler, opts ...connect.Handler
 		CircuitServiceRegisterProcedure,
 		svc.Register,
 		connect.WithSchema(circuitServiceMethods.ByName("Register")),
+		connect.WithHandlerOptions(opts...),
+	)
+	circuitServiceStorePieceHandler := connect.NewUnaryHandler(
+		CircuitServiceStorePieceProcedure,
+		svc.StorePiece,
+		connect.WithSchema(circuitServiceMethods.ByName("StorePiece")),
 		connect.WithHandlerOptions(opts...),
 	)
 	circuitServiceGetHandler := connect.NewUnaryHandler(
@@ -199,6 +226,8 @@ func NewCircuitServiceHandler(svc CircuitServiceHandler, opts ...connect.Handler
 		switch r.URL.Path {
 		case CircuitServiceRegisterProcedure:
 			circuitServiceRegisterHandler.ServeHTTP(w, r)
+		case CircuitServiceStorePieceProcedure:
+			circuitServiceStorePieceHandler.ServeHTTP(w, r)
 		case CircuitServiceGetProcedure:
 			circuitServiceGetHandler.ServeHTTP(w, r)
 		case CircuitServiceListProcedure:
@@ -218,6 +247,10 @@ type UnimplementedCircuitServiceHandler struct{}
 
 func (UnimplementedCircuitServiceHandler) Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Register is not implemented"))
+}
+
+func (UnimplementedCircuitServiceHandler) StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.StorePiece is not implemented"))
 }
 
 func (UnimplementedCircuitServiceHandler) Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error) {

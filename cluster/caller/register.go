@@ -1,0 +1,174 @@
+package caller
+
+import (
+	"bytes"
+	"context"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+)
+
+const (
+	// sendTimeout limits one call that carries many preprocessed values. It exceeds the leader's own limit.
+	sendTimeout = 150 * time.Second
+	// uploadRounds is how often a registration sends the pieces that are missing. Each new leader needs another round.
+	uploadRounds = 8
+)
+
+// Uploading is told how many bytes of a circuit's preprocessed values the cluster has.
+type Uploading func(sent, total int64)
+
+// RegisterCircuit registers a circuit for a tenant, with an optional label, which replaces an earlier label if the
+// cluster supports that. An empty tenant means the caller's own.
+func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, name string) (*rppv1.RegisterCircuitResponse, error) {
+	return c.RegisterShowing(ctx, circuit, tenant, name, nil)
+}
+
+// RegisterShowing is RegisterCircuit with a function, which may be nil, that shows the progress.
+func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, name string, show Uploading) (*rppv1.RegisterCircuitResponse, error) {
+	if err := circuit.checkValues(); err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	req := &rppv1.RegisterCircuitRequest{Tenant: tenant, Name: name, Body: circuit.body}
+	if !circuit.inPieces() {
+		req.Values = circuit.values
+		return c.register(ctx, req)
+	}
+	digests, err := circuit.digests()
+	if err != nil {
+		return nil, err
+	}
+	req.PieceDigests = []byte(digests.pieces)
+	for range uploadRounds {
+		resp, err := c.register(ctx, req)
+		if err != nil || len(resp.MissingPieces) == 0 {
+			return resp, c.explainPieces(ctx, err)
+		}
+		err = c.sendPieces(ctx, req, circuit.values, resp.MissingPieces, show)
+		if err != nil && !fault.Is(err, fault.CodeNoCircuit) {
+			return nil, err
+		}
+	}
+	return nil, fault.New(fault.CodeNoLeader, "the leader or the voters have changed %d times while the preprocessed values were sent", uploadRounds)
+}
+
+func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
+	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= askFirstBytes {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, sendTimeout)
+		defer cancel()
+	}
+	resp, err := c.Circuits.Register(ctx, connect.NewRequest(req))
+	if fault.Is(err, fault.CodeVersion) {
+		return nil, errOlderRelease("registered circuits")
+	} else if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
+}
+
+// explainPieces replaces the refusal by a leader that knows no pieces, and so finds the values missing or too large.
+func (c *Caller) explainPieces(ctx context.Context, refusal error) error {
+	if !fault.Is(refusal, fault.CodeCircuit) && !fault.Is(refusal, fault.CodeTooBig) {
+		return refusal
+	}
+	status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	if err == nil && status.Msg.LogVersion < fsm.HeavyVersion {
+		return errOlderRelease("definitions of more than 72 MiB")
+	}
+	return refusal
+}
+
+// sendPieces sends the pieces that the leader has asked for.
+func (c *Caller) sendPieces(ctx context.Context, of *rppv1.RegisterCircuitRequest, values []byte, missing []uint32, show Uploading) error {
+	pieces := fsm.Pieces(of.PieceDigests)
+	digest := pieces.Digest()
+	buffer := make([]byte, fsm.PieceBytes)
+	for done, index := range missing {
+		if int(index) >= pieces.Count() {
+			return fault.New(fault.CodeInternal, "the cluster asks for piece %d, but the values have %d pieces", index, pieces.Count())
+		}
+		req := &rppv1.StorePieceRequest{Tenant: of.Tenant, PiecesDigest: digest[:], Index: index}
+		if err := readValues(func() { req.Data = buffer[:copy(buffer, values[int(index)*fsm.PieceBytes:])] }); err != nil {
+			return err
+		}
+		if err := c.sendPiece(ctx, req); err != nil {
+			return err
+		}
+		if show != nil {
+			left := (len(missing) - done - 1) * fsm.PieceBytes
+			show(int64(max(len(values)-left, 0)), int64(len(values)))
+		}
+	}
+	return nil
+}
+
+// sendPiece waits for a leader that is busy with other uploads, because one refusal would end a long transfer.
+func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	for {
+		_, err := c.Circuits.StorePiece(ctx, connect.NewRequest(req))
+		if !fault.Is(err, fault.CodeOverload) {
+			return err
+		}
+		select {
+		case <-time.After(max(fault.Of(err).RetryAfter, time.Second)):
+		case <-ctx.Done():
+			return err
+		}
+	}
+}
+
+// Register sends the preprocessed values of the job's circuit if the cluster lacks them. Submit does so too, but a caller
+// that limits the time of Submit calls Register first. A patience other than 0 limits the wait for the first answer.
+func (j *CircuitJob) Register(ctx context.Context, patience time.Duration) error {
+	circuit := j.request.Circuit
+	if j.valuesSent || len(circuit.values) == 0 || circuit.needsCheck && !circuit.SlowToRegister() {
+		return nil
+	}
+	known, err := j.registration(ctx, patience)
+	if fault.Is(err, fault.CodeNoCircuit) || fault.Is(err, fault.CodeVersion) || err == nil && circuit.replaces(known) {
+		err = j.register(ctx)
+	}
+	j.valuesSent = err == nil
+	return err
+}
+
+// replaces reports whether the circuit's values should replace those of a registration, which nobody may have compared
+// with their commitment. Unfinished jobs keep their values, and an older leader does not name them.
+func (c *Circuit) replaces(known *rppv1.Circuit) bool {
+	if c.needsCheck || known.GetLiveJobs() > 0 || len(known.GetValuesDigest()) == 0 {
+		return false
+	}
+	own, err := c.digests()
+	return err == nil && !bytes.Equal(own.whole[:], known.ValuesDigest)
+}
+
+func (j *CircuitJob) registration(ctx context.Context, patience time.Duration) (*rppv1.Circuit, error) {
+	if patience > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, patience)
+		defer cancel()
+	}
+	resp, err := j.caller.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: j.submission.Tenant, Fingerprint: j.submission.CircuitFingerprint}))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg.Circuit, nil
+}
+
+// register registers the job's circuit, unless the job is below the cluster's floor.
+func (j *CircuitJob) register(ctx context.Context) error {
+	j.announce("registering the circuit")
+	if err := j.checkFloors(ctx); err != nil {
+		return err
+	}
+	_, err := j.caller.RegisterShowing(ctx, j.request.Circuit, j.submission.Tenant, j.request.Name, j.request.Uploading)
+	return err
+}

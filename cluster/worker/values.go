@@ -1,0 +1,153 @@
+package worker
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+// maxIdleValues bounds the memory files of preprocessed values that no part uses.
+const maxIdleValues = 4
+
+// largeValues are preprocessed values that come in pieces. They lie in one memory file, which all devices map and
+// which outlasts their processes. A circuit can be a secret, so it never reaches a worker's disk.
+type largeValues struct {
+	pieces fsm.Pieces
+	file   *memoryFile
+
+	turn    chan struct{} // holds a token while a part downloads; that part owns the field below
+	arrived int           // pieces; a later part continues the download of a part that has ended
+}
+
+// fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
+// them, and names them in the task. For every part, fetchValues first frees the values for which there is no room.
+func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
+	v, err := w.useValues(p, fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes)
+	if v == nil {
+		return func(*Task) error { return err }
+	}
+	result := make(chan error, 1)
+	w.tasks.Go(func() {
+		result <- v.complete(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.cfg.Circuits.Download(p.ctx, g, piece) })
+	})
+	return func(t *Task) error {
+		if err := <-result; err != nil {
+			return fmt.Errorf("preprocessed values: %w", err)
+		}
+		t.ValuesFile, t.ValuesPadding = v.file.File, v.file.padding
+		return nil
+	}
+}
+
+// useValues finds or creates the values of a part. It returns nil if there are no pieces.
+func (w *Worker) useValues(p *part, pieces fsm.Pieces, size uint64) (*largeValues, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	defer w.trimValues()
+	if pieces == "" {
+		return nil, nil
+	}
+	if limit := uint64(p.Device.MemoryBytes); !pieces.Covers(size) || limit > 0 && size > limit {
+		return nil, fault.New(fault.CodeField, "grant: %d bytes of preprocessed values do not fit their pieces or the device", size)
+	}
+	if at := slices.IndexFunc(w.values, func(v *largeValues) bool { return v.pieces == pieces && v.file.size == int64(size) }); at >= 0 {
+		p.values = w.values[at]
+		w.values = slices.Delete(w.values, at, at+1)
+	} else {
+		file, err := newMemoryFile(int64(size))
+		if err != nil {
+			return nil, fmt.Errorf("preprocessed values: %w", err)
+		}
+		p.values = &largeValues{pieces: pieces, file: file, turn: make(chan struct{}, 1)}
+	}
+	w.values = slices.Insert(w.values, 0, p.values)
+	return p.values, nil
+}
+
+// trimValues frees the unused values that do not fit the devices' memory beside the present parts. The books are locked.
+func (w *Worker) trimValues() {
+	if len(w.values) == 0 {
+		return
+	}
+	used := map[*largeValues]bool{}
+	for _, p := range w.parts {
+		used[p.values] = true
+	}
+	room := w.spareBytes()
+	idle := 0
+	w.values = slices.DeleteFunc(w.values, func(v *largeValues) bool {
+		if used[v] {
+			return false
+		}
+		if idle < maxIdleValues && v.file.size <= room {
+			idle++
+			room -= v.file.size
+			return false
+		}
+		w.tasks.Go(func() { v.file.Close() }) // To free gigabytes takes too long for the lock.
+		return true
+	})
+}
+
+// spareBytes is the memory of the devices that no part is predicted to need. The books are locked.
+func (w *Worker) spareBytes() (spare int64) {
+	needs := make([]int64, len(w.books.Devices))
+	for p := range w.parts {
+		needs[p.Device.Index] = max(needs[p.Device.Index], p.PeakBytes())
+	}
+	for i, d := range w.books.Devices {
+		if d.MemoryBytes == 0 {
+			return math.MaxInt64
+		}
+		spare += max(d.MemoryBytes-needs[i], 0)
+	}
+	return spare
+}
+
+func (w *Worker) closeValues() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, v := range w.values {
+		v.file.Close()
+	}
+	w.values = nil
+}
+
+// complete downloads the pieces that have not arrived yet.
+func (v *largeValues) complete(ctx context.Context, download func(fsm.Digest) ([]byte, error)) error {
+	select {
+	case v.turn <- struct{}{}:
+		defer func() { <-v.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for ; v.arrived < v.pieces.Count(); v.arrived++ {
+		piece, err := download(v.pieces.At(v.arrived))
+		if err != nil {
+			return err
+		}
+		if err := v.add(piece); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// add writes the next piece, and seals the file after the last piece.
+func (v *largeValues) add(piece []byte) error {
+	if want := fsm.PieceSize(uint64(v.file.size), v.arrived); uint64(len(piece)) != want {
+		return fault.New(fault.CodeCorrupt, "piece %d has %d bytes, but should have %d", v.arrived, len(piece), want)
+	}
+	if _, err := v.file.WriteAt(piece, int64(v.arrived)*fsm.PieceBytes); err != nil {
+		return err
+	}
+	if v.arrived == v.pieces.Count()-1 {
+		return v.file.seal()
+	}
+	return nil
+}

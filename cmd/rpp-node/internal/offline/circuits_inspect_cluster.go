@@ -1,0 +1,67 @@
+package offline
+
+import (
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/registered"
+)
+
+// inspectedSplit says how a cluster would divide an attached job among equal workers.
+type inspectedSplit struct {
+	Blocks    int     `json:"blocks"`
+	Repeated  float64 `json:"repeated"`
+	BytesOf4  int64   `json:"memory_bytes_with_4_workers"`
+	BytesOf16 int64   `json:"memory_bytes_with_16_workers"`
+}
+
+// inspectedCluster says what a cluster needs for an attached job, or why it would refuse the job.
+type inspectedCluster struct {
+	Refusal     string  `json:"refusal,omitempty"`
+	Cells       uint64  `json:"cells,omitempty"`
+	CPUSeconds  float64 `json:"cpu_seconds,omitempty"` // of one AVX2 core
+	MemoryBytes int64   `json:"memory_bytes,omitempty"`
+	FrugalBytes int64   `json:"frugal_memory_bytes,omitempty"`
+}
+
+// inspectCluster makes the predictions of a cluster's leader, for devices with so many threads.
+func inspectCluster(s custom.Circuit, st custom.Statement, threads int) (inspectedCluster, *inspectedSplit) {
+	job, err := s.Estimate(st.Encode())
+	if err != nil {
+		return inspectedCluster{Refusal: err.Error()}, nil
+	}
+	model := s.ModelThreads(st.LogHeights(), job.WitnessBytes)
+	onDevice := func(demand int64) int64 {
+		if savings := model.Savings(demand); threads <= len(savings) {
+			return demand - savings[threads-1]
+		}
+		return demand
+	}
+	return inspectedCluster{
+		Cells: job.Cost.Cells, CPUSeconds: float64(job.Cost.Cells) * driver.CellCost / 1e9,
+		MemoryBytes: onDevice(job.Cost.PeakBytes), FrugalBytes: onDevice(job.FrugalBytes),
+	}, inspectSplit(job, threads)
+}
+
+func (c inspectedCluster) String() string {
+	if c.Refusal != "" {
+		return "A cluster would refuse the job: " + plaintext.Screen(c.Refusal, output.MaxMessageBytes)
+	}
+	return fmt.Sprintf("On a cluster: about %s of CPU time; a single worker needs %s",
+		twoDigits(time.Duration(c.CPUSeconds*float64(time.Second))), describeMemory(c.MemoryBytes, c.FrugalBytes))
+}
+
+// inspectSplit returns nil if a cluster would keep the job whole.
+func inspectSplit(job registered.Job, threads int) *inspectedSplit {
+	h := jobspec.SchedulerShape(jobspec.ShapeOf(job.Split))
+	if !h.Valid() {
+		return nil
+	}
+	each := func(workers int) int64 { return int64(h.SeatBytesOf(h.EvenCut(workers), threads)) }
+	return &inspectedSplit{Blocks: h.Blocks, Repeated: h.Repeated, BytesOf4: each(4), BytesOf16: each(16)}
+}
