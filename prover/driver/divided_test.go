@@ -142,3 +142,16 @@ func TestJoinerTakesPartInALongCommitment(t *testing.T) {
 		t.Errorf("the helper has hashed %d shards of the quotient, want 4 (%v)", n, err)
 	}
 }
+
+func TestSuccessorKeepsThePlanOfAFrugalCoordinator(t *testing.T) {
+	m := dividedTeam(t, 3)
+	m.plan.Even = false
+	if _, err := m.split(t, 0, nil); err != nil {
+		t.Fatal(err)
+	}
+	held := m.members[2].Part
+	m.plan.Even = true
+	if got, err := m.split(t, 1, nil); err != nil || !bytes.Equal(got, m.whole(t)) || m.members[2].Part != held {
+		t.Errorf("the helper has lost its rows, or the proof differs (%v)", err)
+	}
+}

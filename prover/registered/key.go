@@ -39,7 +39,7 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	need := slackBytes + int64(len(body)) + keyBytes(s) + (operationBytes-programBytes)*driver.Operations(s)
-	if !driver.DividesKey(s) {
+	if !driver.DividesKey(s) || !driver.CanBorrow(values) {
 		need += int64(len(values))
 	}
 	if err := room(need); err != nil {

@@ -25,13 +25,14 @@ type buffers struct {
 	maskedValues            map[system.RoundKind][]matrix.Matrix
 	ownsTraces, ownsChunks  bool // otherwise they are only read
 
-	slotLimit int         // 0 if there is no limit
-	slots     map[int]int // by block
-	blocks    map[slotKey]block
-	latest    int // the block that has entered the shared slot last, for any matrix
+	slotLimit  int         // 0 if there is no limit
+	slots      map[int]int // by block
+	blocks     map[slotKey]block
+	latest     int  // the block that has entered the shared slot last, for any matrix
+	unfinished bool // some slots do not have their rows yet, which stays so if the system refuses memory
 
-	trees     map[treeKey]*tree.Tree
-	discarded int64 // the bytes that discard has freed
+	trees  map[treeKey]*tree.Tree
+	unused int64 // the bytes that discard has freed, or that are reserved for the queries
 }
 
 // whole is the number of the shard and of the slot that have all rows of a matrix.
@@ -112,13 +113,13 @@ func (b *buffers) takeBlocks(k system.RoundKind, take func(slotKey, block)) {
 func (b *buffers) discard(k system.RoundKind) {
 	for key, t := range b.trees {
 		if key.id == (TreeID{Round: k}) {
-			b.discarded += tree.KeptBytes(t.Width())
+			b.unused += tree.KeptBytes(t.Width())
 			t.Release()
 			delete(b.trees, key)
 		}
 	}
 	b.takeBlocks(k, func(_ slotKey, held block) {
-		b.discarded += field.WordBytes * int64(len(held.Values))
+		b.unused += field.WordBytes * int64(len(held.Values))
 		held.Put()
 	})
 }

@@ -55,7 +55,10 @@ func (p *participant[T]) makeRoomInKey(mat int, numbers []int) {
 // queries, because the coordinator has then compared the digests with the commitment, and the openings with the constraints.
 func (p *participant[T]) cacheKey() {
 	j := p.job
-	if j.keyCache() == nil || p.ran[Query] == 0 {
+	if p.reusedTop && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
+		j.keyCache().Clear()
+	}
+	if j.keyCache() == nil || p.ran[Query] == 0 || p.unfinished {
 		return
 	}
 	for shard, top := range p.keyTops {
@@ -76,6 +79,7 @@ func (p *participant[T]) keyTop(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)
 	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
+		p.reusedTop = true
 		return top
 	}
 	if p.keyTops[shard] == nil {

@@ -6,7 +6,6 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
@@ -81,7 +80,7 @@ func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return points(j, m
 
 // Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
 // in the results' Values, and are empty for a table that the results lack.
-func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, tree.Sequential, results) }
+func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, device.NewCPU(1), results) }
 
 // Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
 func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {

@@ -41,6 +41,18 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
+// reserveForQueries replaces Discard for a frugal coordinator, whose steps may come again. Package footprint
+// counts this memory.
+func (p *participant[T]) reserveForQueries() {
+	for _, r := range p.job.Rounds {
+		for _, mat := range p.job.cutMatrices(r.Kind) {
+			if m := &r.Mats[mat]; !p.job.readsKey(r.Kind) {
+				p.unused += int64(field.WordBytes*m.Width*p.job.blockHeight(m)) / 8
+			}
+		}
+	}
+}
+
 // planPruning lists the rows that a Query step reads in blocks that are not held. It returns nil if a shard lacks its
 // subtree, which needs all rows.
 func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedMatrix) {
@@ -120,7 +132,7 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	return slices.Compact(rows)
 }
 
-// assignWorkers gives each matrix as many workers as fit in the discarded bytes and in the scratch memory that a whole
+// assignWorkers gives each matrix as many workers as fit in the unused bytes and in the scratch memory that a whole
 // block would take. It reports whether every matrix has a worker.
 func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	workers := p.dev.Workers()
@@ -133,7 +145,7 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	}
 	for i := range plan {
 		m := &plan[i]
-		fitting := (p.discarded + scratch - heap) / int64(prunedWorkerBytes(m.Width, m.LogHeight))
+		fitting := (p.unused + scratch - heap) / int64(prunedWorkerBytes(m.Width, m.LogHeight))
 		m.workers = min(workers, ntt.Panels(m.Width), int(fitting))
 		if m.workers < 1 || m.LogHeight == 0 { // A single row has no NTT to prune.
 			return false

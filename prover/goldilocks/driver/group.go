@@ -136,6 +136,9 @@ func (j *Job) cut(o *stark.Options) error {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
+	if held := j.Group.Seat.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal predecessor has chosen for itself.
+		o.Plan.Even = o.Plan.Even && held.Plan.Even
+	}
 	if err := o.Plan.Validate(); err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/system"
 )
 
@@ -33,10 +32,10 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 
 // chunksOf makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
 // results lack they are empty. They may lie in the results' Values.
-func chunksOf[T field.Element](j *Job, each tree.For, results []ResultOf[T]) (chunks []matrix.Matrix) {
-	results = inChunkOrder(j, each, results)
+func chunksOf[T field.Element](j *Job, dev device.Device, results []ResultOf[T]) (chunks []matrix.Matrix) {
+	results = inChunkOrder(j, dev, results)
 	for _, m := range j.Round(system.Quotient).Mats {
-		chunks = append(chunks, codewordRows(each, field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
+		chunks = append(chunks, codewordRows(dev.For, field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
 	}
 	return chunks
 }
@@ -44,7 +43,7 @@ func chunksOf[T field.Element](j *Job, each tree.For, results []ResultOf[T]) (ch
 func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
 	if !p.alone && !p.frugal {
-		p.chunks = chunksOf(j, p.dev.For, results)
+		p.chunks = chunksOf(j, p.dev, results)
 		return slices.Clone(p.chunks)
 	}
 	mats := j.Round(system.Quotient).Mats
@@ -64,7 +63,7 @@ func (p *participant[T]) restoreChunks() {
 	for shard := range shards {
 		shards[shard] = shard
 	}
-	for i, chunk := range chunksOf(p.job, p.dev.For, p.evaluate(shards)) {
+	for i, chunk := range chunksOf(p.job, p.dev, p.evaluate(shards)) {
 		if len(p.chunks[i].Values) == 0 {
 			p.chunks[i] = chunk
 		}

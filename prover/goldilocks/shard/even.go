@@ -12,6 +12,8 @@ import (
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/parallel"
 	"slices"
+
+	"rpp-node/prover/goldilocks/device"
 )
 
 // Under Plan.Even, every shard has an equal part of each quotient and of each opening: its sample. Package sampling
@@ -87,16 +89,12 @@ func (p *participant[T]) interpolateSample(table, shard int, values []T) {
 
 // inChunkOrder returns one result that holds each table's chunks where the rows of the quotient domain have them.
 // The first results are the shards'.
-func inChunkOrder[T field.Element](j *Job, each tree.For, results []ResultOf[T]) []ResultOf[T] {
+func inChunkOrder[T field.Element](j *Job, dev device.Device, results []ResultOf[T]) []ResultOf[T] {
 	if !j.Plan.Even {
 		return results
 	}
 	byTable := make([][]T, len(j.LogHeights))
-	each(len(byTable), func(from, to int) {
-		for table := from; table < to; table++ {
-			byTable[table] = orderedValues(j, each, table, results)
-		}
-	})
+	device.Each(dev, len(byTable), func(table int) { byTable[table] = orderedValues(j, dev.For, table, results) })
 	return []ResultOf[T]{{Values: maps.Collect(slices.All(byTable))}}
 }
 

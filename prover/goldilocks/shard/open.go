@@ -41,12 +41,17 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
 	byHeight := map[int][]opening{}
 	for _, r := range p.job.Rounds {
+		opens := func(m *system.Mat) bool {
+			from, to := p.job.opens(s.Spread, m, shard)
+			return from < to && s.Seen.has(r.Kind)
+		}
+		p.extendWhere(r.Kind, opens, shard)
 		for i := range r.Mats {
 			m := &r.Mats[i]
-			from, to := p.job.opens(s.Spread, m, shard)
-			if from >= to || !s.Seen.has(r.Kind) {
+			if !opens(m) {
 				continue
 			}
+			from, to := p.job.opens(s.Spread, m, shard)
 			rows := p.shardRows(r.Kind, i, shard)
 			first := shard * rows.Height()
 			byHeight[m.LogHeight] = append(byHeight[m.LogHeight], opening{m, rows.Rows(from-first, to-first), from, len(out.Sums)})

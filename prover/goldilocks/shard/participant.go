@@ -37,6 +37,7 @@ type participant[T field.Element] struct {
 	// These lie in the Go heap, and are made again where they are missing.
 	terminals  []*T                    // of the lookup columns, by table
 	keyTops    map[int][]merkle.Digest // by shard
+	reusedTop  bool                    // a shard of the key has come from its cache
 	reduced    map[wordKey][]T
 	words      map[wordKey][]T    // as committed to
 	direct     map[int]int        // by log height, the shard whose reduced openings the others' are extended from
@@ -102,6 +103,9 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		told:       map[int]*SeenOf[T]{},
 		named:      map[TreeID]TreeID{},
 		ran:        map[Kind]int{},
+	}
+	if part.Frugal && part.Blocks > 0 && !part.Alone {
+		p.reserveForQueries()
 	}
 	for _, trace := range traces {
 		p.forms.byTable = append(p.forms.byTable, traceForm{values: trace, order: ntt.Natural})

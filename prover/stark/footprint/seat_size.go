@@ -25,7 +25,16 @@ type SeatSize struct {
 
 // Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
 func (z SeatSize) Bytes(blocks int) int64 {
-	return z.Traces + z.Mapped + z.Other + int64(blocks)*z.Rows + z.treesBytes(blocks)
+	return z.mappedBytes(blocks) + z.Other + z.treesBytes(blocks)
+}
+
+// mappedBytes is the part of Bytes that lies outside the Go heap.
+func (z SeatSize) mappedBytes(blocks int) int64 {
+	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
+	if z.Frugal {
+		mapped += z.Rows / 8 // for the pruned NTTs of the queries
+	}
+	return mapped
 }
 
 // treesBytes is the memory for the trees of a participant with room for so many blocks. Unless the participant is overloaded,
@@ -52,7 +61,7 @@ func (z SeatSize) Room(limit int64) int {
 // Footprint is Bytes for an admission. With 0 blocks, it has room for all.
 func (z SeatSize) Footprint(blocks int) Footprint {
 	blocks = cmp.Or(blocks, z.Blocks)
-	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
+	mapped := z.mappedBytes(blocks)
 	f := Footprint{Peak: z.Bytes(blocks), Stage: StageFold, Mapped: map[Stage]int64{}, Buffers: mapped}
 	for _, stage := range []Stage{StagePrepare, StageFold} {
 		f.Mapped[stage] = mapped
