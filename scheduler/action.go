@@ -28,6 +28,8 @@ type Grant struct {
 	Crew     []Seat
 	Resumes  bool
 	Division Division
+	// Frugal says that the coordinator began alone in frugal mode.
+	Frugal bool
 	// Open says that seats may be added while the proof runs, and Joins that this grant adds one. Only the new
 	// seats get a Grant then, and the other seats get a Regroup.
 	Open, Joins bool
@@ -44,7 +46,7 @@ type Regroup struct {
 // Division says into which shards a proof is cut. Participants can use earlier results only under the same division.
 type Division struct {
 	LogShards int
-	// Accelerated says that a GPU takes part. The quotient and the openings then lie with the first shards.
+	// Accelerated says that the quotient and the openings lie with the first shards, which suits a GPU and frugal mode.
 	Accelerated bool
 }
 

@@ -21,7 +21,8 @@ type Job struct {
 	Savings     ThreadSavings
 	// AllBlocksSaving is how much less than Shape.Bytes a device needs for all blocks, because it cannot be overloaded then.
 	AllBlocksSaving uint64
-	// SavingsPending says that the savings will follow in the event SavingsKnown.
+	Frugal          FrugalMode
+	// SavingsPending says that the savings and Frugal will follow in the event SavingsKnown.
 	SavingsPending bool
 	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
 	DevicesMax int
@@ -87,6 +88,7 @@ type Resident struct {
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
 	Helps, Conducts bool
 	Division        Division
+	Frugal          bool // see Grant.Frugal
 	// Crew has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
 	Crew     []Seat
 	Position int
@@ -181,6 +183,8 @@ type WorkerJoined struct {
 	// NoSplits and NoJoins are limitations of older releases. The first worker takes no seat in a group. The second neither
 	// joins a running proof, nor lets others join its own.
 	NoSplits, NoJoins bool
+	// NoFrugalJoins is another such limitation: nobody can join the worker's proofs in frugal mode.
+	NoFrugalJoins bool
 	// OtherRelease says that the worker runs another release than the leader, and one that can form groups by itself.
 	// Any other worker whose build is not the leader's gets whole jobs only.
 	OtherRelease bool

@@ -137,9 +137,14 @@ func (p *groups) splittable(j *job) bool {
 }
 
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long
-// job, if the device can hold all its blocks.
+// job, if the device can hold all its blocks or can coordinate it in frugal mode.
 func (p *groups) joinable(j *job, d *device) bool {
-	return d.worker.link.grows && p.splittable(j) && j.Cells >= p.s.config.SplitCells && d.run(j) >= joinableFrom && p.roomOf(d, &j.Job) >= j.Shape.Blocks
+	long := j.Cells >= p.s.config.SplitCells && d.run(j) >= joinableFrom
+	if !long || !d.worker.link.grows || !p.splittable(j) {
+		return false
+	}
+	room := p.roomOf(d, &j.Job)
+	return room >= j.Shape.Blocks || room > 0 && d.opensFrugally(j)
 }
 
 // attachAlone leases the whole job to one device. A joinable job becomes an open group with one seat.
@@ -148,12 +153,16 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 		return p.s.attach(j, d, role{})
 	}
 	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true, share: 1}
+	if d.room(j) < j.Shape.Blocks {
+		r.frugal = true
+		r.division.Accelerated = !j.Frugal.Even // A successor and an audit need the plan that the device chooses.
+	}
 	return p.seat(j, d, role{roster: r}, 1<<logShardsMax)
 }
 
 // seat gives a device the next seat of the role's roster.
 func (p *groups) seat(j *job, d *device, as role, shards int) *lease {
-	as.peakBytes, as.firstShards = seatBytes(j, d, as.roster.division, shards), shards
+	as.peakBytes, as.firstShards = seatBytes(j, d, as, shards), shards
 	l := p.s.attach(j, d, as)
 	as.roster.add(l, shards)
 	return l
@@ -162,15 +171,12 @@ func (p *groups) seat(j *job, d *device, as role, shards int) *lease {
 // start grants the job to a new group.
 func (p *groups) start(j *job, g *group, reason string) {
 	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share}
-	shares := slices.Clone(g.cut.Shares)
-	r.division = Division{g.cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
+	cut := g.cut
 	if r.open && g.devices[0].run(j) >= joinableFrom {
-		for i := range shares {
-			shares[i] <<= logShardsMax - r.division.LogShards
-		}
-		r.division.LogShards = logShardsMax
+		cut = cut.refined(logShardsMax)
 	}
-	p.announce(p.seatAll(j, r, g.devices, shares), false, reason)
+	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
+	p.announce(p.seatAll(j, r, g.devices, cut.Shares), false, reason)
 }
 
 func allGrow(devices []*device) bool {

@@ -80,7 +80,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	known := j.rosterOf(r)
 	if known == nil {
-		known = &roster{division: r.Division, open: r.Open}
+		known = &roster{division: r.Division, open: r.Open, frugal: r.Frugal}
 	}
 	p.learnSeats(known, r)
 	at := &known.seats[r.Position]
@@ -101,7 +101,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		does = asCoordinator
 	}
 	as := role{function: does, roster: known, position: r.Position}
-	as.peakBytes = seatBytes(j, d, known.division, at.Shards)
+	as.peakBytes = seatBytes(j, d, as, at.Shards)
 	l := p.s.attach(j, d, as)
 	known.share = 0
 	if r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {

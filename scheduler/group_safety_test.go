@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 )
@@ -95,17 +94,6 @@ func TestHelpersMakeWayForAGroupOfSmallDevices(t *testing.T) {
 	l.step(heavy(2, "other"))
 	l.pass(2 * time.Second)
 	l.wantMembers(2, 4)
-}
-
-func TestFrugalProofSaysWhyNobodyJoins(t *testing.T) {
-	l := newLive(t, 1)
-	e := heavy(1, "t")
-	e.Job.MemoryBytes = 1 << 30
-	l.step(e)
-	l.join("b", 2<<30)
-	if v := l.wantMembers(1, 1); !strings.Contains(v.Decision, "a/0 lacks the memory for all its blocks") {
-		t.Error(v.Decision)
-	}
 }
 
 func TestIrreplaceableDeviceCoordinates(t *testing.T) {

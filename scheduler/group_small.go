@@ -69,7 +69,7 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 			continue
 		}
 		if _, known := spare[h.roster]; !known {
-			spare[h.roster] = roomOfAll(h.job, devicesOf(c.members())) - h.job.Shape.Blocks
+			spare[h.roster] = c.spareRoom()
 		}
 		if room := d.room(h.job); room <= spare[h.roster] && p.yieldsTo(h, j) {
 			spare[h.roster] -= room

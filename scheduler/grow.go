@@ -88,7 +88,7 @@ func (p *groups) grow() {
 // devices. Only one attempt can have helpers. Each attempt yields at most once, so wrong predictions cannot make them alternate.
 func (p *groups) yieldToRival(c *lease, idle []*device) {
 	j := c.job
-	if len(j.leases) < 2 || c.roster.yielded || c.device.room(j) < j.Shape.Blocks {
+	if len(j.leases) < 2 || c.roster.yielded || c.room() < j.Shape.Blocks {
 		return
 	}
 	for _, rival := range j.leases {
@@ -210,7 +210,7 @@ func (p *groups) possibleGrowth(c *lease, candidates []*device, size int) (best 
 	}
 	bar := max(gainMin, scale(float64(left)*joinGain))
 	for k := len(members) + 1; k <= min(size, len(devices)); k++ {
-		g := p.redivide(j, devices[:k], c.roster.division)
+		g := p.redivide(j, devices[:k], c.roster)
 		if g == nil {
 			continue
 		}
@@ -273,18 +273,22 @@ func (p *groups) warmUp(c *lease, g *group, left time.Duration, share float64) t
 
 // redivide divides the job among the devices, whose division is already fixed. It returns nil if they lack the memory
 // even when they are overloaded.
-func (p *groups) redivide(j *job, devices []*device, division Division) *group {
+func (p *groups) redivide(j *job, devices []*device, r *roster) *group {
+	division := r.division
 	if shards := 1 << division.LogShards; len(devices) > shards || j.Shape.Blocks > shards || j.Shape.Blocks < 2 {
 		return nil
 	}
 	members, cost := membersOf(j, devices), 1.0
-	cut, fits := j.Shape.cutInto(division.LogShards, members)
+	if r.frugal {
+		members[0] = Member{Room: j.Shape.Blocks, Slowness: 1}
+	}
+	cut, fits := j.Shape.recut(division.LogShards, members)
 	if !fits {
 		for i := range members {
 			members[i].Room *= overload
 		}
 		cost = overloadCost
-		cut, fits = j.Shape.cutInto(division.LogShards, members)
+		cut, fits = j.Shape.recut(division.LogShards, members)
 		if !fits {
 			return nil
 		}
@@ -297,7 +301,7 @@ func (p *groups) redivide(j *job, devices []*device, division Division) *group {
 func (p *groups) shareOf(c *lease) float64 {
 	if r := c.roster; r.share == 0 {
 		r.share = stuckShare
-		if g := p.redivide(c.job, devicesOf(c.members()), r.division); g != nil {
+		if g := p.redivide(c.job, devicesOf(c.members()), r); g != nil {
 			r.share = g.share
 		}
 	}

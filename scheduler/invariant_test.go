@@ -183,7 +183,11 @@ func checkGroups(s *Scheduler, actions []Action) {
 			if at.Left || d == nil || !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job == j }) {
 				continue
 			}
-			if room := s.groups.roomOf(d, &j.Job); at.Fence == g.Fence && (room == 0 || at.Shards*j.Shape.Blocks > load*room<<g.Division.LogShards) {
+			room := s.groups.roomOf(d, &j.Job)
+			if g.Frugal && at == g.Crew[0] && d.opensFrugally(j) {
+				room = j.Shape.Blocks
+			}
+			if at.Fence == g.Fence && (room == 0 || at.Shards*j.Shape.Blocks > load*room<<g.Division.LogShards) {
 				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, room, at))
 			}
 			members, shards = members+1, shards+at.Shards

@@ -18,7 +18,8 @@ const (
 
 // link is what is known about a worker's connections to other workers.
 type link struct {
-	grows bool // the opposite of WorkerJoined.NoJoins
+	grows         bool // the opposite of WorkerJoined.NoJoins
+	growsFrugally bool // the opposite of WorkerJoined.NoFrugalJoins
 	// rate is the bytes per second that the worker has sent to other workers, as of measured.
 	rate     float64
 	measured time.Time
@@ -114,6 +115,7 @@ func (p *groups) unreachable() (pairs []Unreachable) {
 // the worker are forgotten, because the old process may have been dead.
 func (p *groups) workerJoined(w *worker, e WorkerJoined) {
 	w.link.grows = !e.NoJoins
+	w.link.growsFrugally = !e.NoFrugalJoins
 	p.reviewNow()
 	if e.Process == w.process {
 		return

@@ -168,9 +168,14 @@ func (p *groups) explain(j *job, g *group) string {
 
 func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.Shape.Repeated) }
 
-// slowness is a helper's time divided by the coordinator's time. Only coordinators are timed, so it uses whichever of the
-// rates for such jobs and the devices' general rates makes the devices more alike.
+// slowness is a member's time in normal mode, divided by the time that the coordinator would need alone.
 func slowness(d, coordinator *device, j *job) float64 {
+	return rateRatio(d, coordinator, j) / coordinator.slowdown(j)
+}
+
+// rateRatio is the coordinator's rate divided by a helper's rate. Only coordinators are timed, so it uses whichever of the
+// rates for such jobs and the devices' general rates makes the devices more alike.
+func rateRatio(d, coordinator *device, j *job) float64 {
 	specific, general := d.cellTime(j.rate)/coordinator.cellTime(j.rate), d.fallback/coordinator.fallback
 	switch {
 	case min(specific, general) > alike:

@@ -114,11 +114,12 @@ func (p *groups) surplusOf(claims []*claim) (helpers []*lease) {
 // surplus returns the helpers that a group has beyond its quota and can do without, beginning with the latest.
 func (p *groups) surplus(c *claim) (helpers []*lease) {
 	members := c.members()
-	room := roomOfAll(c.job, devicesOf(members))
+	spare := c.spareRoom()
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device
-		if len(members)-len(helpers) > c.quota && room-d.room(c.job) >= c.job.Shape.Blocks && d.held() == 1 && p.s.usable(d) && !d.worker.leaving() && p.heldFor(d) == nil {
-			helpers, room = append(helpers, h), room-d.room(c.job)
+		if len(members)-len(helpers) > c.quota && h.room() <= spare && d.held() == 1 && p.s.usable(d) && !d.worker.leaving() && p.heldFor(d) == nil {
+			helpers = append(helpers, h)
+			spare -= h.room()
 		}
 	}
 	return helpers
@@ -141,7 +142,7 @@ func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 		if c.job.owner != to.owner || slices.ContainsFunc(helpers[:i], func(l *lease) bool { return l.roster == h.roster }) {
 			continue
 		}
-		if g := p.redivide(c.job, devicesOf(staying), c.roster.division); g != nil {
+		if g := p.redivide(c.job, devicesOf(staying), c.roster); g != nil {
 			delay += scale(float64(c.left(p.s.now)-warmUp) * (g.share/p.shareOf(c) - 1))
 		}
 	}

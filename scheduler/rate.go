@@ -65,7 +65,7 @@ func (d *device) run(j *job) time.Duration {
 	if !d.supports(j) {
 		return scale(float64(j.Cells) * d.hostCellTime)
 	}
-	return scale(float64(j.Cells) * d.cellTime(j.rate))
+	return scale(float64(j.Cells) * d.cellTime(j.rate) * d.slowdown(j))
 }
 
 // scale turns nanoseconds into a duration between a microsecond and durationMax.
@@ -128,7 +128,7 @@ func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
 	if wall <= 0 || !d.supports(j) { // the time of its host says nothing about a GPU
 		return
 	}
-	ns := float64(wall) / float64(j.Cells)
+	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
 	if j.rate < len(d.cellTimes) && d.cellTimes[j.rate] > 0 && !d.doubted {
 		w := s.config.RateWeight
 		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rate])

@@ -203,7 +203,7 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 	j, room := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.group.helpers) {
 		if l != helper && l.roster == helper.roster && !l.over() {
-			room += l.device.room(j)
+			room += l.room()
 		}
 	}
 	return room >= j.Shape.Blocks || (urgent || !p.oversized(j)) && (room == 0 || overload*room >= j.Shape.Blocks)

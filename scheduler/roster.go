@@ -14,6 +14,7 @@ type roster struct {
 	division Division
 	open     bool // seats may be added
 	resumed  bool // its first members continue the work of an earlier group
+	frugal   bool // see Grant.Frugal
 	seats    []seat
 	// confirmed is false while the seats are known only from a helper's word.
 	confirmed bool
@@ -115,8 +116,15 @@ func (l *lease) members() []*lease {
 }
 
 // lacksRoom reports whether a coordinator's group has more blocks than fit its members.
-func (l *lease) lacksRoom() bool {
-	return roomOfAll(l.job, devicesOf(l.members())) < l.job.Shape.Blocks
+func (l *lease) lacksRoom() bool { return l.spareRoom() < 0 }
+
+// spareRoom is the number of blocks for which a coordinator's group has room beyond its own.
+func (l *lease) spareRoom() int {
+	spare := -l.job.Shape.Blocks
+	for _, m := range l.members() {
+		spare += m.room()
+	}
+	return spare
 }
 
 func devicesOf(leases []*lease) []*device {
@@ -128,9 +136,12 @@ func devicesOf(leases []*lease) []*device {
 }
 
 // seatBytes predicts the memory of a device that owns so many shards of the job.
-func seatBytes(j *job, d *device, division Division, shards int) uint64 {
+func seatBytes(j *job, d *device, as role, shards int) uint64 {
+	if as.frugal() { // It holds as many rows as fit.
+		return d.memory
+	}
 	blocks := j.Shape.Blocks
-	if all := 1 << division.LogShards; shards > 0 {
+	if all := 1 << as.roster.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	most := j.Shape.Bytes(j.Shape.Blocks, d.threads) - j.allBlocksSavingOn(d)

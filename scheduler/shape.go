@@ -74,6 +74,26 @@ func (h Shape) Cut(members []Member) (best Cut, ok bool) {
 	return best, ok
 }
 
+// recut is Cut for a fixed number of shards. If the best shares straddle more blocks than fit, it gives out larger pieces.
+func (h Shape) recut(logShards int, members []Member) (c Cut, fits bool) {
+	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
+		c, fits = h.cutInto(log, members)
+		if fits {
+			return c.refined(logShards), true
+		}
+	}
+	return c, false
+}
+
+// refined returns the same division with smaller shards.
+func (c Cut) refined(logShards int) Cut {
+	shares := make([]int, len(c.Shares))
+	for i, n := range c.Shares {
+		shares[i] = n << (logShards - c.LogShards)
+	}
+	return Cut{LogShards: logShards, Shares: shares, Time: c.Time}
+}
+
 // cutInto gives each member a shard, and each further shard to the member that would finish first with it.
 func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	shards := 1 << logShards

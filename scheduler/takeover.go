@@ -140,7 +140,7 @@ func roomOfAll(j *job, devices []*device) (blocks int) {
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	last := j.group.last
 	r, shares := &roster{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
-	if g := p.redivide(j, devices, r.division); g != nil && open {
+	if g := p.redivide(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
 	}
 	leases := p.seatAll(j, r, devices, shares)

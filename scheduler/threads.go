@@ -14,6 +14,7 @@ type JobSavings struct {
 	Job             JobID
 	Savings         ThreadSavings
 	AllBlocksSaving uint64
+	Frugal          FrugalMode
 }
 
 func (SavingsKnown) event() {}
@@ -48,6 +49,7 @@ func (s *Scheduler) savingsKnown(e SavingsKnown) {
 		}
 		j.Savings = known.Savings
 		j.AllBlocksSaving = known.AllBlocksSaving
+		j.Frugal = known.Frugal
 		j.SavingsPending = false
 		if queued {
 			s.enqueue(j, j.decision)

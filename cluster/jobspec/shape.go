@@ -39,3 +39,12 @@ func AllBlocksSaving(m registered.ThreadModel, h fsm.Shape) uint64 {
 	}
 	return uint64(m.AllBlocksSaving)
 }
+
+// FrugalMode returns scheduler.Job.Frugal. Nobody joins a frugal proof whose shape another release has predicted differently.
+func FrugalMode(m registered.ThreadModel, h fsm.Shape) scheduler.FrugalMode {
+	mode := scheduler.FrugalMode{BelowBytes: uint64(m.FrugalBelow), Even: m.FrugalEven}
+	if m.BlockBytes > 0 && uint64(m.BlockBytes) == h.BlockBytes {
+		mode.OpenBytes = uint64(m.FrugalSeatBytes)
+	}
+	return mode
+}

@@ -114,6 +114,11 @@ func TestSavingWithAllBlocksIsSafe(t *testing.T) {
 			if need := shape.SeatSize(driver.MaxLogShards).Bytes(h.Blocks); need > limit || workers == 1 && need != limit {
 				t.Errorf("%d columns, %d threads: a device needs %d bytes, but %d are predicted", width, workers, need, limit)
 			}
+			limit = h.SeatBytes + int64(workers-1)*h.ThreadBytes + m.FrugalSeatBytes
+			frugal := driver.Mode{Split: true, Frugal: true, LogShards: driver.MaxLogShards, Blocks: 1}
+			if need := shape.Footprint(frugal).Peak; need > limit || workers == 1 && need != limit {
+				t.Errorf("%d columns, %d threads: a frugal coordinator needs %d bytes, but %d are predicted", width, workers, need, limit)
+			}
 		}
 	}
 }

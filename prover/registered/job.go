@@ -40,6 +40,12 @@ type ThreadModel struct {
 	// AllBlocksSaving is how much less a participant with all blocks needs than a Split with these BlockBytes says. That
 	// Split leaves room for an overload, which cannot happen to such a participant.
 	BlockBytes, AllBlocksSaving int64
+	// FrugalBelow is the memory below which a device with any number of threads makes the whole proof in frugal mode.
+	FrugalBelow int64
+	// FrugalSeatBytes is what a coordinator in frugal mode needs in place of the blocks of that Split.
+	FrugalSeatBytes int64
+	// FrugalEven says that such a coordinator uses an even plan.
+	FrugalEven bool
 }
 
 // Savings returns what a device with 1, 2, … threads saves of a demand, which is Job.Cost.PeakBytes or Job.FrugalBytes.

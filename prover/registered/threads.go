@@ -1,6 +1,8 @@
 package registered
 
 import (
+	"math"
+
 	"rpp-node/prover/driver"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -26,16 +28,18 @@ func ModelThreads(s *system.System, logHeights []int, witnessBytes int64) Thread
 	further := otherBytes(s, in, 2) - other
 	var costs [plannedWorkers]threadCost
 	var most threadCost
+	frugalBelow := int64(math.MaxInt64)
 	for i := range costs {
 		normal, least := proverBytes(s, in, i+1)
 		f := shapeOf(s, in, i+1).Footprint(driver.Mode{})
 		c := threadCost{normal: normal + other, least: least + other, lean: f.Peak + f.Excess + other}
+		frugalBelow = min(frugalBelow, f.Peak+other)
 		if c.normal > most.normal {
 			most.normal, most.lean = c.normal, c.lean
 		}
 		costs[i], most.least, other = c, max(most.least, c.least), other+further
 	}
-	m := ThreadModel{NormalBytes: most.normal, LeastBytes: most.least}
+	m := ThreadModel{NormalBytes: most.normal, LeastBytes: most.least, FrugalBelow: frugalBelow, FrugalEven: driver.ExceedsBlowup(s)}
 	for _, c := range costs {
 		m.Normal = append(m.Normal, max(0, min(most.normal-c.normal, most.lean-c.lean)-roundingBytes))
 		m.Least = append(m.Least, max(0, most.least-c.least-roundingBytes))
@@ -43,5 +47,8 @@ func ModelThreads(s *system.System, logHeights []int, witnessBytes int64) Thread
 	z := shapeOf(s, in, 1).SeatSize(driver.MaxLogShards)
 	m.BlockBytes = z.Bytes(1) - z.Bytes(0)
 	m.AllBlocksSaving = z.Bytes(0) + int64(z.Blocks)*m.BlockBytes - z.Bytes(z.Blocks)
+	frugal := z
+	frugal.Frugal = true
+	m.FrugalSeatBytes = frugal.Bytes(1) - z.Bytes(0)
 	return m
 }

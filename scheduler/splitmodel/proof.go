@@ -53,6 +53,9 @@ type Member struct {
 	regainAt time.Duration
 }
 
+// FrugalTime is the time of a whole proof in frugal mode. A frugal coordinator has that time, and room for all blocks.
+func FrugalTime(normal time.Duration) time.Duration { return normal + normal*3/10 }
+
 // TaskLeft is how long the member's device still needs for its present task.
 func (m *Member) TaskLeft() time.Duration {
 	if m.task.shards == 0 {

@@ -18,7 +18,7 @@ func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
 	}
 	return &internalv1.Crew{
 		Seats: t.protoSeats(a.Crew), Seat: uint32(slices.IndexFunc(a.Crew, func(s scheduler.Seat) bool { return s.Fence == a.Fence })),
-		Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated, Open: a.Open, Joins: a.Joins,
+		Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated, Open: a.Open, Joins: a.Joins, Frugal: a.Frugal,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -117,7 +118,9 @@ func (t *Term) accepted(j *fsm.Job) {
 	t.known[j.ID] = j.AcceptIndex
 	job := t.schedulerJob(j)
 	job.Savings, job.SavingsPending = t.savingsOf(j)
-	job.AllBlocksSaving = t.allBlocksSavingOf(j)
+	model := t.modelOf(j)
+	job.AllBlocksSaving = jobspec.AllBlocksSaving(model, j.Shape)
+	job.Frugal = jobspec.FrugalMode(model, j.Shape)
 	if job.SavingsPending {
 		t.requestModel(j)
 	}

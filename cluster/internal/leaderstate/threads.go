@@ -51,10 +51,10 @@ func (t *Term) savingsOf(j *fsm.Job) (savings scheduler.ThreadSavings, pending b
 	return savings, ok && t.cfg.ModelsThreads
 }
 
-// allBlocksSavingOf is scheduler.Job.AllBlocksSaving, or zero if the job's model is not known yet.
-func (t *Term) allBlocksSavingOf(j *fsm.Job) uint64 {
+// modelOf returns the job's model, which is zero if it is not known yet.
+func (t *Term) modelOf(j *fsm.Job) registered.ThreadModel {
 	key, _ := modelKey(&j.Statement)
-	return jobspec.AllBlocksSaving(t.threads.known.of[key], j.Shape)
+	return t.threads.known.of[key]
 }
 
 // requestModel has the model of a job computed, unless that is already under way.
@@ -83,6 +83,7 @@ func (t *Term) ThreadsModelled(e ModelThreads, m registered.ThreadModel, err err
 		default:
 			known.Jobs = append(known.Jobs, scheduler.JobSavings{
 				Job: scheduler.JobID(id), Savings: jobspec.ThreadSavings(m, j.MemoryBytes), AllBlocksSaving: jobspec.AllBlocksSaving(m, j.Shape),
+				Frugal: jobspec.FrugalMode(m, j.Shape),
 			})
 		}
 	}

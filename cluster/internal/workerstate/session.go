@@ -61,6 +61,7 @@ func (b *Books) Open() *Session {
 	h := &internalv1.Hello{
 		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
 		Draining: b.drain, Shares: b.cfg.Shares, Grows: b.cfg.Grows, FreesWitness: !b.cfg.KeepsWitness, Process: uint64(b.opened.UnixNano()),
+		GrowsFrugally: b.cfg.Grows,
 	}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, d.offer())

@@ -209,8 +209,8 @@ func (s *watch) checkGroupAction(action scheduler.Action) {
 	switch a := action.(type) {
 	case scheduler.Grant:
 		s.checkGPU(a)
-		if a.Open && len(a.Crew) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).frugal {
-			w.violate("%s: %s is to let others join job %x, but has the memory only for frugal mode", s.t.v.name, a.Device, a.Job[:4])
+		if a.Open && len(a.Crew) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).closedOn(s.slot(a.Device)) {
+			w.violate("%s: %s is to let others join job %x, but lacks the memory for that", s.t.v.name, a.Device, a.Job[:4])
 		}
 	case scheduler.DrainDevice:
 		if !s.slot(a.Device).liar {

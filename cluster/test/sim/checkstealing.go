@@ -46,7 +46,7 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	if m := o.members[p]; m != nil {
 		return m.crew.outlook(), m.works() && m.crew.proof.Begun() && m.crew.ending.err == nil
 	}
-	if p != d.part || d.ending.err != nil || sp.frugal {
+	if p != d.part || d.ending.err != nil || sp.closedOn(d) {
 		return outlook{}, false
 	}
 	whole := d.ending.result.Usage.Wall

@@ -118,6 +118,10 @@ func (m *member) begin() {
 	c := m.crew
 	p := m.part
 	m.running, m.Whole = true, w.wholeTime(p)
+	if c.job.frugal && len(p.Crew.Seats) == 1 && !p.Crew.Resumes {
+		m.Whole = w.w.frugalTime(c.job, m.Whole)
+		m.Room = c.proof.Shape.Blocks
+	}
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)
 	if !p.Helps() {

@@ -50,7 +50,7 @@ type spec struct {
 	// asked is when it was submitted in a mixed run. started and released are zero until that has happened.
 	asked, started, released time.Duration
 
-	frugal     bool      // no device has the memory for normal mode, so its whole proof cannot be joined
+	frugal     bool      // no device has the memory for normal mode
 	forgers    []*worker // whose devices have made a false proof of it
 	mishaps    int       // how many of its parts have ended by a fault, other than one of the links between workers
 	distrusted bool      // a proof of it was invalid, so it may be proved whole

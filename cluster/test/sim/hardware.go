@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/splitmodel"
 )
 
 // Some runs with Seams.Groups or Seams.Mixed have GPUs and frugal proofs.
@@ -16,8 +17,8 @@ const (
 	variedEvery = 4
 	// A GPU has two slots. A part that needs more than gpuShare runs on the first slot, and has the GPU to itself.
 	gpuShare = 4 << 30
-	// A frugal proof needs a fraction of the memory, and takes longer.
-	frugalDivisor, frugalSlowdown = 4, 1.3
+	// A frugal proof needs a fraction of the memory. Its coordinator needs a larger fraction of the memory of all blocks.
+	frugalDivisor, openDivisor = 4, 3
 )
 
 // addGPUs replaces the devices of some workers by a GPU. The first three workers keep their CPUs.
@@ -100,7 +101,22 @@ func (w *world) frugalTime(s *spec, normal time.Duration) time.Duration {
 		return normal
 	}
 	w.hit(seenFrugal)
-	return time.Duration(frugalSlowdown * float64(normal))
+	return splitmodel.FrugalTime(normal)
+}
+
+// frugalMode is what a leader derives from the job's circuit.
+func (s *spec) frugalMode() scheduler.FrugalMode {
+	if !s.frugal {
+		return scheduler.FrugalMode{}
+	}
+	h := s.demand.Shape
+	all := uint64(h.Blocks) * h.BlockBytes
+	return scheduler.FrugalMode{BelowBytes: h.SeatBytes + all, OpenBytes: max(all/openDivisor, h.BlockBytes)}
+}
+
+// closedOn reports whether the device has only the memory for a frugal proof that nobody can join.
+func (s *spec) closedOn(d *slot) bool {
+	return s.frugal && uint64(d.memory) < s.demand.Shape.SeatBytes+s.frugalMode().OpenBytes
 }
 
 func (w *world) largestMemory() (most uint64) {

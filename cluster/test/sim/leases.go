@@ -31,6 +31,10 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		j, _ := s.t.v.state.Job(fsm.JobID(e.Job.ID))
 		s.lives[e.Job.ID] = j.AcceptIndex
 	}
+	if accepted, ok := e.(scheduler.JobAccepted); ok { // A simulated circuit has no definition that the leader could model.
+		accepted.Job.Frugal = o.w.spec(fsm.JobID(accepted.Job.ID)).frugalMode()
+		e = accepted
+	}
 	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
 	o.stepped(s.t, e, lives, actions)
 	if o.w.checksGroups() {
@@ -77,6 +81,9 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 		case scheduler.Directive:
 			if a.Order == scheduler.CancelStale {
 				t.joined[a.Worker].revoked[workerstate.Fence(a.Fence)] = a.Reason
+				if r := residentOf(e, a.Fence); r.Helps {
+					o.surplus[a.Fence] = watch.wasFull(r.Job, actions)
+				}
 			}
 			if a.Order == scheduler.KeepComputing {
 				w.hit(seenAdopted)

@@ -29,6 +29,7 @@ type oracle struct {
 	terms   map[*term]*watch
 	lied    map[string]bool            // devices, as helpers
 	recalls map[scheduler.Fence]string // why helpers had to make way for other work
+	surplus map[scheduler.Fence]bool   // the helpers that were refused while their tenant or their group was at its limit
 	// referring says that a leader is being given a voter's journal.
 	referring bool
 
@@ -102,7 +103,7 @@ func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{}, feeds: map[fsm.JobID]int{},
 		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
-		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{}, recalls: map[scheduler.Fence]string{},
+		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{}, recalls: map[scheduler.Fence]string{}, surplus: map[scheduler.Fence]bool{},
 		aggregates: aggregatesSeen{forgotten: map[fsm.AggregationID]bool{}, live: map[fsm.AggregationID]*liveAggregation{}},
 	}
 }

@@ -233,12 +233,34 @@ func (o *oracle) mayRecall(m *member, reason string) bool {
 	if o.w.attempts(m.crew.job) > 1 || abandoned && !lead.worker.hasSession() {
 		return true
 	}
-	if v := o.w.leading(); v != nil && strings.Contains(reason, "does not need this helper") {
-		s := o.terms[v.term]
-		job, _ := s.Job(scheduler.JobID(m.crew.job.id))
-		return s.spareDevices(s.View(), m.crew.job.tenant) <= 0 || 1+len(job.Helpers) >= seatsMost
+	if strings.Contains(reason, "does not need this helper") {
+		return o.surplus[scheduler.Fence(m.part.Fence())]
 	}
 	return makesWay(reason)
+}
+
+// wasFull reports whether the job's tenant or group was at its limit before the recalls of this step. The scheduler answers
+// a returning worker first, and recalls helpers afterwards.
+func (s *watch) wasFull(id scheduler.JobID, step []scheduler.Action) bool {
+	job, _ := s.Job(id)
+	spare := s.spareDevices(s.View(), job.Tenant)
+	seats := 1 + len(job.Helpers)
+	for at, fence := range s.latest { // any order
+		recalls := func(a scheduler.Action) bool {
+			r, ok := a.(scheduler.Revoke)
+			return ok && r.Fence == fence && makesWay(r.Reason)
+		}
+		if !slices.ContainsFunc(step, recalls) {
+			continue
+		}
+		if other, _ := s.Job(at.job); other.Tenant == job.Tenant {
+			spare--
+		}
+		if at.job == id {
+			seats++
+		}
+	}
+	return spare <= 0 || seats >= seatsMost
 }
 
 // makesWay reports whether a helper is recalled for other work.

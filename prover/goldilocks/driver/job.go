@@ -71,7 +71,7 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		}
 		if !want.GPU && j.beginsFrugally(o.Plan) {
 			want.Frugal = true
-			o.Plan.Even = exceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
+			o.Plan.Even = ExceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
 		}
 		want = j.seated(want, o.Plan)
 		alone.Plan.LogShards = 0
@@ -90,8 +90,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	return j.blame(mode, first, alone)
 }
 
-// exceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
-func exceedsBlowup(s *system.System) bool {
+// ExceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
+func ExceedsBlowup(s *system.System) bool {
 	for table := range s.Circuit.Tables {
 		if s.LogExtension(table) > s.LogCosets() {
 			return true

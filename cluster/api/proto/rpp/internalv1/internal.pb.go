@@ -3535,7 +3535,9 @@ type Hello struct {
 	Grows bool `protobuf:"varint,12,opt,name=grows,proto3" json:"grows,omitempty"`
 	// The worker's devices free a witness while they copy it, for a split or frugal proof. Otherwise such a proof needs
 	// more memory than the leader predicts.
-	FreesWitness  bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
+	FreesWitness bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
+	// The worker's CPU devices can begin an open proof in frugal mode.
+	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3657,6 +3659,13 @@ func (x *Hello) GetGrows() bool {
 func (x *Hello) GetFreesWitness() bool {
 	if x != nil {
 		return x.FreesWitness
+	}
+	return false
+}
+
+func (x *Hello) GetGrowsFrugally() bool {
+	if x != nil {
+		return x.GrowsFrugally
 	}
 	return false
 }
@@ -5206,12 +5215,14 @@ type Crew struct {
 	Resumes bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
 	// The proof has 2^log_shards shards. With 0, the coordinator chooses.
 	LogShards uint32 `protobuf:"varint,4,opt,name=log_shards,json=logShards,proto3" json:"log_shards,omitempty"`
-	// A GPU takes part, so the quotient and the openings lie with the first shards.
+	// A GPU takes part or the proof began in frugal mode, so the quotient and the openings lie with the first shards.
 	Accelerated bool `protobuf:"varint,5,opt,name=accelerated,proto3" json:"accelerated,omitempty"`
 	// The leader may add seats while the proof runs. Such a group may begin with one seat.
 	Open bool `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`
 	// The seat of this grant was added to a running proof, so it gets the witness from the other seats.
-	Joins         bool `protobuf:"varint,7,opt,name=joins,proto3" json:"joins,omitempty"`
+	Joins bool `protobuf:"varint,7,opt,name=joins,proto3" json:"joins,omitempty"`
+	// The coordinator began alone in frugal mode, so it can own any number of shards. A worker only repeats this to the next leader.
+	Frugal        bool `protobuf:"varint,8,opt,name=frugal,proto3" json:"frugal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5291,6 +5302,13 @@ func (x *Crew) GetOpen() bool {
 func (x *Crew) GetJoins() bool {
 	if x != nil {
 		return x.Joins
+	}
+	return false
+}
+
+func (x *Crew) GetFrugal() bool {
+	if x != nil {
+		return x.Frugal
 	}
 	return false
 }
@@ -5860,7 +5878,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xd0\x03\n" +
+	"\vFragmentAck\"\xf7\x03\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -5875,7 +5893,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x01(\fR\faggregateSet\x12\x18\n" +
 	"\aprocess\x18\v \x01(\x04R\aprocess\x12\x14\n" +
 	"\x05grows\x18\f \x01(\bR\x05grows\x12#\n" +
-	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\"\xfc\x03\n" +
+	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x12%\n" +
+	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\"\xfc\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -6030,7 +6049,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bpreempts\x18\x15 \x01(\bR\bpreempts\x12%\n" +
 	"\x0ecircuit_pieces\x18\x16 \x01(\fR\rcircuitPieces\x120\n" +
 	"\x14circuit_values_bytes\x18\x17 \x01(\x04R\x12circuitValuesBytes\x12%\n" +
-	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\"\xcc\x01\n" +
+	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\"\xe4\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
@@ -6039,7 +6058,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"log_shards\x18\x04 \x01(\rR\tlogShards\x12 \n" +
 	"\vaccelerated\x18\x05 \x01(\bR\vaccelerated\x12\x12\n" +
 	"\x04open\x18\x06 \x01(\bR\x04open\x12\x14\n" +
-	"\x05joins\x18\a \x01(\bR\x05joins\"d\n" +
+	"\x05joins\x18\a \x01(\bR\x05joins\x12\x16\n" +
+	"\x06frugal\x18\b \x01(\bR\x06frugal\"d\n" +
 	"\aRegroup\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12+\n" +
 	"\x05seats\x18\x02 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\"\xa6\x01\n" +

@@ -1,0 +1,76 @@
+package scheduler
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// frugalJob takes 1,000 s in normal mode. A device with 2 GiB holds four of its 16 blocks.
+func frugalJob(id byte) JobAccepted {
+	e := heavy(id, "t")
+	e.Job.Cells = 1e10
+	e.Job.MemoryBytes = 1 << 30
+	e.Job.Frugal = FrugalMode{BelowBytes: 8 << 30, OpenBytes: 1 << 30}
+	return e
+}
+
+func TestFrugalProofIsJoinedAndNeedsNoHelper(t *testing.T) {
+	for _, elects := range []bool{false, true} {
+		l := newLive(t, 1)
+		g := l.step(frugalJob(1))[0]
+		if !g.Open || !g.Division.Accelerated || g.Predicted != 1300*time.Second {
+			t.Fatalf("%+v", g)
+		}
+		l.pass(5 * time.Second)
+		l.join("b", 2<<30)
+		l.wantMembers(1, 2)
+		if crew := l.workers["b"].parts[0].Crew; crew[0].Shards != 24 || crew[1].Shards != 8 {
+			t.Errorf("the helper should own as many shards as it holds: %+v", crew)
+		}
+		if elects {
+			l.Scheduler = New(DefaultConfig(), 3, l.at)
+			l.step(frugalJob(1))
+			l.rejoin("a")
+			l.rejoin("b")
+		}
+		l.pass(5 * time.Second)
+		l.wantMembers(1, 2)
+		l.step(whole(2, State, time.Hour))
+		l.pass(time.Minute)
+		l.wantMembers(2, 1)
+		l.wantMembers(1, 1)
+	}
+}
+
+func TestFrugalProofSaysWhyNobodyJoins(t *testing.T) {
+	for want, change := range map[string]func(*Job, *WorkerJoined){
+		"a/0 lacks the memory for all its blocks": func(j *Job, _ *WorkerJoined) { j.Frugal = FrugalMode{} },
+		"a/0 would need 2304 MiB":                 func(j *Job, _ *WorkerJoined) { j.Frugal.OpenBytes = 2 << 30 },
+		"a/0 runs a release":                      func(_ *Job, w *WorkerJoined) { w.NoFrugalJoins = true },
+	} {
+		l := newLive(t, 0)
+		e := frugalJob(1)
+		hello := helloOf("a", 2<<30)
+		change(&e.Job, &hello)
+		l.step(hello)
+		l.step(e)
+		l.join("b", 2<<30)
+		l.pass(time.Minute)
+		if v := l.wantMembers(1, 1); len(l.grants) != 1 || l.grants[0].Open || !strings.Contains(v.Decision, want) {
+			t.Errorf("want %q: %s, after %+v", want, v.Decision, l.grants)
+		}
+	}
+}
+
+func TestFrugalProofLeavesTheRateUnchanged(t *testing.T) {
+	l := newLive(t, 1)
+	g := l.step(frugalJob(1))[0]
+	l.pass(g.Predicted)
+	report := reportOf(g, Proved)
+	report.Wall = g.Predicted
+	l.step(report)
+	if next := l.step(frugalJob(2))[0]; next.Predicted.Round(time.Second) != g.Predicted {
+		t.Errorf("the prediction went from %v to %v", g.Predicted, next.Predicted)
+	}
+}
