@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/prover/memory"
 )
 
 // ProfileFlags makes a command that embeds it write profiles, with the flags that 'go test' has for them.
@@ -25,7 +26,8 @@ type profiled interface {
 }
 
 // Run runs the selected command, and writes the profiles that it asks for.
-func (e *Env) Run(ctx *kong.Context) error {
+func (e *Env) Run(ctx *kong.Context) (err error) {
+	defer memory.Catch(&err)
 	if c, ok := ctx.Selected().Target.Addr().Interface().(profiled); ok {
 		return c.RunProfiled(e, func() error { return ctx.Run() })
 	}

@@ -273,5 +273,9 @@ func inspectionWarnings(s custom.Circuit, st custom.Statement) []string {
 	if slices.ContainsFunc(s.Tables(), func(t custom.Table) bool { return t.Periodic > 0 }) {
 		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
 	}
+	if revealed := s.RevealedBuses(); s.Scheme().Hides() && len(revealed) > 0 {
+		warnings = append(warnings, fmt.Sprintf("The lookup terminals of a proof let anyone confirm a guess of the messages on bus %q. "+
+			"Exchange a random message between its tables, as p3.Config.BlindBuses does (docs/use/zero-knowledge.md#lookup-terminals).", revealed[0]))
+	}
 	return warnings
 }

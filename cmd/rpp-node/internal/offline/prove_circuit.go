@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -167,11 +168,11 @@ func (c *ProveCmd) chooseMode(e *cli.Env, st custom.Statement, workers int) (mod
 func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, f stark.Footprint, o engine.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
-		// The prover panics if the system refuses it memory.
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the prover failed: %s", crash.Redact(cause))
 		}
 	}()
+	defer memory.Catch(&err)
 	tidy, err := engine.Admit(f, int64(c.Memory), false)
 	if err != nil {
 		return nil, err

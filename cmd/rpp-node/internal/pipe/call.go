@@ -67,11 +67,12 @@ func (c *call) close() {
 // run returns the frame that ends the call.
 func (c *call) run() (t frameType, answer []byte, err error) {
 	defer func() {
-		// The prover panics if the system refuses it memory, or if no proof of work exists.
+		// The prover panics if no proof of work exists.
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the engine failed: %s", crash.Redact(cause))
 		}
 	}()
+	defer memory.Catch(&err)
 	q, err := c.receive()
 	if err != nil {
 		return 0, nil, err
