@@ -123,7 +123,8 @@ func (c *Client) Aggregate(ctx context.Context, r AggregateRequest) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	return c.FetchAggregate(ctx, a)
+	file, err := c.FetchAggregate(ctx, a)
+	return file, nameIfInterrupted(ctx, err, a.ID)
 }
 
 // Import turns an unsealed aggregate file that was made elsewhere into a job, which can be an Input at once.

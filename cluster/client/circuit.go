@@ -117,6 +117,9 @@ func (c *Client) FetchCircuit(ctx context.Context, circuit *Circuit, id ID) ([]b
 // ProveCircuit submits a job, waits for it and returns its verified proof file. It sends attached traces to each worker
 // that is given the job. The proof file contains the statement, and the proof in Plonky3's encoding. Package container
 // reads it. If the job ends without a proof, the error is an [*Unproved].
+//
+// If the context ends first, the error is an [*Interrupted]. A repeated request for a hiding circuit would be a new
+// job, so the call then cancels such a job, which delays it by up to ten seconds if the cluster does not answer.
 func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, error) {
 	if err := r.Circuit.check(); err != nil {
 		return nil, err
@@ -125,6 +128,21 @@ func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	file, err := c.runCircuitJob(ctx, r.Circuit, j)
+	if err == nil || ctx.Err() == nil {
+		return file, err
+	}
+	interrupted := &Interrupted{IDs: []ID{j.ID()}, Err: err}
+	if r.Circuit.circuit.Circuit().Scheme().Hides() {
+		interrupted.Cancelled = c.abandon(ctx, j.ID())
+	}
+	return nil, interrupted
+}
+
+func (c *Client) runCircuitJob(ctx context.Context, circuit *Circuit, j *caller.CircuitJob) ([]byte, error) {
 	if _, err := j.Submit(ctx); err != nil {
 		return nil, err
 	}
@@ -136,5 +154,5 @@ func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, er
 	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &Unproved{ID: id, Job: job}
 	}
-	return c.caller.FetchCircuitProof(ctx, r.Circuit.circuit, id[:], job)
+	return c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
 }

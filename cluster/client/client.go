@@ -117,7 +117,8 @@ func (c *Client) Prove(ctx context.Context, r Request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.Fetch(ctx, id)
+	file, err := c.Fetch(ctx, id)
+	return file, nameIfInterrupted(ctx, err, id)
 }
 
 // ProveBundle proves a chain of witnesses in parallel and returns their verified bundle file. Each
@@ -133,7 +134,12 @@ func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte)
 	if err != nil {
 		return nil, err
 	}
-	return c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
+	file, err := c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
+	jobs := make([]ID, len(ids))
+	for i, id := range ids {
+		jobs[i] = ID(id)
+	}
+	return file, nameIfInterrupted(ctx, err, jobs...)
 }
 
 // API returns the underlying API client, for calls that Client does not provide.

@@ -19,7 +19,8 @@
 //
 // The client retries a call while the cluster has no leader or is overloaded, and tries other
 // nodes if a node does not respond. It stops when the context ends. Retries are safe, because
-// submitting the same request twice creates only one job.
+// submitting the same request twice creates only one job. A call that stops while its job runs
+// returns an [*Interrupted], whose IDs can be passed to Cancel.
 //
 // The client verifies every proof that it fetches, and checks that it is the proof of the
 // submitted request. Errors from the cluster are *fault.Error and have a stable code.

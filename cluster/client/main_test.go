@@ -69,9 +69,10 @@ func withCluster(m *testing.M) error {
 	defer os.RemoveAll(dir)
 	quiet := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	open := func(ctx context.Context, name string) (worker.Device, error) {
-		return child.Open(ctx, child.Options{
+		d, err := child.Open(ctx, child.Options{
 			Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), deviceEnv+"=1"), Threads: 1, Now: time.Now, Log: quiet,
 		})
+		return stallable{d}, err
 	}
 	c, err := local.Start(ctx, local.Options{
 		Dir: dir, Cluster: "example", Voters: 1, Workers: 1, Version: "test", Build: "test",

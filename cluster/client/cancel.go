@@ -1,0 +1,61 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// Cancel withdraws the tenant's request for a job. The job ends, unless another tenant has requested the same proof.
+func (c *Client) Cancel(ctx context.Context, id ID) error {
+	_, err := c.caller.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+	return err
+}
+
+// CancelAggregation ends an aggregation, but not its inputs.
+func (c *Client) CancelAggregation(ctx context.Context, id ID) error {
+	_, err := c.caller.Aggregates.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Id: id[:]}))
+	return err
+}
+
+// Interrupted is the error of Prove, ProveCircuit, ProveBundle and Aggregate if the context ends after the submission.
+// Unless Cancelled is set, the work may continue: repeat the call to get its result, or cancel it.
+type Interrupted struct {
+	// IDs has the job, the jobs of a bundle, or the aggregation.
+	IDs []ID
+	// Cancelled says that the call has cancelled its job, as it does for a hiding circuit.
+	Cancelled bool
+	Err       error
+}
+
+func (e *Interrupted) Error() string {
+	if e.Cancelled {
+		return fmt.Sprintf("cancelled %.16s: %v", e.IDs, e.Err)
+	}
+	return fmt.Sprintf("stopped waiting for %.16s, which the cluster may still be proving: %v", e.IDs, e.Err)
+}
+
+// Unwrap returns the error with which the call has ended.
+func (e *Interrupted) Unwrap() error { return e.Err }
+
+// nameIfInterrupted adds the IDs to the error of a call whose context has ended.
+func nameIfInterrupted(ctx context.Context, err error, ids ...ID) error {
+	if err == nil || ctx.Err() == nil {
+		return err
+	}
+	return &Interrupted{IDs: ids, Err: err}
+}
+
+// abandonTimeout is how long a call may outlast its context to cancel its job.
+const abandonTimeout = 10 * time.Second
+
+// abandon cancels a job after its context has ended, and reports whether that has succeeded.
+func (c *Client) abandon(ctx context.Context, id ID) bool {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonTimeout)
+	defer cancel()
+	return c.Cancel(ctx, id) == nil
+}
