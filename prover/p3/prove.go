@@ -86,7 +86,7 @@ func (c *compiled) locate(ctx context.Context, st *Statement, traces []matrix.Ma
 		return err
 	}
 	other := e.Counterpart
-	if other != nil && c.isFreeQuery(other) && !c.isFreeQuery(e) {
+	if other != nil && c.isLikelierWrong(other, e) {
 		e, other = other, e
 	}
 	err = &BusError{Bus: e.Bus, Table: e.Table, TableIndex: e.TableIndex, Row: e.Row, SharedName: e.SharedName}
@@ -98,13 +98,17 @@ func (c *compiled) locate(ctx context.Context, st *Statement, traces []matrix.Ma
 	return err
 }
 
-// isFreeQuery reports whether a message has a weight, and a column that no constraint reads. All constraints hold when a
-// bus is blamed, so such a column is more likely to be wrong than the other side of a permutation.
-func (c *compiled) isFreeQuery(e *air.BalanceError) bool {
-	g := graph{table: &c.written.Tables[e.TableIndex]}
-	message := g.table.Lookups[e.Lookup].Tuples[0]
-	constrained := g.reach(g.table.Constraints)
-	return message.Weight > 0 && slices.ContainsFunc(message.Fields, func(id air.NodeID) bool {
-		return g.table.Nodes[id].Op == air.OpMain && !constrained[id]
-	})
+// isLikelierWrong reports whether two messages are the two sides of a permutation, and only the first has a column that
+// no constraint reads. All constraints hold when a bus is blamed, so they vouch for the second message.
+func (c *compiled) isLikelierWrong(first, second *air.BalanceError) bool {
+	describe := func(e *air.BalanceError) (side signs, free bool) {
+		g := newGraph(c.written.Field, &c.written.Tables[e.TableIndex])
+		message := g.table.Lookups[e.Lookup].Tuples[0]
+		constrained := g.reach(g.table.Constraints)
+		free = slices.ContainsFunc(message.Fields, func(id air.NodeID) bool { return g.table.Nodes[id].Op == air.OpMain && !constrained[id] })
+		return g.signs[message.Count], free && message.Weight > 0
+	}
+	firstSide, firstFree := describe(first)
+	secondSide, secondFree := describe(second)
+	return firstSide != secondSide && firstFree && !secondFree
 }
