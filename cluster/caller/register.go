@@ -17,7 +17,7 @@ const (
 	// sendTimeout limits one call that carries many preprocessed values. It exceeds the leader's own limit.
 	sendTimeout = 150 * time.Second
 	// uploadRounds is how often a registration sends the pieces that are missing. Each new leader needs another round.
-	uploadRounds = 8
+	uploadRounds = 32
 )
 
 // Uploading is told how many bytes of a circuit's preprocessed values the cluster has.

@@ -10,7 +10,6 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/caller"
-	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -47,9 +46,7 @@ func Commit(s custom.Circuit, values []byte) ([]byte, error) {
 	if err := engine.CheckMemory(s.ValuesBytes()+s.KeyBytes(), host.TotalMemory()); err != nil {
 		return nil, err
 	}
-	notes := terminal.NewNotes(os.Stderr)
-	defer notes.KeepAlive()()
-	notes.Say(fmt.Sprintf("committing to %s of preprocessed values, because the definition has no commitment", output.Bytes(uint64(len(values)))))
+	fmt.Fprintf(os.Stderr, "note: the definition has no commitment to its %s of preprocessed values; computing it may take minutes\n", output.Bytes(uint64(len(values))))
 	body, err := caller.Commit(s, values)
 	if err != nil {
 		return nil, err

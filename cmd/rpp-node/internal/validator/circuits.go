@@ -52,7 +52,11 @@ func (c *circuitsRegisterCmd) Help() string {
 }
 
 func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
+	notes := terminal.NewNotes(e.Err)
+	defer notes.KeepAlive()()
+	notes.Doing("reading " + c.Circuit)
 	_, circuit, err := offline.ReadCircuit(offline.DefinitionFile(c.Circuit))
+	notes.Clear()
 	if err != nil {
 		return err
 	}
@@ -62,7 +66,7 @@ func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
 		call = c.CallMany
 	}
 	return call(func(ctx context.Context, to *caller.Caller) error {
-		notes := terminal.NewNotes(e.Err)
+		notes.Doing("registering the circuit")
 		resp, err := to.RegisterShowing(ctx, circuit, c.Tenant, c.Name, uploadNotes(notes))
 		notes.Clear()
 		if err != nil {
