@@ -19,6 +19,8 @@ mod recursion;
 mod release;
 mod resident;
 mod rounds;
+#[path = "../shape_h/circuit.rs"]
+mod shape_h;
 mod time;
 
 use std::process::ExitCode;
@@ -41,7 +43,7 @@ cap     Has the engine prove hiding-14x261 in half of Plonky3's peak memory. The
 
 CELLS:
   --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects, recursion, goldilocks) or shapes,
-                  such as keccak-f-14. The time of recursion-setup includes each side's own set-up.
+                  such as keccak-f-14. The times of recursion-setup and h-13-setup include each side's own set-up.
   --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes. A build for Plonky3 0.9 has
                   keccak-bytes, sha256 and blake3. Each project has a suite of its own, and Goldilocks
                   has poseidon2-w8 and keccak.

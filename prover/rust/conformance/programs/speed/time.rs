@@ -115,7 +115,9 @@ fn tuned_bound(cell: Cell, seconds: f64, first: bool) -> f64 {
         Circuit::Project(_) => 1.05,
         _ => 1.15,
     };
+    let is_h = [recursion::H.name, recursion::H_WITH_SET_UP].contains(&&*cell.shape.name());
     match cell.suite {
+        _ if is_h && cfg!(target_feature = "avx2") => 0.62,
         _ if cell.shape.name() == recursion::WITH_SET_UP && cfg!(target_feature = "avx2") => 0.65,
         _ if first || !large || !cfg!(target_feature = "avx2") => small_bound,
         _ if goldilocks => 0.7,
