@@ -222,6 +222,10 @@ macro_rules! declare {
                 self.config.is_zk() != 0
             }
 
+            fn is_hiding_batch(&self) -> bool {
+                self.hides()
+            }
+
             fn verify(&self, proof: &BatchProof<SC>) -> Result<(), String> {
                 let (airs, public_values) = self.verifier_inputs();
                 let common = &self.prover_data.common;

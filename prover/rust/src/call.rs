@@ -67,6 +67,14 @@ pub(crate) trait Verified: Call {
     /// Reports whether the configuration hides, even if the engine does not support it.
     fn hides(&self) -> bool;
 
+    /// Reports whether this is a hiding call of `prove_batch`, which never goes to upstream for speed.
+    ///
+    /// Plonky3 0.6 to 0.8 hold a spin lock across parallel work. Its holder can steal the job of another
+    /// table, and then waits for itself.
+    fn is_hiding_batch(&self) -> bool {
+        false
+    }
+
     /// Runs upstream's verifier with the caller's configuration and AIRs.
     fn verify(&self, proof: &Self::Proof) -> Result<(), String>;
 }

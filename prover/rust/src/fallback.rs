@@ -6,7 +6,7 @@ use crate::call::{Call, guarded};
 use crate::dump::Dump;
 use crate::masking::Exposure;
 use crate::settings::FallbackMode;
-use crate::statistics::{Outcome, record};
+use crate::statistics::{Outcome, record, statistics};
 use crate::{Error, engine, list_lengths, warning};
 
 const MASKS: &str = "Your configuration's generator now makes the masks, so seed it from the \
@@ -20,6 +20,8 @@ pub(crate) struct Fallback {
     dump: Option<Dump>,
     /// Whether upstream's proof is verified, because an invalid proof would reveal secrets.
     verified: bool,
+    /// Whether the prover's data may come from a faulty set-up of the engine. Upstream's proof must then be valid.
+    doubts_key: bool,
     /// What the proof may reveal, if it hides.
     exposure: Option<Exposure>,
 }
@@ -31,6 +33,7 @@ impl Fallback {
         Self {
             dump,
             verified: false,
+            doubts_key: false,
             exposure: None,
         }
     }
@@ -59,6 +62,7 @@ impl Fallback {
         Self {
             dump,
             verified: hides && large,
+            doubts_key: false,
             exposure: None,
         }
     }
@@ -108,6 +112,7 @@ impl Fallback {
         Self {
             dump,
             verified: hides,
+            doubts_key: !hides && statistics().set_ups > 0 && contradicts_key(error),
             exposure: None,
         }
     }
@@ -122,6 +127,13 @@ impl Fallback {
     pub(crate) fn finish<P: Serialize>(self, proof: P, is_valid: &dyn Fn(&P) -> bool) -> P {
         if let Some(exposure) = &self.exposure {
             exposure.warn(&list_lengths::of(&proof));
+        }
+        if self.doubts_key && guarded(|| is_valid(&proof)) != Ok(true) {
+            refuse(
+                false,
+                "neither prover makes a valid proof with this prover's data. \
+                 Make the data and the verifier's key again with Plonky3's set-up.",
+            );
         }
         if self.verified && guarded(|| is_valid(&proof)) != Ok(true) {
             warning::once_for(
@@ -138,6 +150,12 @@ impl Fallback {
         }
         proof
     }
+}
+
+/// Reports whether a wrong commitment to the preprocessed columns can cause an error.
+fn contradicts_key(error: &Error) -> bool {
+    matches!(error, Error::Rejected { .. })
+        || error.to_string().contains("E236-preprocessed-values")
 }
 
 /// Panics. If that aborts a program with a secret witness, the program leaves no core dump.

@@ -1,7 +1,6 @@
-//! Collects the commitment that the engine sends in pieces, and feeds it to upstream's types.
-//!
-//! The fields of upstream's Merkle tree are private, and only its `Deserialize` sets them without hashing.
+//! Receives the commitment that the engine sends in pieces, and feeds its digests to upstream's `Deserialize`.
 
+use std::io::{self, ErrorKind, Read};
 use std::marker::PhantomData;
 
 use serde::de::value::{Error as Malformed, SeqDeserializer};
@@ -11,54 +10,29 @@ use serde::{Deserialize, forward_to_deserialize_any};
 /// The size of a digest in every supported tree.
 pub(crate) const DIGEST_BYTES: usize = 32;
 
-/// A part is freed block by block while its items are built, so it is never in memory twice. Allocators
-/// return blocks of this size to the system. It is a multiple of the size of every item.
-const BLOCK_BYTES: usize = if cfg!(test) { 64 } else { 32 << 20 };
-
-/// A list of field elements or of digests, as little-endian bytes.
-pub(crate) struct Part {
-    /// A block is empty until its first piece arrives.
-    blocks: Vec<Vec<u8>>,
+/// Reads the contents of a piece frame, which have `len` bytes, straight into their part.
+#[allow(dead_code, reason = "not every platform has an engine")]
+pub(crate) fn read_piece(
+    parts: &mut [&mut [u8]],
+    stream: &mut dyn Read,
     len: usize,
-    item_bytes: usize,
-    missing: usize,
-}
-
-impl Part {
-    /// Returns a part that has received nothing yet, unless its size overflows.
-    pub(crate) fn new(items: usize, item_bytes: usize) -> Option<Self> {
-        let len = items.checked_mul(item_bytes)?;
-        Some(Self {
-            blocks: Vec::new(),
-            len,
-            item_bytes,
-            missing: len,
-        })
-    }
-
-    /// Stores a piece, unless it lies outside the part or exceeds what is missing.
-    pub(crate) fn write(&mut self, mut offset: usize, mut piece: &[u8]) -> Option<()> {
-        (piece.len() <= self.len.checked_sub(offset)?).then_some(())?;
-        self.missing = self.missing.checked_sub(piece.len())?;
-        (self.blocks).resize_with(self.len.div_ceil(BLOCK_BYTES), Vec::new);
-        while !piece.is_empty() {
-            let (index, start) = (offset / BLOCK_BYTES, offset % BLOCK_BYTES);
-            let block = &mut self.blocks[index];
-            if block.is_empty() {
-                *block = vec![0; BLOCK_BYTES.min(self.len - index * BLOCK_BYTES)];
-            }
-            let (head, rest) = piece.split_at(piece.len().min(block.len() - start));
-            block[start..start + head.len()].copy_from_slice(head);
-            (offset, piece) = (offset + head.len(), rest);
-        }
-        Some(())
-    }
+) -> io::Result<()> {
+    let mut header = [0; 12];
+    let len = len
+        .checked_sub(header.len())
+        .ok_or(ErrorKind::InvalidData)?;
+    stream.read_exact(&mut header)?;
+    let [a, b, c, d, offset @ ..] = header;
+    let offset = usize::try_from(u64::from_le_bytes(offset)).ok();
+    let part = parts.get_mut(u32::from_le_bytes([a, b, c, d]) as usize);
+    let place = part.and_then(|part| part.get_mut(offset?..)?.get_mut(..len));
+    stream.read_exact(place.ok_or(ErrorKind::InvalidData)?)
 }
 
 /// A value in serde's data model. A struct is the list of its fields.
 pub(crate) enum Value {
     List(Vec<Value>),
-    Part(Part),
+    Digests(Vec<u8>),
     Size(usize),
     Unit,
 }
@@ -77,15 +51,7 @@ impl<'de> Deserializer<'de> for Value {
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Malformed> {
         match self {
             Self::List(list) => SeqDeserializer::new(list.into_iter()).deserialize_any(visitor),
-            Self::Part(part) if part.missing > 0 || part.blocks.iter().any(Vec::is_empty) => {
-                Err(de::Error::custom("a piece is missing"))
-            }
-            Self::Part(part) => visitor.visit_seq(Items {
-                blocks: part.blocks.into_iter(),
-                block: Vec::new(),
-                position: 0,
-                item_bytes: part.item_bytes,
-            }),
+            Self::Digests(bytes) => visitor.visit_seq(Items(&bytes)),
             Self::Size(size) => visitor.visit_u64(size as u64),
             Self::Unit => visitor.visit_unit(),
         }
@@ -97,26 +63,10 @@ impl<'de> Deserializer<'de> for Value {
     }
 }
 
-/// The unread items of a part.
-struct Items {
-    blocks: std::vec::IntoIter<Vec<u8>>,
-    block: Vec<u8>,
-    position: usize,
-    item_bytes: usize,
-}
+/// The unread digests of a level.
+struct Items<'a>(&'a [u8]);
 
-impl Items {
-    /// Frees the current block and takes the next block. Returns whether there is a next block.
-    #[cold]
-    #[inline(never)]
-    fn advance(&mut self) -> bool {
-        self.block = self.blocks.next().unwrap_or_default();
-        self.position = 0;
-        !self.block.is_empty()
-    }
-}
-
-impl<'de> SeqAccess<'de> for Items {
+impl<'de> SeqAccess<'de> for Items<'_> {
     type Error = Malformed;
 
     // A call for each element would take longer than the element's decoding.
@@ -130,11 +80,9 @@ impl<'de> SeqAccess<'de> for Items {
         &mut self,
         seed: T,
     ) -> Result<Option<T::Value>, Malformed> {
-        if self.position == self.block.len() && !self.advance() {
+        let Some(mut item) = self.0.split_off(..DIGEST_BYTES).map(Item) else {
             return Ok(None);
-        }
-        let mut item = Item(&self.block[self.position..][..self.item_bytes]);
-        self.position += self.item_bytes;
+        };
         let value = seed.deserialize(&mut item)?;
         match item.0 {
             [] => Ok(Some(value)),
@@ -143,7 +91,7 @@ impl<'de> SeqAccess<'de> for Items {
     }
 }
 
-/// The unread bytes of one item. Depending on the release, an element asks for an integer or for its bytes.
+/// The unread bytes of one digest. Depending on the release, an element asks for an integer or for its bytes.
 struct Item<'a>(&'a [u8]);
 
 impl Item<'_> {
@@ -157,7 +105,7 @@ impl Item<'_> {
 
 #[cold]
 fn unknown_item() -> Malformed {
-    de::Error::custom("an element or a digest has an unknown encoding")
+    de::Error::custom("a digest has an unknown encoding")
 }
 
 impl<'de> Deserializer<'de> for &mut Item<'_> {
@@ -219,34 +167,27 @@ impl<'de> SeqAccess<'de> for Item<'_> {
 mod tests {
     use super::*;
 
-    fn part(pieces: &[std::ops::Range<usize>]) -> Value {
-        let bytes = Vec::from_iter((0..50u32).flat_map(u32::to_le_bytes));
-        let mut part = Part::new(50, 4).unwrap();
-        for piece in pieces {
-            part.write(piece.start, &bytes[piece.clone()]).unwrap();
-        }
-        Value::Part(part)
+    #[test]
+    fn a_digest_must_take_exactly_its_bytes() {
+        let level = || Value::Digests((0..16u32).flat_map(u32::to_le_bytes).collect());
+        let words = Vec::<[u32; 8]>::deserialize(level()).unwrap();
+        assert_eq!(words.as_flattened(), Vec::from_iter(0..16));
+        let bytes = Vec::<[[u8; 4]; 8]>::deserialize(level()).unwrap();
+        assert_eq!(bytes[1][7], [15, 0, 0, 0]);
+        assert!(Vec::<[u32; 7]>::deserialize(level()).is_err());
+        assert!(Vec::<[u64; 5]>::deserialize(level()).is_err());
     }
 
     #[test]
-    fn pieces_may_arrive_in_any_order_and_span_blocks() {
-        let whole = || part(&[131..200, 0..7, 7..131]);
-        assert_eq!(Vec::<u32>::deserialize(whole()), Ok(Vec::from_iter(0..50)));
-        let bytes = Vec::<[u8; 4]>::deserialize(whole()).unwrap();
-        assert_eq!(bytes[49], [49, 0, 0, 0]);
-        assert!(Vec::<u8>::deserialize(whole()).is_err());
-        assert!(Vec::<u64>::deserialize(whole()).is_err());
-    }
-
-    #[test]
-    fn missing_and_surplus_pieces_are_refused() {
-        assert!(Vec::<u32>::deserialize(part(&[0..100, 101..200])).is_err());
-        assert!(Vec::<u32>::deserialize(part(&[0..100, 0..100])).is_err());
-        let mut part = Part::new(2, 4).unwrap();
-        assert_eq!(part.write(5, &[0; 4]), None);
-        assert_eq!(part.write(usize::MAX, &[]), None);
-        assert_eq!(part.write(0, &[0; 8]), Some(()));
-        assert_eq!(part.write(0, &[0]), None);
-        assert!(Part::new(usize::MAX, 4).is_none());
+    fn pieces_may_arrive_in_any_order_but_only_inside_their_part() {
+        let mut second = [0; 4];
+        let mut send = |part: u32, offset: u64, piece: &[u8]| {
+            let frame = [&part.to_le_bytes()[..], &offset.to_le_bytes(), piece].concat();
+            read_piece(&mut [&mut [], &mut second], &mut &frame[..], frame.len()).is_ok()
+        };
+        assert!(send(1, 1, &[2, 3, 4]) && send(1, 0, &[1]));
+        assert!(!send(1, 3, &[9, 9]) && !send(1, u64::MAX, &[]) && !send(2, 0, &[]));
+        assert_eq!(second, [1, 2, 3, 4]);
+        assert!(read_piece(&mut [&mut []], &mut &[0; 12][..], 11).is_err());
     }
 }

@@ -6,7 +6,6 @@ use crate::Error;
 use crate::call::Call;
 use crate::format::definition::{Encoded, Outline};
 use crate::limits::Deadline;
-use crate::parts::Part;
 use crate::pending::JobId;
 use crate::replay::Replay;
 
@@ -68,8 +67,8 @@ pub(crate) fn commit(
     _: &Encoded,
     _: usize,
     _: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
-    _: Vec<Part>,
-) -> Result<Vec<Part>, Error> {
+    _: &mut [&mut [u8]],
+) -> Result<(), Error> {
     absent()
 }
 

@@ -68,7 +68,7 @@ pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Resu
         seed: None,
         job: Some(job),
         proof: &[],
-        parts: None,
+        pieces: None,
         deadline,
     };
     ask_without_traces(Some(identity), &request, &|| Ok(Vec::new()))
@@ -90,7 +90,7 @@ pub(crate) fn convert(
         seed: None,
         job: None,
         proof,
-        parts: None,
+        pieces: None,
         deadline,
     };
     ask_without_traces(identity, &request, &|| Ok(Vec::new()))
@@ -136,7 +136,7 @@ fn ask_about(
         seed: seed.as_ref(),
         job: None,
         proof: &[],
-        parts: None,
+        pieces: None,
         deadline,
     };
     let values = || preprocessed_values(call, outline);

@@ -1,6 +1,5 @@
 //! The frames of one call.
 
-use std::cell::RefCell;
 use std::io::{self, ErrorKind, Read, Write};
 use std::os::fd::AsFd;
 
@@ -14,7 +13,6 @@ use crate::format::prime::Prime;
 use crate::format::scheme::Parameters;
 use crate::format::{Put, as_bytes};
 use crate::limits::Deadline;
-use crate::parts::Part;
 use crate::pending::JobId;
 use crate::{Error, warning};
 
@@ -74,6 +72,9 @@ pub(super) enum Action {
     Commit = 5,
 }
 
+/// Reads the contents of a piece frame, which have the given length.
+type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
+
 /// The frame that says what a call is for. It has no `Debug` text, so that no message can contain the seed.
 pub(super) struct Request<'a> {
     pub action: Action,
@@ -85,8 +86,8 @@ pub(super) struct Request<'a> {
     pub job: Option<&'a JobId>,
     /// The proof that is converted.
     pub proof: &'a [u8],
-    /// The parts that receive a commitment.
-    pub parts: Option<&'a RefCell<Vec<Part>>>,
+    /// Receives the pieces of a commitment.
+    pub pieces: Option<&'a ReadPiece<'a>>,
     pub deadline: &'a Deadline,
 }
 
@@ -194,7 +195,7 @@ pub(super) fn run(
     memory: Memory<'_>,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
-    let (deadline, parts) = (request.deadline, request.parts);
+    let (deadline, pieces) = (request.deadline, request.pieces);
     let may_return = cfg!(target_os = "linux") && engine.version() >= RETURN_VERSION;
     let mut spare = match (&memory, request.action, request.seed) {
         (Memory::Filled(memory) | Memory::Outlined(memory, _), Action::Prove, None)
@@ -229,7 +230,7 @@ pub(super) fn run(
     let mut heard = false;
     let mut stage = None;
     loop {
-        let frame = read_frame(&mut stream);
+        let frame = read_frame(&mut stream, pieces);
         deadline.check().map_err(Failure::Other)?;
         let (kind, contents) = frame.map_err(|error| match error.kind() {
             ErrorKind::InvalidData => Failure::Other(malformed()),
@@ -255,9 +256,7 @@ pub(super) fn run(
                     engine.spare.keep(memory);
                 }
             }
-            PIECE => parts
-                .and_then(|parts| store_piece(&mut parts.borrow_mut(), &contents))
-                .ok_or_else(|| Failure::Other(malformed()))?,
+            PIECE => {}
             STAGE => {
                 // The previous span must end first, or it would become the parent of this one.
                 drop(stage.take());
@@ -279,13 +278,6 @@ pub(super) fn run(
     }
 }
 
-fn store_piece(parts: &mut [Part], frame: &[u8]) -> Option<()> {
-    let (part, rest) = frame.split_first_chunk()?;
-    let (offset, piece) = rest.split_first_chunk()?;
-    let part = parts.get_mut(u32::from_le_bytes(*part) as usize)?;
-    part.write(u64::from_le_bytes(*offset).try_into().ok()?, piece)
-}
-
 pub(super) fn malformed() -> Error {
     Error::engine("the engine sent a malformed answer")
 }
@@ -299,7 +291,8 @@ pub(super) fn send_frame(mut stream: impl Write, kind: u32, parts: &[&[u8]]) {
         .and_then(|()| parts.iter().try_for_each(|part| stream.write_all(part)));
 }
 
-fn read_frame(mut stream: impl Read) -> io::Result<(u32, Vec<u8>)> {
+/// Returns the kind and the contents of a frame. The contents of a piece go to `pieces` instead.
+fn read_frame(mut stream: impl Read, pieces: Option<&ReadPiece<'_>>) -> io::Result<(u32, Vec<u8>)> {
     let mut header = [0; 12];
     stream.read_exact(&mut header)?;
     let [a, b, c, d, len @ ..] = header;
@@ -307,9 +300,14 @@ fn read_frame(mut stream: impl Read) -> io::Result<(u32, Vec<u8>)> {
     if len > MAX_FRAME_BYTES {
         return Err(ErrorKind::InvalidData.into());
     }
+    let kind = u32::from_le_bytes([a, b, c, d]);
+    if kind == PIECE {
+        let read_piece = pieces.ok_or(ErrorKind::InvalidData)?;
+        return read_piece(&mut stream, len as usize).map(|()| (kind, Vec::new()));
+    }
     let mut contents = vec![0; len as usize];
     stream.read_exact(&mut contents)?;
-    Ok((u32::from_le_bytes([a, b, c, d]), contents))
+    Ok((kind, contents))
 }
 
 /// The unread part of an error frame.
@@ -391,7 +389,7 @@ mod tests {
 
     #[test]
     fn an_oversized_frame_is_refused_before_it_is_read() {
-        let error = read_frame(&[0xff; 12][..]).unwrap_err();
+        let error = read_frame(&[0xff; 12][..], None).unwrap_err();
         assert_eq!(error.kind(), ErrorKind::InvalidData);
     }
 }

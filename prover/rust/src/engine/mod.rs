@@ -31,7 +31,7 @@ use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
-use crate::parts::Part;
+use crate::parts::read_piece;
 use crate::replay::Replay;
 
 /// Small traces are not worth a round trip, and a descriptor for as long as their call waits.
@@ -117,7 +117,7 @@ pub(crate) fn prove(
             seed: seed.as_ref(),
             job: None,
             proof: &[],
-            parts: None,
+            pieces: None,
             deadline,
         };
         exchange::run(engine, &request, memory, &values)
@@ -156,8 +156,8 @@ pub(crate) fn commit(
     encoded: &Encoded,
     threads: usize,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
-    parts: Vec<Part>,
-) -> Result<Vec<Part>, Error> {
+    parts: &mut [&mut [u8]],
+) -> Result<(), Error> {
     let (deadline, parts) = (&Deadline::unlimited(), RefCell::new(parts));
     if running(None, deadline)?.version() < exchange::SET_UP_VERSION {
         return Err(Error::unavailable(
@@ -172,11 +172,10 @@ pub(crate) fn commit(
         seed: None,
         job: None,
         proof: &[],
-        parts: Some(&parts),
+        pieces: Some(&|stream, len| read_piece(&mut parts.borrow_mut(), stream, len)),
         deadline,
     };
-    cluster::ask_without_traces(None, &request, values)?;
-    Ok(parts.into_inner())
+    cluster::ask_without_traces(None, &request, values).map(drop)
 }
 
 /// Draws the secret from which the engine derives the masks of one hiding proof.

@@ -1,9 +1,9 @@
 //! Turns the engine's commitment to preprocessed columns into upstream's types, and checks it.
 //!
 //! The commitment becomes the verifier's key, so no verifier would notice that it belongs to other columns.
-//! Every row of the extension is therefore compared with the AIR's values, and the caller's own PCS hashes
-//! random subtrees again. The PCS offers no way to hash the levels above them. Under a wrong node
-//! there, the verifier refuses the affected openings, and accepts no other rows.
+//! Every row of the extension is therefore compared with the AIR's values, and every node above the leaves is
+//! hashed again, including the rows of shorter tables. That detects any damage to a finished tree. The leaves
+//! are nearly all of the work, so the caller's own PCS hashes only a random sample of them.
 
 use std::hash::{BuildHasher, RandomState};
 
@@ -17,25 +17,33 @@ use p3::matrix::Matrix;
 use p3::matrix::bitrev::BitReversibleMatrix;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::maybe_rayon::prelude::*;
-use p3::merkle_tree::{MerkleTree, MerkleTreeMmcs};
+use p3::merkle_tree::MerkleTreeMmcs;
 use p3::symmetric::MerkleCap;
 use p3::uni_stark::{StarkGenericConfig, Val};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use super::api::{StarkPcs, committed, hides, may_have_field};
 use super::like::Data;
-use super::p3;
+use super::nodes::{Compress, Digest};
 use super::salts::NoHash;
+use super::tree::{Tree, assemble};
+use super::{bowers, fields, p3};
 use crate::Error;
 use crate::call::guarded;
 use crate::erased::{Erased, Type, cast};
 use crate::format::prime::Prime;
-use crate::parts::{DIGEST_BYTES, Part, Value};
+use crate::format::scheme::{Permutation, Suite};
+use crate::parts::DIGEST_BYTES;
 
-/// The caller's PCS hashes 2^12 leaves again, in at least 2^3 subtrees.
-const LOG_SAMPLED_LEAVES: usize = 12;
-const LOG_LEAST_SUBTREES: usize = 3;
+/// The caller's PCS hashes so many leaves again.
+const SAMPLED_LEAVES: usize = if cfg!(test) { 16 } else { 4096 };
+
+/// The rows of shorter tables are copied for the caller's PCS in blocks of this height.
+const BLOCK_ROWS: usize = if cfg!(test) { 16 } else { 1 << 16 };
+
+/// A thread takes so many nodes or cells at a time.
+const TASK_NODES: usize = if cfg!(test) { 8 } else { 256 };
+const TASK_CELLS: usize = 1 << 16;
 
 type Commitment<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
     <SC as StarkGenericConfig>::Challenge,
@@ -45,43 +53,36 @@ type Commitment<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
 /// What upstream's `commit_preprocessing` returns.
 pub(super) type Committed<SC> = (Commitment<SC>, Data<SC>);
 
-/// Builds and checks the commitment to these matrices from the parts that the engine has sent.
-pub(super) type Restore<SC> =
-    fn(&SC, Layout, &[RowMajorMatrix<Val<SC>>], Vec<Part>) -> Result<Committed<SC>, Error>;
+/// Has the engine fill the parts of a commitment: the extended matrices, and then the levels of the tree.
+type Fill<'a> = dyn Fn(&mut [&mut [u8]]) -> Result<(), Error> + 'a;
 
-type Tree<F, W, const DIGEST: usize> = MerkleTree<F, W, RowMajorMatrix<F>, 2, DIGEST>;
+/// Receives and checks the commitment to these matrices.
+pub(super) type Restore<SC> =
+    fn(&SC, Layout<'_>, &[RowMajorMatrix<Val<SC>>], &Fill<'_>) -> Result<Committed<SC>, Error>;
 
 /// Trees that can only look up their matrices.
 type Trees<F, W, const DIGEST: usize> = MerkleTreeMmcs<F, W, NoHash, NoHash, 2, DIGEST>;
 
-/// The parameters that decide the shape of a commitment.
+/// The parameters that decide the shape and the nodes of a commitment.
 #[derive(Clone, Copy)]
-pub(super) struct Layout {
+pub(super) struct Layout<'a> {
     pub log_blowup: usize,
     pub cap_height: usize,
+    pub suite: Suite,
+    /// The constants of Poseidon2 in the nodes, unless the configuration has only default constants.
+    pub node_constants: Option<&'a Permutation>,
 }
 
-impl Layout {
-    /// Returns the empty parts of a commitment: the extended matrices, and then the levels of the tree.
-    pub(super) fn parts<F: Field>(self, values: &[RowMajorMatrix<F>]) -> Result<Vec<Part>, Error> {
-        let parts = || {
-            let blowup = 1usize.checked_shl(self.log_blowup.try_into().ok()?)?;
-            let leaves = values
-                .iter()
-                .map(Matrix::height)
-                .max()?
-                .checked_mul(blowup)?;
-            let extended = |matrix: &RowMajorMatrix<F>| {
-                Part::new(matrix.values.len().checked_mul(blowup)?, size_of::<F>())
-            };
-            let levels = (0..=leaves.ilog2()).map(|level| Part::new(leaves >> level, DIGEST_BYTES));
-            values
-                .iter()
-                .map(extended)
-                .chain(levels)
-                .collect::<Option<_>>()
-        };
-        parts().ok_or_else(|| Error::too_large("the extended preprocessed columns are too large"))
+impl Layout<'_> {
+    /// Returns the memory for the extension of a matrix, unless the field has no such domain.
+    fn blank<F: TwoAdicField>(self, rows: usize, width: usize) -> Option<RowMajorMatrix<F>> {
+        (self.log_blowup <= F::TWO_ADICITY.checked_sub(rows.ilog2() as usize)?).then_some(())?;
+        let mut cells = F::zero_vec(width.checked_mul(rows << self.log_blowup)?);
+        // One thread receives the cells, so all threads take the page faults beforehand.
+        cells
+            .par_chunks_mut(TASK_CELLS)
+            .for_each(|cells| cells.fill(F::ZERO));
+        Some(RowMajorMatrix::new(cells, width))
     }
 
     fn cap<F: Field, W: Clone + Default, const DIGEST: usize>(
@@ -106,7 +107,7 @@ pub(super) fn restorer<SC: StarkGenericConfig>() -> Option<Restore<SC>> {
     macro_rules! over {
         ($field:ident, $word:ty, $digest:literal) => {
             const {
-                if hides::<SC>() || !may_have_field::<SC>(Prime::$field) {
+                if hides::<SC>() || !bowers::READABLE || !may_have_field::<SC>(Prime::$field) {
                     None
                 } else {
                     Some(restore::<SC, $field, $word, $digest> as Restore<SC>)
@@ -127,20 +128,33 @@ pub(super) fn restorer<SC: StarkGenericConfig>() -> Option<Restore<SC>> {
 
 fn restore<SC, F, W, const DIGEST: usize>(
     config: &SC,
-    layout: Layout,
+    layout: Layout<'_>,
     values: &[RowMajorMatrix<Val<SC>>],
-    parts: Vec<Part>,
+    fill: &Fill<'_>,
 ) -> Result<Committed<SC>, Error>
 where
     SC: StarkGenericConfig,
     F: TwoAdicField + Ord,
-    W: Clone + Default + PartialEq + 'static,
-    Tree<F, W, DIGEST>: DeserializeOwned,
+    W: Clone + Default + 'static,
+    [W; DIGEST]: Digest + DeserializeOwned,
     Trees<F, W, DIGEST>: Mmcs<F, ProverData<RowMajorMatrix<F>> = Tree<F, W, DIGEST>>,
 {
-    let widths = Vec::from_iter(values.iter().map(|matrix| matrix.width));
+    let matrices = values
+        .iter()
+        .map(|matrix| layout.blank::<F>(matrix.height(), matrix.width));
+    let mut matrices = (matrices.collect::<Option<Vec<_>>>())
+        .ok_or_else(|| Error::too_large("the extended preprocessed columns are too large"))?;
+    let leaves = matrices.iter().map(Matrix::height).fold(1, usize::max);
+    let level = |level| vec![0; DIGEST_BYTES * (leaves >> level)];
+    let mut levels = Vec::from_iter((0..=leaves.ilog2()).map(level));
+    let parts = (matrices
+        .iter_mut()
+        .map(|matrix| fields::bytes_mut(&mut matrix.values)))
+    .chain(levels.iter_mut().map(|level| Ok(&mut level[..])));
+    fill(&mut parts.collect::<Result<Vec<_>, _>>()?)?;
+
     let tree = tracing::info_span!("decode")
-        .in_scope(|| Tree::<F, W, DIGEST>::deserialize(fields(&widths, parts)))
+        .in_scope(|| assemble::<F, W, DIGEST>(matrices, levels))
         .map_err(|error| {
             Error::rejected(format!(
                 "the engine's commitment cannot be decoded: {error}"
@@ -154,27 +168,18 @@ where
     })
 }
 
-/// Arranges the parts as the fields of upstream's tree.
-fn fields(widths: &[usize], parts: Vec<Part>) -> Value {
-    let mut parts = parts.into_iter().map(Value::Part);
-    let matrix = |(&width, cells)| Value::List(vec![cells, Value::Size(width), Value::Unit]);
-    let matrices = Value::List(widths.iter().zip(&mut parts).map(matrix).collect());
-    let arities = Value::List((1..parts.len()).map(|_| Value::Size(2)).collect());
-    let levels = Value::List(parts.collect());
-    Value::List(vec![matrices, levels, arities, Value::Unit])
-}
-
 /// Returns `None` if the tree is not the caller's commitment to these values.
 fn check<SC, F, W, const DIGEST: usize>(
     config: &SC,
-    layout: Layout,
+    layout: Layout<'_>,
     values: &[RowMajorMatrix<Val<SC>>],
     tree: &Tree<F, W, DIGEST>,
 ) -> Option<()>
 where
     SC: StarkGenericConfig,
     F: TwoAdicField + Ord,
-    W: Clone + Default + PartialEq + 'static,
+    W: Clone + Default + 'static,
+    [W; DIGEST]: Digest,
     Trees<F, W, DIGEST>: Mmcs<F, ProverData<RowMajorMatrix<F>> = Tree<F, W, DIGEST>>,
 {
     let (pcs, trees) = (config.pcs(), Trees::<F, W, DIGEST>::new(NoHash, NoHash, 0));
@@ -191,34 +196,88 @@ where
     // The extension is linear, so a wrong cell passes with a probability of one in the field's size.
     let matrices = trees.get_matrices::<RowMajorMatrix<F>>(tree);
     for (values, extension) in values.iter().zip(&matrices) {
+        (extension
+            .values
+            .par_chunks(TASK_CELLS)
+            .all(fields::are_reduced))
+        .then_some(())?;
         let weights = Vec::from_iter((&mut random).take(values.width).map(F::from_u64));
         let column = combine(Erased::new(values).downcast()?, &weights);
         (layout.extend(column) == combine(extension, &weights)).then_some(())?;
     }
 
-    // The subtrees form one tree, because the PCS refuses a matrix with fewer rows than the blow-up.
-    let depth = tree.num_layers() - 1;
-    let log_subtrees = layout.log_blowup.max(LOG_LEAST_SUBTREES);
-    let log_leaves = LOG_SAMPLED_LEAVES.max(log_subtrees);
-    let (level, trial_level, nodes) = if depth <= log_leaves {
-        (0, 0, vec![0])
-    } else {
-        let level = depth - (log_leaves - log_subtrees);
-        let nodes = random.map(|number| number as usize % (1 << level));
-        (level, log_subtrees, nodes.take(1 << log_subtrees).collect())
+    // The caller's PCS hashes these rows of the matrices of one height. It refuses fewer rows than the blow-up.
+    let blowup = 1 << layout.log_blowup;
+    let commit_rows = |height, rows: &[usize]| {
+        let matrices = matrices.iter().filter(|matrix| matrix.height() == height);
+        let selection = Vec::from_iter(matrices.map(|matrix| select(matrix, rows)));
+        committed(StarkPcs::commit_ldes(pcs, cast(selection)?))
     };
-    let below = |matrix: &&RowMajorMatrix<F>| {
-        let len = (matrix.height() >> level) * matrix.width;
-        let rows = nodes.iter().map(|node| &matrix.values[node * len..][..len]);
-        (len > 0).then(|| RowMajorMatrix::new(Vec::from_iter(rows).concat(), matrix.width))
-    };
-    let sample = cast(Vec::from_iter(matrices.iter().filter_map(below)))?;
-    let (cap, trial) = committed(StarkPcs::commit_ldes(pcs, sample))?;
+    let leaves_of = |tree: &Tree<F, W, DIGEST>| tree.cap(tree.num_layers() - 1);
+
+    let mut children = leaves_of(tree);
+    let height = children.roots().len();
+    let stride = height.div_ceil(SAMPLED_LEAVES.max(blowup));
+    let sample = (0..height).step_by(stride).zip(random);
+    let sample = Vec::from_iter(sample.map(|(first, number)| first + number as usize % stride));
+    let (cap, trial) = commit_rows(height, &sample)?;
     let trial: &Tree<F, W, DIGEST> = Erased::new(&trial).downcast()?;
     let cap: &MerkleCap<F, [W; DIGEST]> = Erased::new(&cap).downcast()?;
-    let (ours, theirs) = (tree.cap(level), trial.cap(trial_level));
-    let roots = nodes.iter().map(|&node| &ours.roots()[node]);
-    (roots.eq(theirs.roots()) && cap.roots() == layout.cap(trial).roots()).then_some(())
+    let theirs = leaves_of(trial);
+    let ours = sample.iter().map(|&row| &children.roots()[row]);
+    (ours.eq(theirs.roots()) && cap.roots() == layout.cap(trial).roots()).then_some(())?;
+
+    // The rebuilt function must be that of the caller's PCS.
+    let compress = <[W; DIGEST]>::compression(layout.suite, layout.node_constants)?;
+    if trial.num_layers() > 1 {
+        are_parents(&compress, trial.cap(0).roots(), trial.cap(1).roots(), &[]).then_some(())?;
+    }
+
+    for level in (0..tree.num_layers() - 1).rev() {
+        let height = 1 << level;
+        let mut entering = Vec::new();
+        if matrices.iter().any(|matrix| matrix.height() == height) {
+            for rows in Vec::from_iter(0..height).chunks(BLOCK_ROWS.max(blowup)) {
+                let (_, block) = commit_rows(height, rows)?;
+                entering.extend_from_slice(leaves_of(Erased::new(&block).downcast()?).roots());
+            }
+        }
+        let parents = tree.cap(level);
+        are_parents(&compress, parents.roots(), children.roots(), &entering).then_some(())?;
+        children = parents;
+    }
+    Some(())
+}
+
+/// Checks one level of a tree. `entering` has the digests of the rows that enter the tree there, if any.
+fn are_parents<D: Digest>(
+    compress: &Compress<D>,
+    parents: &[D],
+    children: &[D],
+    entering: &[D],
+) -> bool {
+    let (pairs, _) = children.as_chunks();
+    parents
+        .par_chunks(TASK_NODES)
+        .enumerate()
+        .all(|(task, parents)| {
+            let first = task * TASK_NODES;
+            let mut nodes = compress(&pairs[first..][..parents.len()]);
+            if !entering.is_empty() {
+                let pairs = nodes.iter().zip(&entering[first..]);
+                nodes = compress(&Vec::from_iter(pairs.map(|(&node, &row)| [node, row])));
+            }
+            nodes == parents
+        })
+}
+
+/// Copies some rows of a matrix.
+fn select<F: Field>(matrix: &RowMajorMatrix<F>, rows: &[usize]) -> RowMajorMatrix<F> {
+    let width = matrix.width;
+    let mut cells = F::zero_vec(rows.len() * width);
+    (cells.par_chunks_mut(width).zip(rows))
+        .for_each(|(cells, row)| cells.copy_from_slice(&matrix.values[row * width..][..width]));
+    RowMajorMatrix::new(cells, width)
 }
 
 /// Returns the weighted sum of a matrix's columns.
@@ -247,10 +306,13 @@ mod tests {
     use p3::uni_stark::StarkConfig;
 
     use super::*;
+    use crate::format::as_bytes;
 
-    const LAYOUT: Layout = Layout {
+    const LAYOUT: Layout<'_> = Layout {
         log_blowup: 2,
         cap_height: 1,
+        suite: Suite::Poseidon2Width16,
+        node_constants: None,
     };
 
     /// The rate changes the digests of wide rows, but not the type of the prover's data.
@@ -271,7 +333,7 @@ mod tests {
 
     fn values<V: Field>(rows: usize, last: usize) -> [RowMajorMatrix<V>; 2] {
         let cells = |len: usize| (1..len).chain([last]).map(V::from_usize).collect();
-        [(rows, 1), (rows / 4, 13)]
+        [(rows, 9), (rows / 4, 13)]
             .map(|(rows, width)| RowMajorMatrix::new(cells(rows * width), width))
     }
 
@@ -304,7 +366,7 @@ mod tests {
         let (mut higher_cap, mut lower_blowup) = (LAYOUT, LAYOUT);
         (higher_cap.cap_height, lower_blowup.log_blowup) = (2, 1);
         // The first tree is hashed again as a whole, and the second in samples.
-        for rows in [8, 2048] {
+        for rows in [4, 32] {
             let data = commit(&right, rows);
             let tree: &Tree<F, F, 8> = Erased::new(&data).downcast().unwrap();
             assert!(check(&right, LAYOUT, &values(rows, 0), tree).is_some());
@@ -312,6 +374,40 @@ mod tests {
             assert!(check(&other, LAYOUT, &values(rows, 0), tree).is_none());
             assert!(check(&right, higher_cap, &values(rows, 0), tree).is_none());
             assert!(check(&right, lower_blowup, &values(rows, 0), tree).is_none());
+        }
+    }
+
+    #[test]
+    #[cfg_attr(miri, ignore = "hashing is too slow")]
+    fn damage_to_any_part_of_a_commitment_is_detected() {
+        const ROWS: usize = 32;
+        let config = config::<8>();
+        let restore = restore::<_, F, F, 8>;
+        let data = commit(&config, ROWS);
+        let tree: &Tree<F, F, 8> = Erased::new(&data).downcast().unwrap();
+        let words = |cells: &[F]| fields::words(cells).unwrap();
+        let matrices = Trees::<F, F, 8>::new(NoHash, NoHash, 0).get_matrices(tree);
+        let mut right = Vec::from_iter(matrices.iter().map(|matrix| words(&matrix.values)));
+        let levels = (0..tree.num_layers()).rev();
+        right.extend(levels.map(|level| words(tree.cap(level).roots().as_flattened())));
+
+        let passes = |sent: &[Vec<u32>]| {
+            let result = restore(&config, LAYOUT, &values(ROWS, 0), &|parts| {
+                for (part, words) in parts.iter_mut().zip(sent) {
+                    part.copy_from_slice(as_bytes(words));
+                }
+                Ok(())
+            });
+            result.is_ok()
+        };
+        assert_eq!(passes(&right), bowers::READABLE);
+        for (part, words) in right.iter().enumerate() {
+            let last = words.len() - 1;
+            for (word, change) in [(0, 1), (last, 1), (last, Prime::KoalaBear as u32)] {
+                let mut sent = right.clone();
+                sent[part][word] += change;
+                assert!(!passes(&sent), "part {part}, word {word}, plus {change}");
+            }
         }
     }
 }

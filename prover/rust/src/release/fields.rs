@@ -65,6 +65,24 @@ pub(super) fn in_memory<F>(values: &[F]) -> Result<&[u32], Error> {
     Ok(unsafe { std::slice::from_raw_parts(values.as_ptr().cast(), len) })
 }
 
+/// Returns the memory of field elements. Arithmetic gives wrong results unless each stays below the modulus.
+pub(super) fn bytes_mut<F>(values: &mut [F]) -> Result<&mut [u8], Error> {
+    let len = size_of_val(in_memory(values)?);
+    // SAFETY: `in_memory` accepts only transparent wrappers of integers, for which all bytes are valid.
+    Ok(unsafe { std::slice::from_raw_parts_mut(values.as_mut_ptr().cast(), len) })
+}
+
+/// Reports whether all elements are below the modulus in memory.
+pub(super) fn are_reduced<F>(values: &[F]) -> bool {
+    match (prime(Type::of::<F>()), in_memory(values)) {
+        (Ok(prime @ Prime::Goldilocks), Ok(words)) => {
+            matches!(prime.reduced(as_bytes(words)), Cow::Borrowed(_))
+        }
+        (Ok(prime), Ok(words)) => u64::from(words.iter().copied().fold(0, u32::max)) < prime as u64,
+        _ => false,
+    }
+}
+
 /// Returns the words of field elements as the files hold them.
 pub(super) fn words<F>(values: &[F]) -> Result<Vec<u32>, Error> {
     Ok(reduced(prime(Type::of::<F>())?, in_memory(values)?))

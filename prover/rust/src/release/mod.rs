@@ -15,12 +15,14 @@ mod hiding;
 mod known;
 mod lengths;
 pub(super) mod like;
+mod nodes;
 mod pcs;
 mod preprocessed;
 mod printable;
 pub(super) mod salts;
 pub(super) mod set_up;
 mod table;
+mod tree;
 pub(super) mod uni;
 
 use super::{DISABLED_HASHES, api, data, p3, symbolic};

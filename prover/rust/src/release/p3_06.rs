@@ -16,7 +16,6 @@ pub(super) use p3_matrix_06 as matrix;
 pub(super) use p3_maybe_rayon_06 as maybe_rayon;
 pub(super) use p3_merkle_tree_06 as merkle_tree;
 pub(super) use p3_monty_31_06 as monty_31;
-#[cfg_attr(target_arch = "aarch64", allow(unused_imports))]
 pub(super) use p3_poseidon2_06 as poseidon2;
 pub(super) use p3_symmetric_06 as symmetric;
 pub(super) use p3_uni_stark_06 as uni_stark;

@@ -16,7 +16,6 @@ pub(super) use p3_matrix_07 as matrix;
 pub(super) use p3_maybe_rayon_07 as maybe_rayon;
 pub(super) use p3_merkle_tree_07 as merkle_tree;
 pub(super) use p3_monty_31_07 as monty_31;
-#[cfg_attr(target_arch = "aarch64", allow(unused_imports))]
 pub(super) use p3_poseidon2_07 as poseidon2;
 pub(super) use p3_symmetric_07 as symmetric;
 pub(super) use p3_uni_stark_07 as uni_stark;

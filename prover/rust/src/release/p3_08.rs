@@ -16,7 +16,6 @@ pub(super) use p3_matrix_08 as matrix;
 pub(super) use p3_maybe_rayon_08 as maybe_rayon;
 pub(super) use p3_merkle_tree_08 as merkle_tree;
 pub(super) use p3_monty_31_08 as monty_31;
-#[cfg_attr(target_arch = "aarch64", allow(unused_imports))]
 pub(super) use p3_poseidon2_08 as poseidon2;
 pub(super) use p3_symmetric_08 as symmetric;
 pub(super) use p3_uni_stark_08 as uni_stark;

@@ -16,7 +16,6 @@ pub(super) use p3_matrix_09 as matrix;
 pub(super) use p3_maybe_rayon_09 as maybe_rayon;
 pub(super) use p3_merkle_tree_09 as merkle_tree;
 pub(super) use p3_monty_31_09 as monty_31;
-#[cfg_attr(target_arch = "aarch64", allow(unused_imports))]
 pub(super) use p3_poseidon2_09 as poseidon2;
 pub(super) use p3_symmetric_09 as symmetric;
 pub(super) use p3_uni_stark_09 as uni_stark;

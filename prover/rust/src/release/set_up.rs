@@ -203,11 +203,13 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
         let layout = commitment::Layout {
             log_blowup: self.parameters.log_blowup as usize,
             cap_height: circuit.hashing.cap_heights[0] as usize,
+            suite: self.parameters.suite,
+            node_constants: circuit.hashing.permutations.get(1),
         };
         let rows = || values.iter().map(|matrix| words(&matrix.values)).collect();
-        let result = (layout.parts(&values))
-            .and_then(|parts| engine::commit(&encoded, self.threads, &rows, parts))
-            .and_then(|parts| (self.restore)(self.config, layout, &values, parts));
+        let result = (self.restore)(self.config, layout, &values, &|parts| {
+            engine::commit(&encoded, self.threads, &rows, parts)
+        });
         drop(values);
         return_freed_columns(&outline);
         match &result {

@@ -2,15 +2,35 @@
 
 use super::{Build, EXPORT_COLUMN, Estimate, LEAST_WORK, START, Work};
 use crate::format::definition::Outline;
-use crate::kernels::Arithmetic;
+use crate::format::scheme::Suite;
+use crate::kernels::{Arithmetic, Hash};
 use crate::parts::DIGEST_BYTES;
 
-/// Decoding one byte of a commitment, which takes one thread.
-const DECODE_BYTE: f64 = 0.6;
-/// Sending, receiving and checking one byte of a commitment.
-const TRANSFER_BYTE: f64 = 0.9;
+/// Decoding and copying one byte of the digests, which takes one thread.
+const DECODE_BYTE: f64 = 0.9;
+/// Sending and receiving one byte of a commitment.
+const TRANSFER_BYTE: f64 = 0.3;
 /// The transfer of a commitment has one sending thread and one receiving thread.
 const TRANSFER_THREADS: usize = 2;
+/// Allocating and checking one byte of the extension, which takes all of upstream's threads.
+const CHECK_BYTE: f64 = 0.5;
+
+/// Returns the time in which one thread hashes all nodes above the leaves, and the shorter tables.
+fn rehash_time(outline: &Outline<'_>, build: &Build, work: &Work) -> f64 {
+    let parameters = &outline.parameters;
+    let (leaves, nodes) = Hash::of_tree(parameters.suite);
+    let cell = build.upstream_hash(parameters, leaves) / leaves.rate(parameters.prime);
+    let node = match parameters.suite {
+        Suite::KeccakBytes | Suite::Sha256 | Suite::Blake3 => nodes.single(),
+        _ => build.upstream_hash(parameters, nodes),
+    };
+    let shorter = outline.preprocessed_shapes().filter_map(|(_, shape)| {
+        let rows = f64::from(shape.log_height.saturating_add(parameters.log_blowup)).exp2();
+        (rows < work.preprocessed_rows)
+            .then_some(rows * (shape.preprocessed_width as f64 * cell + node))
+    });
+    work.preprocessed_rows * node + shorter.sum::<f64>()
+}
 
 /// Reports whether a set-up through the engine saves time, together with the first proof.
 /// `proof` is the estimate of that proof, unless a cluster will make it.
@@ -25,8 +45,9 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
     let tree_bytes = 2.0 * work.preprocessed_rows * DIGEST_BYTES as f64;
     let bytes = work.preprocessed_bytes(parameters.prime) + tree_bytes;
     let transfer_threads = build.engine_threads.clamp(1, TRANSFER_THREADS) as f64;
-    let copy = bytes * (DECODE_BYTE + TRANSFER_BYTE / transfer_threads);
-    let saved = (upstream - copy - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
+    let copy = tree_bytes * DECODE_BYTE + bytes * TRANSFER_BYTE / transfer_threads;
+    let check = (bytes * CHECK_BYTE + rehash_time(outline, build, &work)) / upstream_threads;
+    let saved = (upstream - copy - check - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
     let further_cost = match proof {
         // The engine would commit for its proof anyway.
         Some(proof) if !proof.upstream_is_faster() => 0.0,

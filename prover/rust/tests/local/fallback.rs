@@ -5,19 +5,20 @@ use std::panic::catch_unwind;
 use std::path::PathBuf;
 use std::process::Command;
 
+use p3_batch_stark_08::{ProverData, StarkInstance};
 use p3_challenger_08::SerializingChallenger64;
 use p3_field_08::PrimeCharacteristicRing;
 use p3_goldilocks_08::Goldilocks;
 use p3_keccak_08::Keccak256Hash;
 use p3_uni_stark_08::{StarkConfig, verify};
-use rpp_p3::v08::{Prover, prove};
+use rpp_p3::v08::{Prover, prove, prove_batch};
 
 use crate::hiding::{self, prove_hiding};
 use crate::isolation::{
     Isolated, assert_outcomes, children, eventually, is_inside, prove_tiny, scratch,
 };
-use crate::v08::circuits::{Counter, F, PLAIN, config, pcs};
-use crate::v08::power::power;
+use crate::v08::circuits::{Counter, Done, F, PLAIN, config, pcs};
+use crate::v08::power::{Power, batch, power};
 
 #[test]
 fn a_small_proof_starts_no_engine() {
@@ -221,6 +222,17 @@ fn a_small_hiding_proof_warns_about_the_generator_once() {
         make_small_hiding_call();
         make_small_hiding_call();
         assert_outcomes([0, 2, 0]);
+    });
+}
+
+#[test]
+fn a_hiding_batch_goes_to_the_engine_however_small_it_is() {
+    Isolated::new().warns(&[], || {
+        let config = hiding::config_with_blowup(4, 1, 1);
+        let airs = [power::<true>(16)];
+        batch!(instances, data = &config, &airs);
+        prove_batch(&config, &instances, &data).unwrap();
+        assert_outcomes([1, 0, 0]);
     });
 }
 

@@ -50,7 +50,7 @@ fn a_batch_gets_upstreams_data_and_its_first_proof_sends_no_values() {
 #[test]
 fn tall_trees_and_high_caps_equal_upstreams() {
     Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
-        // Only subtrees of the first tree are hashed again. The other caps lie below a table, and below the leaves.
+        // Only some leaves of the first tree are hashed again. The other caps lie below a table, and below the leaves.
         compare_batch(&config_with_cap(2), &[fixed(2), fixed(2048), fixed(1024), fixed(4)], false);
         compare_batch(&config_with_cap(4), &[fixed(32), fixed(1)], false);
         compare_batch(&config_with_cap(6), &[fixed(2)], false);

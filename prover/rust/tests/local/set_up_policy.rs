@@ -4,9 +4,23 @@ use std::fs;
 use std::panic::catch_unwind;
 use std::sync::Mutex;
 
+use p3_baby_bear_08::{BabyBear, Poseidon2BabyBear};
 use p3_batch_stark_08::{StarkInstance, verify_batch};
+use p3_challenger_08::DuplexChallenger;
+use p3_commit_08::ExtensionMmcs;
+use p3_dft_08::Radix2Bowers;
 use p3_field_08::PrimeCharacteristicRing;
-use p3_uni_stark_08::{PreprocessedProverData, verify_with_preprocessed};
+use p3_field_08::extension::BinomialExtensionField;
+use p3_fri_08::{FriParameters, TwoAdicFriPcs};
+use p3_goldilocks_08::{Goldilocks, Poseidon2Goldilocks};
+use p3_keccak_08::{Keccak256Hash, KeccakF};
+use p3_merkle_tree_08::MerkleTreeMmcs;
+use p3_symmetric_08::{
+    CompressionFunctionFromHasher, PaddingFreeSponge, SerializingHasher, TruncatedPermutation,
+};
+use p3_uni_stark_08::{PreprocessedProverData, StarkConfig, verify_with_preprocessed};
+use rand::SeedableRng;
+use rand::rngs::StdRng;
 use rpp_p3::statistics;
 use rpp_p3::v08::{ProverData, prove_batch, prove_with_preprocessed, setup_preprocessed};
 use tracing::span::{Attributes, Id, Record};
@@ -16,7 +30,7 @@ use crate::cluster::{Dev, remove_floor};
 use crate::fallback::impostor;
 use crate::hiding;
 use crate::isolation::{Isolated, assert_outcomes, scratch};
-use crate::v08::circuits::{Config, Counter, F, PLAIN, PREPROCESSED, ROWS, config};
+use crate::v08::circuits::{Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, config};
 use crate::v08::power::{Power, power};
 
 const BITS: usize = ROWS.ilog2() as usize;
@@ -102,6 +116,76 @@ fn the_data_serves_a_new_engine_and_then_the_fallback() {
             assert_outcomes([1, 0, 1]);
         },
     );
+}
+
+#[test]
+fn a_wrong_key_gives_no_invalid_proof() {
+    let isolated = Isolated::new().env("RPP_FALLBACK", "unsupported");
+    let stderr = isolated.warns(&["E236-preprocessed-values"], || {
+        let mut data = set_up(1);
+        let mut roots = data.commitment.roots().to_vec();
+        roots.reverse();
+        data.commitment = roots.into();
+        let prove = || {
+            prove_with_preprocessed(
+                &config(),
+                &PREPROCESSED,
+                Counter::trace(),
+                &[F::ZERO],
+                Some(&data),
+            )
+        };
+        assert!(catch_unwind(prove).is_err());
+    });
+    assert!(stderr.contains("neither prover makes"), "{stderr}");
+}
+
+/// Requires that the engine's set-up with these hashes passes the crate's check.
+macro_rules! check_hashes {
+    ($field:ty, $degree:literal, $word:ty, $digest:literal, $leaves:expr, $nodes:expr, $challenger:expr) => {{
+        type Challenge = BinomialExtensionField<$field, $degree>;
+        let trees = MerkleTreeMmcs::<$field, $word, _, _, 2, $digest>::new($leaves, $nodes, 0);
+        let fri = FriParameters::new_testing(
+            ExtensionMmcs::<$field, Challenge, _>::new(trees.clone()),
+            0,
+        );
+        let pcs = TwoAdicFriPcs::<$field, _, _, _>::new(Radix2Bowers, trees, fri);
+        let config = StarkConfig::<_, Challenge, _>::new(pcs, $challenger);
+        let before = statistics().set_ups;
+        setup_preprocessed(&config, &PREPROCESSED, BITS).unwrap();
+        assert_eq!(statistics().set_ups, before + 1);
+    }};
+}
+
+#[test]
+fn the_nodes_of_other_hashes_and_constants_pass_the_check() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        let mut random = StdRng::seed_from_u64(1);
+        let mut permutation = || Poseidon2BabyBear::<16>::new_from_rng_128(&mut random);
+        let leaves = PaddingFreeSponge::<_, 16, 8, 8>::new(permutation());
+        let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(permutation());
+        let challenger = DuplexChallenger::<BabyBear, _, 16, 8>::new(permutation());
+        check_hashes!(BabyBear, 4, BabyBear, 8, leaves, nodes, challenger);
+
+        let mut permutation = || Poseidon2Goldilocks::<12>::new_from_rng_128(&mut random);
+        let leaves = PaddingFreeSponge::<_, 12, 8, 4>::new(permutation());
+        let nodes = TruncatedPermutation::<_, 2, 4, 12>::new(permutation());
+        let challenger = DuplexChallenger::<Goldilocks, _, 12, 8>::new(permutation());
+        check_hashes!(Goldilocks, 2, Goldilocks, 4, leaves, nodes, challenger);
+
+        let sponge = PaddingFreeSponge::<_, 25, 17, 4>::new(KeccakF);
+        let nodes = CompressionFunctionFromHasher::<_, 2, 4>::new(sponge);
+        let challenger = Challenger::from_hasher(Vec::new(), Keccak256Hash);
+        check_hashes!(
+            F,
+            4,
+            u64,
+            4,
+            SerializingHasher::new(sponge),
+            nodes,
+            challenger
+        );
+    });
 }
 
 #[test]
