@@ -141,7 +141,7 @@ kernels: ## run the kernel tests with this CPU's other kernel sets; ALL=1 runs a
 cross-types: ## type-check all packages and tests for macOS on arm64
 	go run ./cmd/tools/crosstypes
 
-cross: ## vet all packages and tests, and link rpp-node, for macOS on arm64; ALL=1 adds Linux on arm64 and macOS on amd64
+cross: ## vet all packages and tests, and link rpp-node, for macOS on arm64; check the Go library for Windows and WebAssembly; ALL=1 adds Linux on arm64 and macOS on amd64
 	.ci/cross
 
 arm64: ## compile for arm64, and run the short kernel tests under qemu-user
