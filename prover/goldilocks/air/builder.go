@@ -17,7 +17,7 @@ import (
 // the circuit's author (a column out of range, arithmetic on expressions of two builders)
 // panics: circuits are built at start-up, from code. p3.Compile finds further mistakes.
 type Builder struct {
-	withNotes
+	withNotes //lint:ignore U1000 Package hidden calls its method.
 	f         *field.Field
 	table     Table
 	index     intern.Index[Node] // of table.Nodes
