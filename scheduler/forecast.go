@@ -13,9 +13,11 @@ type Forecast struct {
 	Shards, MostShards int
 	// MemoryBytes is the most that one of the devices needs.
 	MemoryBytes uint64
-	// Computing is the fraction of the whole proof's time for which the slowest device computes.
+	// Computing is the fraction of the whole proof's time in normal mode for which the slowest device computes.
 	Computing float64
 	Wire      time.Duration
+	// Frugal says that one device begins the proof in frugal mode. Any other devices join it, and their transfers count as computing.
+	Frugal bool
 }
 
 // ForecastOn places a job on so many idle workers that each offer one such device, and whose links were measured at
@@ -56,16 +58,39 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	j := s.jobs[grant.Job]
 	if len(grant.Crew) <= 1 {
-		return Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(s.byID[grant.Device]), Computing: 1}
+		return s.forecastAlone(s.leases[grant.Fence])
 	}
 	var devices []*device
 	for _, seat := range grant.Crew {
 		devices = append(devices, s.byID[seat.Device])
 	}
 	g := s.groups.divide(j, devices)
+	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
+	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: g.cut.Time, Wire: g.wire,
+		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: computing, Wire: g.wire,
+	}
+}
+
+// forecastAlone is for a proof that begins on one device. Devices that lack the memory for a new group can still join it.
+func (s *Scheduler) forecastAlone(l *lease) Forecast {
+	j, d := l.job, l.device
+	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
+	if l.open() {
+		f.Computing *= l.roster.share
+	}
+	if !l.frugal() {
+		return f
+	}
+	l.startClock(s.now, d.run(j))
+	g := s.groups.bestGrowth(l, s.devices, SeatsMax)
+	if g == nil {
+		return f
+	}
+	return Forecast{
+		Devices: len(g.devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares), MemoryBytes: l.peakBytes,
+		Computing: f.Computing * (1 - float64(g.gain)/float64(l.predicted)), Frugal: true,
 	}
 }
 

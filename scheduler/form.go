@@ -254,7 +254,7 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 func (p *groups) grantOversized(j *job, devices []*device) {
 	g := p.divide(j, devices)
 	if !j.group.moreComing && !p.othersWait(j) {
-		g = p.enlarge(j, p.withIdle(j, devices), g, g.share*(1-SeatGain))
+		g = p.enlarge(j, p.withIdle(j, devices), g)
 	}
 	p.s.fairness.takeTurn(j)
 	p.s.fairness.served(j.Class)

@@ -152,7 +152,8 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	if !p.joinable(j, d) {
 		return p.s.attach(j, d, role{})
 	}
-	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true, share: 1}
+	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
+	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax)
 	if d.room(j) < j.Shape.Blocks {
 		r.frugal = true
 		r.division.Accelerated = !j.Frugal.Even // A successor and an audit need the plan that the device chooses.
@@ -272,5 +273,9 @@ func (p *groups) exclude(id DeviceID) {
 
 // backoff is a wait that doubles with each setback after the first, up to a limit.
 func backoff(first time.Duration, setbacks int, most time.Duration) time.Duration {
-	return min(first<<min(max(setbacks-1, 0), 16), most)
+	doublings := min(max(setbacks-1, 0), 16)
+	if first > most>>doublings {
+		return most
+	}
+	return first << doublings
 }

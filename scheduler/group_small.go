@@ -42,7 +42,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 		return false
 	}
 	if !p.othersWait(j) {
-		g = p.enlarge(j, p.withIdle(j, g.devices), g, g.share*(1-SeatGain))
+		g = p.enlarge(j, p.withIdle(j, g.devices), g)
 	}
 	if !p.beatsWaiting(j, g.time(j)) {
 		return false

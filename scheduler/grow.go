@@ -266,7 +266,7 @@ func (p *groups) warmUp(c *lease, g *group, left time.Duration, share float64) t
 	if g.devices[last].accelerated() { // A GPU extends all blocks, and its CPU does most of the repeated work.
 		work = min(max(slow, 1)*j.Shape.Repeated+slow*j.Shape.Extension*done, slow)
 	}
-	transfer := float64(j.AttachedBytes+j.InputBytes) / p.bandwidth(c.device.worker) * 1e9
+	transfer := float64(j.witnessBytes()) / p.bandwidth(c.device.worker) * 1e9
 	extended := scale(run * j.Shape.Extension * traceShare * float64(c.firstShards) / all)
 	return max(scale(transfer+run*work), extended-c.ran(p.s.now))
 }
@@ -280,7 +280,8 @@ func (p *groups) redivide(j *job, devices []*device, r *roster) *group {
 	}
 	members, cost := membersOf(j, devices), 1.0
 	if r.frugal {
-		members[0] = Member{Room: j.Shape.Blocks, Slowness: 1}
+		members[0].Room = j.Shape.Blocks
+		members[0].Slowness = 1
 	}
 	cut, fits := j.Shape.recut(division.LogShards, members)
 	if !fits {

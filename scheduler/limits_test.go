@@ -214,3 +214,11 @@ func TestValidate(t *testing.T) {
 		}
 	}
 }
+
+func TestBackoffOfALongStepDoesNotOverflow(t *testing.T) {
+	for setbacks := 8; setbacks < 20; setbacks++ {
+		if got := backoff(200*time.Hour, setbacks, durationMax); got != durationMax {
+			t.Errorf("%v after %d setbacks", got, setbacks)
+		}
+	}
+}

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// SplitGain is the fraction of the time that a split must save. SeatGain is the fraction of a group's time that
+	// SplitGain is the fraction of the latency that a split must save. SeatGain is the fraction of a group's latency that
 	// a larger group must save.
 	SplitGain, SeatGain = 0.3, 0.08
 	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
@@ -51,9 +51,9 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 		}
 		return nil, noHelper
 	}
-	g := p.enlarge(j, idle, &group{devices: idle[:1]}, 1-SplitGain)
+	g := p.enlarge(j, idle, &group{devices: idle[:1], share: 1})
 	if len(g.devices) == 1 {
-		return nil, fmt.Sprintf("the job takes %s, and %s, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
+		return nil, fmt.Sprintf("the job takes %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
 	}
 	return g, fmt.Sprintf("%s, split over %d devices: %s instead of %s; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
 }
@@ -106,14 +106,26 @@ func (p *groups) withCandidates(j *job, devices, candidates []*device) []*device
 	return devices
 }
 
-// enlarge returns the best group that is a prefix of the devices. A group replaces g if its share is at most bar.
-func (p *groups) enlarge(j *job, devices []*device, g *group, bar float64) *group {
+// enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
+func (p *groups) enlarge(j *job, devices []*device, g *group) *group {
 	for k := len(g.devices) + 1; k <= min(len(devices), p.sizeMax(j.DevicesMax), j.owner.spareDevices()); k++ {
-		if larger := p.divide(j, devices[:k]); larger != nil && larger.share <= bar {
-			g, bar = larger, larger.share*(1-SeatGain)
+		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
+			g = larger
 		}
 	}
 	return g
+}
+
+// pays reports whether a larger group saves enough of a smaller group's latency. That latency includes the upload of the
+// witness, which no group shortens.
+func (p *groups) pays(j *job, larger, smaller *group) bool {
+	first := smaller.devices[0]
+	upload := float64(j.witnessBytes()) / p.bandwidth(first.worker) / first.run(j).Seconds()
+	gain := SeatGain
+	if len(smaller.devices) == 1 {
+		gain = SplitGain
+	}
+	return upload+larger.share <= (1-gain)*(upload+smaller.share)
 }
 
 // divide divides the job among the devices of a new group. It returns nil if they lack the memory.
@@ -132,7 +144,7 @@ func (p *groups) divide(j *job, devices []*device) *group {
 func membersOf(j *job, devices []*device) []Member {
 	members := make([]Member, len(devices))
 	for i, d := range devices {
-		members[i] = Member{Room: d.room(j), Slowness: slowness(d, devices[0], j)}
+		members[i] = Member{Room: d.room(j), Slowness: slowness(d, devices[0], j), Serial: j.SerialOn(d.threads)}
 	}
 	return members
 }

@@ -43,7 +43,7 @@ func (p *groups) freeing(d *device) bool {
 // job will have any helper.
 func (p *groups) recallShare(j *job, first *device) bool {
 	idle := p.withIdle(j, []*device{first})
-	without := p.enlarge(j, idle, &group{devices: idle[:1], share: 1}, 1-SplitGain)
+	without := p.enlarge(j, idle, &group{devices: idle[:1], share: 1})
 	offers, quota := p.offers(j, idle)
 	var taken, best []*lease
 	var bar time.Duration
@@ -51,7 +51,7 @@ func (p *groups) recallShare(j *job, first *device) bool {
 		at := p.cheapestOffer(j, offers, taken)
 		taken, offers = append(taken, offers[at]), slices.Delete(offers, at, at+1)
 		g := p.divide(j, p.withCandidates(j, slices.Clone(idle), devicesOf(taken)))
-		if g == nil || g.share > min(1-SplitGain, without.share*(1-SeatGain)) {
+		if g == nil || !p.pays(j, g, without) {
 			continue
 		}
 		if gain := without.time(j) - g.time(j) - p.costOfMove(taken, j); gain > bar {

@@ -43,6 +43,7 @@ type Member struct {
 	Whole  time.Duration // for the whole proof on its device, when nothing slows it
 	Room   int           // in blocks
 	Share  int           // the number of shards that it should own, at least 1
+	Serial Serial
 
 	proof *Proof
 	owned set

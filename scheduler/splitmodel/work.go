@@ -133,7 +133,7 @@ func (m *Member) cost(shards, further set, kind taskKind) time.Duration {
 	if p.step == QueryStep {
 		for k := range proofSteps {
 			if missing := shards & p.unanswered(k, m); missing != 0 {
-				share += p.Shape.part(proofSteps[k], k >= m.repeated, (p.Shape.blocksOf(missing) &^ m.extended[k]).count(), missing.count())
+				share += m.part(proofSteps[k], k >= m.repeated, (p.Shape.blocksOf(missing) &^ m.extended[k]).count(), missing.count())
 			}
 		}
 		return m.time(share)
@@ -146,9 +146,21 @@ func (m *Member) cost(shards, further set, kind taskKind) time.Duration {
 		} else if k == p.step {
 			count = shards.count()
 		}
-		share += p.Shape.part(proofSteps[k], k >= m.repeated, (blocks &^ m.extended[k]).count(), count)
+		share += m.part(proofSteps[k], k >= m.repeated, (blocks &^ m.extended[k]).count(), count)
 	}
 	return m.time(share)
+}
+
+// Serial is the time for which a member's further threads wait for its first thread, as a fraction of Member.Whole.
+type Serial struct{ Fixed, PerShard float64 }
+
+// part is Shape.part with the member's serial work.
+func (m *Member) part(step proofStep, repeats bool, blocks, shards int) float64 {
+	share := m.proof.Shape.part(step, repeats, blocks, shards) + m.Serial.PerShard*step.shards*float64(shards)
+	if repeats {
+		share += m.Serial.Fixed * step.repeated
+	}
+	return share
 }
 
 func (m *Member) time(share float64) time.Duration {

@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
@@ -225,6 +226,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 		DevicesMax: int(j.WorkersMax()),
 	}
 	job.Shape, job.Needs = t.shapeOf(j)
+	job.Hides = job.Needs&uint64(capability.Hiding) != 0
 	job.Level = t.levelOf(j)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build linux && !portable
 
 package servers
 
@@ -24,6 +24,7 @@ import (
 type Job struct {
 	registered.Job
 	t     *testing.T
+	hides bool
 	dir   string   // has the files body, values, spec and witness
 	proof [32]byte // the digest of the first proof, which all later proofs must have
 }
@@ -46,7 +47,7 @@ func NewJob(t *testing.T, circuit, statement, traces []byte) *Job {
 	must(t, err)
 	sp, job, err := c.PrepareAttached("acme", statement, registered.Digest(pieces))
 	must(t, err)
-	j := &Job{Job: job, t: t, dir: t.TempDir()}
+	j := &Job{Job: job, t: t, hides: c.Scheme().Hides(), dir: t.TempDir()}
 	write := func(name string, data []byte) error { return os.WriteFile(filepath.Join(j.dir, name), data, 0o600) }
 	values := circuit[int64(len(circuit))-c.ValuesBytes():]
 	must(t, errors.Join(write("body", c.Body()), write("values", values), write("spec", sp.Encode()), write("witness", slices.Concat(pieces...))))

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build linux && !portable
 
 package servers
 
@@ -24,7 +24,7 @@ const (
 // groupShares measures several groups in one proof. memberOf has the place that stands for a member of each group.
 var (
 	groupShares = []int{2, 2, 4, 8, 16}
-	memberOf    = map[int]int{16: 1, 4: 3, 2: 4}
+	memberOf    = map[int]int{16: 1, 8: 2, 4: 3, 2: 4}
 )
 
 // measure returns the latency without a network, by the number of workers.

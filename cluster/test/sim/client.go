@@ -7,7 +7,9 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/release"
+	"rpp-node/prover/registered"
 )
 
 // request is a client's wish: a submit that is tried until it is answered, or given up.
@@ -126,6 +128,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	do = func(next release.Next) {
 		switch next {
 		case release.Admit:
+			v.w.checkAdmissible(c, v.state.CommandVersion())
 			err := t.Admit(c, false)
 			if err != nil {
 				v.w.hit(seenRefusal)
@@ -150,6 +153,21 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 		}
 	}
 	do(release.Admit)
+}
+
+// checkAdmissible says that a real voter would pass the job of a user's circuit on to the leader.
+func (w *world) checkAdmissible(c *fsm.SubmitJob, logVersion uint32) {
+	if !c.IsRegistered() {
+		return
+	}
+	mostBytes := uint64(registered.MaxWitnessBytes)
+	if c.Attached {
+		mostBytes = registered.MaxAttachedBytes
+	}
+	err := jobspec.FitVersion(c, logVersion)
+	if err != nil || c.Cells > registered.MaxCells || c.WitnessBytes > mostBytes {
+		w.violate("a real cluster would refuse a job of %d cells and %d bytes (%v)", c.Cells, c.WitnessBytes, err)
+	}
 }
 
 // order proposes a command for somebody who waits for what comes of it.

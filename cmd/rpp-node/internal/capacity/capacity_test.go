@@ -197,7 +197,7 @@ func TestRefusals(t *testing.T) {
 		"cuont = 1": "line 3: kind.cuont: unknown key", "count = 2000": "count: 2000, but it must be from 0 to 1024", "price = nan": "price: NaN", "factor = 0": "factor: 0",
 		"min = 3\nmax = 2": "max: 2, but it must be from 3", "[[kind]]\nname = 'A'": "two kinds", "time.stat.fixed = '1s'": "stat", "time.state.fixed = 3": "has no unit",
 		"memory = 24": "line 3: kind.memory: 24 has no unit", "memory = '16384'": "16384 has no unit", "price = '0.4'": "line 3: kind.price: found text in quotation marks, want a number",
-		"like = 'c'": "kinds: cpu-1t", "time.state.cells_per_second = 1": "more than a day", "": "has no price", "[limits]\nqueue_jobs = 0": "queue_jobs: 0",
+		"like = 'c'": "kinds: cpu-1t", "time.state.cells_per_second = 1": "more than two weeks", "": "has no price", "[limits]\nqueue_jobs = 0": "queue_jobs: 0",
 	} {
 		q := question(past(), "")
 		var err error

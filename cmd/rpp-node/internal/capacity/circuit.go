@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
@@ -28,6 +29,7 @@ type Circuit struct {
 	FrugalBytes uint64 `json:"frugal_memory_bytes"`
 	// Threads says how much less memory a device needs for its own number of threads.
 	Threads registered.ThreadModel `json:"-"`
+	Hides   bool                   `json:"-"`
 	// Shape is zero if the jobs are never split.
 	Shape           load.Shape `json:"shape,omitzero"`
 	TraceBytes      int64      `json:"trace_bytes"`
@@ -73,16 +75,29 @@ func (c *Circuit) Job() *load.Job {
 	return j
 }
 
-// setMemory gives a job of the circuit its demand, and what devices save of it.
-func (c *Circuit) setMemory(j *scheduler.Job, bytes uint64) {
-	j.MemoryBytes, j.Savings = bytes, jobspec.ThreadSavings(c.Threads, bytes)
+// complete adds to a job what a leader derives from its circuit.
+func (c *Circuit) complete(j *scheduler.Job) {
+	recorded := fsm.Shape{BlockBytes: c.Shape.BlockBytes}
+	j.Savings = jobspec.ThreadSavings(c.Threads, j.MemoryBytes)
+	j.AllBlocksSaving = jobspec.AllBlocksSaving(c.Threads, recorded)
+	j.Frugal = jobspec.FrugalMode(c.Threads, recorded)
+	j.Hides = c.Hides
 }
 
-// addSavings applies setMemory to the circuit's jobs in a load.
-func (c *Circuit) addSavings(d *demand) {
+// fitMemory lowers a job's demand to that of frugal mode if no device holds it, as a leader does.
+func (c *Circuit) fitMemory(j *scheduler.Job, n scheduler.Need) {
+	if n.Devices != 1 || n.Obstacles != 0 {
+		j.MemoryBytes = min(j.MemoryBytes, c.FrugalBytes)
+		c.complete(j)
+	}
+}
+
+// completeAll completes the circuit's jobs in a load.
+func (c *Circuit) completeAll(d *demand) {
 	for _, a := range d.arrivals {
 		if j := &a.job; j.RateKey == c.Key && j.Cells == c.Cells && j.MemoryBytes == c.MemoryBytes {
-			c.setMemory(j, c.MemoryBytes)
+			c.complete(j)
+			a.circuit = c
 		}
 	}
 }
@@ -102,7 +117,7 @@ func (c *Circuit) slow(m *model, shapes []shape) error {
 			t.feed = c.Feed / 1000
 			t.source += fmt.Sprintf("; includes a feed of %.3g s", t.feed)
 			if t.total() > proofMax.Seconds() {
-				return refuse("the feed and the proof of one job would take more than a day: state a faster --link")
+				return refuse("the feed and the proof of one job would take more than two weeks: state a faster --link")
 			}
 		}
 	}

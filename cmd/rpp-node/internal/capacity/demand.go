@@ -24,9 +24,10 @@ type arrival struct {
 }
 
 type request struct {
-	job   scheduler.Job // without name and time
-	more  bool
-	shape int
+	job     scheduler.Job // without name and time
+	more    bool
+	shape   int
+	circuit *Circuit // nil for a job of a recording or of a built-in family
 }
 
 func demandOf(r *load.Recording) (*demand, error) {

@@ -70,6 +70,9 @@ func (d *device) granted(g scheduler.Grant) {
 	if r.luck.service {
 		p.whole = duration(t.draw(p.job.luck, r.off))
 	}
+	if len(g.Crew) <= 1 && !g.Resumes && d.memory < p.job.job.Frugal.BelowBytes {
+		p.whole = splitmodel.FrugalTime(p.whole)
+	}
 	feed := t.feedTo(len(g.Crew), &p.job.job, r.limits.SplitBytes)
 	if g.Crew != nil {
 		r.seat(p)

@@ -40,9 +40,10 @@ func (r *run) seat(p *part) {
 	p.group = g
 	p.member = splitmodel.Member{
 		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
-		Seat: slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
+		Seat:   slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
+		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 	}
-	if len(p.Crew) == 1 && !p.Resumes { // The scheduler knows that a device with all blocks needs less for each.
+	if len(p.Crew) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
 		p.member.Room = h.Blocks
 	}
 	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Shape == g.proof.Shape {

@@ -18,7 +18,7 @@ func TestSimulationAgreesWithSize(t *testing.T) {
 	c := circuitOf(t, shapetest.A)
 	c.Link, c.FrugalBytes = 100e6, c.MemoryBytes
 	for _, attached := range []bool{true, false} {
-		for _, memory := range []string{"", memoryFor(c, 1)} {
+		for _, memory := range []string{"", memoryFor(c, 1), "threads = 16"} {
 			c.Attached = attached
 			q := circuitQuestion(c, slowKind("x", memory), 10e9)
 			points := must(Size(q, 1)).Kinds[0].Points

@@ -11,7 +11,8 @@ const (
 	kindsMax   = 8    // of a file
 	devicesMax = 1024 // of a fleet: each is a worker, of which a scheduler takes no more
 	shapesMax  = 512  // of the jobs of a load
-	proofMax   = 24 * time.Hour
+	// proofMax bounds a proof on one device. A tenant's full queue of such proofs still fits a time.Duration.
+	proofMax = 14 * 24 * time.Hour
 	// seedsMin runs are the fewest whose extremes enclose 80 %.
 	seedsMin, seedsMax = 9, 1000
 	// workMax bounds jobs times seeds.

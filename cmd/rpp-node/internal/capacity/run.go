@@ -121,10 +121,10 @@ func (r *run) submit(a arrival, number int) {
 	}
 	binary.BigEndian.PutUint64(s.ID[:], uint64(number))
 	s.Spec, s.Accepted = s.ID, r.time()
-	v := r.scheduler.Admit(r.time(), scheduler.Ask{
-		Tenant: s.Tenant, Spec: s.Spec, RateKey: s.RateKey, Class: s.Class, Cells: s.Cells, MemoryBytes: s.MemoryBytes, More: a.more,
-		Savings: s.Savings, Shape: s.Shape, DevicesMax: s.DevicesMax,
-	})
+	if a.circuit != nil {
+		a.circuit.fitMemory(&s, r.scheduler.Need(askFor(&s, a.more)))
+	}
+	v := r.scheduler.Admit(r.time(), askFor(&s, a.more))
 	if r.tally.classes[s.Class].asked++; !v.OK {
 		r.tally.classes[s.Class].refused++
 		r.open--
@@ -139,6 +139,13 @@ func (r *run) submit(a arrival, number int) {
 			r.attend(s.ID)
 		}
 	})
+}
+
+func askFor(j *scheduler.Job, more bool) scheduler.Ask {
+	return scheduler.Ask{
+		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, More: more,
+		Savings: j.Savings, Shape: j.Shape, DevicesMax: j.DevicesMax,
+	}
 }
 
 // attend shows that the caller of an attached job is present. The caller gives up when the whole fleet is idle and no

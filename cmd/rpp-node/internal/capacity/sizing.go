@@ -44,9 +44,9 @@ type OneProof struct {
 	Shards      int    `json:"shards"`
 	MostShards  int    `json:"shards_per_worker"`
 	MemoryBytes uint64 `json:"memory_bytes_per_worker"`
-	// Frugal says that one worker makes the proof in frugal mode. The time of that mode is not known.
+	// Frugal says that one worker begins the proof in frugal mode, and that any others join it.
 	Frugal bool `json:"frugal"`
-	// Latency is 0 if it is not known. It includes the time on the network, of which the feed is a part.
+	// Latency is 0 if the job does not fit. It includes the time on the network, of which the feed is a part.
 	Latency float64 `json:"latency_ms"`
 	Network float64 `json:"network_ms"`
 	Meets   bool    `json:"meets"`
@@ -72,7 +72,6 @@ type idleCluster struct {
 	model  *model
 	time   timing
 	job    scheduler.Job
-	frugal bool
 	limits load.Limits
 	delay  float64 // in ms, as are the target and the result
 	target float64
@@ -92,10 +91,8 @@ func Size(q Question, targetMS float64) (*Sizing, error) {
 	for i, k := range s.Fleet.Kinds {
 		m := s.models[i]
 		c := idleCluster{model: m, time: m.times[0], job: schedulerJob(job), limits: limits, delay: s.measured.meanDelay(), target: targetMS}
-		q.Circuit.setMemory(&c.job, q.Circuit.MemoryBytes)
-		if c.frugal = m.need(limits, c.job).Devices != 1; c.frugal { // as a leader lowers the demand
-			q.Circuit.setMemory(&c.job, min(c.job.MemoryBytes, q.Circuit.FrugalBytes))
-		}
+		q.Circuit.complete(&c.job)
+		q.Circuit.fitMemory(&c.job, m.need(limits, c.job))
 		answer := c.size(&k)
 		if answer.Least > 0 && (chosen == nil || cmp.Or(cmp.Compare(answer.CostPerHour, chosen.CostPerHour), answer.Least-chosen.Least) < 0) {
 			chosen, out.Wanted = &answer, Devices{k.Name: answer.Least}
@@ -186,8 +183,8 @@ func (m *model) need(limits load.Limits, job scheduler.Job) scheduler.Need {
 
 func (c idleCluster) with(workers int) OneProof {
 	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []shape{{c.job.RateKey, c.job.Cells}}), workers)
-	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: c.frugal && f.Devices == 1}
-	if fits && !p.Frugal {
+	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: f.Frugal}
+	if fits {
 		p.Network = 1000 * (f.Wire.Seconds() + c.time.feedTo(f.Devices, &c.job, c.limits.SplitBytes))
 		p.Latency = c.delay + p.Network + f.Computing*c.wholeMS()
 		p.Meets = p.Latency <= c.target
@@ -213,11 +210,11 @@ func (c idleCluster) obstacle(need scheduler.Need) Obstacle {
 	c.limits.SplitBytes, c.time.feed = instantLink, 0
 	ideal := c.points()
 	largest := ideal[len(ideal)-1]
-	switch floor := c.delay + c.wholeMS()*(h.Repeated+h.Extension/float64(h.Blocks)); {
-	case largest.Latency == 0:
-		return Memory
+	switch floor := c.delay + c.wholeMS()*(h.Repeated+c.job.SerialOn(c.model.threads).Fixed+h.Extension/float64(h.Blocks)); {
 	case leastOf(ideal) > 0:
 		return Network
+	case largest.Used == 0 || largest.Frugal:
+		return Memory
 	case floor > c.target || largest.Used < scheduler.SeatsMax:
 		return RepeatedWork
 	}

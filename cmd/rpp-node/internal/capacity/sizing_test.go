@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"rpp-node/cluster/load"
 	"rpp-node/prover/definition"
@@ -92,9 +93,21 @@ func TestJobFitsOnlyAGroup(t *testing.T) {
 	if p := s.Kinds[0].Points; s.Wanted["x"] != 8 || p[6].Used != 0 || p[7].MemoryBytes > uint64(q.Fleet.Kinds[0].Memory) {
 		t.Errorf("%+v", s)
 	}
-	q.Circuit.FrugalBytes = c.Shape.SeatBytes
-	if p := must(Size(q, 1e6)).Kinds[0].Points; !p[6].Frugal || p[6].Meets || p[6].Latency != 0 || !p[7].Meets {
-		t.Errorf("with frugal mode: %+v", p)
+}
+
+func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
+	c := circuitOf(t, shapetest.A)
+	c.Threads = registered.ModelThreads(shapetest.A.System(t), shapetest.A.Statement().LogHeights, c.TraceBytes)
+	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
+	p := must(Size(q, 100e3)).Kinds[0].Points
+	if !p[0].Frugal || p[0].Latency != 130e3 || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {
+		t.Errorf("%+v", p)
+	}
+	q.Load = must(q.Circuit.AddTo(nil, "1/h", time.Hour, 1))
+	s := must(newStudy(t.Context(), q))
+	for _, want := range p[:4] {
+		got := s.runs([]int{want.Workers}, ofService, 1)[0].classes[all]
+		near(t, fmt.Sprintf("the latency on %d workers", want.Workers), got.P95, want.Latency, 0.15)
 	}
 }
 

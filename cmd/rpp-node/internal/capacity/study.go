@@ -82,7 +82,7 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 		return nil, err
 	}
 	if q.Circuit != nil {
-		q.Circuit.addSavings(s.demand)
+		q.Circuit.completeAll(s.demand)
 	}
 	return s, s.settleKinds(s.demand.shapes)
 }

@@ -121,7 +121,7 @@ func (d recorded) model(k *Kind, shapes []shape, others []recorded) (*model, err
 		case !known:
 			return nil, refuse("kind %s has no measurement that gives a time for %s: set like to a recorded kind, or enter an assumed time for the family", plaintext.Quote(k.Name), plaintext.Quote(s.key))
 		case t.mean > proofMax.Seconds():
-			return nil, refuse("kind %s would take more than a day for one %s", plaintext.Quote(k.Name), plaintext.Quote(s.key))
+			return nil, refuse("kind %s would take more than two weeks for one %s", plaintext.Quote(k.Name), plaintext.Quote(s.key))
 		}
 		o.times = append(o.times, t)
 	}

@@ -86,7 +86,7 @@ func workers(k capacity.KindSizing, target float64) Section {
 		}
 	}
 	if slices.ContainsFunc(k.Points, func(p capacity.OneProof) bool { return p.Frugal }) {
-		s.Text = append(s.Text, "One worker has the memory only for frugal mode, which takes longer by an amount that the model does not know.")
+		s.Text = append(s.Text, "One worker has the memory only for frugal mode, which takes longer. Workers that are too few for a normal split may join it.")
 	}
 	if k.Lack != "" {
 		s.Text = append(s.Text, "A cluster of this kind would refuse the job: "+k.Lack+".")
@@ -111,11 +111,12 @@ func conclusion(k capacity.KindSizing) string {
 }
 
 func outcome(p capacity.OneProof) string {
-	switch {
-	case p.Frugal:
-		return "frugal mode"
-	case p.Meets:
-		return "met"
+	text := "missed"
+	if p.Meets {
+		text = "met"
 	}
-	return "missed"
+	if p.Frugal {
+		return "frugal mode, " + text
+	}
+	return text
 }

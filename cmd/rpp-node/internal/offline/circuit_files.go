@@ -127,6 +127,20 @@ func explainHiding(err error) error {
 	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
 }
 
+// ReadBody reads a definition, which may lack values and commitment. It leaves large preprocessed values in their file, and returns a mapping of them.
+func ReadBody(name string) (s custom.Circuit, largeValues []byte, err error) {
+	large, err := largecircuit.Map(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if body, values, err := decode.Parts(large); err == nil {
+		s, err = decode.Body(body)
+		return s, values, err
+	}
+	s, err = readDefinition(name) // It also explains what is wrong with a large file.
+	return s, nil, err
+}
+
 // ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts. Only the second result has
 // the preprocessed values of a large file.
 func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {

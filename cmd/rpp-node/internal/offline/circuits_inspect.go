@@ -14,7 +14,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/soundness"
@@ -114,7 +113,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	s, largeValues, err := c.definition()
+	s, largeValues, err := ReadBody(c.Circuit)
 	if err != nil {
 		return err
 	}
@@ -150,20 +149,6 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return output.WriteJSON(e.Out, r)
 	}
 	return r.print(e, s)
-}
-
-// definition reads the circuit. It leaves large preprocessed values in their file, and returns a mapping of them.
-func (c *circuitsInspectCmd) definition() (s custom.Circuit, largeValues []byte, err error) {
-	large, err := largecircuit.Map(c.Circuit)
-	if err != nil {
-		return nil, nil, err
-	}
-	if body, values, err := decode.Parts(large); err == nil {
-		s, err = decode.Body(body)
-		return s, values, err
-	}
-	s, err = readDefinition(c.Circuit) // It also explains what is wrong with a large file.
-	return s, nil, err
 }
 
 // fingerprintOf computes the preprocessed commitment if the definition lacks it, because the

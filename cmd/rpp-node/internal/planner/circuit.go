@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
 )
 
 // circuitFlags describe the jobs of a user's own circuit.
@@ -71,7 +72,7 @@ func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error
 
 // describe reads the circuit, and computes what one of its jobs costs.
 func (f *circuitFlags) describe() (*capacity.Circuit, error) {
-	s, _, err := offline.ReadCircuit(f.Circuit)
+	s, _, err := offline.ReadBody(f.Circuit)
 	if err != nil {
 		return nil, err
 	}
@@ -79,23 +80,18 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The cost depends neither on the tenant nor on the contents of the traces.
-	const tenant = "planner"
-	file := st.Encode()
-	sp, job, err := s.PrepareAttached(tenant, file, [32]byte{})
-	attached := f.Attach || s.Scheme().Hides() || job.WitnessBytes > registered.MaxWitnessBytes
-	if err == nil && !attached { // a participant needs more memory for a stored witness
-		sp, job, err = s.PrepareStored(tenant, file, [32]byte{})
-	}
+	job, err := s.Estimate(st.Encode())
 	if err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, fmt.Errorf("a cluster would refuse the job: %w", jobspec.CircuitError(err))
 	}
+	scheme := s.Scheme()
+	attached := f.Attach || scheme.Hides() || job.WitnessBytes > registered.MaxWitnessBytes
 	return &capacity.Circuit{
-		Key: strings.Join([]string{sp.Family, sp.Field, sp.Hash}, "/"), LogHeights: sp.LogHeights,
+		Key: strings.Join([]string{spec.Registered, scheme.Field, scheme.Hash.String()}, "/"), LogHeights: st.LogHeights(),
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
 		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached, Link: f.Link.bitsPerSecond,
-		Threads: s.ModelThreads(sp.LogHeights, job.WitnessBytes),
+		Threads: s.ModelThreads(st.LogHeights(), job.WitnessBytes), Hides: scheme.Hides(),
 	}, nil
 }
 

@@ -1,0 +1,42 @@
+package scheduler
+
+import (
+	"math"
+	"slices"
+	"testing"
+)
+
+// jobB is a job of the benchmark shape B.
+var jobB = Job{Cells: 110e6, AttachedBytes: 253e6, Shape: Shape{Blocks: 4, Repeated: 0.17, Extension: 0.14, WireBytes: 29e6}}
+
+func TestCutPredictsMeasuredServers(t *testing.T) {
+	const wholeMS = 1318
+	for workers, measuredMS := range map[int]float64{1: 1486, 2: 1016, 4: 676, 16: 432} {
+		members := slices.Repeat([]Member{{Room: 4, Slowness: 1, Serial: jobB.SerialOn(16)}}, workers)
+		cut, _ := jobB.Shape.cutInto(logShardsMax, members)
+		if got := cut.Time * wholeMS; math.Abs(got/measuredMS-1) > 0.12 {
+			t.Errorf("%d workers: predicted %.0f ms, measured %.0f ms", workers, got, measuredMS)
+		}
+	}
+}
+
+func TestSplitMustRepaySerialWorkAndUpload(t *testing.T) {
+	for _, c := range []struct {
+		threads, workers int
+		gigabits         float64
+		want             int
+	}{
+		{1, 2, 100, 2},
+		{32, 2, 100, 1},
+		{16, 4, 10, 4},
+		{16, 4, 3, 1},
+	} {
+		config := DefaultConfig()
+		config.SplitBandwidth = c.gigabits * 1e9 / 8
+		config.RateDefault = 5.2e6
+		f, _ := ForecastOn(config, jobB, Device{Threads: c.threads, MemoryBytes: 8 << 30}, c.workers)
+		if f.Devices != c.want {
+			t.Errorf("%+v: %+v", c, f)
+		}
+	}
+}
