@@ -64,3 +64,17 @@ func TestFrugalDemandIsNoRefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestNewLeaderAwaitsOnlyMembersForAHeavyJob(t *testing.T) {
+	r := newRig(t)
+	for _, name := range []string{"a", "b", "c"} {
+		r.commit(&fsm.RemoveMember{NodeID: idOf(name)})
+	}
+	heavy := submission("t", "heavy")
+	heavy.Shape.WireBytes = 2 << 30
+	wantCode(t, "without a worker", r.Admit(heavy, false), fault.CodeNoDevice)
+	r.enrol("d", "d")
+	if err := r.Admit(heavy, false); err != nil {
+		t.Errorf("while a worker reconnects: %v", err)
+	}
+}

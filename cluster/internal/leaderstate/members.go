@@ -19,6 +19,7 @@ var errRemoved = errors.New("the worker was removed from the cluster")
 func (t *Term) readMembers() {
 	var members []*fsm.Member
 	t.cfg.State.View(func(s *fsm.State) { members = s.Members() })
+	t.hasWorkers = slices.ContainsFunc(members, func(m *fsm.Member) bool { return m.Role == fsm.RoleWorker })
 	before := t.members
 	t.members = make(map[scheduler.WorkerID]fsm.NodeID, len(members))
 	drained := map[scheduler.WorkerID]bool{}

@@ -67,6 +67,7 @@ type Term struct {
 	usage usageLog
 
 	reservations map[fsm.JobID]uint64
+	hasWorkers   bool // among the members
 	members      map[scheduler.WorkerID]fsm.NodeID
 	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
 	drained      map[scheduler.WorkerID]bool
