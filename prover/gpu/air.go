@@ -6,23 +6,15 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/internal/flat"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
-// scratchWords bounds the registers of all rows that are evaluated at once: about a large card's cache.
-const scratchWords = 12 << 20
-
-// registerWords is the size of the buffer for a program's registers in a launch of so many rows.
-func registerWords(p *flat.Program, rows int) int {
-	return pieces(rows, source.Rows) * source.Rows * p.Registers
-}
-
-// interpret runs a program over committed rows [from, to) of a table's matrices, in the program's order.
-// The matrices must be column-major.
-func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []view, from, to int, more ...any) {
+// interpret runs a program over stripes of a table's matrices, in the program's order. The matrices must be
+// column-major, and each stripe must begin with the first row of its shard.
+func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []view, over stripes, more ...any) {
 	for len(mats) < 3 { // nothing reads these
 		mats = append(mats, mats[0])
 	}
@@ -31,47 +23,59 @@ func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []vie
 	if periodic.width == 0 {
 		periodic.view = mats[0]
 	}
-	rows := launchRows(r.job, p, to-from)
-	code, scalars, scratch := constantsOf(p.Code), constantsOf(field.Words(e.Program.Scalars(e.Publics))), r.alloc(registerWords(p, rows))
+	from, to := over.position(), over.position()+over.rows()
+	launches := pieces(over.rows(), gpusize.LaunchRows(r.job, table, p))
+	rows := min(over.rows(), gpusize.GroupRows*pieces(over.rows(), launches*gpusize.GroupRows)) // a short last launch would take as long as the others
+	code, scalars, scratch := constantsOf(p.Code), constantsOf(field.Words(e.Program.Scalars(e.Publics))), r.alloc(gpusize.RegisterWords(p.Registers, rows))
 	defer r.free(scratch)
 	for ; from < to; from += rows {
 		count := min(rows, to-from)
 		args := []any{count, code, len(p.Code) / 4, scalars, scratch, mats[0], mats[1], mats[2],
-			periodic.view, periodicPlace(r.job, table), periodic.shift, from, r.job.LogHeights[table]}
+			periodic.view, periodicPlace(r.job, table), periodic.shift, from, ntt.Log(over.length), over.stride - over.length, r.job.LogHeights[table]}
 		r.launch(source.AIR.For(r.x), kernel, pieces(count, source.Rows), 1, append(args, more...)...)
 	}
 }
 
-// evaluate downloads a shard's part of each quotient, by table. With keep, the values stay on the GPU instead.
-func (r *run) evaluate(at int, keep bool) map[int][]field.E {
-	j, out := r.job, map[int][]field.E{}
+// evaluate downloads each shard's part of each quotient. With keep, the values stay on the GPU instead.
+func (r *run) evaluate(out results, shards shardRange, keep bool) {
+	j := r.job
+	for at := shards.from; at < shards.to; at++ {
+		*out[at] = shard.Result{Kept: keep, Values: map[int][]field.E{}}
+	}
 	r.awaitTerminals()
 	for table, m := range j.Round(system.Main).Mats {
-		from, to := j.Among(&m, j.LogQuotient(table), at)
-		set, sampled := r.quotientSamples(table)
-		if sampled {
-			from, to = set.Rows(at)
+		if !j.EvaluatedByShards(table) {
+			continue
 		}
-		if from == to || !j.EvaluatedByShards(table) {
+		set, sampled := r.quotientSamples(table)
+		rows := r.stripesOf(shards, j.LDELog(&m), func(at int) (int, int) {
+			if sampled {
+				return set.Rows(at)
+			}
+			return j.Among(&m, j.LogQuotient(table), at)
+		})
+		if rows.count == 0 {
 			continue
 		}
 		if keep {
-			r.quotient(r.keptQuotient(table).buffer, 0, table, from, to)
+			r.quotient(r.keptQuotient(table).buffer, 0, table, rows)
 			continue
 		}
-		values := r.alloc((to - from) * r.x.D)
-		r.quotient(values, from, table, from, to)
+		values := r.alloc(rows.rows() * r.x.D)
+		r.quotient(values, rows.position(), table, rows)
 		if sampled {
-			r.interpolateSample(byRows(values, to-from, r.x.D), set, at)
+			r.interpolateSamples(byRows(values, rows.rows(), r.x.D), set, rows)
 		}
-		out[table] = r.downloadExt(values, to-from)
+		all := r.downloadExt(values, rows.rows())
+		for i := range rows.count {
+			out[rows.shard(i)].Values[table] = portion(all, i, rows.count)
+		}
 		r.free(values)
 	}
-	return out
 }
 
-// quotient evaluates a table's quotient on committed rows [from, to), into a buffer that begins with row first.
-func (r *run) quotient(values driver.Buffer, first, table, from, to int) {
+// quotient evaluates a table's quotient on stripes, into a buffer that begins at the position first.
+func (r *run) quotient(values driver.Buffer, first, table int, rows stripes) {
 	j := r.job
 	var mats []view
 	for _, k := range []system.RoundKind{system.Main, system.Permutation, system.Preprocessed} {
@@ -81,7 +85,7 @@ func (r *run) quotient(values driver.Buffer, first, table, from, to int) {
 	}
 	e := j.Constraints(table, &r.seen.Challenges, r.terminals[table])
 	coefficients := constantsOf(field.Words(slices.Concat(e.Coefficients...)))
-	r.interpret("quotient", e, table, mats, from, to,
+	r.interpret("quotient", e, table, mats, rows,
 		j.Sys.LogCosets(), r.x.Base.RootInv(j.LogHeights[table]), r.twiddles, coefficients, e.Program.Outputs(), values, first)
 }
 

@@ -3,13 +3,11 @@ package gpu
 import (
 	"fmt"
 
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 )
-
-// auditPaths is how many leaves of a subtree are hashed again, with all nodes and rows above them.
-const auditPaths = 32
 
 // sequence is the state of a generator of pseudo-random words: Knuth's linear congruential one for MMIX.
 type sequence uint64
@@ -32,7 +30,7 @@ type paths struct {
 // The samples arrive with the top, so the tree is checked before its result is given out. They are drawn from
 // the trees that the device has made before, which is enough against faults, but not against an enemy.
 func (r *run) audit(t *subtree, suite merkle.Suite, top int) {
-	p := paths{leaves: make([]uint32, auditPaths), rows: map[int]matrix.Matrix{}}
+	p := paths{leaves: make([]uint32, gpusize.AuditPaths), rows: map[int]matrix.Matrix{}}
 	for i := range p.leaves {
 		p.leaves[i] = r.samples.next() % uint32(t.leaves)
 	}
@@ -58,21 +56,21 @@ func (r *run) audit(t *subtree, suite merkle.Suite, top int) {
 // check hashes the paths, and compares their ends with the top of the subtree.
 func (p *paths) check(suite merkle.Suite, t *subtree) error {
 	pairs := digests(p.pairs.Values)
-	made, hashed := make([]merkle.Digest, auditPaths), make([]merkle.Digest, auditPaths)
+	made, hashed := make([]merkle.Digest, gpusize.AuditPaths), make([]merkle.Digest, gpusize.AuditPaths)
 	suite.HashRows(made, merkle.Rows(p.rows[t.leaves]))
 	for width := t.leaves; width > len(t.top); width /= 2 {
 		for k, i := range t.above(p.leaves, width) {
 			pairs[2*k+int(i%2)] = made[k]
 		}
-		suite.CompressPairs(made, pairs[:2*auditPaths])
+		suite.CompressPairs(made, pairs[:2*gpusize.AuditPaths])
 		if rows, ok := p.rows[width/2]; ok {
 			suite.HashRows(hashed, merkle.Rows(rows))
 			for k := range made {
 				pairs[2*k], pairs[2*k+1] = made[k], hashed[k]
 			}
-			suite.CompressPairs(made, pairs[:2*auditPaths])
+			suite.CompressPairs(made, pairs[:2*gpusize.AuditPaths])
 		}
-		pairs = pairs[2*auditPaths:]
+		pairs = pairs[2*gpusize.AuditPaths:]
 	}
 	for k, i := range t.above(p.leaves, len(t.top)) {
 		if made[k] != t.top[i] {

@@ -64,11 +64,12 @@ type exam struct {
 	smallStrips  bool             // if set, even small matrices are uploaded in strips
 }
 
+// standardExam has an even plan with one of the hashes, so that a check covers both kinds of plans.
 func standardExam(x *field.Ext, hash merkle.Kind) *exam {
 	var words sequence
 	return &exam{
 		x: x, hash: hash, fri: fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 4, QueryPoWBits: 8},
-		plan: shard.Plan{LogShards: 1, LogCrown: 2}, logs: []int{7, 5, 5, 2}, widths: []int{37, 3, 16, 5},
+		plan: shard.Plan{LogShards: 2, LogCrown: 2, Even: hash == merkle.Keccak}, logs: []int{7, 5, 5, 2}, widths: []int{37, 3, 16, 5},
 		draw: func() field.Elem { return field.Elem(words.next() % x.Base.Modulus()) },
 	}
 }
@@ -155,11 +156,16 @@ func (d *Device) smallStrips() (restore func()) {
 // examiner runs each step twice.
 type examiner struct {
 	reference shard.Runner
-	candidate shard.Accelerated
+	candidate *run
 }
 
 func (x examiner) RunStep(s *shard.Step) ([]shard.Result, error) {
 	want, err := x.reference.RunStep(s)
+	var together []int // The first shard is left out, so that the ranges have several sizes and offsets.
+	for i := 1; i < len(want); i++ {
+		together = append(together, i)
+	}
+	x.candidate.queue(s, together...)
 	for i := range want {
 		got, err := x.candidate.Do(s, i)
 		if err != nil {

@@ -74,7 +74,7 @@ func (d *Device) checkNTT(x *field.Ext, c nttCase) error {
 	d.ship(whole, ntt.Reversed, v)
 	if inner := v.rows(top, top+height).columns(left, left+width); c.values {
 		list := passes(c.log, c.sideMin)
-		r.transform(inner, list, r.beginTransform(inner, list, 0, 1<<c.log/2), true, f.One(), shift)
+		r.transform(inner, list, r.beginTransform(inner, list, 0, 1<<c.log/2), true, shift)
 	} else {
 		r.evaluateCoefficients(inner, shift)
 	}

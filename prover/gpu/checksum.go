@@ -73,8 +73,8 @@ func (c checksum) columns(width, from, to int) (part checksum) {
 // passed to ship.
 func (r *run) deviceChecksum(v view, in ntt.Order, words int) checksum {
 	count := v.height * v.width / words
-	cells, weights := r.alloc(count*words), r.ratios(field.E{}, r.x.One(), r.checkPoint, 0, count)
+	cells, weights := r.alloc(count*words), r.reciprocals(r.checkPoint, 0, count)
 	defer r.free(cells, weights)
 	r.arrange(byRows(cells, v.height, v.width), v, reversedBits(in, v.height))
-	return r.weigh(byRows(cells, count, words), weights)
+	return r.weigh(byRows(cells, count, words), oneStripe(0, count), weights)
 }

@@ -35,7 +35,7 @@ func TestOnStandIn(t *testing.T) {
 			t.Errorf("a kernel that does not exist: %v", err)
 		}
 		t.Run("feed", feedGate)
-		t.Run("quotient", quotientGate)
+		t.Run("launches", launchesGate)
 		t.Run("overlap", testStripsOverlapKernels)
 		t.Run("compute mode", testComputeMode)
 		t.Run("MIG", testMIG)

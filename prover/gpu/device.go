@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpusize"
 )
 
 // Device is an open GPU.
@@ -24,7 +25,7 @@ type Device struct {
 	pool
 	staging
 	batch
-	stripWords int   // the constant of that name, except during smallStrips
+	stripWords int   // gpusize.StripWords, except during smallStrips
 	err        error // the job's first
 	usage      Usage
 	takeTurn   func() (give func())  // nil unless the card is shared
@@ -35,7 +36,7 @@ type Device struct {
 func newDevice(info Info, d driver.Driver) *Device {
 	return &Device{
 		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
-		pool: newPool(Room(info)), stripWords: stripWords, passed: map[*field.Field]bool{},
+		pool: newPool(Room(info)), stripWords: gpusize.StripWords, passed: map[*field.Field]bool{},
 	}
 }
 

@@ -1,6 +1,8 @@
 package gpu
 
 import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
 )
@@ -24,11 +26,20 @@ func (r *run) matrixSamples(m *system.Mat) (sampling.Set, bool) {
 	return set, ok && r.job.Plan.Even
 }
 
-// interpolateSample replaces the values of a quotient on a shard's sample by their coefficients, in natural order.
-func (r *run) interpolateSample(values view, set sampling.Set, at int) {
+// interpolateSamples replaces the values of a quotient on each sample by their coefficients, in natural order.
+func (r *run) interpolateSamples(values view, set sampling.Set, rows stripes) {
+	f := r.x.Base
 	v := r.newColumns(values.height, values.width)
 	defer r.free(v.buffer)
 	r.arrange(v, values, 0)
-	r.interpolateCoset(v, set.Shift(r.x.Base, at))
+	// Each sample of each column is a column of this view.
+	samples := view{buffer: v.buffer, down: 1, across: rows.length, height: rows.length, width: rows.count * v.width}
+	r.interpolate(samples)
+	inverseShifts := make([]field.Elem, rows.count)
+	for i := range inverseShifts {
+		inverseShifts[i] = f.Inv(set.Shift(f, rows.shard(i)))
+	}
+	r.launch(source.NTT.For(r.x), "scale", samples.height, samples.width,
+		samples, f.Inv(f.FromUint(uint64(samples.height))), constantsOf(field.Words(inverseShifts)), rows.count)
 	r.arrange(values, v, 0)
 }

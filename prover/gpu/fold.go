@@ -8,17 +8,18 @@ import (
 	"rpp-node/prover/gpu/internal/source"
 )
 
-type wordKey struct{ log, shard int }
+type wordKey struct {
+	log    int
+	shards shardRange
+}
 
-// length is that of a shard of a codeword.
-func (r *run) length(log int) int { return 1 << (log - r.job.Plan.LogShards) }
-
-// reduce returns the reduced openings of a shard's rows of one log height.
-func (r *run) reduce(h, at int) driver.Buffer {
-	if word, ok := r.reduced[wordKey{h, at}]; ok {
+// reduce returns the reduced openings of a range's rows of one log height.
+func (r *run) reduce(h int, shards shardRange) driver.Buffer {
+	if word, ok := r.reduced[wordKey{h, shards}]; ok {
 		return word
 	}
-	j, x, n, c := r.job, r.x, r.length(h), r.seen.Claims
+	j, x, c := r.job, r.x, r.seen.Claims
+	first, n := shards.from*r.shardLength(h), shards.count()*r.shardLength(h)
 	word := r.newColumns(n, x.D)
 	r.wipe(word)
 	var inverses []driver.Buffer
@@ -30,32 +31,32 @@ func (r *run) reduce(h, at int) driver.Buffer {
 			var pairs []field.E
 			for k, z := range j.Points(&m, r.seen.Zeta) {
 				if pairs = append(pairs, c.Starts[ri][i][k], c.Sums[ri][i][k]); k == len(inverses) {
-					inverses = append(inverses, r.ratios(field.E{}, x.One(), z, at*n, (at+1)*n))
+					inverses = append(inverses, r.reciprocals(z, first, first+n))
 				}
 			}
 			alphas, claims := r.extConstants(x.Powers(c.Alpha, m.Width)...), r.extConstants(pairs...)
-			r.launch(source.FRI.For(x), "reduce", n, 1, word.buffer, r.part(r.commitment(round.Kind).mats[i], at), m.Width,
+			r.launch(source.FRI.For(x), "reduce", n, 1, word.buffer, r.part(r.commitment(round.Kind).mats[i], shards), m.Width,
 				alphas, claims, len(pairs)/2, inverses[0], inverses[len(inverses)-1])
 		}
 	}
 	r.free(inverses...)
-	r.reduced[wordKey{h, at}] = word.buffer
+	r.reduced[wordKey{h, shards}] = word.buffer
 	return word.buffer
 }
 
-// codeword returns a shard of the codeword after so many rounds, with the input of its height rolled in if
+// codeword returns a range's part of the codeword after so many rounds, with the input of its height rolled in if
 // that is cut.
-func (r *run) codeword(rounds, at int) driver.Buffer {
+func (r *run) codeword(rounds int, shards shardRange) driver.Buffer {
 	log := r.job.LogCodeword(rounds)
 	if rounds == 0 {
-		return r.reduce(log, at)
-	} else if word, ok := r.words[wordKey{log, at}]; ok {
+		return r.reduce(log, shards)
+	} else if word, ok := r.words[wordKey{log, shards}]; ok {
 		return word
 	}
-	word, arity := r.codeword(rounds-1, at), r.job.Arities[rounds-1]
+	word, arity := r.codeword(rounds-1, shards), r.job.Arities[rounds-1]
 	input, roll := word, slices.Contains(r.job.CutHeights(), log)
 	if roll {
-		input = r.reduce(log, at)
+		input = r.reduce(log, shards)
 	}
 	var squares []field.E
 	for level := range arity + 1 {
@@ -63,27 +64,36 @@ func (r *run) codeword(rounds, at int) driver.Buffer {
 	}
 	betas := r.extConstants(squares...)
 	for level := range arity {
-		n := r.length(log + arity - 1 - level)
+		length := r.shardLength(log + arity - 1 - level)
+		n := shards.count() * length
 		half := r.alloc(n * r.x.D)
-		r.launch(source.FRI.For(r.x), "fold", n, 1, half, word, r.inverses, at*n, betas, level, input, roll && level == arity-1)
+		r.launch(source.FRI.For(r.x), "fold", n, 1, half, word, r.inverses, shards.from*length, betas, level, input, roll && level == arity-1)
 		if level > 0 {
 			r.free(word)
 		}
 		word = half
 	}
-	r.words[wordKey{log, at}] = word
+	r.words[wordKey{log, shards}] = word
 	return word
 }
 
-// gather downloads a shard of the codeword, and of every shorter input.
-func (r *run) gather(at int) map[int][]field.E {
+// gather downloads a range's part of the codeword, and of every shorter input.
+func (r *run) gather(out results, shards shardRange) {
 	rounds := len(r.seen.Betas)
 	top := r.job.LogCodeword(rounds)
-	out := map[int][]field.E{top: r.downloadExt(r.codeword(rounds, at), r.length(top))}
+	byHeight := map[int][]field.E{top: r.downloadExt(r.codeword(rounds, shards), shards.count()*r.shardLength(top))}
 	for _, h := range r.job.CutHeights() {
 		if h < top {
-			out[h] = r.downloadExt(r.reduce(h, at), r.length(h))
+			byHeight[h] = r.downloadExt(r.reduce(h, shards), shards.count()*r.shardLength(h))
 		}
 	}
-	return out
+	for at, result := range out {
+		if !shards.contains(at) {
+			continue
+		}
+		result.Values = map[int][]field.E{}
+		for h, values := range byHeight {
+			result.Values[h] = portion(values, at-shards.from, shards.count())
+		}
+	}
 }

@@ -92,27 +92,18 @@ func (r *run) chunkMask(m *system.Mat, mat, n int) matrix.Matrix {
 	return sum
 }
 
-// saltOf is the number of columns that follow each matrix of a commitment on the GPU. The tree of the
-// preprocessed columns stays on the host, and so do its salts.
-func saltOf(j *shard.Job, k system.RoundKind) int {
-	if k == system.Preprocessed {
-		return 0
-	}
-	return j.Sys.Hiding().Salt
-}
-
 // salt fills a view with the salts of one matrix of a tree from the given row on, and returns their checksum.
 func (r *run) salt(v view, id shard.TreeID, mat, first int) checksum {
 	return r.shipRandom(r.job.SaltRows(r.workers(), id, mat, first, v.height), ntt.Reversed, v)
 }
 
-// saltedRows returns a copy of a shard's rows of a codeword, each followed by its salt. The caller hashes
+// saltedRows returns a copy of a range's rows of a codeword, each followed by its salt. The caller hashes
 // the copy and then calls done, which checks and frees it.
-func (r *run) saltedRows(rows view, id shard.TreeID, at int) (v view, done func()) {
+func (r *run) saltedRows(rows view, id shard.TreeID, shards shardRange) (v view, done func()) {
 	v = r.newColumns(rows.height, rows.width+r.job.Trees(id).Salt)
 	r.arrange(v, rows, 0)
 	salts := v.columns(rows.width, v.width)
-	shipped := r.salt(salts, id, 0, at*rows.height)
+	shipped := r.salt(salts, id, 0, shards.from*rows.height/shards.count())
 	return v, func() {
 		r.expect("the salts of a FRI codeword", salts, ntt.Reversed, shipped)
 		_, words := lines(rows.height, rows.width)

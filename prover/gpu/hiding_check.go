@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
@@ -53,14 +53,14 @@ func (r *run) checkInputs() {
 // It copies a band of columns at a time, to save memory.
 func (r *run) checkMatrix(committed view, k system.RoundKind, mat int) {
 	m := &r.job.Round(k).Mats[mat]
-	if salt := saltOf(r.job, k); salt > 0 {
+	if salt := gpusize.SaltOf(r.job, k); salt > 0 {
 		r.expect(fmt.Sprint("the salts of table ", m.Table), committed.columns(m.Width, m.Width+salt), ntt.Reversed, r.shipped[maskKey{mask.Salts, k, mat}])
 	}
 	var trace checksum
 	if k == system.Main { // another trace, such as zeros, may satisfy the constraints too
 		trace = r.hostChecksum(r.traces[m.Table])
 	}
-	columns := bandColumns(m.LogHeight, m.Width, r.stripWords)
+	columns := gpusize.BandColumns(m.LogHeight, m.Width, r.stripWords)
 	copied := r.newColumns(1<<m.LogHeight, columns)
 	defer r.free(copied.buffer)
 	for from := 0; from < m.Width; from += columns {
@@ -69,10 +69,6 @@ func (r *run) checkMatrix(committed view, k system.RoundKind, mat int) {
 		r.checkBand(v, from, k, mat, trace)
 	}
 }
-
-// bandColumns returns the width of the bands of a matrix with 2^log rows. They have about so many words, unless the
-// matrix is tall.
-func bandColumns(log, width, words int) int { return min(width, max(source.Strip, words>>log)) }
 
 // checkBand is checkMatrix for a copy of a band of the matrix's first coset, from column left on. For a matrix of the main
 // round, trace is the checksum of its trace.
@@ -133,19 +129,4 @@ func (r *run) hashAgain(t *subtree, id shard.TreeID, stop int) {
 			r.err = fmt.Errorf("%w: two computations of a Merkle tree with %d leaves differ", shard.ErrWrong, t.leaves)
 		}
 	})
-}
-
-// checkWords bounds the buffers that these checks add to the Footprint: a second tree, or two copies of a band.
-func checkWords(j *shard.Job) (most int) {
-	if !j.Sys.Hides() {
-		return 0
-	}
-	for _, r := range j.Rounds {
-		for _, m := range r.Mats {
-			if j.Sharded(&m) && r.Kind != system.Preprocessed {
-				most = max(most, 2*bandColumns(m.LogHeight, m.Width, stripWords)<<m.LogHeight, 2*digestWords<<j.LDELog(&m))
-			}
-		}
-	}
-	return most
 }

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
@@ -73,7 +74,7 @@ func checkedShapes(j *shard.Job) (shapes [][2]int) {
 			default:
 				shapes = append(shapes, [2]int{n, random}, [2]int{n, m.Width})
 			}
-			shapes = append(shapes, [2]int{1 << j.LDELog(&m), saltOf(j, r.Kind)})
+			shapes = append(shapes, [2]int{1 << j.LDELog(&m), gpusize.SaltOf(j, r.Kind)})
 		}
 	}
 	for id := (shard.TreeID{Folding: true}); j.Cut(id); id.Index++ {

@@ -51,7 +51,7 @@ func fuzzedExam(seed int) *exam {
 	e := &exam{
 		x: source.Extensions()[seed%3], hash: hashes[seed%2],
 		fri:  fri.Params{LogBlowup: 1 + rng.IntN(3), MaxLogArity: 1 + rng.IntN(4), NumQueries: 1 + rng.IntN(9), QueryPoWBits: rng.IntN(9), CapHeight: rng.IntN(2)},
-		plan: shard.Plan{LogShards: rng.IntN(4), LogCrown: rng.IntN(3), LogGather: rng.IntN(7)},
+		plan: shard.Plan{LogShards: rng.IntN(4), LogCrown: rng.IntN(3), LogGather: rng.IntN(7), Even: seed%5 < 2},
 
 		smallStrips: seed%7 < 4,
 	}

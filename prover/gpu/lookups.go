@@ -41,7 +41,7 @@ func (r *run) lookups(v view, table int) {
 		defer r.free(prep.buffer)
 		mats = append(mats, prep)
 	}
-	r.interpret("fractions", r.job.Fractions(table, &r.seen.Challenges), table, mats, 0, trace.height, v.width, sound)
+	r.interpret("fractions", r.job.Fractions(table, &r.seen.Challenges), table, mats, oneStripe(0, trace.height), v.width, sound)
 	flag := r.download(sound, 0, 1)
 	r.then(func() { r.unsound[table] = flag[0] == 0 })
 	r.terminals[table] = r.runningSum(v, r.job.LogHeights[table])

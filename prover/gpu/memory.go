@@ -7,9 +7,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/system"
+	"rpp-node/prover/gpusize"
 )
 
 // pool keeps buffers for the next job, because allocating and freeing make the host wait for the GPU.
@@ -39,8 +37,6 @@ const (
 	spareBytes = 16 << 20
 	// contextBytes estimates the memory that the driver takes for each further process.
 	contextBytes = 512 << 20
-	// smallWords is what Footprint allows for partial pages, and for the constants and results of a batch.
-	smallWords = 2 << 20
 )
 
 // Room is the memory that jobs may take on a card that nobody else uses. It leaves out what the driver needs for
@@ -82,7 +78,7 @@ func (d *Device) plan(need int64) {
 	available := held + min(Room(d.Info)-held, free)
 	d.room = min(max(d.share(), need), held+min(Room(d.Info)-held, free-spareBytes))
 	d.usage.Predicted = max(d.usage.Predicted, need)
-	if err == nil && (need > Room(d.Info) || need-4*(smallWords+scratchWords) > available) {
+	if err == nil && (need > Room(d.Info) || need-gpusize.AllowanceBytes > available) {
 		err = fmt.Errorf("the proof needs %d MiB, but only %d MiB of %s are available", need>>20+1, available>>20, d.Name)
 	}
 	d.err = cmp.Or(d.err, err)
@@ -213,70 +209,3 @@ func (d *Device) Trim() {
 // Admits is the most that a proof may take on a processor, if it is to fit a GPU with that room, and a host
 // that may have to finish it; 0 for a host without a bound.
 func Admits(room, host int64) int64 { return min(room/2, cmp.Or(host/5*2, room)) }
-
-// Footprint bounds the bytes that a job takes on a device.
-func Footprint(j *shard.Job) int64 {
-	const tree = 2 * 8 // words of a tree for each leaf
-	s, top := j.Sys, j.LogMax()
-	// Commitments are kept to the end. Beside them lie first the traces for the lookups, then the values of the
-	// quotient, and at last the codewords. The parts of an opening come before the codewords.
-	kept := smallWords + 2<<top
-	var traces, quotient, passing, parts, words int
-	for _, r := range j.Rounds {
-		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) {
-			kept += tree << j.LogLeaves(id)
-		}
-		for _, m := range r.Mats {
-			if !j.Sharded(&m) {
-				continue
-			}
-			values := m.Width << m.LogHeight
-			kept += m.Width << j.LDELog(&m)
-			switch {
-			case r.Kind == system.Main && s.Layout.Tables[m.Table].Width() > 0:
-				traces += values
-			case r.Kind == system.Quotient:
-				quotient += values
-			}
-			passing = max(passing, passingWords(j, r.Kind, &m))
-			parts = max(parts, m.Width*s.Ext.D<<(m.LogHeight/2))
-		}
-	}
-	for _, h := range j.CutHeights() {
-		words += s.Ext.D << h
-	}
-	for id := (shard.TreeID{Folding: true}); j.Cut(id); id.Index++ {
-		words += (s.Ext.D + tree) << j.LogLeaves(id)
-	}
-	return 4 * int64(kept+userWords(j)+max(max(traces, quotient)+passing, max(parts, words)+2*s.Ext.D<<top))
-}
-
-// passingWords bounds the buffers that live only while a matrix is made, or while its table is evaluated.
-func passingWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
-	values := m.Width << m.LogHeight
-	most := max(stripSize(m.LogHeight, m.Width, ntt.Natural), usedScratchWords(j, m.Table)+j.Sys.Ext.D<<j.LDELog(m))
-	switch k {
-	case system.Preprocessed:
-		if j.Sys.Layout.Tables[m.Table].Width() > 0 { // the lookups read a copy on the trace domain
-			most += values
-		}
-		return max(most, stripSize(j.LDELog(m), m.Width, ntt.Reversed))
-	case system.Main:
-		given, _ := j.Given(m.Table)
-		return max(most, len(given.Values))
-	case system.Quotient: // the mask of a chunk is transformed whole
-		return max(most, values)
-	}
-	return most
-}
-
-// usedScratchWords bounds the part of scratchWords that the programs of a table use.
-func usedScratchWords(j *shard.Job, table int) (most int) {
-	if j.Programs == nil {
-		return scratchWords
-	}
-	for _, p := range j.Programs.Of(table) {
-		most = max(most, registerWords(p.Flat(), 1<<j.LogQuotient(table)))
-	}
-	return min(most, scratchWords)
-}

@@ -45,7 +45,7 @@ func (r *run) fillTwiddles(log int) {
 // writes the values on a coset of v's height. The first point of that coset is shift times the first point
 // of the given values. Rows are in committed order.
 func (r *run) extend(v view, log int, shift field.Elem) {
-	r.transform(v, passes(log, sectorBits), 0, true, r.x.Base.One(), shift)
+	r.transform(v, passes(log, sectorBits), 0, true, shift)
 }
 
 // beginTransform runs the first pass of a transform of values for the tiles that end in the rows (from, to] of v. It returns
@@ -63,7 +63,7 @@ func (r *run) beginTransform(v view, list []pass, from, to int) int {
 // evaluateCoefficients replaces coefficients in natural order by the values on the coset of v's height that
 // begins at shift, in committed order.
 func (r *run) evaluateCoefficients(v view, shift field.Elem) {
-	r.transform(v, passes(ntt.Log(v.height), sectorBits), 0, false, r.x.Base.One(), shift)
+	r.transform(v, passes(ntt.Log(v.height), sectorBits), 0, false, shift)
 }
 
 // interpolate replaces values on a subgroup, in committed order, by the coefficients times v's height.
@@ -73,28 +73,21 @@ func (r *run) interpolate(v view) {
 	}
 }
 
-// interpolateCoset is the inverse of evaluateCoefficients. Only an extension can scale coefficients, so it first
-// moves the values to the subgroup.
-func (r *run) interpolateCoset(v view, shift field.Elem) {
-	f := r.x.Base
-	r.transform(v, passes(ntt.Log(v.height), sectorBits), 0, true, f.Inv(f.FromUint(uint64(v.height))), f.Inv(shift))
-	r.interpolate(v)
-}
-
 // launchPass launches a kernel of the NTT for every tile of v.
 func (r *run) launchPass(kernel string, v view, p pass, more ...any) {
 	tiles := v.height >> (p.side + p.layers)
 	r.launch(source.NTT.For(r.x), kernel, tiles*source.Group, v.width, append([]any{v, p.gap, p.layers, p.side}, more...)...)
 }
 
-// transform evaluates polynomials, times scale, on all rows of v, which must be column-major. The first rows, as many as
+// transform evaluates polynomials on all rows of v, which must be column-major. The first rows, as many as
 // the passes cover, give the polynomials by their values or by their coefficients. The last pass of the interpolation
 // and the first pass of the evaluation are one launch. beginTransform has covered the first begun rows.
-func (r *run) transform(v view, list []pass, begun int, values bool, scale, shift field.Elem) {
+func (r *run) transform(v view, list []pass, begun int, values bool, shift field.Elem) {
 	lower, top := list[:len(list)-1], list[len(list)-1]
 	f, n := r.x.Base, 1<<(top.gap+top.layers)
+	scale := f.One()
 	if values {
-		scale = f.Mul(scale, f.Inv(f.FromUint(uint64(n))))
+		scale = f.Inv(f.FromUint(uint64(n)))
 		for _, p := range lower {
 			r.launchPass("interpolate", v.rows(begun, n), p, r.inverses, begun)
 			begun = 0

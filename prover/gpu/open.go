@@ -1,20 +1,17 @@
 package gpu
 
 import (
-	"slices"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
 )
 
-// ratios returns (a·x + b)/(z - x) at committed rows [from, to). Expanded by the conjugates of z - x, the
+// ratios returns (a[i]·x + b)/(z - x) at the rows of each stripe i. Expanded by the conjugates of z - x, the
 // denominator lies in the base field, where an inverse is cheap.
-func (r *run) ratios(a, b, z field.E, from, to int) driver.Buffer {
+func (r *run) ratios(a []field.E, b, z field.E, rows stripes) driver.Buffer {
 	x := r.x
 	times := func(p []field.E, a, b field.E) []field.E { // by a·X + b, highest coefficient first
 		out := make([]field.E, len(p)+1)
@@ -27,63 +24,83 @@ func (r *run) ratios(a, b, z field.E, from, to int) driver.Buffer {
 	for k := 1; k < x.D; k++ {
 		conjugates = times(conjugates, minus, x.Frobenius(z, k))
 	}
-	polynomials, out := r.extConstants(slices.Concat(times(conjugates, a, b), times(conjugates, minus, z))...), r.alloc((to-from)*x.D)
-	r.launch(source.FRI.For(x), "ratios", to-from, 1, out, polynomials, r.twiddles, from)
+	polynomials := times(conjugates, minus, z)
+	for _, a := range a {
+		polynomials = append(polynomials, times(conjugates, a, b)...)
+	}
+	out := r.alloc(rows.rows() * x.D)
+	r.launch(source.FRI.For(x), "ratios", rows.length, rows.count, out, r.extConstants(polynomials...), r.twiddles, rows.first, rows.stride)
 	return out
 }
 
-// weights are field.Ext.BarycentricWeights times a factor, for committed rows that lie within one coset of 2^log points.
-func (r *run) weights(z, factor field.E, log, from, to int) driver.Buffer {
+// reciprocals returns 1/(z - x) at committed rows [from, to).
+func (r *run) reciprocals(z field.E, from, to int) driver.Buffer {
+	return r.ratios([]field.E{{}}, r.x.One(), z, oneStripe(from, to))
+}
+
+// barycentricScale is the factor of x/(z - x) in field.Ext.BarycentricWeights, for the coset of 2^log points that contains a committed row.
+func (r *run) barycentricScale(z field.E, log, row int) field.E {
 	x, f := r.x, r.x.Base
 	var point [1]field.Elem
-	f.CosetReversed(point[:], f.Generator(), r.job.LogMax(), from)
+	f.CosetReversed(point[:], f.Generator(), r.job.LogMax(), row)
 	s := f.Exp2(point[0], log)
-	scale := x.MulBase(x.SubBase(x.Exp2(z, log), s), f.Inv(f.Mul(f.FromUint(1<<log), s)))
-	return r.ratios(x.Mul(scale, factor), field.E{}, z, from, to)
+	return x.MulBase(x.SubBase(x.Exp2(z, log), s), f.Inv(f.Mul(f.FromUint(1<<log), s)))
 }
 
-// openingWeights returns the weights of the committed rows [from, to) that a shard opens of a matrix.
-func (r *run) openingWeights(m *system.Mat, z field.E, from, to, at int) driver.Buffer {
+// openingWeights returns the weights of the rows that shards open of a matrix.
+func (r *run) openingWeights(m *system.Mat, z field.E, rows stripes) driver.Buffer {
 	set, sampled := r.matrixSamples(m)
-	if !sampled {
-		return r.weights(z, r.x.One(), m.LogHeight, from, to)
+	scales := make([]field.E, rows.count)
+	for i := range scales {
+		row := rows.first + i*rows.stride
+		if sampled {
+			factor := sampling.Weight(field.Over[field.E](r.x), set, set.Basis(r.x.Base, rows.shard(i)), z)
+			scales[i] = r.x.Mul(r.barycentricScale(z, set.LogLength(), row), factor)
+		} else {
+			scales[i] = r.barycentricScale(z, m.LogHeight, row)
+		}
 	}
-	factor := sampling.Weight(field.Over[field.E](r.x), set, set.Basis(r.x.Base, at), z)
-	return r.weights(z, factor, set.LogLength(), from, to)
+	return r.ratios(scales, field.E{}, z, rows)
 }
 
-// open downloads what a shard's rows contribute to the openings.
-func (r *run) open(s *shard.Step, at int) (sums []shard.OpenSum) {
+// open downloads what the rows of each shard of a range contribute to the openings.
+func (r *run) open(out results, s *shard.Step, shards shardRange) {
 	j := r.job
 	weights := map[[2]int]driver.Buffer{} // by height and point
 	for _, round := range j.Rounds {
-		for i, m := range round.Mats {
-			from, to := j.Opens(s, &m, at)
-			if from >= to {
+		for mat, m := range round.Mats {
+			rows := r.stripesOf(shards, j.LDELog(&m), func(at int) (int, int) { return j.Opens(s, &m, at) })
+			if rows.count == 0 {
 				continue
 			}
-			sum := shard.OpenSum{Round: round.Kind, Mat: i}
+			points := make([][][]field.E, rows.count) // by stripe
 			for k, z := range j.Points(&m, r.seen.Zeta) {
 				key := [2]int{m.LogHeight, k}
 				if weights[key] == 0 {
-					weights[key] = r.openingWeights(&m, z, from, to, at)
+					weights[key] = r.openingWeights(&m, z, rows)
 					defer r.free(weights[key])
 				}
-				sum.Points = append(sum.Points, r.weigh(r.commitment(round.Kind).mats[i].rows(from, to), weights[key]))
+				sums := r.weigh(r.commitment(round.Kind).mats[mat], rows, weights[key])
+				for i := range points {
+					points[i] = append(points[i], portion(sums, i, rows.count))
+				}
 			}
-			sums = append(sums, sum)
+			for i := range points {
+				result := out[rows.shard(i)]
+				result.Sums = append(result.Sums, shard.OpenSum{Round: round.Kind, Mat: mat, Points: points[i]})
+			}
 		}
 	}
-	return sums
 }
 
-// weigh downloads the weighted sum of rows. Both of its kernels have loops of about the root of the height.
-func (r *run) weigh(v view, weights driver.Buffer) []field.E {
-	count, p := 1<<(ntt.Log(v.height)/2), source.FRI.For(r.x)
-	parts := r.alloc(count * v.width * r.x.D)
+// weigh downloads the weighted sum of the rows of each stripe. Its kernels have loops of at most about the root of the number of rows.
+func (r *run) weigh(v view, rows stripes, weights driver.Buffer) []field.E {
+	p := source.FRI.For(r.x)
+	count := max(1<<(floorLog(rows.rows())/2)/rows.count, 1) // parts of a stripe
+	parts := r.alloc(rows.count * count * v.width * r.x.D)
 	defer r.free(parts)
-	r.launch(p, "weigh", count, v.width, parts, v, v.height, v.width, weights)
-	sums, words := r.extResult(v.width)
-	r.launch(p, "total", len(words), 1, words, parts, count)
+	r.launch(p, "weigh", rows.count*count, v.width, parts, v.rows(rows.first, v.height), rows.length, rows.stride, count, v.width, weights)
+	sums, words := r.extResult(rows.count * v.width)
+	r.launch(p, "total", v.width*r.x.D, rows.count, words, parts, count)
 	return sums
 }

@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
@@ -29,7 +30,7 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 		return new(commitment)
 	}
 	c := &commitment{mats: make([]view, len(round.Mats)), byTable: map[int]view{}, blocks: map[int]view{}}
-	widths, salt := map[int]int{}, saltOf(j, k)
+	widths, salt := map[int]int{}, gpusize.SaltOf(j, k)
 	for i, m := range round.Mats {
 		if height := 1 << j.LDELog(&m); j.Sharded(&m) {
 			c.mats[i] = view{column: widths[height], down: 1, across: height, height: height, width: m.Width}
@@ -109,5 +110,5 @@ func (r *run) fillTrace(v, plain view, mat int) {
 	}
 	list, begun := passes(m.LogHeight, sectorBits), 0
 	r.shipTrace(m.Table, to, func(from, to int) { begun += r.beginTransform(v, list, from, to) })
-	r.transform(v, list, begun, true, r.x.Base.One(), r.x.Base.Generator())
+	r.transform(v, list, begun, true, r.x.Base.Generator())
 }

@@ -3,18 +3,20 @@ package gpu
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
 // run is what a device has of one job. Like a participant, it makes whatever a step needs and does not find.
-// Matrices are extended whole, which costs little beside hashing; all else is made for the shard alone.
+// Matrices are extended whole, which costs little beside hashing; all else is made for ranges of shards.
 // Its methods only queue work for the GPU, and what they download is complete after the next wait.
 type run struct {
 	*Device
@@ -32,6 +34,7 @@ type run struct {
 	unsound     map[int]bool // tables with a denominator that vanishes
 	totalled    bool         // terminals and unsound have arrived
 	quotients   map[int]view // values that are kept, by table, until they are committed to
+	ranges      map[treeShard]shardRange
 	trees       map[treeKey]*subtree
 	reduced     map[wordKey]driver.Buffer
 	words       map[wordKey]driver.Buffer
@@ -68,13 +71,13 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 	r := &run{
 		Device: d, job: j, x: j.Sys.Ext, traces: traces,
 		commitments: map[system.RoundKind]*commitment{}, unextended: map[int]view{}, terminals: map[int]*field.E{}, unsound: map[int]bool{},
-		trees: map[treeKey]*subtree{}, reduced: map[wordKey]driver.Buffer{}, words: map[wordKey]driver.Buffer{},
+		ranges: map[treeShard]shardRange{}, trees: map[treeKey]*subtree{}, reduced: map[wordKey]driver.Buffer{}, words: map[wordKey]driver.Buffer{},
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{}, claimed: map[residentKey]*resident{},
 	}
 	if j.Sys.Hides() {
 		r.checkPoint, r.shipped = checksumPoint(r.x, &d.samples), map[maskKey]checksum{}
 	}
-	d.plan(Footprint(j))
+	d.plan(gpusize.Footprint(j))
 	r.claimResidents()
 	return r
 }
@@ -108,9 +111,7 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 		r.seen = s.Seen
 		r.commitment(s.Tree.Round)
 	}
-	for _, at := range shards {
-		r.queue(s, at)
-	}
+	r.queue(s, shards...)
 	if s.Kind != shard.Query { // the queries of all trees are started together, and make one batch
 		r.flush()
 	}
@@ -121,7 +122,8 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 
 // Do implements shard.Accelerated. It waits for the GPU at most once, for all steps that have been started.
 func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
-	out := r.queue(s, at)
+	r.queue(s, at)
+	out := r.started[taskKey{s, at}]
 	delete(r.started, taskKey{s, at})
 	if r.wait(); r.err == nil && s.Kind == shard.Grind {
 		out.Nonce, err = r.grind(s, at)
@@ -133,37 +135,58 @@ func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
 	return *out, nil
 }
 
-// queue gives the GPU the work of a step, unless it has it already. The result is complete after the next wait.
-func (r *run) queue(s *shard.Step, at int) *shard.Result {
-	out := r.started[taskKey{s, at}]
-	if out != nil || r.err != nil {
-		return out
+// results are those of a step, by shard.
+type results map[int]*shard.Result
+
+// queue gives the GPU the work of a step for the shards that have not been started. Their results are complete after the next wait.
+func (r *run) queue(s *shard.Step, asked ...int) {
+	out := results{}
+	for _, at := range asked {
+		if r.started[taskKey{s, at}] == nil && r.err == nil {
+			out[at] = new(shard.Result)
+			r.started[taskKey{s, at}] = out[at]
+		}
 	}
-	out = new(shard.Result)
-	r.started[taskKey{s, at}] = out
+	if len(out) == 0 {
+		return
+	}
 	r.seen = s.Seen
 	r.catchUp(s)
-	switch s.Kind {
-	case shard.Commit, shard.CommitFold:
-		t := r.subtree(s.Tree, at)
-		r.then(func() { out.Digests = slices.Clone(t.top) })
-	case shard.Evaluate:
-		out.Kept = s.Keep && !r.job.Plan.Even // the chunks of an even plan are combined on the host
-		out.Values = r.evaluate(at, out.Kept)
-	case shard.Open:
-		out.Sums = r.open(s, at)
-	case shard.Reduce:
-		for _, h := range r.job.CutHeights() {
-			r.reduce(h, at)
+	for _, shards := range r.rangesFor(s, slices.Sorted(maps.Keys(out))) {
+		switch s.Kind {
+		case shard.Commit, shard.CommitFold:
+			r.commit(out, s.Tree, shards)
+		case shard.Evaluate:
+			r.evaluate(out, shards, s.Keep && !r.job.Plan.Even) // the chunks of an even plan are combined on the host
+		case shard.Open:
+			r.open(out, s, shards)
+		case shard.Reduce:
+			for _, h := range r.job.CutHeights() {
+				r.reduce(h, shards)
+			}
+		case shard.Fold:
+			r.codeword(len(s.Seen.Betas), shards)
+		case shard.Gather:
+			r.gather(out, shards)
+		case shard.Query:
+			r.query(out, s, shards)
 		}
-	case shard.Fold:
-		r.codeword(len(s.Seen.Betas), at)
-	case shard.Gather:
-		out.Values = r.gather(at)
-	case shard.Query:
-		r.query(out, s, at)
 	}
-	return out
+}
+
+// rangesFor returns the ranges in which a step is done for shards in ascending order. The ranges of trees and codewords
+// may contain further shards.
+func (r *run) rangesFor(s *shard.Step, shards []int) []shardRange {
+	switch s.Kind {
+	case shard.Commit, shard.CommitFold, shard.Query:
+		if s.Tree == (shard.TreeID{Round: system.Main}) && len(shards) == 1 {
+			r.cover(s.Tree, r.neighbourhood(s.Tree, shards[0])) // A coordinator asks for the first step one shard at a time.
+		}
+		return r.cover(s.Tree, shards)
+	case shard.Reduce, shard.Fold, shard.Gather:
+		return r.cover(codewords, shards)
+	}
+	return rangesOf(shards)
 }
 
 // catchUp prepares a step that follows the commitments. A device that has joined late makes the commitments that the step
@@ -183,10 +206,4 @@ func (r *run) catchUp(s *shard.Step) {
 		r.commitment(round.Kind)
 	}
 	r.checkInputs()
-}
-
-// part is a shard's rows of a matrix.
-func (r *run) part(v view, at int) view {
-	n := v.height >> r.job.Plan.LogShards
-	return v.rows(at*n, (at+1)*n)
 }

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 )
@@ -16,31 +16,13 @@ import (
 // visit each page of the trace once for every strip. Gathering 1,312 columns took twice as long as a plain copy with
 // strips of 256 columns, and over four times as long with strips of 32.
 
-const (
-	// stripWords bounds the size of a strip.
-	stripWords = 2 << 20
-	// runWords are neighbours that the host should copy together. Gathering runs of 82 words took five times as long as a plain copy.
-	runWords = 512
-)
-
-// stripRows returns the height of a matrix's strips, for strips of at most so many words. A narrow matrix in natural order
-// is one strip, because its rows are too short to be gathered, and it is no larger than its Merkle tree.
-func stripRows(height, width int, in ntt.Order, words int) int {
-	if in == ntt.Natural && width <= source.Strip {
-		return height
-	}
-	return min(height, 1<<bits.Len(uint(words/width/2)))
-}
+// runWords are neighbours that the host should copy together. Gathering runs of 82 words took five times as long as a plain copy.
+const runWords = 512
 
 // runRows returns how many neighbouring rows of a matrix in natural order the host copies together, for strips of that height.
 // A strip has at least as many runs as a sector of the GPU's memory has words.
 func runRows(height, width int) int {
 	return min(1<<bits.Len(uint((runWords-1)/width)), max(1, height>>sectorBits))
-}
-
-// stripSize bounds the words in a strip of a matrix with 2^log rows.
-func stripSize(log, width int, in ntt.Order) int {
-	return stripRows(1<<log, width, in, stripWords) * width
 }
 
 // strip is rows of equal width that lie at a fixed distance from each other in the host's memory.
@@ -81,7 +63,7 @@ func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
 //
 // Each row of a run belongs to another part of the committed rows, so a strip has a range in each part.
 func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived func(from, to int)) {
-	rows, parts := stripRows(m.Height(), m.Width, in, d.stripWords), 1
+	rows, parts := gpusize.StripRows(m.Height(), m.Width, in, d.stripWords), 1
 	if in == ntt.Natural && rows < m.Height() {
 		parts = runRows(rows, m.Width)
 	}

@@ -9,11 +9,11 @@ import (
 )
 
 type treeKey struct {
-	id    shard.TreeID
-	shard int
+	id     shard.TreeID
+	shards shardRange
 }
 
-// subtree is a shard's part of a tree, up to the crown.
+// subtree is a range's part of a tree, up to the crown.
 type subtree struct {
 	leaves int
 	nodes  view            // node i of a level of n is row n + i
@@ -32,37 +32,49 @@ func digests(words []field.Elem) (out []merkle.Digest) {
 	return out
 }
 
-func (r *run) subtree(id shard.TreeID, at int) *subtree {
-	if t := r.trees[treeKey{id, at}]; t != nil {
+// commit downloads the top of a range's part of a tree.
+func (r *run) commit(out results, id shard.TreeID, shards shardRange) {
+	t := r.subtree(id, shards)
+	r.then(func() {
+		for at, result := range out {
+			if shards.contains(at) {
+				result.Digests = slices.Clone(portion(t.top, at-shards.from, shards.count()))
+			}
+		}
+	})
+}
+
+func (r *run) subtree(id shard.TreeID, shards shardRange) *subtree {
+	if t := r.trees[treeKey{id, shards}]; t != nil {
 		return t
 	}
 	j := r.job
-	t := &subtree{leaves: r.length(j.LogLeaves(id)), blocks: map[int]view{}}
+	t := &subtree{leaves: shards.count() * r.shardLength(j.LogLeaves(id)), blocks: map[int]view{}}
 	if id.Folding {
-		t.mats = []view{byRows(r.codeword(id.Index, at), t.leaves, r.x.D<<j.Arities[id.Index])}
+		t.mats = []view{byRows(r.codeword(id.Index, shards), t.leaves, r.x.D<<j.Arities[id.Index])}
 		if t.blocks[t.leaves] = t.mats[0]; j.Folds.Salt > 0 {
-			salted, done := r.saltedRows(t.mats[0], id, at)
+			salted, done := r.saltedRows(t.mats[0], id, shards)
 			defer done() // queries open the rows without their salts
 			t.blocks[t.leaves] = salted
 		}
 	} else {
 		c := r.commitment(id.Round)
 		for _, v := range c.mats {
-			t.mats = append(t.mats, r.part(v, at))
+			t.mats = append(t.mats, r.part(v, shards))
 		}
 		for height, v := range c.blocks {
-			t.blocks[height>>j.Plan.LogShards] = r.part(v, at)
+			t.blocks[shards.count()*(height>>j.Plan.LogShards)] = r.part(v, shards)
 		}
 	}
 	t.nodes = r.newNodes(t.leaves, 0)
-	stop := min(r.length(j.CrownLog()), t.leaves)
+	stop := min(shards.count()*r.shardLength(j.CrownLog()), t.leaves)
 	top := r.hashLevels(t.nodes, t, id, stop)
 	r.then(func() { t.top = digests(top) })
 	r.audit(t, j.Trees(id).Suite, stop)
 	if j.Sys.Hides() {
 		r.hashAgain(t, id, stop)
 	}
-	r.trees[treeKey{id, at}] = t
+	r.trees[treeKey{id, shards}] = t
 	return t
 }
 
@@ -90,20 +102,32 @@ func (r *run) hashLevels(to view, t *subtree, id shard.TreeID, stop int) []field
 	return r.download(to.buffer, stop*digestWords, stop*digestWords)
 }
 
-// query downloads those of the rows and nodes of a tree that lie in a shard.
-func (r *run) query(out *shard.Result, s *shard.Step, at int) {
-	t := r.subtree(s.Tree, at)
+// query downloads those of the rows and nodes of a tree that lie in a range, for the shards that have a result.
+func (r *run) query(out results, s *shard.Step, shards shardRange) {
+	t := r.subtree(s.Tree, shards)
 	var nodes, leaves []uint32
+	var owners []*shard.Result // of the nodes
 	for _, n := range s.Nodes {
-		if width := n.Width >> r.job.Plan.LogShards; r.job.Owner(n) == at {
-			nodes = append(nodes, uint32(width+n.Index%width))
+		if at := r.job.Owner(n); shards.contains(at) && out[at] != nil {
+			width := n.Width >> r.job.Plan.LogShards
+			nodes = append(nodes, uint32(shards.count()*width+n.Index-shards.from*width))
+			owners = append(owners, out[at])
 		}
 	}
 	siblings := r.pick(t.nodes, nodes)
-	r.then(func() { out.Digests = digests(siblings.Values) })
+	r.then(func() {
+		for i, digest := range digests(siblings.Values) {
+			owners[i].Digests = append(owners[i].Digests, digest)
+		}
+	})
+	var opened [][][]field.Elem // by leaf and matrix
+	length := t.leaves / shards.count()
 	for _, leaf := range s.Rows {
-		if leaf/t.leaves == at {
-			leaves, out.Opened = append(leaves, uint32(leaf%t.leaves)), append(out.Opened, make([][]field.Elem, len(t.mats)))
+		if at := leaf / length; shards.contains(at) && out[at] != nil {
+			rows := make([][]field.Elem, len(t.mats))
+			leaves = append(leaves, uint32(leaf-shards.from*length))
+			opened = append(opened, rows)
+			out[at].Opened = append(out[at].Opened, rows)
 		}
 	}
 	for i, v := range t.mats {
@@ -112,7 +136,7 @@ func (r *run) query(out *shard.Result, s *shard.Step, at int) {
 		}
 		rows := r.pick(v, t.above(leaves, v.height))
 		for k := range leaves {
-			out.Opened[k][i] = slices.Clip(rows.Row(k))
+			opened[k][i] = slices.Clip(rows.Row(k))
 		}
 	}
 }

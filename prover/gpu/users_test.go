@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
@@ -343,8 +344,15 @@ func testExtremes(t *testing.T, d *Device) {
 	// With many rows, these registers exceed the scratch buffer of the built-in families.
 	j := shard.NewJob(o.Key.Sys, nil, o.Key.Programs, []int{20}, nil, lowCrown)
 	p := j.Programs.Of(0)[0].Flat()
-	if rows := launchRows(j, p, 1<<20); rows != busyRows || rows*p.Registers <= scratchWords || programWords(j, 0) < rows*p.Registers-scratchWords {
-		t.Errorf("%d rows of %d registers in one launch, and %d more words in the Footprint", rows, p.Registers, programWords(j, 0))
+	const busyRows = 1 << 12
+	rows, need := gpusize.LaunchRows(j, 0, p), gpusize.Footprint(j)
+	plain := newScene(field.KoalaBear4, 3, 2, false).order(t).Key
+	added := need - gpusize.Footprint(shard.NewJob(plain.Sys, nil, nil, []int{20}, nil, lowCrown))
+	if beyond := 4*int64(rows*p.Registers) - gpusize.AllowanceBytes; rows != busyRows || beyond <= 0 || added < beyond {
+		t.Errorf("%d rows of %d registers in one launch, and %d more bytes in the Footprint", rows, p.Registers, added)
+	}
+	if planned := gpusize.Planned(j.Sys, j.LogHeights); planned < need {
+		t.Errorf("%d bytes are planned for a job that needs %d", planned, need)
 	}
 
 	free := newScene(field.KoalaBear4, 4, 1, false)

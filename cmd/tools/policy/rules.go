@@ -36,7 +36,7 @@ var proverLayers = []struct{ name, folders string }{
 	{"arithmetic and hashes", "field matrix ntt keccak bytehash poseidon2 merkle device mask"},
 	{"protocol", "air lookup challenger codec fri system verifier capability"},
 	{"files", "definition format06 spec container interop"},
-	{"making a proof", "shard stark split driver engine"},
+	{"making a proof", "shard stark split driver gpusize engine"},
 	{"built-in circuits", "testenv chain circuit key bundle proving aggregate"},
 	{"users' circuits", "registered custom goldilocks decode"},
 	{"entry points", "p3 proof gpu shapetest"},

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
@@ -35,7 +36,7 @@ func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 	benchSystem, err := system.New(&built, field.ExtOf(field.KoalaBear, profile.Degree), merkle.Poseidon2, key.Params(profile), nil)
 	check(err)
 	footprint := func(s *system.System, logHeights ...int) int64 {
-		return gpu.Footprint(shard.NewJob(s, nil, shard.NewPrograms(s), logHeights, nil, shard.DefaultPlan()))
+		return gpusize.Footprint(shard.NewJob(s, nil, shard.NewPrograms(s), logHeights, nil, shard.DefaultPlan()))
 	}
 	const mib = 1 << 20
 	for name, card := range map[string]struct {

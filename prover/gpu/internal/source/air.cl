@@ -2,11 +2,14 @@
 // evaluates ROWS rows, so that it decodes an instruction once for all of them. All items execute the same
 // instruction at the same time, and neighbouring items access neighbouring words, in columns and in registers.
 
-// A launch evaluates count committed rows, from row first on. The program's matrices are a, b and c. The place
+// A launch evaluates count positions, from position first on. Positions number the committed rows, but leave out gap
+// rows after each stripe of 2^stripeBits rows.
+//
+// The program's matrices are a, b and c. The place
 // `periodic` names its periodic columns d instead, each row of which serves 2^shift committed rows. In all
 // four matrices, the rows of a column must be neighbouring words.
 #define PROGRAM uint count, GLOBAL const uint4 *code, uint codeAt, uint length, GIVEN(scalars), GLOBAL uint4 *scratch, \
-  VIEW(a), VIEW(b), VIEW(c), VIEW(d), uint periodic, uint shift, uint first, uint bits
+  VIEW(a), VIEW(b), VIEW(c), VIEW(d), uint periodic, uint shift, uint first, uint stripeBits, uint gap, uint bits
 
 // A register is one vector, with a word for each row of the item. The first NEAR registers of a program are
 // in shared memory, and the others are in the buffer scratch. More shared memory would leave a GPU too few groups
@@ -18,8 +21,10 @@
 #define PACKED(v) (uint4)(v[0], v[1], v[2], v[3])
 #define UNPACK(v, from) { const uint4 w = from; v[0] = w.s0, v[1] = w.s1, v[2] = w.s2, v[3] = w.s3; }
 
-// BEGIN finds the item's registers, its committed rows r, and the committed rows that hold the trace's next rows.
 // If the launch has too few rows, an item repeats its own first row, so no two items write the same word.
+#define POSITION(n) (first + (i + n * items < count ? i + n * items : i))
+
+// BEGIN finds the item's registers, its committed rows r, and the committed rows that hold the trace's next rows.
 #define BEGIN(blowup)                                                          \
   SHARED uint4 near[NEAR * GROUP];                                             \
   TAKE(i);                                                                     \
@@ -27,7 +32,7 @@
   GLOBAL uint4 *far = scratch + i;                                             \
   uint r[ROWS], next[ROWS], onFirst[ROWS], onLast[ROWS], onTransition[ROWS];   \
   EACH(n, ROWS) {                                                              \
-    r[n] = first + (i + n * items < count ? i + n * items : i);                \
+    r[n] = POSITION(n) + (POSITION(n) >> stripeBits) * gap;                    \
     next[n] = reversed(reversed(r[n], bits + blowup) + (1u << blowup), bits + blowup); \
   }
 
@@ -99,7 +104,7 @@ KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, GIVEN(c
   }
   RUN(IN coefficient = coefficients + (ulong)(chunk[n] + k) * D;
       EACH(e, D) sum[n][e] = plus(sum[n][e], x[n], coefficient[e]))
-  EACH(n, ROWS) EACH(e, D) to[(ulong)(r[n] - from) * D + e] = reduced(sum[n][e]);
+  EACH(n, ROWS) EACH(e, D) to[(ulong)(POSITION(n) - from) * D + e] = reduced(sum[n][e]);
 }
 
 // fractions writes the lookup columns b, with each row's sum in the first element. It sets sound to 0 if

@@ -12,40 +12,44 @@ INLINE void addProduct(uint *sum, const uint *a, IN b) {
   EACH(e, D) sum[e] = add(sum[e], reduced(wide[e]));
 }
 
-// ratios evaluates a quotient of two polynomials of degree D at committed rows: one over the extension,
-// then one over the base field, each from its highest coefficient.
-KERNEL ratios(uint items, OUT to, GIVEN(polynomials), IN twiddles, uint first) {
+// ratios evaluates quotients of polynomials of degree D, each at its own stripe of committed rows. The common denominator
+// is over the base field and comes first. The numerators are over the extension. Each begins with its highest coefficient.
+KERNEL ratios(uint items, OUT to, GIVEN(polynomials), IN twiddles, uint first, uint stride) {
   TAKE(i);
   SEEK(polynomials);
-  uint x = mul(GENERATOR, twiddles[first + i]), below = 0, above[D];
+  IN numerator = polynomials + (1 + COLUMN) * (D + 1) * D;
+  uint x = mul(GENERATOR, twiddles[first + COLUMN * stride + i]), below = 0, above[D];
   EACH(e, D) above[e] = 0;
   LOOP(k, D + 1) {
-    EACH(e, D) above[e] = add(mul(above[e], x), polynomials[k * D + e]);
-    below = add(mul(below, x), polynomials[(D + 1 + k) * D]);
+    EACH(e, D) above[e] = add(mul(above[e], x), numerator[k * D + e]);
+    below = add(mul(below, x), polynomials[k * D]);
   }
   below = inverse(below);
-  EACH(e, D) to[(ulong)i * D + e] = mul(above[e], below);
+  EACH(e, D) to[(ulong)(COLUMN * items + i) * D + e] = mul(above[e], below);
 }
 
-// weigh adds up every items-th row of a column, each times its weight.
-KERNEL weigh(uint items, OUT parts, VIEW(m), uint height, uint width, IN weights) {
+// weigh adds up every count-th row of a stripe of a column, each times its weight. Each stripe has count items.
+KERNEL weigh(uint items, OUT parts, VIEW(m), uint height, uint stride, uint count, uint width, IN weights) {
   TAKE(i);
+  const uint stripe = i / count;
+  mRow += stripe * stride;
+  weights += (ulong)stripe * height * D;
   ulong sum[D];
   EACH(e, D) sum[e] = 0;
-  for (uint r = i; r < height; r += items) {
+  for (uint r = i % count; r < height; r += count) {
     uint v = AT(m, r, COLUMN);
     EACH(e, D) sum[e] = plus(sum[e], v, weights[(ulong)r * D + e]);
   }
   EACH(e, D) parts[(i * width + COLUMN) * D + e] = reduced(sum[e]);
 }
 
-// total adds up the parts.
+// total adds up the parts of each stripe.
 KERNEL total(uint items, RESULT(to), IN parts, uint count) {
   TAKE(i);
   SEEK(to);
   uint sum = 0;
-  for (uint k = 0; k < count; k++) sum = add(sum, parts[k * items + i]);
-  to[i] = sum;
+  for (uint k = 0; k < count; k++) sum = add(sum, parts[(COLUMN * count + k) * items + i]);
+  to[COLUMN * items + i] = sum;
 }
 
 // reduce adds start·(sum - Σ α^c·m[c])/(z - x) to a codeword, for one point z or two. claims has start and

@@ -15,6 +15,13 @@ KERNEL powers(uint items, OUT to, uint start, uint base, uint bits) {
   to[i] = mul(start, power(base, bits == 0 ? i : reversed(i, bits)));
 }
 
+// scale multiplies row i of each column by start·base^i. The columns take the count bases in turn.
+KERNEL scale(uint items, VIEW(m), uint start, GIVEN(bases), uint count) {
+  TAKE(i);
+  SEEK(bases);
+  AT(m, i, COLUMN) = mul(AT(m, i, COLUMN), mul(start, power(bases[COLUMN % count], i)));
+}
+
 #define TILE (1u << TILE_BITS)
 #define HELD (1u << WINDOW)
 

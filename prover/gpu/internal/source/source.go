@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/internal/flat"
 )
 
@@ -17,11 +18,11 @@ var files embed.FS
 
 // Sizes that the kernels are compiled for.
 const (
-	Group    = 128 // work items of a group
-	Strip    = 32  // columns that a group of arrange copies
-	Rows     = 4   // rows that a work item of the interpreter evaluates
-	TileBits = 12  // a group of an NTT has 2^TileBits words, or 16 KiB, in shared memory
-	window   = 4   // layers of an NTT that a work item computes in its registers
+	Group    = gpusize.Group
+	Strip    = gpusize.Strip
+	Rows     = gpusize.Rows
+	TileBits = 12 // a group of an NTT has 2^TileBits words, or 16 KiB, in shared memory
+	window   = 4  // layers of an NTT that a work item computes in its registers
 )
 
 // Module is kernels that are compiled together.
