@@ -18,6 +18,7 @@ type Ask struct {
 	Cells       uint64
 	MemoryBytes uint64
 	Savings     ThreadSavings
+	GPU         GPUMemory
 	KeptBytes   uint64
 	Level       uint32
 	Needs       uint64
@@ -31,7 +32,7 @@ type Ask struct {
 // job returns the fields of the job that decide which devices can prove it.
 func (a *Ask) job() *Job {
 	return &Job{
-		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Savings: a.Savings, KeptBytes: a.KeptBytes,
+		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Savings: a.Savings, KeptBytes: a.KeptBytes, GPU: a.GPU,
 		Level: a.Level, Needs: a.Needs, Shape: a.Shape.bounded(), DevicesMax: a.DevicesMax,
 	}
 }

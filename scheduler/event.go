@@ -22,7 +22,9 @@ type Job struct {
 	// AllBlocksSaving is how much less than Shape.Bytes a device needs for all blocks, because it cannot be overloaded then.
 	AllBlocksSaving uint64
 	Frugal          FrugalMode
-	// SavingsPending says that the savings and Frugal will follow in the event SavingsKnown.
+	// GPU is the footprint of a user's circuit that GPUs support.
+	GPU GPUMemory
+	// SavingsPending says that the savings, Frugal and GPU will follow in the event SavingsKnown.
 	SavingsPending bool
 	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
 	DevicesMax int
@@ -64,6 +66,8 @@ type Device struct {
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
+	// GPU is the memory for jobs that have a Job.GPU.
+	GPU GPUMemory
 	// Supports has the bits of Job.Needs that the device's own hardware runs.
 	Supports uint64
 	// Rates are cells a second by RateKey, measured or remembered.

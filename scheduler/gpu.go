@@ -37,14 +37,14 @@ func (s *Scheduler) longNeighbour(d, e *device) *lease {
 func (s *Scheduler) crowdedOut(d *device) bool {
 	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := s.longNeighbour(d, e)
-		return l != nil && max(l.peakBytes, l.job.MemoryBytes) > d.memory
+		return l != nil && max(l.peakBytes, l.job.bytesOn(e)) > d.memory
 	})
 }
 
 // waitForGPU predicts how long a job that needs the device's whole GPU waits for the long parts of the other slots.
 func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	for _, e := range d.worker.devices {
-		if l := s.longNeighbour(d, e); l != nil && j.MemoryBytes > e.memory {
+		if l := s.longNeighbour(d, e); l != nil && j.bytesOn(d) > e.memory {
 			wait = max(wait, l.left(s.now))
 		}
 	}

@@ -103,6 +103,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		d.memory = o.MemoryBytes
 		d.uuid = o.UUID
 		d.aside = o.SetAside
+		d.gpuMemory = o.GPU
 		d.failures = 0
 		d.restUntil = time.Time{}
 		d.pauses = o.Pauses

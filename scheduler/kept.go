@@ -17,7 +17,7 @@ func (j *Job) roomOn(d *device) int {
 	if j.AllBlocksSaving > 0 && h.Bytes(h.Blocks, d.threads)-j.allBlocksSavingOn(d) <= d.memory {
 		return h.Blocks
 	}
-	return h.Room(d.memory, d.threads)
+	return h.Room(j.hostMemory(d), d.threads)
 }
 
 // allBlocksSavingOn is the job's AllBlocksSaving if that applies to the device. GPUs and older releases predict their

@@ -263,7 +263,7 @@ func (p *groups) roomOf(d *device, j *Job) int {
 
 // capacity is the number of the job's blocks for which the device has the memory.
 func (d *device) capacity(j *Job) int {
-	if d.accelerated() && j.MemoryBytes > d.memory { // A GPU extends whole matrices.
+	if d.accelerated() && j.bytesOn(d) > d.memory { // A GPU extends whole matrices.
 		return 0
 	}
 	return j.roomOn(d)

@@ -140,6 +140,9 @@ func seatBytes(j *job, d *device, as role, shards int) uint64 {
 	if as.frugal() { // It holds as many rows as fit.
 		return d.memory
 	}
+	if bytes, ok := j.footprintOn(d); ok {
+		return bytes
+	}
 	blocks := j.Shape.Blocks
 	if all := 1 << as.roster.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all

@@ -52,6 +52,7 @@ func (s *Scheduler) findStranded(e Event) {
 type demand struct {
 	memory     uint64
 	savings    ThreadSavings
+	gpu        GPUMemory
 	kept       uint64
 	level      uint32
 	needs      uint64
@@ -62,7 +63,7 @@ type demand struct {
 }
 
 func (s *Scheduler) demand(j *job) demand {
-	return demand{j.MemoryBytes, j.Savings, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant}
+	return demand{j.MemoryBytes, j.Savings, j.GPU, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says

@@ -15,13 +15,17 @@ type JobSavings struct {
 	Savings         ThreadSavings
 	AllBlocksSaving uint64
 	Frugal          FrugalMode
+	GPU             GPUMemory
 }
 
 func (SavingsKnown) event() {}
 
 // bytesOn is the memory that the whole proof needs on the device. A GPU offers its memory as that of a job with any number
-// of threads, and so saves nothing.
+// of threads, and so saves nothing unless the job has a footprint on it.
 func (j *Job) bytesOn(d *device) uint64 {
+	if bytes, ok := j.footprintOn(d); ok {
+		return bytes
+	}
 	if d.threads < 1 || d.gpu {
 		return j.MemoryBytes
 	}
@@ -31,7 +35,7 @@ func (j *Job) bytesOn(d *device) uint64 {
 // mayFit is fits, but believes a device for as long as the job's savings are pending. An earlier leader may have known them.
 func (d *device) mayFit(j *job) bool { return d.fits(j) || j.SavingsPending && d.holds(0, j.Level) }
 
-// leastBytes is the least that bytesOn returns for any device.
+// leastBytes is the least that bytesOn returns for any CPU device.
 func (j *Job) leastBytes() uint64 {
 	return j.MemoryBytes - min(slices.Max(j.Savings[:]), j.MemoryBytes)
 }
@@ -50,6 +54,7 @@ func (s *Scheduler) savingsKnown(e SavingsKnown) {
 		j.Savings = known.Savings
 		j.AllBlocksSaving = known.AllBlocksSaving
 		j.Frugal = known.Frugal
+		j.GPU = known.GPU
 		j.SavingsPending = false
 		if queued {
 			s.enqueue(j, j.decision)

@@ -48,3 +48,11 @@ func FrugalMode(m registered.ThreadModel, h fsm.Shape) scheduler.FrugalMode {
 	}
 	return mode
 }
+
+// GPUMemory returns scheduler.Job.GPU for a job with that recorded memory, which may be that of frugal mode.
+func GPUMemory(m registered.ThreadModel, memoryBytes uint64) scheduler.GPUMemory {
+	if m.CardBytes == 0 {
+		return scheduler.GPUMemory{}
+	}
+	return scheduler.GPUMemory{CardBytes: uint64(m.CardBytes), HostBytes: max(memoryBytes, uint64(m.NormalBytes)) + uint64(m.TakeoverBytes)}
+}

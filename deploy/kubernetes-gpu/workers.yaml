@@ -17,7 +17,7 @@ spec:
           env:
             - {name: NVIDIA_DRIVER_CAPABILITIES, value: "compute,utility"}
             - {name: CUDA_CACHE_PATH, value: /tmp/cuda} # the root file system is read-only
-          # A GPU job may need at most 30 % of the memory limit, and at most half of the GPU's memory.
+          # The memory limit must let the CPU finish a GPU's proof: see docs/operate/gpu.md.
           resources:
             requests: {cpu: "6", memory: 32Gi}
             limits: {memory: 32Gi, nvidia.com/gpu: 1}

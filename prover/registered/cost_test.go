@@ -122,3 +122,22 @@ func TestSavingWithAllBlocksIsSafe(t *testing.T) {
 		}
 	}
 }
+
+// A device would leave its GPU unused if the leader planned less main memory than the device predicts for itself.
+func TestModelCoversTheHostOfAGPU(t *testing.T) {
+	for _, width := range []int{2, 100, 2000} {
+		sc := newScene(6)
+		sc.tables[0].Width = width
+		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
+		m := ModelThreads(s, in.statement.LogHeights, 0)
+		if extension := int64(field.WordBytes*width) << (20 + s.FRI.LogBlowup); m.CardBytes < extension {
+			t.Errorf("%d columns: %d bytes of the card for an extension of %d", width, m.CardBytes, extension)
+		}
+		for workers := 1; workers <= plannedWorkers; workers++ {
+			need := shapeOf(s, in, workers).Footprint(driver.Mode{GPU: true}).Peak + otherBytes(s, in, workers)
+			if planned := m.NormalBytes + m.TakeoverBytes; need > planned {
+				t.Errorf("%d columns, %d threads: a device needs %d bytes, but %d are planned", width, workers, need, planned)
+			}
+		}
+	}
+}

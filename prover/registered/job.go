@@ -46,6 +46,9 @@ type ThreadModel struct {
 	FrugalSeatBytes int64
 	// FrugalEven says that such a coordinator uses an even plan.
 	FrugalEven bool
+	// CardBytes is what the job takes of a GPU, or 0 if no GPU supports its circuit. The GPU's process needs TakeoverBytes
+	// more than normal mode, because its CPU may have to finish the proof.
+	CardBytes, TakeoverBytes int64
 }
 
 // Savings returns what a device with 1, 2, … threads saves of a demand, which is Job.Cost.PeakBytes or Job.FrugalBytes.

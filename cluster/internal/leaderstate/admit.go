@@ -3,6 +3,7 @@ package leaderstate
 import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -30,7 +31,7 @@ func (t *Term) askFor(c *fsm.SubmitJob) scheduler.Ask {
 	shape, needs := t.shapeOf(j)
 	savings, _ := t.savingsOf(j)
 	return scheduler.Ask{
-		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
+		Shape: shape, Needs: needs, GPU: jobspec.GPUMemory(t.modelOf(j), c.MemoryBytes), DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
 		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Savings: savings, KeptBytes: keptBytes(&c.Statement), Level: t.levelOf(j),
 	}

@@ -121,6 +121,7 @@ func (t *Term) accepted(j *fsm.Job) {
 	model := t.modelOf(j)
 	job.AllBlocksSaving = jobspec.AllBlocksSaving(model, j.Shape)
 	job.Frugal = jobspec.FrugalMode(model, j.Shape)
+	job.GPU = jobspec.GPUMemory(model, j.MemoryBytes)
 	if job.SavingsPending {
 		t.requestModel(j)
 	}

@@ -13,14 +13,7 @@ import (
 
 // The job's recorded memory is 300 bytes, of which the only device has 200. Its one thread saves the rest.
 func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
-	r := newRig(t)
-	r.submitRegistered(1, false)
-	first := r.state.LiveJobs()[0]
-	r.commit(cancellation("job"))
-	c := &fsm.SubmitJob{Tenant: "t", IdempotencyKey: "large", Statement: first.Statement, Demand: fsm.Demand{Cells: 1000, MemoryBytes: 300}}
-	sp, _ := spec.Decode(c.Spec)
-	sp.LogHeights = []int{21}
-	c.Spec = sp.Encode()
+	r, c := registeredSubmission(t)
 	small := func(resident ...*internalv1.Resident) *Session {
 		h := hello("a", resident...)
 		h.CommandVersion, h.FreesWitness, h.Devices[0].MemoryBytes = fsm.CommandVersion, true, 200
@@ -49,6 +42,44 @@ func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
 	r.ThreadsModelled(one(t, take[ModelThreads](r)), model, nil)
 	if e := one(t, told[scheduler.SavingsKnown](r)); len(e.Jobs) != 1 || e.Jobs[0].Savings[0] != 100 {
 		t.Errorf("%+v", e)
+	}
+}
+
+// registeredSubmission returns a job of a user's circuit that needs 300 bytes.
+func registeredSubmission(t *testing.T) (*rig, *fsm.SubmitJob) {
+	r := newRig(t)
+	r.submitRegistered(1, false)
+	first := r.state.LiveJobs()[0]
+	r.commit(cancellation("job"))
+	c := &fsm.SubmitJob{Tenant: "t", IdempotencyKey: "large", Statement: first.Statement, Demand: fsm.Demand{Cells: 1000, MemoryBytes: 300}}
+	sp, _ := spec.Decode(c.Spec)
+	sp.LogHeights = []int{21}
+	c.Spec = sp.Encode()
+	return r, c
+}
+
+func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
+	r, c := registeredSubmission(t)
+	r.NoteThreadModel(&c.Statement, registered.ThreadModel{NormalBytes: 300, Normal: []int64{0}, Least: []int64{0}, CardBytes: 150, TakeoverBytes: 100})
+	join := func(cardBytes, hostBytes uint64) *Session {
+		h := hello("a")
+		h.CommandVersion = fsm.CommandVersion
+		h.Devices = []*internalv1.DeviceOffer{{Name: "a/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 100, CardBytes: cardBytes, HostBytes: hostBytes}}
+		return r.open("a", "a", h)
+	}
+	for name, offer := range map[string][2]uint64{"an older worker": {}, "a small card": {149, 800}, "a small host": {200, 399}} {
+		join(offer[0], offer[1])
+		if r.Admit(c, false) == nil {
+			t.Fatalf("the job was admitted for %s", name)
+		}
+	}
+	s := join(200, 800)
+	if err := r.Admit(c, false); err != nil {
+		t.Fatal(err)
+	}
+	r.commit(c)
+	if g := r.granted(s); g.PeakBytes != 75 {
+		t.Errorf("the worker is to reserve %d of 100 bytes for three quarters of its card", g.PeakBytes)
 	}
 }
 

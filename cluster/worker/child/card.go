@@ -37,6 +37,7 @@ func (c *Card) add(d *Device) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d.info.UUID, d.info.ShareBytes, d.info.FurtherSlot = c.uuid, c.shareBytes, len(c.slots) > 0
+	d.info.CardBytes, d.info.HostBytes = d.o.CardBytes, d.o.MemoryBytes
 	c.slots = append(c.slots, d)
 }
 

@@ -33,6 +33,8 @@ type Options struct {
 	// GPUBytes, for a GPU, is offered in place of MemoryBytes: the peak on a processor of the largest proof
 	// that fits. Its process has time to compile kernels, and no RLIMIT_DATA, which counts what drivers map.
 	GPUBytes int64
+	// CardBytes is what a job may take of that GPU.
+	CardBytes int64
 	// Card, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
 	Card       *Card
 	CPUCommand []string

@@ -1,9 +1,13 @@
 package registered
 
 import (
+	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
 	narrow "rpp-node/prover/verifier"
 )
 
 // jobStatement returns nil, because Job.Statement has the type of the 31-bit fields.
 func jobStatement(*verifier.Statement) *narrow.Statement { return nil }
+
+// gpuBytes returns zeros, because no GPU supports Goldilocks.
+func gpuBytes(*system.System, *outline) (card, takeover int64) { return 0, 0 }

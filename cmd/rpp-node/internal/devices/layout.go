@@ -108,13 +108,16 @@ func (l *Layout) options(index int, log *slog.Logger) child.Options {
 		return s.options(l.Name(index), l.kernels, log)
 	}
 	at := l.slots[index-s.Count]
-	admits := s.admits(at.Info, 1) // The first slot also takes the jobs that need the whole GPU.
-	if !at.first {
-		admits, s.Memory = s.admits(at.Info, at.slots), s.Memory/int64(at.slots)
+	sharing := at.slots
+	if at.first { // The first slot also takes the jobs that need the whole GPU.
+		sharing = 1
 	}
+	admits := s.admits(at.Info, sharing)
+	s.Memory /= int64(sharing)
 	o := s.options(l.Name(index), gpus.Handle(at.Info), log)
 	o.Command = append(o.Command, fmt.Sprint("--gpu-slots=", at.slots))
 	o.Kind, o.GPUBytes, o.Card, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
+	o.CardBytes = gpu.SlotRoom(at.Info, sharing)
 	return o
 }
 

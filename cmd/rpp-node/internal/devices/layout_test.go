@@ -52,6 +52,9 @@ func TestSlotsKeepTheNamesAndTheLargestJobOfAGPU(t *testing.T) {
 	for i := range l.Count() {
 		o := l.options(i, nil)
 		kinds = append(kinds, o.Name+" "+o.Command[1])
+		if want := []int64{0, 23 << 30, 23 << 30, 11520 << 20, 11520 << 20}[i]; o.CardBytes != want {
+			t.Errorf("%s offers %d bytes of its card, want %d", o.Name, o.CardBytes, want)
+		}
 		if i < one.Count() {
 			if before := one.options(i, nil); o.GPUBytes != before.GPUBytes || !slices.Equal(o.CPUCommand, before.CPUCommand) {
 				t.Errorf("%s has changed from %+v to %+v", o.Name, before, o)

@@ -3693,7 +3693,11 @@ type DeviceOffer struct {
 	// The GPU has failed, so the device proves on the CPU. The rates are then those of the CPU.
 	SetAside bool `protobuf:"varint,10,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
 	// The device can pause its running part for a part that pre-empts.
-	Pauses        bool `protobuf:"varint,11,opt,name=pauses,proto3" json:"pauses,omitempty"`
+	Pauses bool `protobuf:"varint,11,opt,name=pauses,proto3" json:"pauses,omitempty"`
+	// For a GPU: what a job may take of the card, and of the main memory (0 for no limit). Its memory_bytes is
+	// less than both, and is for jobs of which only the peak on a CPU is known. An older worker sends 0.
+	CardBytes     uint64 `protobuf:"varint,12,opt,name=card_bytes,json=cardBytes,proto3" json:"card_bytes,omitempty"`
+	HostBytes     uint64 `protobuf:"varint,13,opt,name=host_bytes,json=hostBytes,proto3" json:"host_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3803,6 +3807,20 @@ func (x *DeviceOffer) GetPauses() bool {
 		return x.Pauses
 	}
 	return false
+}
+
+func (x *DeviceOffer) GetCardBytes() uint64 {
+	if x != nil {
+		return x.CardBytes
+	}
+	return 0
+}
+
+func (x *DeviceOffer) GetHostBytes() uint64 {
+	if x != nil {
+		return x.HostBytes
+	}
+	return 0
 }
 
 type Resident struct {
@@ -5894,7 +5912,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aprocess\x18\v \x01(\x04R\aprocess\x12\x14\n" +
 	"\x05grows\x18\f \x01(\bR\x05grows\x12#\n" +
 	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x12%\n" +
-	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\"\xfc\x03\n" +
+	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\"\xba\x04\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -5907,7 +5925,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x04uuid\x18\t \x01(\tR\x04uuid\x12\x1b\n" +
 	"\tset_aside\x18\n" +
 	" \x01(\bR\bsetAside\x12\x16\n" +
-	"\x06pauses\x18\v \x01(\bR\x06pauses\x1a8\n" +
+	"\x06pauses\x18\v \x01(\bR\x06pauses\x12\x1d\n" +
+	"\n" +
+	"card_bytes\x18\f \x01(\x04R\tcardBytes\x12\x1d\n" +
+	"\n" +
+	"host_bytes\x18\r \x01(\x04R\thostBytes\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
