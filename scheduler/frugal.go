@@ -18,7 +18,7 @@ type FrugalMode struct {
 
 // slowdown is the device's time for the whole job, divided by its time in normal mode.
 func (d *device) slowdown(j *job) float64 {
-	if d.memory < j.Frugal.BelowBytes && d.fits(j) {
+	if j.hostMemory(d) < j.Frugal.BelowBytes && d.fits(j) {
 		return frugalSlowdown
 	}
 	return 1

@@ -40,7 +40,7 @@ func (j *Job) scaledFootprint(d *device) uint64 {
 	return max(uint64(min(math.Ceil(fraction*float64(d.memory)), math.MaxInt64)), j.AttachedBytes)
 }
 
-// hostMemory is the memory in which the device holds the job's blocks.
+// hostMemory is the main memory that the device has for the job.
 func (j *Job) hostMemory(d *device) uint64 {
 	if _, ok := j.footprintOn(d); ok {
 		return max(d.gpuMemory.HostBytes, j.GPU.HostBytes)

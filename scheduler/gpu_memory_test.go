@@ -3,6 +3,7 @@ package scheduler
 import (
 	"fmt"
 	"testing"
+	"time"
 )
 
 // joinGPU adds the worker g, which has one GPU with these slots.
@@ -76,5 +77,18 @@ func TestJobBeyondASlotsShareGetsTheWholeGPU(t *testing.T) {
 	g := l.workers["g"]
 	if p := g.parts[0]; p.Device != "g/0" || p.PeakBytes <= g.hello.Devices[1].MemoryBytes {
 		t.Errorf("%s is granted %d bytes, for which the worker would not empty the other slot", p.Device, p.PeakBytes)
+	}
+}
+
+func TestJobThatFitsAGPUIsNotTimedAsFrugal(t *testing.T) {
+	predicted := func(mode FrugalMode) time.Duration {
+		l := newLive(t, 0)
+		l.joinGPU(GPUMemory{23 << 30, 64 << 30})
+		e := wideJob()
+		e.Job.Frugal = mode
+		return l.step(e)[0].Predicted
+	}
+	if got, want := predicted(FrugalMode{BelowBytes: 19 << 30}), predicted(FrugalMode{}); got != want {
+		t.Errorf("the job is predicted to take %v, want %v", got, want)
 	}
 }
