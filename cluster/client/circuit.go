@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -57,6 +58,7 @@ type CircuitRequest struct {
 	// call. Attached traces are not copied, so they may be a mapping of a large file. If that file shrinks, the call fails.
 	Statement, Traces []byte
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.
+	// The default is the name of the circuit's first table.
 	Name string
 	// Key is an optional idempotency key, as in Request. Each request for a hiding circuit draws a new seed and is
 	// a new job, so it cannot use the key of an earlier request.
@@ -72,7 +74,7 @@ type CircuitRequest struct {
 
 func (r *CircuitRequest) forCaller() caller.CircuitRequest {
 	return caller.CircuitRequest{
-		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: r.Name, IdempotencyKey: r.Key,
+		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: cmp.Or(r.Name, caller.DefaultName(r.Circuit.circuit)), IdempotencyKey: r.Key,
 		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority, MaxWorkers: r.MaxWorkers},
 	}
 }

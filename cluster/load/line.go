@@ -43,6 +43,8 @@ type Job struct {
 	MemoryBytes uint64 `json:"memory_bytes"`
 	More        bool   `json:"more,omitempty"` // of its bundle were about to come
 	Split       Split  `json:"split,omitzero"`
+	// Label names a user's circuit for the reader of a plan. It is never stored, because a recording has no names of tenants or their circuits.
+	Label string `json:"-"`
 
 	Outcome  string    `json:"outcome,omitempty"`
 	Retried  MS        `json:"retried_ms,omitempty"` // from its first refusal to its acceptance

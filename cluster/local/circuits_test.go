@@ -108,6 +108,7 @@ func (c *circuitWorld) sameBytes(ctx context.Context, t *testing.T) {
 			t.Fatalf("%s: %v", g.Name, err)
 		}
 		g.check(t, file)
+		c.checkPublicValues(ctx, t, g, job)
 		c.jobs = append(c.jobs, job)
 		_, want, err := registered.Prepare(must(registered.Open(definition.EncodeBody(g.system(t))))(t), "acme", registered.EncodeWitness(g.Statement, g.Traces))
 		if err != nil || job.ProvenBits != want.Cost.Bits || job.ConjecturedBits != want.ConjecturedBits {

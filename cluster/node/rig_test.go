@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -34,15 +35,16 @@ import (
 // world runs nodes in the virtual time of a synctest bubble, on a network in memory. Every part of a node is real,
 // and a test can call the parts directly or through the API. Only the devices are stand-ins.
 type world struct {
-	t     *testing.T
-	dir   string
-	net   *fakenet.Gossip
-	adapt []func(*config.Config)
-	ahead atomic.Int64 // how far the clocks are ahead of the bubble's time
-	delay atomic.Int64 // the longest delay of the network
-	rate  atomic.Int64 // the bytes per second that the caller of a connection receives; 0 for no limit
-	rule  atomic.Pointer[rule]
-	log   journal
+	t      *testing.T
+	dir    string
+	net    *fakenet.Gossip
+	adapt  []func(*config.Config)
+	ahead  atomic.Int64 // how far the clocks are ahead of the bubble's time
+	delay  atomic.Int64 // the longest delay of the network
+	rate   atomic.Int64 // the bytes per second that the caller of a connection receives; 0 for no limit
+	rule   atomic.Pointer[rule]
+	device worker.Device // if it is set, it replaces the stand-in of the next worker
+	log    journal
 
 	names []string // voters first
 	hosts map[string]*host
@@ -157,8 +159,10 @@ func (w *world) tryOpen(name string) (err error) {
 		Config: w.config(name), Version: "test", Build: "test", Now: w.now, Rand: rand.Reader, Disk: identity.OS,
 		Log:  slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", name),
 		Dial: w.dialer(), Gossip: w.net.Again(h.gossip),
-		Listen:    func(string) (net.Listener, error) { return listen(w.net.Again(h.api)), nil },
-		Device:    func(context.Context, int) (worker.Device, error) { return standIn{w, name + "/0"}, nil },
+		Listen: func(string) (net.Listener, error) { return listen(w.net.Again(h.api)), nil },
+		Device: func(context.Context, int) (worker.Device, error) {
+			return cmp.Or[worker.Device](w.device, standIn{w, name + "/0"}), nil
+		},
 		Reference: func(context.Context) (worker.Device, error) { return standIn{w, "reference"}, nil },
 	}
 	if strings.HasPrefix(name, "worker") {

@@ -26,10 +26,13 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		for _, m := range r.Mats {
 			coset := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
 			open += coset
-			if recomputes && r.Kind != system.Quotient && r.Kind != system.Random {
-				// The buffers exist by then, so an extension costs about half as much.
+			if !recomputes {
+				continue
+			}
+			// The buffers exist by then, so an extension costs about half as much.
+			query += math.Ldexp(coset/2, s.FRI.LogBlowup)
+			if r.Kind != system.Quotient && r.Kind != system.Random {
 				quotient += math.Ldexp(coset/2, min(s.Layout.Tables[m.Table].LogChunks, s.FRI.LogBlowup))
-				query += math.Ldexp(coset/2, s.FRI.LogBlowup)
 			}
 		}
 	}

@@ -25,6 +25,9 @@ func TestWorkersNamesTheAttemptThatMadeTheProof(t *testing.T) {
 		"a late helper with two devices, and a hedge that lost": {[]*rppv1.Span{
 			lease("conduct", "a/0", 0, 10, "proved"), lease("help", "b/0", 3, 10, "helped"), lease("help", "b/1", 3, 10, "helped"), lease("prove", "c/0", 8, 10, "cancelled"),
 		}, "a b"},
+		"a hedge that finished second":   {[]*rppv1.Span{lease("prove", "a/0", 0, 10, "proved"), lease("prove", "b/0", 5, 11, "proved"), {Kind: Release, StartUs: 10}}, "a"},
+		"a hedge that finished first":    {[]*rppv1.Span{lease("prove", "a/0", 0, 11, "proved"), lease("prove", "b/0", 5, 10, "proved"), {Kind: Release, StartUs: 10}}, "b"},
+		"a proof after a rejected proof": {[]*rppv1.Span{lease("prove", "a/0", 0, 4, "proved"), lease("prove", "b/0", 5, 10, "proved"), {Kind: Release, StartUs: 10}}, "b"},
 	} {
 		if got := strings.Join(Workers(&rppv1.Timeline{Spans: c.spans}), " "); got != c.want {
 			t.Errorf("%s: the workers are %q, want %q", name, got, c.want)

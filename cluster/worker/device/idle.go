@@ -28,7 +28,7 @@ func (s *server) patience() time.Duration {
 	case s.custody.taken() != nil:
 		return witnessKept
 	case s.seatOf != (spec.ID{}):
-		return seatKept
+		return SeatKept
 	}
 	return idleAfter
 }

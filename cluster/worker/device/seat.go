@@ -17,13 +17,13 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// seatKept is how long a helper keeps what it has made for a conductor that is lost: until the
+// SeatKept is how long a helper keeps what it has made for a conductor that is lost: until the
 // conductor's lease is over, and the next is granted.
-const seatKept = 15 * time.Second
+const SeatKept = 15 * time.Second
 
-// witnessKept replaces seatKept if the seat has the only copy of its witness. The worker normally sends a Leave much
+// witnessKept replaces SeatKept if the seat has the only copy of its witness. The worker normally sends a Leave much
 // earlier, but it may have promised that witness to a part that still waits for its coordinator.
-const witnessKept = 4 * seatKept
+const witnessKept = 4 * SeatKept
 
 var errOrphaned = errors.New("device: lost the connection to the coordinator")
 

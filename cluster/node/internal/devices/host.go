@@ -68,8 +68,9 @@ func (dh *Host) Open() error {
 			dh.closeDevices()
 			return fmt.Errorf("device %d: %w", i, err)
 		}
-		dh.devices = append(dh.devices, observed{d, dh})
-		dh.preloaders = append(dh.preloaders, &preloader{dh: dh, device: d})
+		p := &preloader{dh: dh, device: d, index: len(dh.devices)}
+		dh.devices = append(dh.devices, observed{d, dh, p})
+		dh.preloaders = append(dh.preloaders, p)
 	}
 	if len(dh.devices) == 0 {
 		return nil

@@ -11,7 +11,8 @@ import (
 // observed wraps a device to record metrics, traces and audit records for its tasks.
 type observed struct {
 	worker.Device
-	dh *Host
+	dh        *Host
+	preloader *preloader
 }
 
 // Stuck implements worker.Stickable. A device without a process of its own is never stuck.
@@ -36,6 +37,9 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	}
 	r, err := o.Device.Run(ctx, t, begin)
 	o.dh.countEvictions(o.Device)
+	if err != nil && t.Role&device.Helps != 0 {
+		o.preloader.spareSeat()
+	}
 	took := o.dh.Self.Now().Sub(began)
 	family := t.Spec.Family
 	var failed *device.Error

@@ -18,16 +18,20 @@ import (
 )
 
 // preloadPause is the delay before a key is tried again that could not be downloaded, or whose GPU was taken.
+// It is also the time between two checks for lost keys.
 const preloadPause = time.Second
 
 // preloader loads the cluster's keys into one device. Each device has its own, so that a device with a long job
 // delays no other device.
 type preloader struct {
-	dh     *Host
-	device worker.Device // as NewDevice returned it
+	dh        *Host
+	device    worker.Device // as NewDevice returned it
+	index     int           // among the worker's devices
+	refusedAt keyCounts     // when a lost key last failed to return; it belongs to run
 
-	mu       sync.Mutex
-	progress preloadProgress // guarded by mu; its maps are replaced, never changed
+	mu        sync.Mutex
+	progress  preloadProgress // guarded by mu; its maps are replaced, never changed
+	seatUntil time.Time       // guarded by mu; see spareSeat
 }
 
 // preloadProgress describes the requests that a device has finished.
@@ -46,17 +50,24 @@ func (p *preloader) snapshot() preloadProgress {
 	return p.progress
 }
 
-// run serves the requests to preload until ctx ends.
+// run serves the requests to preload, and restores their keys, until ctx ends.
 func (p *preloader) run(ctx context.Context) {
 	for {
 		requests, changed := p.dh.View.Preloads()
+		var checks <-chan time.Time
 		if len(requests) > 0 {
 			p.serve(ctx, requests)
+			checks = time.Tick(preloadPause)
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return
+		for waiting := true; waiting; {
+			select {
+			case <-checks:
+				p.restore(ctx)
+			case <-changed:
+				waiting = false
+			case <-ctx.Done():
+				return
+			}
 		}
 	}
 }
@@ -113,6 +124,7 @@ func byUse(list []fsm.Key) (defaults, others []fsm.Key) {
 }
 
 // load loads a key unless the device has it. To make room, the device may evict every key except those that stay.
+// If staying is nil, it evicts no key.
 func (p *preloader) load(ctx context.Context, k fsm.Key, staying []fsm.Key) keyState {
 	if p.holds(k) {
 		return keyState{state: keys.Loaded}

@@ -7,4 +7,6 @@ const (
 	watchPause = 250 * time.Millisecond
 	// progressPause is the least time before a message of Watch in which only the progress has changed.
 	progressPause = 2 * time.Second
+	// publicValuesMax is how many public values of one table Get returns.
+	publicValuesMax = 128
 )

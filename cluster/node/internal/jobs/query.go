@@ -109,6 +109,11 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 	}
 	resp := &rppv1.GetResponse{Job: js.messageFor(ctx, job, req.Tenant)}
 	resp.Job.Subscriptions = subscriptions(job, req.Tenant)
+	if req.PublicValues && job.IsRegistered() && resp.Job.State == rppv1.JobState_JOB_STATE_RELEASED && resp.Job.Spec != nil {
+		if resp.Job.Spec.Statement, err = js.publicValues(ctx, job, resp.Job.Spec); err != nil {
+			return nil, err
+		}
+	}
 	line := js.timelineOf(ctx, job)
 	setWorkers(resp.Job, timeline.Workers(line))
 	if req.Timeline {
@@ -169,21 +174,29 @@ func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1
 	case job.Release == nil:
 		return nil, fault.New(fault.CodeNotReleased, "job %s has no proof, because its state is %s", job.ID, job.State)
 	}
+	b, err := js.releasedFile(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+	js.Fetches.Served(ctx, caller, job)
+	return &rppv1.FetchProofResponse{ProofFile: b, Digest: job.Release.ProofDigest[:]}, nil
+}
+
+// releasedFile reads and verifies the proof file of a released job.
+func (js *Service) releasedFile(ctx context.Context, job *fsm.Job) ([]byte, error) {
 	if jobspec.KindOfJob(&job.Statement).Untrusted && job.Release.ProofBytes > largeProofBytes {
 		if err := api.AdmitLargeAnswer(ctx); err != nil {
 			return nil, err
 		}
 	}
-	d := job.Release.ProofDigest
-	b, err := js.Replica.Proof(ctx, d)
+	b, err := js.Replica.Proof(ctx, job.Release.ProofDigest)
 	if err != nil {
 		return nil, replica.ArtifactError(err)
 	}
 	if err := js.Verifier.CheckReleased(ctx, job, b); err != nil {
 		return nil, err
 	}
-	js.Fetches.Served(ctx, caller, job)
-	return &rppv1.FetchProofResponse{ProofFile: b, Digest: d[:]}, nil
+	return b, nil
 }
 
 // Watch sends the job's state, and then every change, until the job ends or this node loses leadership.

@@ -52,8 +52,14 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 		shape: jobspec.ShapeOf(job.Split), threads: sys.ModelThreads(s.LogHeights, job.WitnessBytes),
 	}
 	o.belowFloor = jobspec.CheckFloors(&job.Soundness, policy.ConjecturedBits, policy.ProvenBits)
+	if sys.Scheme().Hides() && !s.Attached {
+		o.warning = storedSecretWarning
+	}
 	return o, nil
 }
+
+const storedSecretWarning = "this circuit hides its witness, but the voters store the traces and the seed of this job, under keys that they hold; " +
+	"to keep a witness from the voters, submit an attached job"
 
 // witnessOf returns the witness of a request. It joins the files in the same way as a client does, so both get the same job.
 func witnessOf(sys custom.Circuit, req *rppv1.SubmitRequest) ([]byte, error) {

@@ -63,7 +63,7 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	if job, err := js.Submitted(ctx, id, req.Tenant, cmp.Or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err
 	} else if job != nil {
-		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job, req.Tenant), Existing: true}, nil
+		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job, req.Tenant), Existing: true, Warning: o.warning}, nil
 	}
 	if o.belowFloor != nil {
 		return nil, o.belowFloor
@@ -75,7 +75,7 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	if !result.Existing {
 		js.Telemetry.Traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: js.Self.Now(), Attributes: []string{"tenant", req.Tenant}})
 	}
-	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing}, nil
+	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing, Warning: o.warning}, nil
 }
 
 // urgencyOf returns the deadline, the priority and the limit on workers of a request that arrived at the given time.
@@ -140,6 +140,7 @@ type order struct {
 	// belowFloor refuses a new job of a registered circuit. A repeated submission still finds its job, which may
 	// have been accepted under a lower floor, or by a leader whose release computes more bits.
 	belowFloor error
+	warning    string // for the response
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a

@@ -21,6 +21,7 @@ const feedShare = 0.8
 
 // Circuit describes the jobs of a user's own circuit.
 type Circuit struct {
+	Label       string `json:"-"`   // as in load.Job
 	Key         string `json:"key"` // registered/field/hash
 	LogHeights  []int  `json:"log_heights"`
 	Cells       uint64 `json:"cells"`

@@ -159,6 +159,20 @@ func TestUsersCircuitIsNotScaledFromATinyOne(t *testing.T) {
 	near(t, "a similar circuit", timeOn(r, "a", shape{key, 140_000}).mean, 0.2, 1e-9)
 }
 
+func TestJoinedProofIsNotCalledAnotherCircuit(t *testing.T) {
+	const key = "registered/koalabear/poseidon2"
+	r := recordingOf(worker{name: "a"})
+	r.Jobs = []load.Job{
+		{Key: key, Cells: 1e5, Attempts: []load.Attempt{{Device: "a/0", Outcome: load.Proved, Wall: 100, Share: 1}}},
+		{Key: key, Cells: 1e9, Attempts: []load.Attempt{{Device: "a/0", Outcome: load.Proved, Wall: 1e5}}},
+	}
+	for cells, want := range map[uint64]string{1e9: adviceSplit, 1e8: adviceOtherSize} {
+		if got := measure(r).advice(shape{key, cells}); got != want {
+			t.Errorf("%d cells: %s", cells, got)
+		}
+	}
+}
+
 func TestSplitProofsAreNoMeasurementOfAWholeProof(t *testing.T) {
 	r := recordingOf(worker{name: "a", proved: map[string][]float64{"state": {2}}})
 	r.Jobs[0].Attempts[0].Share = 0.5

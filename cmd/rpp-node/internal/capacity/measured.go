@@ -97,7 +97,8 @@ type measured struct {
 	devices []recorded // by name and kind
 	kinds   map[string]recorded
 	delays  []delays
-	last    load.Fleet // that had devices
+	last    load.Fleet     // that had devices
+	untimed map[shape]bool // the jobs with a proof whose duration says nothing about a whole proof
 }
 
 // recorded is a device while it was of one kind.
@@ -163,7 +164,7 @@ func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device
 }
 
 func measure(r *load.Recording) *measured {
-	m := &measured{kinds: map[string]recorded{}, last: load.Fleet{Limits: load.LimitsOf(scheduler.DefaultConfig())}}
+	m := &measured{kinds: map[string]recorded{}, untimed: map[shape]bool{}, last: load.Fleet{Limits: load.LimitsOf(scheduler.DefaultConfig())}}
 	seen := map[string]recorded{}
 	for _, f := range r.Fleets {
 		for _, d := range f.Devices {
@@ -171,6 +172,9 @@ func measure(r *load.Recording) *measured {
 		}
 	}
 	eachAttempt(r, func(j *load.Job, a load.Attempt, d load.Device) {
+		if a.Outcome == load.Proved && a.Share == 0 {
+			m.untimed[shapeOf(j)] = true
+		}
 		if a.Outcome != load.Proved || a.Share == 0 || a.Wall < 0.001 {
 			return
 		}

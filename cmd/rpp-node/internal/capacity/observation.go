@@ -66,7 +66,7 @@ func (d recorded) observations(target shape) (list []observation) {
 func (d recorded) observedProofs(s shape) observation {
 	took, w := d.proofs[s].best(), workOf(s)
 	noise := timerNoise + w.luckShare()/math.Sqrt(float64(len(took)))
-	return observation{shape: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.key}
+	return observation{shape: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.describe()}
 }
 
 // cellTime is the calibrated time of one cell in seconds, or 0.

@@ -63,10 +63,11 @@ func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*R
 	if prices != nil {
 		out.Notes = append(out.Notes, prices.mismatches(m)...)
 	}
+	names := labelsOf(r)
 	for _, kind := range slices.Sorted(maps.Keys(m.kinds)) {
 		for _, s := range slices.SortedFunc(maps.Keys(m.kinds[kind].proofs), compareShapes) {
 			t, _ := m.kinds[kind].proved(s)
-			out.Times = append(out.Times, t.shown(kind, s))
+			out.Times = append(out.Times, t.shown(kind, s, names))
 		}
 	}
 	periods := int64(min(len(r.Jobs)/enough, periodsMax))

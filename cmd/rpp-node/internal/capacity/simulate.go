@@ -29,6 +29,7 @@ type Simulation struct {
 type Time struct {
 	Kind    string  `json:"kind"`
 	Key     string  `json:"key"`
+	Label   string  `json:"label"` // for a reader
 	Cells   uint64  `json:"cells"`
 	Mean    float64 `json:"mean_ms"`
 	P95     float64 `json:"p95_ms"`
@@ -39,9 +40,9 @@ type Time struct {
 	Fixed float64 `json:"fixed_ms,omitempty"`
 }
 
-func (t timing) shown(kind string, s shape) Time {
+func (t timing) shown(kind string, s shape, names labels) Time {
 	return Time{
-		Kind: kind, Key: s.key, Cells: s.cells, Mean: 1000 * t.total(), P95: 1000 * (t.feed + t.draw(0.95, 0)),
+		Kind: kind, Key: s.key, Label: names.of(s), Cells: s.cells, Mean: 1000 * t.total(), P95: 1000 * (t.feed + t.draw(0.95, 0)),
 		Assumed: t.assumed(), Source: t.source, Basis: t.basis, Fixed: 1000 * t.fixed,
 	}
 }
@@ -68,7 +69,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 		out.Curves = append(out.Curves, s.curve(counts, i, class))
 		m := s.models[i]
 		for n, t := range m.times {
-			out.Times = append(out.Times, t.shown(k.Name, s.demand.shapes[n]))
+			out.Times = append(out.Times, t.shown(k.Name, s.demand.shapes[n], s.labels))
 		}
 		if m.sharesCores {
 			note("%s was measured on devices that share cores, but the simulation gives each device its own cores.", k.Name)
@@ -132,6 +133,8 @@ const (
 		"with traces of the planned heights, and pass that file to --rates."
 	adviceOtherSize = "The recorded proofs have other heights or belong to other circuits. Plan for the heights that were proved, " +
 		"or write traces of the planned heights and measure them with 'rpp-node capacity measure NAME -o rates.jsonl'."
+	adviceSplit = "The recorded proofs of this job do not show the time of one device, for example because a worker joined or left. " +
+		"Prove another statement with 'rpp-node submit --max-workers 1', or measure it with 'rpp-node capacity measure NAME -o rates.jsonl'."
 	adviceBuiltIn   = "Use a recording that has such proofs, or run 'rpp-node capacity measure FAMILY/VARIANT -o rates.jsonl' on such a device."
 	adviceRecording = "Only a cluster measures such jobs: prove some there, and pass --rates live."
 )
@@ -144,6 +147,9 @@ func (m *measured) advice(job shape) string {
 		}
 		return adviceRecording
 	}
+	if m.untimed[job] {
+		return adviceSplit
+	}
 	for _, d := range m.devices {
 		for proved := range d.proofs {
 			if proved.key == job.key && proved != job {
@@ -152,14 +158,6 @@ func (m *measured) advice(job shape) string {
 		}
 	}
 	return adviceOwn
-}
-
-// describe names a job in a note. The key of a user's circuit does not determine the size, as a built-in variant does.
-func (s shape) describe() string {
-	if s.parts()[0] == spec.Registered {
-		return "your circuit (" + s.key + ") at this size"
-	}
-	return s.key
 }
 
 // caveats says which times of the kinds were not measured, or were measured too seldom. Kinds with the
@@ -172,7 +170,7 @@ func (s *study) caveats(shapes []shape) (notes []string) {
 		add := func(applies func(timing, shape) bool, format string) {
 			var keys []string
 			for n, t := range s.models[i].times {
-				if name := shapes[n].describe(); applies(t, shapes[n]) && !slices.Contains(keys, name) {
+				if name := s.labels.of(shapes[n]); applies(t, shapes[n]) && !slices.Contains(keys, name) {
 					keys = append(keys, name)
 				}
 			}
@@ -186,7 +184,7 @@ func (s *study) caveats(shapes []shape) (notes []string) {
 			}
 			kinds[c] = append(kinds[c], k.Name)
 		}
-		for _, advice := range []string{adviceOwn, adviceOtherSize, adviceBuiltIn, adviceRecording} {
+		for _, advice := range []string{adviceOwn, adviceOtherSize, adviceSplit, adviceBuiltIn, adviceRecording} {
 			add(func(t timing, job shape) bool { return t.basis == Extrapolated && s.measured.advice(job) == advice },
 				"There is no measurement of KEYS on KINDS. The time is extrapolated from other jobs, and may be wrong by a factor of two or more. "+advice)
 		}

@@ -97,7 +97,7 @@ func Size(q Question, targetMS float64) (*Sizing, error) {
 		if answer.Least > 0 && (chosen == nil || cmp.Or(cmp.Compare(answer.CostPerHour, chosen.CostPerHour), answer.Least-chosen.Least) < 0) {
 			chosen, out.Wanted = &answer, Devices{k.Name: answer.Least}
 		}
-		out.Kinds, out.Times = append(out.Kinds, answer), append(out.Times, c.time.shown(k.Name, shapeOf(job)))
+		out.Kinds, out.Times = append(out.Kinds, answer), append(out.Times, c.time.shown(k.Name, shapeOf(job), s.labels))
 	}
 	return out, nil
 }

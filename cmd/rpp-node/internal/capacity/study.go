@@ -67,6 +67,7 @@ type study struct {
 	ctx      context.Context
 	demand   *demand
 	measured *measured
+	labels   labels
 	models   []*model // by kind
 	played   map[string][]outcome
 	fleets   [][]int // those that have runs with both kinds of luck, by which a plan decides
@@ -87,8 +88,9 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	return s, s.settleKinds(s.demand.shapes)
 }
 
-// settleKinds finds the fleet's kinds, and their times for the shapes.
+// settleKinds finds the fleet's kinds, and the times and labels of the shapes.
 func (s *study) settleKinds(shapes []shape) error {
+	s.labels = s.knownLabels()
 	if s.Fleet == nil {
 		s.Fleet = s.measured.fleet()
 	}

@@ -13,7 +13,7 @@ import (
 func TestNamesStayText(t *testing.T) {
 	const name = `"><script src='x'>&%s` + "\x1b"
 	html := OfSimulation(&capacity.Simulation{
-		Fleet: &capacity.Forecast{Devices: capacity.Devices{name: 1}, Assumed: true}, Notes: []string{name}, Times: []capacity.Time{{Kind: name, Key: name}},
+		Fleet: &capacity.Forecast{Devices: capacity.Devices{name: 1}, Assumed: true}, Notes: []string{name}, Times: []capacity.Time{{Kind: name, Label: name}},
 		Curves: []capacity.Curve{{Kind: name, Points: []capacity.Point{{}, {Count: 1, P95: 900}, {Count: 2, P95: 400}}}},
 	}).HTML()
 	elements := map[string]int{}

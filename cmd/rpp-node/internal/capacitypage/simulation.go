@@ -1,6 +1,7 @@
 package capacitypage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -157,17 +158,24 @@ func model(b *capacity.Backtest) Section {
 func times(list []capacity.Time) Section {
 	s := Section{Title: "Time per proof", Heads: []string{"kind", "job", "mean", "p95", "source"}}
 	for _, t := range list {
-		s.row(t.Kind, t.Key, millis(t.Mean), millis(t.P95), basis(t.Assumed)+" ("+origin(t)+")")
+		s.row(t.Kind, t.Label, millis(t.Mean), millis(t.P95), basis(t.Assumed)+" ("+origin(t)+")")
 	}
 	return s
 }
 
-// briefTimes gives the times on which an answer rests, in one line each.
-func briefTimes(list []capacity.Time) (lines []string) {
-	for _, t := range list {
-		lines = append(lines, fmt.Sprintf("One proof of %s takes %s on %s; this time is %s (%s).", t.Key, millis(t.Mean), t.Kind, basis(t.Assumed), origin(t)))
+// briefTimes gives the times on which an answer rests, in at most one line.
+func briefTimes(list []capacity.Time) []string {
+	if len(list) == 0 {
+		return nil
 	}
-	return lines
+	byMean := func(a, b capacity.Time) int { return cmp.Compare(a.Mean, b.Mean) }
+	least, most := slices.MinFunc(list, byMean), slices.MaxFunc(list, byMean)
+	if len(list) == 1 {
+		return []string{fmt.Sprintf("One proof of %s takes %s on %s; this time is %s (%s).", most.Label, millis(most.Mean), most.Kind, basis(most.Assumed), origin(most))}
+	}
+	measured := slices.DeleteFunc(slices.Clone(list), func(t capacity.Time) bool { return t.Assumed })
+	return []string{fmt.Sprintf("One proof takes from %s for %s on %s to %s for %s on %s. Measured times: %d of %d.",
+		millis(least.Mean), least.Label, least.Kind, millis(most.Mean), most.Label, most.Kind, len(measured), len(list))}
 }
 
 // origin says where a time comes from.

@@ -50,6 +50,7 @@ type latencyReport struct {
 type familyLatency struct {
 	Family       string  `json:"family"`
 	Variant      string  `json:"variant,omitempty"` // for a registered circuit, the beginning of its fingerprint
+	Name         string  `json:"name,omitempty"`    // of a registered circuit
 	Jobs         int     `json:"jobs"`
 	P50          float64 `json:"p50_ms"` // from acceptance to release
 	P95          float64 `json:"p95_ms"`
@@ -124,9 +125,13 @@ func variantsOf(jobs []*rppv1.Job) []familyLatency {
 
 func groupJobs(jobs []*rppv1.Job, variant func(*rppv1.Job) string) []familyLatency {
 	type group struct{ family, variant string }
+	names := map[group]string{}
 	took, witness := map[group][]float64{}, map[group][]uint64{}
 	for _, j := range jobs {
 		g := group{j.Spec.GetFamily(), variant(j)}
+		if g.variant != "" {
+			names[g] = cmp.Or(names[g], j.CircuitName)
+		}
 		took[g] = append(took[g], float64(j.FinishedMs-j.AcceptedMs))
 		witness[g] = append(witness[g], j.WitnessBytes)
 	}
@@ -134,7 +139,7 @@ func groupJobs(jobs []*rppv1.Job, variant func(*rppv1.Job) string) []familyLaten
 	for g, w := range witness {
 		q, newer := output.QuantilesOf(took[g]), (len(w)+1)/2
 		list = append(list, familyLatency{
-			Family: g.family, Variant: g.variant, Jobs: len(w), P50: q.P50, P95: q.P95,
+			Family: g.family, Variant: g.variant, Name: names[g], Jobs: len(w), P50: q.P50, P95: q.P95,
 			WitnessBytes: mean(w[:newer]), WitnessWas: mean(w[newer:]),
 		})
 	}
@@ -144,7 +149,12 @@ func groupJobs(jobs []*rppv1.Job, variant func(*rppv1.Job) string) []familyLaten
 	return list
 }
 
-func (f familyLatency) name() string { return strings.TrimSuffix(f.Family+"/"+f.Variant, "/") }
+func (f familyLatency) name() string {
+	if f.Name != "" {
+		return fmt.Sprintf("%s (%.8s)", f.Name, f.Variant)
+	}
+	return strings.TrimSuffix(f.Family+"/"+f.Variant, "/")
+}
 
 func mean(list []uint64) (m uint64) {
 	for _, v := range list {

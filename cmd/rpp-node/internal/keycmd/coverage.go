@@ -127,7 +127,7 @@ func (g Gap) String() string {
 	case keys.Loading:
 		return fmt.Sprintf("%s: still loading %s; a device loads keys only between jobs", g.Where, list)
 	case keys.Evicted:
-		return fmt.Sprintf("%s: evicted %s, for other work or in a restart of the device; run 'rpp-node validator proofs preload --wait'", g.Where, list)
+		return fmt.Sprintf("%s: evicted %s, for other work or in a restart of the device; preloaded keys return when the device is idle and has room, or when you run 'rpp-node validator proofs preload --wait'", g.Where, list)
 	}
 	return fmt.Sprintf("%s: has not loaded %s", g.Where, list)
 }

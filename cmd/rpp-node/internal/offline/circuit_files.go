@@ -4,15 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-
-	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/caller"
-	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
@@ -20,7 +13,6 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/plaintext"
 	"rpp-node/prover/system"
 )
 
@@ -53,45 +45,6 @@ type CircuitFiles struct{ Circuit, Statement, Traces string }
 // CircuitFilesAt returns the names that the Rust crate gives to the files of one call.
 func CircuitFilesAt(stem string) CircuitFiles {
 	return CircuitFiles{stem + ".circuit", stem + ".statement", stem + ".traces"}
-}
-
-// ExpandInput sets the flags that the argument of 'prove' or 'submit' stands for: --witness if the argument is a
-// witness file, and otherwise --circuit, --statement and --traces. Flags on the command line keep their values.
-// It returns the name for the output file without an ending, which is empty if the witness is a stream.
-func ExpandInput(ctx *kong.Context, argument string) (stem string, err error) {
-	stem = strings.TrimSuffix(argument, filepath.Ext(argument))
-	isWitness := cli.NamesFile(argument) && !slices.Contains(CircuitFilesAt(stem).list(), argument)
-	if cli.HasFlag(ctx, "witness") || isWitness && cli.HasFlag(ctx, "circuit") {
-		return "", fmt.Errorf("unexpected argument %s: a flag already names the input", plaintext.Quote(argument))
-	}
-	if isWitness {
-		cli.DefaultFlag(ctx, "witness", argument)
-		_, isDescriptor := fileio.Descriptor(argument)
-		if info, err := os.Stat(argument); err != nil || !info.Mode().IsRegular() || isDescriptor || argument == "/dev/stdin" {
-			return "", nil
-		}
-		return stem, nil
-	}
-	if !cli.NamesFile(argument) {
-		stem = argument
-	}
-	files := CircuitFilesAt(stem)
-	if !slices.ContainsFunc(files.list(), cli.NamesFile) {
-		return "", fmt.Errorf("found neither the witness file %s nor the circuit file %s; check the name, or create a sample with 'rpp-node circuits sample NAME'",
-			plaintext.Quote(argument), plaintext.Quote(files.Circuit))
-	}
-	cli.DefaultFlag(ctx, "circuit", files.Circuit)
-	cli.DefaultFlag(ctx, "statement", files.Statement)
-	cli.DefaultFlag(ctx, "traces", files.Traces)
-	return stem, nil
-}
-
-// DefinitionFile returns NAME.circuit if the argument is the NAME of that file, and otherwise the argument.
-func DefinitionFile(argument string) string {
-	if named := CircuitFilesAt(argument).Circuit; !cli.NamesFile(argument) && cli.NamesFile(named) {
-		return named
-	}
-	return argument
 }
 
 func (f CircuitFiles) list() []string { return []string{f.Circuit, f.Statement, f.Traces} }

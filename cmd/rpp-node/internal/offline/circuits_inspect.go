@@ -36,10 +36,10 @@ func (c *circuitsInspectCmd) Help() string {
 
 // ExpandArgument sets the files that a NAME stands for.
 func (c *circuitsInspectCmd) ExpandArgument(ctx *kong.Context) error {
-	name := c.Circuit
-	c.Circuit = DefinitionFile(name)
-	if statement := CircuitFilesAt(name).Statement; c.Circuit != name && c.LogRows == nil && cli.NamesFile(statement) {
-		cli.DefaultFlag(ctx, "statement", statement)
+	name := ResolveName(c.Circuit)
+	c.Circuit = name.Definition(ctx.Stderr)
+	if c.Circuit != name.Argument && c.LogRows == nil && cli.NamesFile(name.Statement) {
+		cli.DefaultFlag(ctx, "statement", name.Statement)
 	}
 	return nil
 }

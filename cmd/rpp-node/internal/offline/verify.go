@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"regexp"
-	"slices"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -49,31 +47,10 @@ type VerifyCmd struct {
 // howToVerifyOwn is the remedy for a proof of a user's circuit that is given as a file, without its circuit.
 const howToVerifyOwn = "add --circuit and --statement, or run 'rpp-node verify NAME' if NAME.circuit and NAME.statement are your own files"
 
-// fileEnding matches the ending of a file name, such as .proof, but not the end of a name such as mine-1.5.
-var fileEnding = regexp.MustCompile(`\.\pL[^./]*$`)
-
-// ExpandArgument sets the flags that a NAME stands for. Whoever supplies a proof file may also supply the files beside it,
-// so an argument is never a NAME if it is a file, or if it has the ending of a file that could be missing.
-func (c *VerifyCmd) ExpandArgument(ctx *kong.Context) error {
-	name := c.Proof
-	if name == "" || cli.NamesFile(name) || fileEnding.MatchString(name) {
-		return nil
-	}
-	files := CircuitFilesAt(name)
-	if !cli.NamesFile(name+".proof") && !cli.NamesFile(files.Circuit) {
-		return nil
-	}
-	c.Proof = name + ".proof"
-	if slices.ContainsFunc(files.list(), cli.NamesFile) || c.Circuit != "" {
-		cli.DefaultFlag(ctx, "circuit", files.Circuit)
-		cli.DefaultFlag(ctx, "statement", files.Statement)
-	}
-	return nil
-}
-
 func (c *VerifyCmd) Help() string {
 	return "A proof shows only that its statement holds for its circuit, so use your own copies of both files. " +
-		"If the argument is a file, the command reads no circuit or statement except those that the flags name.\n\n" +
+		"If the argument is a file, the command reads no circuit or statement except those that the flags name. " +
+		"Without those flags, it refuses an argument that is both a file and a NAME.\n\n" +
 		"Examples:\n  rpp-node verify mine\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
 		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
 		"  rpp-node verify history.aggregate --chain-id 7 --items items --all-items\n" +
@@ -141,21 +118,17 @@ func (c *VerifyCmd) keep(vk *key.Verifying) error {
 }
 
 func (c *VerifyCmd) Run(e *cli.Env, ctx *kong.Context) error {
+	if err := c.refuseAmbiguity(); err != nil {
+		return err
+	}
 	err := c.verify(e, ctx)
+	if err == nil {
+		c.warnOfUnreadCircuit(e.Err)
+	}
 	if errors.Is(err, fs.ErrNotExist) && !cli.NamesFile(c.Proof) && cli.NamesFile(c.Proof+".proof") {
 		return fmt.Errorf("%w; an argument with an ending is always a file, so %s", err, c.howToVerifyName())
 	}
 	return err
-}
-
-// howToVerifyName spells out the command that the argument would stand for if it were a NAME.
-func (c *VerifyCmd) howToVerifyName() string {
-	command, files := "rpp-node verify "+cli.ShellQuote(c.Proof+".proof"), CircuitFilesAt(c.Proof)
-	if c.Circuit == "" && !slices.ContainsFunc(files.list(), cli.NamesFile) {
-		return "run: " + command
-	}
-	return fmt.Sprintf("if the circuit and the statement are your own files, run: %s --circuit %s --statement %s",
-		command, cli.ShellQuote(cmp.Or(c.Circuit, files.Circuit)), cli.ShellQuote(cmp.Or(c.Statement, files.Statement)))
 }
 
 func (c *VerifyCmd) verify(e *cli.Env, ctx *kong.Context) error {

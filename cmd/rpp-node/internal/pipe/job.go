@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"regexp"
 	"time"
 
 	"connectrpc.com/connect"
@@ -71,7 +70,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.Circuit()), Statement: st.Encode(), Traces: traces, Urgency: q.urgency}
+	r := caller.CircuitRequest{Circuit: circuit, Name: caller.DefaultName(circuit), Statement: st.Encode(), Traces: traces, Urgency: q.urgency}
 	if most := c.Cluster.MaxWorkers; most != 0 {
 		r.Urgency.MaxWorkers = min(cmp.Or(r.Urgency.MaxWorkers, most), most)
 	}
@@ -162,16 +161,6 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		c.Cluster.attached.remove(held)
 	}()
 	return id[:], nil
-}
-
-var plainName = regexp.MustCompile(`^\w{1,64}$`)
-
-// label names a circuit after its first table, if that name is short and plain.
-func label(s custom.Circuit) string {
-	if name := s.Tables()[0].Name; plainName.MatchString(name) {
-		return name
-	}
-	return ""
 }
 
 // collect waits for a job and returns its bare proof. The client verifies the proof.

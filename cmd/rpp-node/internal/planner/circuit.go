@@ -36,10 +36,7 @@ type circuitFlags struct {
 // filesNamed returns the files that an argument stands for, and reports whether the definition exists. The argument is
 // their common name, or any one of the files.
 func filesNamed(argument string) (offline.CircuitFiles, bool) {
-	files := offline.CircuitFilesAt(strings.TrimSuffix(argument, filepath.Ext(argument)))
-	if !slices.Contains([]string{files.Circuit, files.Statement, files.Traces}, argument) {
-		files = offline.CircuitFilesAt(argument)
-	}
+	files := offline.ResolveName(argument).CircuitFiles
 	return files, cli.NamesFile(files.Circuit)
 }
 
@@ -88,6 +85,7 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 	attached := f.Attach || scheme.Hides() || job.WitnessBytes > registered.MaxWitnessBytes
 	return &capacity.Circuit{
 		Key: strings.Join([]string{spec.Registered, scheme.Field, scheme.Hash.String()}, "/"), LogHeights: st.LogHeights(),
+		Label: circuitLabel(filepath.Base(offline.ResolveName(f.Circuit).Stem), slices.Max(st.LogHeights())),
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
 		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached, Link: f.Link.bitsPerSecond,

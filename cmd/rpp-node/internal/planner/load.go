@@ -82,6 +82,9 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 		if err != nil {
 			return err
 		}
+		if len(s.Unknown) == 0 {
+			labelCircuits(ctx, to, r, untilMS)
+		}
 		return r.Settle()
 	})
 	if err != nil {

@@ -116,6 +116,12 @@ func Outranking(dir string) (Default, bool) {
 	return list[0], true
 }
 
+// CrateVariableSuffices reports whether RPP_AS would select the identity of the commands too.
+func CrateVariableSuffices() bool {
+	list := FlagsOfEnvironment().Defaults()
+	return len(list) == 0 || list[0].Source == fromCrateVariable || list[0].Source == FromMemory
+}
+
 // mayHoldIdentity is also true of a directory that this user may not read, such as that of an installed node. A command
 // that lacks sudo must fail there, and must not act on another cluster.
 func mayHoldIdentity(dir string) bool {
@@ -125,7 +131,7 @@ func mayHoldIdentity(dir string) bool {
 
 // NoIdentity returns the error of a command that has found no identity.
 func (f *Flags) NoIdentity() error {
-	const flags = "name an identity directory with --as or RPP_IDENTITY, or the data directory of a voter with --data or RPP_DATA"
+	const flags = "name an identity directory with --as, or the data directory of a voter with --data or RPP_DATA"
 	if f.Data != "" {
 		return exit.UsageError(fmt.Errorf("no identity in %s: %s", f.Data, flags))
 	}

@@ -84,7 +84,7 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 		return nil, err
 	}
 	with.Patient = patient
-	with.Retrying = NoteRetry
+	with.Retrying = f.noteRetry
 	with.RetryFor = f.retryFor
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()
@@ -98,7 +98,7 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	if errors.Is(err, datadir.ErrNotMember) {
 		return nil, f.NotJoined()
 	}
-	return c, err
+	return c, f.ExplainUnreachable(err)
 }
 
 // Options returns the settings for calling the cluster with the selected identity.
@@ -196,7 +196,7 @@ func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) er
 			_, _ = caller.Renew(ctx, with)
 		}
 	}
-	return ContextError(ctx, f.blameStoppedNode(err))
+	return ContextError(ctx, f.ExplainUnreachable(err))
 }
 
 // ContextError returns the interruption that cancelled ctx, if there was one, instead of the error

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 
 	"rpp-node/cluster/datadir"
@@ -20,9 +21,34 @@ import (
 // A command may open several clients, but prints each of these notes only once.
 var retryNoted, stopNoted, selectionNoted sync.Once
 
+// quietUntil ends the time in which retries are normal, because the nodes may have started just before the command.
+var quietUntil = time.Now().Add(startPatience)
+
 // NoteRetry prints one line to standard error when the command first retries a call.
-func NoteRetry(e *fault.Error) {
-	retryNoted.Do(func() { note(fmt.Sprintf("retrying after %s: %s", e.Code, e.Message)) })
+func NoteRetry(e *fault.Error) { new(Flags).noteRetry(e) }
+
+// noteRetry also gives the advice for a stopped cluster, so that the user need not wait for the timeout.
+func (f *Flags) noteRetry(e *fault.Error) {
+	if e.Kind == fault.Unavailable && time.Now().Add(e.RetryAfter).Before(quietUntil) {
+		return
+	}
+	retryNoted.Do(func() {
+		note(fmt.Sprintf("retrying after %s: %s", e.Code, e.Message))
+		if advice := f.otherCluster(); advice != "" && e.Code == fault.CodeUnreachable {
+			note(advice)
+		}
+	})
+}
+
+// otherCluster says how to leave a cluster that the command line has not named. Otherwise it returns "".
+func (f *Flags) otherCluster() string {
+	switch source := f.selected.source; {
+	case source == FromMemory:
+		return "if you no longer use the cluster of the remembered identity, run 'rpp-node identity forget'"
+	case source.isVariable():
+		return fmt.Sprintf("if you no longer use the cluster that %s names, unset that variable", source)
+	}
+	return ""
 }
 
 func note(text string) {
@@ -77,14 +103,19 @@ func awaitStart(stopped func() string, patience time.Duration) string {
 	return advice
 }
 
-// blameStoppedNode replaces the remedy of a call that reached no node, if the node in the data directory is stopped.
-func (f *Flags) blameStoppedNode(err error) error {
+// ExplainUnreachable fits the remedy of a call that reached no node to the way in which its cluster was selected.
+func (f *Flags) ExplainUnreachable(err error) error {
 	e, ok := errors.AsType[*fault.Error](err)
 	if !ok || e.Code != fault.CodeUnreachable {
 		return err
 	}
 	if advice := f.stoppedNode(); advice != "" {
 		e.Remedy = advice
+	} else if errors.Is(err, syscall.ECONNREFUSED) {
+		e.Remedy = "no node listens at that address, so start the cluster, or pass its present addresses with --api"
+	}
+	if advice := f.otherCluster(); advice != "" {
+		e.Remedy += "; " + advice
 	}
 	return err
 }

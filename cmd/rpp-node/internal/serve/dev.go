@@ -23,6 +23,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 	"rpp-node/prover/plaintext"
 )
@@ -174,9 +175,12 @@ func (c *DevCmd) print(e *cli.Env, r *devResult, obstacle string) error {
 		_, err := fmt.Fprintf(e.Out, "for a Rust program: export %s\nthe cluster is running, and your commands use it; try:\n%s", variables, next)
 		return err
 	}
+	if !remote.CrateVariableSuffices() {
+		variables = "RPP_IDENTITY=" + identity + " " + variables
+	}
 	_, err := fmt.Fprintf(e.Out, "commands without --as do not use this cluster: %s\nthe operator's identity is in %s\n"+
-		"the cluster is running; to use it from a shell or a Rust program:\n  export RPP_IDENTITY=%s %s\n%s",
-		plaintext.Screen(obstacle, output.MaxMessageBytes), absolute(r.Operator), identity, variables, next)
+		"the cluster is running; to use it from a shell or a Rust program:\n  export %s\n%s",
+		plaintext.Screen(obstacle, output.MaxMessageBytes), absolute(r.Operator), variables, next)
 	return err
 }
 

@@ -56,7 +56,7 @@ func runAggregation(e *cli.Env, f *remote.Flags, patient bool, do func(context.C
 	defer stop()
 	r := &aggregationRun{Flags: f, env: e, notes: terminal.NewNotes(e.Err), to: to}
 	defer r.notes.KeepAlive()()
-	return remote.ContextError(ctx, do(ctx, r))
+	return remote.ContextError(ctx, f.ExplainUnreachable(do(ctx, r)))
 }
 
 // submit submits an aggregation, and follows it as far as the flags ask.

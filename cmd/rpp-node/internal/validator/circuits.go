@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"connectrpc.com/connect"
@@ -52,10 +53,11 @@ func (c *circuitsRegisterCmd) Help() string {
 }
 
 func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
+	definition := offline.ResolveName(c.Circuit).Definition(e.Err)
 	notes := terminal.NewNotes(e.Err)
 	defer notes.KeepAlive()()
 	notes.Doing("reading " + c.Circuit)
-	_, circuit, err := offline.ReadCircuit(offline.DefinitionFile(c.Circuit))
+	_, circuit, err := offline.ReadCircuit(definition)
 	notes.Clear()
 	if err != nil {
 		return err
@@ -119,12 +121,12 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 
 // circuitFlags name a registered circuit.
 type circuitFlags struct {
-	Circuit string `arg:"" help:"The circuit's name, or its fingerprint: all 64 hexadecimal digits, or at least the first 8."`
+	Circuit string `arg:"" help:"The circuit's name, or its fingerprint: all 64 hexadecimal digits, or at least the first 8. If several of a tenant's circuits have the name, it means the circuit that was used last."`
 	Tenant  string `help:"For operators and auditors: the tenant that registered the circuit." placeholder:"TENANT"`
 }
 
-// find returns the only registration that the flags name.
-func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) (found *rppv1.Circuit, err error) {
+// find returns the registration that the flags name.
+func (f *circuitFlags) find(ctx context.Context, e *cli.Env, from *caller.Caller) (*rppv1.Circuit, error) {
 	if f.Circuit == "" {
 		return nil, exit.UsageError(errors.New("specify a circuit, by its name or its fingerprint"))
 	}
@@ -132,10 +134,21 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) (found *rp
 	if err != nil {
 		return nil, err
 	}
-	digits := strings.ToLower(f.Circuit)
-	for _, r := range resp.Msg.Circuits {
+	return f.choose(e.Err, resp.Msg.Circuits)
+}
+
+// choose finds the circuit in a list. Each edit of a circuit is a new registration under the same name.
+func (f *circuitFlags) choose(notes io.Writer, circuits []*rppv1.Circuit) (found *rppv1.Circuit, err error) {
+	digits := cleanID(f.Circuit)
+	older := 0
+	for _, r := range circuits {
 		switch byDigits := len(digits) >= idDigitsLeast && strings.HasPrefix(hex.EncodeToString(r.Fingerprint), digits); {
 		case !byDigits && r.Name != f.Circuit:
+		case found != nil && r.Name == f.Circuit && found.Name == r.Name && found.Tenant == r.Tenant:
+			older++
+			if r.LastUsedMs > found.LastUsedMs {
+				found = r
+			}
 		case found != nil:
 			return nil, exit.UsageError(fmt.Errorf("%s names several circuits, such as %x of tenant %s and %x of tenant %s; pass a whole fingerprint, or --tenant",
 				plaintext.Quote(f.Circuit), found.Fingerprint, found.Tenant, r.Fingerprint, r.Tenant))
@@ -147,6 +160,9 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) (found *rp
 		missing := fault.New(fault.CodeNoCircuit, "no registered circuit has the name or fingerprint %s", plaintext.Quote(f.Circuit))
 		missing.Remedy = "list the circuits with 'rpp-node circuits registered'"
 		return nil, missing
+	}
+	if older > 0 {
+		_ = output.Line(notes, 0, "note: %d circuits have this name, and %s was used last; 'rpp-node circuits registered' lists them all", older+1, output.ShortHex(found.Fingerprint))
 	}
 	return found, nil
 }
@@ -163,7 +179,7 @@ func (c *circuitsShowCmd) Help() string {
 
 func (c *circuitsShowCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		r, err := c.find(ctx, to)
+		r, err := c.find(ctx, e, to)
 		if err != nil {
 			return err
 		}
@@ -208,7 +224,7 @@ func (c *circuitsRemoveCmd) Help() string {
 
 func (c *circuitsRemoveCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		r, err := c.find(ctx, to)
+		r, err := c.find(ctx, e, to)
 		if err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package validator
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -22,8 +23,11 @@ const (
 	jobsSearched = 20_000
 )
 
-// cleanID removes what copying may have added to an ID.
+// cleanID removes what copying may have added to an ID. It converts a whole ID in base64, as the API's JSON has it, to hexadecimal.
 func cleanID(typed string) string {
+	if id, err := base64.StdEncoding.DecodeString(strings.TrimSpace(typed)); err == nil && len(id) == idDigits/2 {
+		return hex.EncodeToString(id)
+	}
 	return strings.ToLower(strings.Trim(strings.TrimSpace(typed), ".…"))
 }
 

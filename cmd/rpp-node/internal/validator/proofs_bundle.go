@@ -44,7 +44,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	case err != nil && ctx.Err() != nil:
 		return cli.InterruptError("interrupted; the accepted jobs continue, and running the same command again finds them")
 	case err != nil:
-		return c.nameChild(remote.ContextError(ctx, err))
+		return c.nameChild(remote.ContextError(ctx, c.ExplainUnreachable(err)))
 	}
 	for i, job := range chain.Children[:min(len(chain.Children), len(variants))] {
 		if s := job.GetSpec(); s != nil {

@@ -32,8 +32,8 @@ type proofsListCmd struct {
 }
 
 func (c *proofsListCmd) Help() string {
-	return "Other commands accept the shortened job IDs. CIRCUIT is the circuit's registered name, which all its jobs share. KEY is the " +
-		"name that 'submit --idempotency-key' has given to one job. NOTE says why a job waits or has failed. With --verbose, BITS shows the proven " +
+	return "Other commands accept the shortened job IDs. CIRCUIT is the circuit's registered name, and ROWS is the height of its tallest table. " +
+		"KEY is the name that 'submit --idempotency-key' has given to one job. NOTE says why a job waits or has failed. With --verbose, BITS shows the proven " +
 		"and the conjectured bits of security.\n\nExample:\n  rpp-node validator proofs list --state running --as me"
 }
 
@@ -79,7 +79,7 @@ func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1
 	}
 }
 
-// printJobs prints the list with names. It has the columns KEY, PROGRESS and NOTE only if a job needs them.
+// printJobs prints the list with names. It has the columns ROWS, KEY, PROGRESS and NOTE only if a job needs them.
 func printJobs(w io.Writer, jobs []*rppv1.Job, now time.Time) error {
 	heads := []string{"JOB", "CIRCUIT", "STATE", "TENANT", "AGE", "TOOK"}
 	var optional []func(*rppv1.Job) string
@@ -88,6 +88,7 @@ func printJobs(w io.Writer, jobs []*rppv1.Job, now time.Time) error {
 			heads, optional = append(heads, head), append(optional, cell)
 		}
 	}
+	addColumn("ROWS", rowsOf)
 	addColumn("KEY", keysOf)
 	addColumn("PROGRESS", func(j *rppv1.Job) string { return output.Progress(j.Progress) })
 	addColumn("NOTE", listNote)
@@ -118,6 +119,14 @@ func printJobDetails(w io.Writer, jobs []*rppv1.Job) error {
 		t.Row(idCell(j.Id), j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size, shortSecurity(j))
 	}
 	return t.Flush()
+}
+
+// rowsOf is the height of the tallest table of a registered circuit's job.
+func rowsOf(j *rppv1.Job) string {
+	if heights := j.GetSpec().GetLogHeights(); len(heights) > 0 {
+		return fmt.Sprintf("2^%d", slices.Max(heights))
+	}
+	return ""
 }
 
 // jobDuration is the time from a job's acceptance to its end.

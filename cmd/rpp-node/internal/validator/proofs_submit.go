@@ -146,7 +146,7 @@ func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*call
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	return remote.ContextError(ctx, c.run(ctx, e, n, to, s))
+	return remote.ContextError(ctx, c.ExplainUnreachable(c.run(ctx, e, n, to, s)))
 }
 
 func (c *proofsSubmitCmd) submitWitness(ctx context.Context, to *caller.Caller, witness []byte) (*rppv1.SubmitResponse, error) {
@@ -183,6 +183,9 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 		return c.withAdvice(err)
 	}
 	job := resp.Job
+	if resp.Warning != "" {
+		_ = output.Line(e.Err, 0, "warning: %s", resp.Warning)
+	}
 	c.noteCircuitName(e.Err, job)
 	c.warnIfExisting(e.Err, resp.Existing && !api.Final(job.State))
 	offline.WarnSuperseded(e.Err, c.Witness, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
@@ -288,7 +291,10 @@ func (c *proofsSubmitCmd) printReleased(w io.Writer, job *rppv1.Job, result stri
 // outcomeUnknown reports whether the cluster may have accepted a submission that ended with this error. The client
 // repeats a call and returns only the last error, so even an error that promises no effect may follow a lost answer.
 func outcomeUnknown(err error) bool {
-	for _, code := range []fault.Code{fault.CodeUnreachable, fault.CodeNoQuorum, fault.CodeNoLeader, fault.CodeStarting} {
+	if fault.Is(err, fault.CodeUnreachable) { // The client knows whether it has sent anything.
+		return errors.Is(err, api.ErrUncertain)
+	}
+	for _, code := range []fault.Code{fault.CodeNoQuorum, fault.CodeNoLeader, fault.CodeStarting} {
 		if fault.Is(err, code) {
 			return true
 		}

@@ -4,14 +4,18 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
 func TestFailedSubmissionSaysWhetherTheJobMayExist(t *testing.T) {
+	if !outcomeUnknown(fault.New(fault.CodeUnreachable, "%w", api.ErrUncertain)) {
+		t.Error("a lost answer counts as a refusal")
+	}
 	for code, mayExist := range map[fault.Code]bool{
-		fault.CodeUnreachable: true, fault.CodeNoLeader: true, fault.CodeNoQuorum: true,
+		fault.CodeUnreachable: false, fault.CodeNoLeader: true, fault.CodeNoQuorum: true,
 		fault.CodeNoDevice: false, fault.CodeWitness: false, fault.CodeTenantQuota: false,
 	} {
 		cause := fault.New(code, "failed")

@@ -60,8 +60,7 @@ func joinRuns(all []*rppv1.Span) (spans []*rppv1.Span) {
 		delete(pause, s.Device)
 		if run := latest[s.Device]; s.Kind == "step" && run.GetName() == s.Name && run.GetReason() == s.Reason && run != nil {
 			spans = slices.DeleteFunc(spans, func(x *rppv1.Span) bool { return x == between })
-			run.DurationUs = s.StartUs + s.DurationUs - run.StartUs
-			addTransfer(run, s)
+			extendRun(run, s)
 			continue
 		}
 		spans, latest[s.Device] = append(spans, s), s

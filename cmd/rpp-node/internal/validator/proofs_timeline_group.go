@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
@@ -36,10 +37,30 @@ func hasLargeGroup(spans []*rppv1.Span) bool {
 type groupStep struct {
 	row   *rppv1.Span
 	spent map[string]int64 // microseconds by device
+	moved []*rppv1.Span    // one for each device and reason
+}
+
+// addMoved adds shards that moved to their run. It returns the run if that is new.
+func (g *groupStep) addMoved(s *rppv1.Span) *rppv1.Span {
+	for _, run := range g.moved {
+		if run.Device == s.Device && run.Reason == s.Reason {
+			extendRun(run, s)
+			return nil
+		}
+	}
+	run := proto.CloneOf(s)
+	g.moved = append(g.moved, run)
+	return run
+}
+
+// extendRun makes a span also cover a later span.
+func extendRun(run, s *rppv1.Span) {
+	run.DurationUs = s.StartUs + s.DurationUs - run.StartUs
+	addTransfer(run, s)
 }
 
 // summariseGroups has one span for each step of a group, with the time of its slowest device. Each lease gets the shards
-// and bytes of its device. Shards that moved keep their own spans, and the pauses between steps are left out.
+// and bytes of its device. The shards that moved to a device in a step get one further span. The pauses between steps are left out.
 func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 	leases, steps := map[string]*rppv1.Span{}, map[string]*groupStep{}
 	var all []*groupStep
@@ -61,15 +82,18 @@ func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 		}
 		g := steps[s.Name]
 		if g == nil {
-			g = &groupStep{&rppv1.Span{Kind: s.Kind, Name: s.Name, StartUs: s.StartUs}, map[string]int64{}}
+			g = &groupStep{row: &rppv1.Span{Kind: s.Kind, Name: s.Name, StartUs: s.StartUs}, spent: map[string]int64{}}
 			steps[s.Name], all, rows = g, append(all, g), append(rows, g.row)
 		}
 		addTransfer(g.row, s)
 		if g.spent[s.Device] += s.DurationUs; g.spent[s.Device] >= g.row.DurationUs {
 			g.row.Device, g.row.DurationUs = s.Device, g.spent[s.Device]
 		}
-		if s.Reason != "" {
-			rows = append(rows, proto.CloneOf(s))
+		if s.Reason == "" {
+			continue
+		}
+		if run := g.addMoved(s); run != nil {
+			rows = append(rows, run)
 		}
 	}
 	for _, g := range all {
@@ -112,26 +136,11 @@ func splitGain(decision string) string {
 	return gain
 }
 
-// splitAttempt returns the coordinator's lease of the attempt that made the proof, or else of the latest attempt. It
-// returns nil if that attempt was not split.
-func splitAttempt(spans []*rppv1.Span) (attempt *rppv1.Span) {
-	proved := func(lease *rppv1.Span) bool { return strings.HasPrefix(lease.GetOutcome(), "proved") }
-	for _, s := range spans {
-		if s.Kind == "lease" && s.Name != "help" && (proved(s) || !proved(attempt)) {
-			attempt = s
-		}
-	}
-	if !inGroup(attempt) {
-		return nil
-	}
-	return attempt
-}
-
 // printShares prints a line for each lease of a split proof. A device's share is its part of all computations of one
 // shard in one step. The share is unknown until the coordinator has reported the steps. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
-	attempt := splitAttempt(line.GetSpans())
-	if attempt == nil {
+	attempt := jobspec.Attempt(line.GetSpans())
+	if !inGroup(attempt) {
 		return nil
 	}
 	leases, shards, total := []*rppv1.Span{attempt}, map[*rppv1.Span]int{}, 0

@@ -58,6 +58,7 @@ func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 }
 
 func (v *viewer) statement(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Statement, error) {
+	req.PublicValues = true
 	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, err

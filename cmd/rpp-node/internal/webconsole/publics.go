@@ -41,19 +41,23 @@ func formatPublics(s *rppv1.Spec) ([]*consolev1.Value, error) {
 	return list, err
 }
 
-// formatRegistered describes the spec of a registered circuit, whose public values are only in its proof file.
+// formatRegistered describes the spec of a registered circuit, whose public values are known only after the release.
 func formatRegistered(s *rppv1.Spec) []*consolev1.Value {
 	heights := make([]string, len(s.LogHeights))
 	for i, h := range s.LogHeights {
 		heights[i] = fmt.Sprintf("2^%d", h)
 	}
-	return []*consolev1.Value{
+	list := []*consolev1.Value{
 		{Name: "Summary", Value: fmt.Sprintf("The traces satisfy a circuit that tenant %s has registered.", s.Tenant)},
 		{Name: "circuit fingerprint", Value: hex.EncodeToString(s.KeyFingerprint)},
 		{Name: "statement digest", Value: hex.EncodeToString(s.StatementDigest)},
 		{Name: "field", Value: s.Field},
 		{Name: "rows of each table", Value: strings.Join(heights, ", ")},
 	}
+	for _, v := range s.Statement {
+		list = append(list, &consolev1.Value{Name: "public values of " + v.Name, Value: v.Value})
+	}
+	return list
 }
 
 // formatNode describes the spec of a node of an aggregation, and then gives the values of its record.

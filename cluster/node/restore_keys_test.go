@@ -1,0 +1,87 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+)
+
+// keyHolder is a device that keeps as many keys as it has room for.
+type keyHolder struct {
+	standIn
+
+	mu          sync.Mutex // guards the rest
+	use         worker.KeyUse
+	room, tries int
+}
+
+func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.tries++
+	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.room {
+		d.use.Loads++
+		d.use.Held = append(d.use.Held, key)
+		d.use.Lost = slices.DeleteFunc(slices.Clone(d.use.Lost), func(k device.HeldKey) bool { return k == key })
+	}
+	return nil
+}
+
+func (d *keyHolder) Keys() worker.KeyUse {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.use
+}
+
+// restart loses all keys, and returns the number of calls of Keep since the last restart.
+func (d *keyHolder) restart(room int) (tries int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.use = worker.KeyUse{Lost: slices.Concat(d.use.Lost, d.use.Held), Loads: d.use.Loads}
+	d.room = room
+	tries, d.tries = d.tries, 0
+	return tries
+}
+
+func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 0)
+		d := &keyHolder{standIn: standIn{w, "worker-1/0"}, room: 100}
+		w.device = d
+		w.add("worker-1")
+		resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
+		check(t, err)
+		all := len(resp.Msg.Keys)
+		hasAll := func() bool { return len(d.Keys().Held) == all }
+		poll.True(t, "the keys are loaded", hasAll)
+
+		d.restart(1)
+		time.Sleep(10 * time.Second)
+		w.held()
+		acme := w.validator("acme")
+		job, err := submit(ctx, acme, w.witness(), "")
+		check(t, err)
+		time.Sleep(5 * time.Second)
+		if tries := d.restart(all); tries != all {
+			t.Errorf("%d keys were tried %d times, although only one fits", all, tries)
+		}
+
+		time.Sleep(5 * time.Second)
+		if len(d.Keys().Held) > 0 {
+			t.Error("a busy device was given keys")
+		}
+		_, err = acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Job.Id}))
+		check(t, err)
+		poll.True(t, "the keys have returned", hasAll)
+	})
+}
