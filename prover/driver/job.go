@@ -46,7 +46,8 @@ type Job struct {
 	// Diagnose checks a new copy of the traces row by row, and returns nil if they satisfy the circuit.
 	Diagnose func() error
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
-	// before each stage, and when a shard of an open group has a result.
+	// before each stage, and between the shards of an open group or a frugal proof, perhaps concurrently. The job
+	// must then have its own Device.
 	Progress func(done, begun float64)
 }
 

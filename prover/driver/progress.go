@@ -3,6 +3,8 @@ package driver
 import (
 	"math"
 
+	"rpp-node/prover/device"
+	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
@@ -76,6 +78,9 @@ func (j *Job) newProgress(logHeights []int, o stark.Options) *progress {
 	}
 	if j.Group != nil && j.Group.Seat.Listener != nil {
 		j.Group.Seat.Listener.Advance = p.advance
+	}
+	if cpu, ok := o.Device.(*device.CPU); ok && cpu != nil && j.recomputes(o) { // Only then do all shards of a request take equally long.
+		hidden.Set(cpu, p.advance)
 	}
 	return p
 }

@@ -15,7 +15,7 @@ import (
 )
 
 func TestProgressCoversTheProofByStagesAndShards(t *testing.T) {
-	for mode, traceSteps := range map[Mode]int{{}: 1, {Frugal: true}: 1, {Split: true}: 8} {
+	for mode, traceSteps := range map[Mode]int{{}: 1, {Frugal: true}: 8, {Split: true}: 8} {
 		m := newTeam(t, shapetest.Design{
 			Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 3, LogArity: 1, Queries: 4,
 			Tables: []shapetest.Table{{LogRows: 8, Free: 4, Derived: 4, Terms: 1, Degree: 3}},

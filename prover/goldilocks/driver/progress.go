@@ -5,8 +5,10 @@ package driver
 import (
 	"math"
 
+	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/internal/hidden"
 )
 
 // stageCost is the work of one stage, in the unit of the costs in work.go.
@@ -28,10 +30,13 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		for _, m := range r.Mats {
 			coset := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
 			open += coset
-			if recomputes && r.Kind != system.Quotient && r.Kind != system.Random {
-				// The buffers exist by then, so an extension costs about half as much.
+			if !recomputes {
+				continue
+			}
+			// The buffers exist by then, so an extension costs about half as much.
+			query += math.Ldexp(coset/2, s.FRI.LogBlowup)
+			if r.Kind != system.Quotient && r.Kind != system.Random {
 				quotient += math.Ldexp(coset/2, min(s.Layout.Tables[m.Table].LogChunks, s.FRI.LogBlowup))
-				query += math.Ldexp(coset/2, s.FRI.LogBlowup)
 			}
 		}
 	}
@@ -75,6 +80,9 @@ func (j *Job) newProgress(logHeights []int, o stark.Options) *progress {
 	}
 	if j.Group != nil && j.Group.Seat.Listener != nil {
 		j.Group.Seat.Listener.Advance = p.advance
+	}
+	if cpu, ok := o.Device.(*device.CPU); ok && cpu != nil && j.recomputes(o) { // Only then do all shards of a request take equally long.
+		hidden.Set(cpu, p.advance)
 	}
 	return p
 }

@@ -207,7 +207,10 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	}
 	defer clear(p.picked)
 	out := make([]ResultOf[T], len(shards))
-	for _, i := range order {
+	for k, i := range order {
+		if s.Kind == Commit && s.Tree.Round != system.Random {
+			p.reportShards(k, k+1, len(shards))
+		}
 		var err error
 		if out[i], err = p.do(s, shards[i]); p.sendsAway(s) && p.fallBack(err) {
 			return p.Do(s, shards...)

@@ -418,7 +418,7 @@ type SubmitRequest struct {
 	// With traces or witness_digest: the statement file, at most 4 MiB.
 	Statement []byte `protobuf:"bytes,12,opt,name=statement,proto3" json:"statement,omitempty"`
 	// For a stored job of a registered circuit: the traces file, in place of witness. Together with the statement, it may
-	// have at most 64 MiB.
+	// have at most 64 MiB. The voters store the traces and the seed, and can read them, even if the circuit hides.
 	Traces []byte `protobuf:"bytes,13,opt,name=traces,proto3" json:"traces,omitempty"`
 	// With traces: 32 secret random bytes, from which the masks are derived. Only a hiding circuit needs and uses them.
 	Seed []byte `protobuf:"bytes,14,opt,name=seed,proto3" json:"seed,omitempty"`
@@ -588,7 +588,9 @@ type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
 	// The job already existed.
-	Existing      bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
+	Existing bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
+	// A risk that the caller should show to its user: the voters store the traces of a hiding circuit. Otherwise it is empty.
+	Warning       string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -635,6 +637,13 @@ func (x *SubmitResponse) GetExisting() bool {
 		return x.Existing
 	}
 	return false
+}
+
+func (x *SubmitResponse) GetWarning() string {
+	if x != nil {
+		return x.Warning
+	}
+	return ""
 }
 
 type Job struct {
@@ -1400,7 +1409,10 @@ type GetRequest struct {
 	IdempotencyKey string `protobuf:"bytes,2,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
 	Tenant         string `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	// Also return the job's timeline.
-	Timeline      bool `protobuf:"varint,4,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Timeline bool `protobuf:"varint,4,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// For a released job of a registered circuit: also set spec.statement to the public values of each table. Long lists
+	// are shortened. Unlike FetchProof, this does not mark the proof as fetched.
+	PublicValues  bool `protobuf:"varint,5,opt,name=public_values,json=publicValues,proto3" json:"public_values,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1459,6 +1471,13 @@ func (x *GetRequest) GetTenant() string {
 func (x *GetRequest) GetTimeline() bool {
 	if x != nil {
 		return x.Timeline
+	}
+	return false
+}
+
+func (x *GetRequest) GetPublicValues() bool {
+	if x != nil {
+		return x.PublicValues
 	}
 	return false
 }
@@ -2711,10 +2730,11 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0edeadline_in_ms\x18\x0f \x01(\x03R\fdeadlineInMs\x12\x1a\n" +
 	"\bpriority\x18\x10 \x01(\x05R\bpriority\x12\x1f\n" +
 	"\vmax_workers\x18\x11 \x01(\rR\n" +
-	"maxWorkers\"K\n" +
+	"maxWorkers\"e\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xf4\a\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\x12\x18\n" +
+	"\awarning\x18\x03 \x01(\tR\awarning\"\xf4\a\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2786,13 +2806,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aReceipt\x12\x14\n" +
 	"\x05voter\x18\x01 \x01(\fR\x05voter\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x14\n" +
-	"\x05build\x18\x03 \x01(\tR\x05build\"y\n" +
+	"\x05build\x18\x03 \x01(\tR\x05build\"\x9e\x01\n" +
 	"\n" +
 	"GetRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
 	"\x06tenant\x18\x03 \x01(\tR\x06tenant\x12\x1a\n" +
-	"\btimeline\x18\x04 \x01(\bR\btimeline\"Z\n" +
+	"\btimeline\x18\x04 \x01(\bR\btimeline\x12#\n" +
+	"\rpublic_values\x18\x05 \x01(\bR\fpublicValues\"Z\n" +
 	"\vGetResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12,\n" +
 	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
