@@ -82,7 +82,9 @@ func (j *Job) newProgress(logHeights []int, o stark.Options) *progress {
 		j.Group.Seat.Listener.Advance = p.advance
 	}
 	if cpu, ok := o.Device.(*device.CPU); ok && cpu != nil && j.recomputes(o) { // Only then do all shards of a request take equally long.
-		hidden.Set(cpu, p.advance)
+		if _, recorded := hidden.Of(cpu).(device.Recorder); !recorded {
+			hidden.Set(cpu, p.advance)
+		}
 	}
 	return p
 }
