@@ -157,7 +157,7 @@ func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
 	return slices.DeleteFunc(list, func(j eagerJob) bool { return patient[j.tenant] })
 }
 
-// mayHave reports whether every rate that was measured on the device keeps the job within the time limit.
+// mayHave reports whether the device's release accepts the job, and all its measured rates keep the job within the time limit.
 func (j eagerJob) mayHave(d scheduler.DeviceView) bool {
 	c := j.watch.t.w.config
 	for _, rate := range d.Rates { // any order
@@ -165,7 +165,7 @@ func (j eagerJob) mayHave(d scheduler.DeviceView) bool {
 			return false
 		}
 	}
-	return true
+	return j.watch.accepts(j.watch.slot(d.ID), j.watch.t.w.spec(j.ID))
 }
 
 // feedsMost is how many of a tenant's attached jobs may get their witness at once.
