@@ -30,6 +30,8 @@ type Job struct {
 	DevicesMax int
 	// InputBytes is what each helper of a split must download before it begins, if that is much.
 	InputBytes uint64
+	// ValuesBytes is the size of the circuit's preprocessed values if they are large. A worker may have to download them.
+	ValuesBytes uint64
 	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
 	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
 	AttachedBytes uint64
@@ -275,6 +277,7 @@ type ReferenceResult struct {
 	ProofDigest    [32]byte
 	Err            string
 	InvalidWitness bool
+	TooHeavy       bool // no voter proves such a job, whatever its memory
 }
 
 // Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own

@@ -115,7 +115,7 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 			if !l.helps() {
 				p.stalled(l, reason)
 			}
-		case l.fed() && l == d.head() && p.s.now.Sub(l.unblockedAt()) > l.timeLimit+2*p.s.config.Lease:
+		case l.fed() && l == d.head() && p.s.now.Sub(l.unblockedAt()) > l.heldLimit()+2*p.s.config.Lease:
 			p.s.blame.overran(l)
 		}
 	}

@@ -24,7 +24,7 @@ func (d *device) slowdown(j *job) float64 {
 	return 1
 }
 
-// frugalBytesOn is the least memory with which the device coordinates the job in frugal mode.
+// frugalBytesOn is the memory with which the device coordinates the job in frugal mode.
 func (j *Job) frugalBytesOn(d *device) uint64 {
 	return j.shapeOn(d).Bytes(0, d.threads) + j.Frugal.OpenBytes
 }

@@ -74,3 +74,14 @@ func TestFrugalProofLeavesTheRateUnchanged(t *testing.T) {
 		t.Errorf("the prediction went from %v to %v", g.Predicted, next.Predicted)
 	}
 }
+
+func TestConsensusJobPausesAFrugalProof(t *testing.T) {
+	l := newLive(t, 1)
+	first := l.leases[l.step(frugalJob(1))[0].Fence]
+	l.pass(time.Minute)
+	l.step(whole(2, Consensus, time.Second))
+	l.pass(2 * time.Second)
+	if last := l.grants[len(l.grants)-1]; first.over() || !last.Preempts {
+		t.Errorf("the frugal proof was not paused: %+v", l.grants)
+	}
+}

@@ -48,7 +48,7 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 // device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
 func (s *Scheduler) disbelieveAt(l *lease) time.Time {
 	if l.job.registered() || l.costly() {
-		return l.unblockedAt().Add(l.timeLimit + s.config.Lease)
+		return l.unblockedAt().Add(l.heldLimit() + s.config.Lease)
 	}
 	return s.lateAt(l).Add(l.blocked + s.config.Lease)
 }

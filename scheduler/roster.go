@@ -137,8 +137,8 @@ func devicesOf(leases []*lease) []*device {
 
 // seatBytes predicts the memory of a device that owns so many shards of the job.
 func seatBytes(j *job, d *device, as role, shards int) uint64 {
-	if as.frugal() { // It holds as many rows as fit.
-		return d.memory
+	if as.frugal() { // It holds the rows of one block.
+		return min(j.frugalBytesOn(d), d.memory)
 	}
 	if bytes, ok := j.footprintOn(d); ok {
 		return bytes

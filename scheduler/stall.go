@@ -24,8 +24,8 @@ type progress struct {
 	// silent and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
 	// heartbeats do not count.
 	silent, stepless time.Duration
-	// excused is the part of the coordinator's stepless time for which a helper was paused. The coordinator's own field
-	// has the longest such time, also of helpers that have left.
+	// excused is the part of the coordinator's stepless time for which a helper was paused or loaded large values.
+	// The coordinator's own field has the longest such time, also of helpers that have left.
 	excused time.Duration
 	// heldUp is how long any helper of the group has been paused, since this helper joined.
 	heldUp time.Duration
@@ -79,7 +79,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job)) {
+		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job))+l.job.valuesTime() {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, brief(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
@@ -171,7 +171,8 @@ func (l *lease) awaitStep(elapsed time.Duration) {
 		if heldUp {
 			h.progress.heldUp += elapsed
 		}
-		if h.device.guest() != nil {
+		loading := h.progress.pulses == 0 && h.progress.excused < l.job.valuesTime()
+		if h.device.guest() != nil || loading {
 			h.progress.excused += elapsed
 		}
 		l.progress.excused = max(l.progress.excused, h.progress.excused)

@@ -15,6 +15,7 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 		return min(s.config.timeFor(predicted), s.config.TimeLimitMax)
 	}
 	limit := s.config.timeFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
+	limit += j.valuesTime() // A running member of a group may wait for the download of another member.
 	if j.blame.timedOut {
 		limit = max(limit, s.config.circuitTimeLimit())
 	}
@@ -23,6 +24,17 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	}
 	return min(limit, s.config.circuitTimeLimit())
 }
+
+// valuesTime is a cautious prediction of how long a worker downloads the job's preprocessed values.
+func (j *job) valuesTime() time.Duration {
+	if j.ValuesBytes == 0 {
+		return 0
+	}
+	return scale(float64(j.ValuesBytes) / feedRateMin * 1e9)
+}
+
+// heldLimit is the time limit by the leader's clock, which already runs while the worker downloads the values.
+func (l *lease) heldLimit() time.Duration { return l.timeLimit + l.job.valuesTime() }
 
 // timeFor is the time limit for a prediction in nanoseconds, before any maximum applies.
 func (c *Config) timeFor(predicted float64) time.Duration {

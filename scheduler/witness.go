@@ -58,6 +58,8 @@ func (p *checks) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 	switch {
 	case e.InvalidWitness:
 		p.s.fail(j, CodeInvalidWitness, d.witness+"; a voter agrees")
+	case e.TooHeavy && !p.s.another(j):
+		p.s.fail(j, CodeInvalidWitness, d.witness+"; there is no other worker to ask, and the job is too heavy for a voter")
 	case e.Err != "":
 		p.s.blame.countAttempt(j)
 		p.witnessUndecided(j, d.witness, clip(e.Err))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -13,6 +14,12 @@ import (
 
 // maxIdleValues bounds the memory files of preprocessed values that no part uses.
 const maxIdleValues = 4
+
+// The download of a piece is repeated every piecePause, for up to piecePatience, while a leader has yet to adopt its part.
+const (
+	piecePause    = 250 * time.Millisecond
+	piecePatience = 15 * time.Second
+)
 
 // largeValues are preprocessed values that come in pieces. They lie in one memory file, which all devices map and
 // which outlasts their processes. A circuit can be a secret, so it never reaches a worker's disk.
@@ -28,19 +35,63 @@ type largeValues struct {
 // them, and names them in the task. For every part, fetchValues first frees the values for which there is no room.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
 	v, err := w.useValues(p, fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes)
+	if err != nil {
+		w.refuseFeed(p, err)
+	}
 	if v == nil {
 		return func(*Task) error { return err }
 	}
 	result := make(chan error, 1)
-	w.tasks.Go(func() {
-		result <- v.complete(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.cfg.Circuits.Download(p.ctx, g, piece) })
-	})
+	w.tasks.Go(func() { result <- w.downloadValues(p, v) })
 	return func(t *Task) error {
 		if err := <-result; err != nil {
-			return fmt.Errorf("preprocessed values: %w", err)
+			return err
 		}
 		t.ValuesFile, t.ValuesPadding = v.file.File, v.file.padding
 		return nil
+	}
+}
+
+// downloadValues completes the values of a part.
+func (w *Worker) downloadValues(p *part, v *largeValues) error {
+	err := v.complete(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.downloadPiece(p, piece) })
+	if err != nil {
+		err = fmt.Errorf("preprocessed values: %w", err)
+		w.refuseFeed(p, err)
+	}
+	return err
+}
+
+// refuseFeed ends the wait for the traces of a part that cannot be proved.
+func (w *Worker) refuseFeed(p *part, cause error) {
+	w.update(func() {
+		if p.Attached != nil && p.ctx.Err() == nil && !p.arrival.complete && p.arrival.err == nil {
+			w.failFeed(p, cause)
+		}
+	})
+}
+
+// downloadPiece requests a piece under the part's current fence, which changes with each new session.
+func (w *Worker) downloadPiece(p *part, digest fsm.Digest) ([]byte, error) {
+	var giveUp <-chan time.Time
+	for {
+		w.mu.Lock()
+		held := &internalv1.Grant{Job: p.Job[:], Fence: p.Fence().Message()}
+		w.mu.Unlock()
+		piece, err := w.cfg.Circuits.Download(p.ctx, held, digest)
+		if !fault.Is(err, fault.CodeNoLease) && !fault.Is(err, fault.CodeNoLeader) && !fault.Is(err, fault.CodeUnreachable) {
+			return piece, err
+		}
+		if giveUp == nil {
+			giveUp = time.After(piecePatience)
+		}
+		select {
+		case <-time.After(piecePause):
+		case <-giveUp:
+			return nil, err
+		case <-p.ctx.Done():
+			return nil, err
+		}
 	}
 }
 
@@ -94,11 +145,16 @@ func (w *Worker) trimValues() {
 	})
 }
 
-// spareBytes is the memory of the devices that no part is predicted to need. The books are locked.
+// spareBytes is the memory of the devices that no part may need. The needs of a device's parts add up, because a waiting
+// part holds its inputs, and a guest runs beside a paused part. The books are locked.
 func (w *Worker) spareBytes() (spare int64) {
 	needs := make([]int64, len(w.books.Devices))
 	for p := range w.parts {
-		needs[p.Device.Index] = max(needs[p.Device.Index], p.PeakBytes())
+		need := min(p.PeakBytes(), p.Device.MemoryBytes)
+		if p.Crew != nil { // A seat can take over the shards of other seats.
+			need = p.Device.MemoryBytes
+		}
+		needs[p.Device.Index] += need
 	}
 	for i, d := range w.books.Devices {
 		if d.MemoryBytes == 0 {

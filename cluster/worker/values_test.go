@@ -7,10 +7,13 @@ import (
 	"os"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/prover/proving"
 )
 
@@ -66,5 +69,74 @@ func TestLargeValuesAreDownloadedOnceAndMakeWay(t *testing.T) {
 		if _, err := last.ValuesFile.Stat(); !errors.Is(err, os.ErrClosed) {
 			r.t.Errorf("the values stay beside a job that needs all memory: %v", err)
 		}
+	})
+}
+
+// onePiece serves values of one byte, but only under the second fence.
+type onePiece struct{ anyCircuit }
+
+func (onePiece) Download(_ context.Context, g *internalv1.Grant, _ fsm.Digest) ([]byte, error) {
+	if g.Fence.Sequence != 2 {
+		return nil, fault.New(fault.CodeNoLease, "unknown fence")
+	}
+	return []byte{1}, nil
+}
+
+func withOnePiece(t *testing.T, test func(*rig, *internalv1.Grant)) {
+	g := registeredGrant(1)
+	g.CircuitPieces = []byte(fsm.PiecesOf([]byte{1}))
+	g.CircuitValuesBytes = 1
+	change := func(c *Config) {
+		c.Circuits = onePiece{}
+		c.Cost = new(proving.Predictor).Cost
+	}
+	bubbleWith(t, change, func(r *rig) { test(r, g) })
+}
+
+func TestDownloadOfValuesContinuesUnderANewFence(t *testing.T) {
+	withOnePiece(t, func(r *rig, g *internalv1.Grant) {
+		c := r.connect()
+		c.grant(g)
+		synctest.Wait()
+		c.Close()
+		c, _ = r.accept()
+		r.welcome(c, keep(fence(1), fence(2)))
+		time.Sleep(piecePause + lease/2)
+		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
+	})
+}
+
+func TestPartWithoutItsValuesDoesNotWaitForTraces(t *testing.T) {
+	withOnePiece(t, func(r *rig, g *internalv1.Grant) {
+		g.Witness = nil
+		g.Attached = true
+		g.WitnessBytes = 1
+		g.Feeders = [][]byte{feeder[:]}
+		c := r.connect()
+		c.grant(g)
+		time.Sleep(piecePatience + piecePause)
+		if got := c.report(r.t, fence(1), internalv1.Outcome_OUTCOME_UNAVAILABLE); got.Code == string(fault.CodeFeedStalled) {
+			r.t.Errorf("the caller is blamed: %v", got)
+		}
+	})
+}
+
+func TestIdleValuesLeaveRoomForWaitingPartsAndSeats(t *testing.T) {
+	withFeeds(t, func(r *feedRig) {
+		quarter := r.dev.Info().MemoryBytes / 4
+		r.attach(1, uint64(quarter))
+		r.attach(2, uint64(quarter))
+		synctest.Wait()
+		r.locked(func() {
+			if got := r.spareBytes(); got != 2*quarter {
+				r.t.Errorf("%d bytes are spare beside two parts, want %d", got, 2*quarter)
+			}
+			seat := &workerstate.Part{Device: r.books.Devices[0], Crew: &internalv1.Crew{}}
+			r.parts[seat] = nil
+			defer delete(r.parts, seat)
+			if got := r.spareBytes(); got != 0 {
+				r.t.Errorf("%d bytes are spare beside a seat", got)
+			}
+		})
 	})
 }

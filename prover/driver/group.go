@@ -105,9 +105,10 @@ func (j *Job) room(p shard.Plan) int { return j.seated(Mode{}, p).Blocks }
 func (j *Job) seated(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.SeatSize != nil && j.MemoryLimit != 0 {
-		z := j.SeatSize(p.LogShards)
-		z.Frugal = m.Frugal
-		m.Blocks = z.Room(j.MemoryLimit)
+		m.Blocks = j.SeatSize(p.LogShards).Room(j.MemoryLimit)
+		if m.Frugal { // The remaining memory lets an urgent job pause this proof instead of killing it.
+			m.Blocks = 1
+		}
 	}
 	return m
 }

@@ -138,6 +138,9 @@ func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
 			c.Shape = fsm.Shape{Blocks: 16, SeatBytes: 1, BlockBytes: 1}
 			change(c, b)
 		})
+		if got := one(t, told[scheduler.JobAccepted](r)).Job.ValuesBytes; (got == 20) != (name == "values in pieces") {
+			t.Errorf("%s: the scheduler allows for the download of %d bytes", name, got)
+		}
 		parts := map[uint32]int{}
 		for s, version := range versions {
 			parts[version] += len(sent(r, s, grants))

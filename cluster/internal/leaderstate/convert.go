@@ -235,6 +235,9 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	case kind.Key == jobspec.RegisteredKey:
 		job.InputBytes = j.WitnessBytes
 	}
+	if circuit := t.circuitOf(j); circuit.Pieces != "" {
+		job.ValuesBytes = circuit.ValuesBytes
+	}
 	job.KeptBytes = keptBytes(&j.Statement)
 	return job
 }

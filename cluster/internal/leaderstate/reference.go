@@ -10,6 +10,9 @@ import (
 // ErrInvalidWitness is Reference's answer that a job has no proof.
 var ErrInvalidWitness = errors.New("the witness is invalid")
 
+// ErrTooHeavy is Reference's answer that it will never prove a job of this size.
+var ErrTooHeavy = errors.New("the job is too heavy for a voter")
+
 // reference has the job proved on the portable kernels.
 func (t *Term) reference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
@@ -24,6 +27,7 @@ func (t *Term) Referenced(r Reference, file fsm.Digest, err error) {
 	e := scheduler.ReferenceResult{Job: scheduler.JobID(r.Job.ID), ProofDigest: file, InvalidWitness: errors.Is(err, ErrInvalidWitness)}
 	if err != nil {
 		e.Err = err.Error()
+		e.TooHeavy = errors.Is(err, ErrTooHeavy)
 	}
 	t.step(e)
 }

@@ -135,12 +135,12 @@ func TestInvalidWitnessFailsTheJob(t *testing.T) {
 	for _, c := range []struct {
 		err   error
 		fails bool
-	}{{ErrInvalidWitness, true}, {io.EOF, false}, {nil, false}} {
+	}{{ErrInvalidWitness, true}, {ErrTooHeavy, true}, {io.EOF, false}, {nil, false}} {
 		r, a, g := running(t)
 		r.hand(a, ending(g, internalv1.Outcome_OUTCOME_INVALID_WITNESS))
 		r.wait(time.Second)
 		r.Referenced(one(t, take[Reference](r)), fsm.Digest{1}, c.err)
-		if e := one(t, told[scheduler.ReferenceResult](r)); e.InvalidWitness != c.fails || (e.Err == "") != (c.err == nil) {
+		if e := one(t, told[scheduler.ReferenceResult](r)); e.InvalidWitness != (c.err == ErrInvalidWitness) || (e.Err == "") != (c.err == nil) {
 			t.Errorf("%v: %+v", c.err, e)
 		}
 		if c.fails {

@@ -63,7 +63,7 @@ func (rep *Replica) strayBytes(s *fsm.State, tenant string) (bytes uint64) {
 	defer all.mu.Unlock()
 	inPieces := sync.OnceValue(func() map[fsm.Digest]bool { return s.ValuesInPieces(tenant) })
 	for d, x := range all.byTenant[tenant] {
-		if now.Sub(x.since).Abs() > artifact.DefaultPin {
+		if now.Sub(x.since).Abs() > max(artifact.DefaultPin, rep.KeepWitnesses) {
 			delete(all.byTenant[tenant], d)
 		} else if _, registered := s.Circuit(tenant, d); !registered && !inPieces()[d] {
 			bytes += x.bytes

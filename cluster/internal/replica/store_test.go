@@ -145,6 +145,9 @@ func TestStraysCountUntilTheyExpire(t *testing.T) {
 	v.SetStray("a", fsm.Digest{2}, 0)
 	want("accepted after all", 100)
 	v.Now = func() time.Time { return time.Now().Add(artifact.DefaultPin + time.Minute) }
+	v.KeepWitnesses = 2 * artifact.DefaultPin
+	want("kept for longer", 100)
+	v.KeepWitnesses = 0
 	want("expired", 0)
 }
 

@@ -37,13 +37,13 @@ const referenceShare = 4
 // admit waits for the slot on behalf of a registered job. A tenant can cause such runs at will, so
 // they hold no inputs while they wait, and must be small enough for a voter.
 func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err error) {
-	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {
-		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", errTooLarge, j.MemoryBytes>>20, limit>>20)
-	}
 	var circuit fsm.Circuit
 	ref.Machine.View(func(s *fsm.State) { circuit, _ = s.CircuitOf(j) })
 	if circuit.Pieces != "" || jobspec.VersionOfJob(j) != 0 {
-		return nil, fmt.Errorf("%w: it has %d cells of work, and a definition of %d MiB", errTooLarge, j.Cells, circuit.Bytes()>>20)
+		return nil, fmt.Errorf("%w: it has %d cells of work, and a definition of %d MiB", leaderstate.ErrTooHeavy, j.Cells, circuit.Bytes()>>20)
+	}
+	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {
+		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", errTooLarge, j.MemoryBytes>>20, limit>>20)
 	}
 	if done, err = ref.Slots.Acquire(ctx, ""); err != nil {
 		return nil, err

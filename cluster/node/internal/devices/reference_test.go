@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/node/internal/verify"
 )
 
@@ -15,6 +16,11 @@ func TestReferenceSkipsLargeAndEndedRegisteredJobs(t *testing.T) {
 	j.Family, j.MemoryBytes = fsm.RegisteredFamily, 1<<30+1
 	if _, err := ref.Prove(t.Context(), j); !errors.Is(err, errTooLarge) {
 		t.Errorf("a large job: %v", err)
+	}
+	heavy := *j
+	heavy.Cells = 1 << 32
+	if _, err := ref.Prove(t.Context(), &heavy); !errors.Is(err, leaderstate.ErrTooHeavy) {
+		t.Errorf("a heavy job: %v", err)
 	}
 	j.MemoryBytes--
 	for range 2 { // the second run needs the slot of the first

@@ -35,7 +35,7 @@ const (
 	transferTimeout = 5 * time.Minute
 	// checkPause lies between two checks that the cluster of a running job is still up.
 	checkPause = 5 * time.Second
-	// outagePatience is how long the engine waits for a cluster that has accepted the job.
+	// outagePatience is how long the engine waits for a cluster that has accepted the job, or may be receiving large values.
 	outagePatience = 30 * time.Second
 )
 
@@ -123,6 +123,10 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		return nil, err
 	}
 	id := job.ID()
+	patience := silentPatience
+	if r.Circuit.SlowToRegister() {
+		patience = outagePatience
+	}
 	submit := func(ctx context.Context) error {
 		if err := job.Register(ctx, 0); err != nil {
 			return err
@@ -135,10 +139,10 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 	if !job.Attached() {
 		c.large = len(r.Traces) > keptBytes
 		defer free()
-		return id[:], whileUp(ctx, to, silentPatience, submit)
+		return id[:], whileUp(ctx, to, patience, submit)
 	}
 	var held *attachment
-	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
+	err = whileUp(ctx, to, patience, func(ctx context.Context) (err error) {
 		if held, err = c.Cluster.attached.add(ctx, id, int64(len(r.Traces)), c.attachedBudget()); err != nil {
 			return err
 		}
