@@ -72,14 +72,13 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		return m[1:]
 	}
 	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
-	latency := row(`latency, \*\*computed\*\* \| (\S+) \| (\S+) \| (\S+) \|`)
-	memory := row(`shape A \| 16 \| (\S+) \| \S+ to (\S+) \|`)
+	on16 := func(shape string) string { return row(shape + `.* / (\S+) \|$`)[0] }
 	for _, want := range []string{
 		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(projects("default")), slices.Max(projects("default", "default, two threads"))),
 		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(projects("tuned")), slices.Max(projects("tuned", "tuned, two threads"))),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
-		fmt.Sprintf("%s of one worker's time on 16 workers, and %s to %s on four", latency[1], latency[0], latency[2]),
-		fmt.Sprintf("at most %s MiB, where one machine needed %s MiB", memory[1], memory[0]),
+		fmt.Sprintf("recursion proof takes %s of the time", on16("H, ")),
+		fmt.Sprintf("blow-up 2 takes %s,", on16("Keccak AIR, Keccak trees")),
 		fmt.Sprintf("Two real workers took %s of the time", row(`two workers, first proof \| (\S+) \|`)[0]),
 	} {
 		if !strings.Contains(readme, want) {
