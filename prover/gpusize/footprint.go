@@ -34,7 +34,7 @@ func Footprint(j *shard.Job) int64 {
 	kept := smallWords + 2<<top
 	var traces, quotient, passing, parts, words int
 	for _, r := range j.Rounds {
-		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) {
+		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) && r.Kind != system.Preprocessed { // The CPU hashes a divided key.
 			kept += treeWords << j.LogLeaves(id)
 		}
 		for _, m := range r.Mats {
