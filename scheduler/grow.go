@@ -357,6 +357,7 @@ func (p *groups) add(c *lease, g *growth) {
 	}
 	var added []*lease
 	for i := len(old); i < len(g.devices); i++ {
+		r.vacateSeatsOf(g.devices[i].id)
 		added = append(added, p.seat(j, g.devices[i], role{function: asHelper, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp)}, g.cut.Shares[i]))
 	}
 	p.repace(c, g.warmUp, 0)

@@ -247,6 +247,6 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 // while workers are reconnecting after the election. A worker that was cut off for longer may still bring the progress
 // of a long job of that time, in its first session.
 func (s *Scheduler) fromEarlierTerm(j *job, d *device, r Resident) bool {
-	late := j.inherited && (r.Started || r.Finished) && s.long(j, d) && !s.greeted[d.worker.id]
+	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.greeted[d.worker.id]
 	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)
 }

@@ -10,6 +10,9 @@ const reconnectShare = 0.1
 // long tells whether repeating the job on the device would cost more than a lease period.
 func (s *Scheduler) long(j *job, d *device) bool { return d.run(j) > s.config.Lease }
 
+// mayBeLong is long for a part that is already running, which may take half as long again as predicted.
+func (s *Scheduler) mayBeLong(j *job, d *device) bool { return d.run(j) > s.config.Lease*2/3 }
+
 // noteReachable is called before a worker joins. If the leader hears no other worker, it may have been cut off itself,
 // so the others get their time to reconnect from now on. The time for adoption likewise begins with the first worker.
 func (s *Scheduler) noteReachable() {
@@ -46,7 +49,7 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 // attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
 // A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
-	if len(j.leases) != 1 || j.checks.wanted != 1 || j.with(d.worker) || !s.long(j, d) {
+	if len(j.leases) != 1 || j.checks.wanted != 1 || j.with(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
 	return r.hasProgress(j) && (r.finishesAlone(j, d) || j.hasHelpers(j.rosterOf(r)))

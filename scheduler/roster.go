@@ -154,3 +154,13 @@ func seatBytes(j *job, d *device, as role, shards int) uint64 {
 	}
 	return bytes
 }
+
+// vacateSeatsOf ends the wait for a device that has come back without its part, and is about to get a new seat.
+func (r *roster) vacateSeatsOf(id DeviceID) {
+	for i := range r.seats {
+		if at := &r.seats[i]; at.Device == id {
+			at.Left = true
+			at.missing = time.Time{}
+		}
+	}
+}

@@ -33,7 +33,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		if !l.coordinates() { // A proof that can be joined needs more memory.
+		if l.open() && !l.coordinates() { // A proof that can be joined needs more memory.
 			j.group.endSplitting()
 		}
 	}

@@ -45,6 +45,8 @@ func TestRareSituations(t *testing.T) {
 		"a forming group must replace a device while another is reserved": {504, Seams{Groups: true}},
 		"an adopted proof loses its helpers":                              {253, Seams{Groups: true}},
 		"a suspected job has finished while its worker was cut off":       {1527, Seams{Groups: true}},
+		"a worker that cannot open a proof vanishes":                      {900758, Seams{Groups: true}},
+		"a part that seemed short outlasts an election":                   {900767, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                   {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
