@@ -26,6 +26,9 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	widedefinition "rpp-node/prover/goldilocks/definition"
+	widemerkle "rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
@@ -101,6 +104,8 @@ func TestEveryMutationSurvivesALostAnswer(t *testing.T) {
 		moved := lost(s, s.admin.Cluster.TransferLeadership, &rppv1.TransferLeadershipRequest{}, "leadership.transfer")
 		s.want("the leader has changed", moved.Leader != before && moved.Leader == s.leader().Name(), true)
 
+		s.pieces() // Another leader would ask for the upload to begin again.
+
 		s.between = func() { // Another leader gets the second attempt, at another time.
 			s.leader().services.members.HandOver()
 			time.Sleep(time.Second)
@@ -172,6 +177,24 @@ func (s *losses) circuits() {
 	circuit := lost(s, s.tenant.Circuits.Register, register, "circuit.register").Circuit
 	removed := lost(s, s.tenant.Circuits.Remove, &rppv1.RemoveCircuitRequest{Fingerprint: circuit.Fingerprint}, "circuit.remove")
 	s.want("the removed circuit", removed.Circuit.GetFingerprint(), circuit.Fingerprint)
+}
+
+func (s *losses) pieces() {
+	large := shapetest.H.WithLogRows(16).Body(s.t)
+	large.PrepCap = make([]widemerkle.Digest, 1<<large.FRI.CapHeight)
+	values := make([]byte, widedefinition.ValuesBytes(large))
+	pieces := fsm.PiecesOf(values)
+	configure := func(enabled bool) {
+		lost(s, s.admin.Circuits.Configure, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: enabled}}, "circuit.configure")
+	}
+	configure(true)
+	defer configure(false)
+	register := &rppv1.RegisterCircuitRequest{Body: widedefinition.EncodeBody(large), PieceDigests: []byte(pieces)}
+	before := len(lost(s, s.tenant.Circuits.Register, register).MissingPieces)
+	digest, last := pieces.Digest(), pieces.Count()-1
+	data := values[:fsm.PieceSize(uint64(len(values)), last)]
+	lost(s, s.tenant.Circuits.StorePiece, &rppv1.StorePieceRequest{PiecesDigest: digest[:], Index: uint32(last), Data: data})
+	s.want("the missing pieces", len(lost(s, s.tenant.Circuits.Register, register).MissingPieces), before-1)
 }
 
 // submit returns the ID of a new job.
