@@ -31,7 +31,8 @@ import (
 // slow the machine is.
 var failing = slices.Concat(stopping, []patch{
 	{"prover/gpu/air.go", "import (", "import (\n\"os\"\n\"syscall\"\n\"time\""},
-	{"prover/gpu/air.go", "j, out := r.job,", `notes := os.Getenv("` + stopsEnv + `") + "/"
+	{"prover/gpu/air.go", "shards shardRange, keep bool) {\n\tj := r.job\n\tfor at", `shards shardRange, keep bool) {
+	notes := os.Getenv("` + stopsEnv + `") + "/"
 	if r.job.LogMax() > 10 && os.Remove(notes+"fail") == nil {
 		_, r.err = r.kernel(moving, "none")
 	}
@@ -46,7 +47,8 @@ var failing = slices.Concat(stopping, []patch{
 		}
 		syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	}
-	j, out := r.job,`},
+	j := r.job
+	for at`},
 	{"scheduler/group.go", "d.run(j) >= joinableFrom", `(j.Tenant == "joined" || !d.accelerated() && d.run(j) >= joinableFrom)`},
 	{"cluster/worker/device/seat.go", "defer shut()", `defer shut()
 	step := g.Listener.Step
