@@ -54,7 +54,7 @@ func (s *watch) forms(id scheduler.JobID) bool {
 
 // checkHeldGrant says that a held device takes only consensus jobs, and jobs that end before the last held device is free.
 // The check is for a device that was held for the same job at the last audit. A step may hold any other device after a grant.
-func (s *watch) checkHeldGrant(g scheduler.Grant) {
+func (s *watch) checkHeldGrant(g scheduler.Grant, later []scheduler.Action) {
 	w := s.t.w
 	if len(g.Crew) > 1 || g.Resumes || !slices.Contains(s.held, g.Device) || !s.forms(s.forming) || w.spec(fsm.JobID(g.Job)).demand.Class == uint8(scheduler.Consensus) {
 		return
@@ -66,7 +66,13 @@ func (s *watch) checkHeldGrant(g scheduler.Grant) {
 		return
 	}
 	w.hit(seenBackfill)
-	if !slices.ContainsFunc(devices, func(d scheduler.DeviceView) bool { return d.ID != g.Device && !d.FreeAt.Before(devices[at].FreeAt) }) {
+	end := devices[at].FreeAt
+	for _, a := range later { // These grants are judged by themselves.
+		if next, ok := a.(scheduler.Grant); ok && next.Device == g.Device {
+			end = end.Add(-next.Predicted)
+		}
+	}
+	if !slices.ContainsFunc(devices, func(d scheduler.DeviceView) bool { return d.ID != g.Device && !d.FreeAt.Before(end) }) {
 		w.violate("%s: job %x keeps the held device %s busy for longer than all other held devices", s.t.v.name, g.Job[:4], g.Device)
 	}
 }
@@ -87,10 +93,10 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 	}) {
 		s.held = nil // The view no longer has the part by which a grant was measured.
 	}
-	for _, a := range actions {
+	for i, a := range actions {
 		s.checkGroupAction(a)
 		if g, ok := a.(scheduler.Grant); ok {
-			s.checkHeldGrant(g)
+			s.checkHeldGrant(g, actions[i+1:])
 			s.noteSeats(g.Job, g.Crew)
 		}
 	}

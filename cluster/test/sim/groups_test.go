@@ -47,6 +47,7 @@ func TestRareSituations(t *testing.T) {
 		"a suspected job has finished while its worker was cut off":       {1527, Seams{Groups: true}},
 		"a worker that cannot open a proof vanishes":                      {900758, Seams{Groups: true}},
 		"a part that seemed short outlasts an election":                   {900767, Seams{Groups: true}},
+		"a consensus job follows a backfill in one step": {901743, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                   {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
