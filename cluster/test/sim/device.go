@@ -55,6 +55,8 @@ type spec struct {
 	mishaps    int       // how many of its parts have ended by a fault, other than one of the links between workers
 	distrusted bool      // a proof of it was invalid, so it may be proved whole
 	witnesses  []*worker // of its latest group
+
+	seemsAliveUntil time.Duration // The leader cannot know before this time that an attempt has crashed.
 }
 
 // countMishap counts the error of one of the job's parts, unless it follows from the loss of other parts.

@@ -206,7 +206,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
 	case w.mixed != nil && w.attempts(sp) >= 2 && !p.Helps(): // The scheduler adopts no third attempt.
-	case !p.Helps() && w.attempts(sp) == 1 && !x.continuesAlone(p):
+	case !p.Helps() && (w.attempts(sp) == 1 || w.now < sp.seemsAliveUntil) && !x.continuesAlone(p):
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
 	default:
 		w.violate("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)

@@ -118,6 +118,9 @@ func (w *worker) crash(power bool) {
 	w.endAccounts()
 	w.stop()
 	for _, p := range w.books.Parts() {
+		if sp := w.w.spec(p.Job); sp != nil && !p.Helps() {
+			sp.seemsAliveUntil = w.w.now + w.w.config.Lease
+		}
 		if m := w.members[p]; m != nil {
 			m.leave()
 		}
