@@ -122,6 +122,8 @@ func (p *attachments) checkCallers() {
 			}
 		case j.needsCaller() && p.s.now.Sub(j.orphaned) < p.s.config.JoinGrace: // Its worker may return with the traces.
 			p.checkCallerAt(j, j.orphaned.Add(p.s.config.JoinGrace))
+		case j.needsCaller() && p.s.now.Before(p.heardAgainBy()):
+			p.checkCallerAt(j, p.heardAgainBy())
 		case j.needsCaller():
 			p.s.counters.AbsentCallers++
 			p.s.fail(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
@@ -129,6 +131,11 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
 		}
 	}
+}
+
+// heardAgainBy is when the callers and the workers should have reached a leader that was suspended.
+func (p *attachments) heardAgainBy() time.Time {
+	return p.s.resumed.Add(max(p.s.config.callerWait(), p.s.config.JoinGrace))
 }
 
 // needsCaller tells whether an attached job has neither a proof nor a worker with its witness.

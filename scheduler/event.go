@@ -119,6 +119,10 @@ type DeviceState struct {
 	// If the running part belongs to a group, Pulses grows while the device's process runs, and Steps grows with each
 	// result. Both are zero if the worker has WorkerJoined.NoJoins.
 	Pulses, Steps uint64
+	// SteplessFor is the time since Steps last grew, and StepUnaided says that no helper had joined by then. Both are zero
+	// if the worker's release does not report them.
+	SteplessFor time.Duration
+	StepUnaided bool
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
 	Work      Work // of the running part
@@ -323,6 +327,9 @@ type Drain struct {
 	On     bool
 }
 
+// Resumed says that the leader has not run for a while, so nobody could reach it. It must be the first event after that gap.
+type Resumed struct{}
+
 // Tick lets time pass.
 type Tick struct{}
 
@@ -350,4 +357,5 @@ func (SpecLifted) event()        {}
 func (IntakeClosed) event()      {}
 func (Drain) event()             {}
 func (Audited) event()           {}
+func (Resumed) event()           {}
 func (Tick) event()              {}

@@ -34,8 +34,16 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 		p.coordinatorFailed(l, reason)
 	case r.Outcome == Declined && lostHelper && !l.roster.faulted:
 		p.lackedHelpers(l, reason)
+	case r.Outcome == Declined && r.Reason == ReasonDraining: // The leader does not know of the drain yet.
+		p.s.rest(l.device)
+		p.lackedHelpers(l, reason)
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit, r.Outcome == Declined && p.oversized(j):
 		p.groupFailed(l, r, reason)
+	case r.Outcome == Declined && !l.open() && j.group.shortages == 0:
+		// An older release does not report a lost connection, so its first decline leaves the job open to other helpers.
+		j.group.shortages++
+		j.group.heirs = nil
+		return false
 	case r.Outcome == Declined, r.Outcome == InvalidWitness:
 		j.group.endSplitting()
 		return false

@@ -220,6 +220,38 @@ func TestElectionDoesNotShortenASlowStep(t *testing.T) {
 	}
 }
 
+func TestElectionDoesNotEndAStepThatBeganWithoutHelpers(t *testing.T) {
+	l := newLive(t, 1)
+	e := attachedMinute(l)
+	l.pass(2 * time.Second)
+	l.workers["a"].stuck = true
+	l.workers["a"].unaided = true
+	l.join("b", 2<<30)
+	l.pass(10 * time.Second)
+	l.elect(e)
+	l.rejoin("a")
+	l.rejoin("b")
+	l.pass(5 * time.Minute)
+	if v := l.wantMembers(1, 2); v.Devices[0] != "a/0" {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestSuspendedLeaderWaitsForCallersAgain(t *testing.T) {
+	l := newLive(t, 0)
+	attachedMinute(l)
+	l.at = l.at.Add(time.Hour)
+	l.step(Resumed{})
+	if l.counters.AbsentCallers != 0 {
+		t.Fatal("the job has failed before its caller could return")
+	}
+	l.at = l.at.Add(l.config.callerWait())
+	l.step(Tick{})
+	if l.counters.AbsentCallers != 1 {
+		t.Error("the job still waits for its caller")
+	}
+}
+
 func TestRuleAgainstTheOnlyLargeWorkerMakesAJobOversized(t *testing.T) {
 	original := rules
 	t.Cleanup(func() { rules = original })

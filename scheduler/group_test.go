@@ -134,6 +134,19 @@ func TestHelperThatDeclinesForADrainIsNotExcluded(t *testing.T) {
 	}
 }
 
+func TestJobIsSplitAgainAfterItsCoordinatorDeclinesForADrain(t *testing.T) {
+	l := newLive(t, 3)
+	l.step(lengthy(1, "t"))
+	r := reportOf(l.grants[0], Declined)
+	r.Reason = ReasonDraining
+	l.workers[r.Worker].drop(r.Fence)
+	l.step(r)
+	l.pass(10 * time.Second)
+	if v, _ := l.Job(JobID{1}); len(v.Helpers) == 0 {
+		t.Errorf("the job has no helpers: %s", v.Decision)
+	}
+}
+
 // The helper may be the first to find the new leader.
 func TestCrewIsAdopted(t *testing.T) {
 	f := emptyLive(t, DefaultConfig())

@@ -17,6 +17,7 @@ type live struct {
 }
 
 type liveWorker struct {
+	unaided   bool // as DeviceState.StepUnaided
 	hello     WorkerJoined
 	parts     []*livePart // the running part first
 	mute      bool        // it sends no heartbeats
@@ -158,7 +159,7 @@ func (l *live) pass(d time.Duration) {
 }
 
 func (w *liveWorker) state(now time.Time) DeviceState {
-	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work}
+	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work, StepUnaided: w.unaided}
 	for i, p := range w.parts {
 		if state.Fed = append(state.Fed, p.Fence); i > 0 || w.ending {
 			state.Waiting = append(state.Waiting, p.Fence)

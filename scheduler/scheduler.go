@@ -22,6 +22,8 @@ type Scheduler struct {
 	orphanDue time.Time
 	// reachable is when a worker last joined while no other worker was heard.
 	reachable time.Time
+	// resumed is the time of the latest Resumed.
+	resumed time.Time
 
 	jobs    map[JobID]*job
 	classes [classCount]*class
@@ -180,6 +182,8 @@ func (s *Scheduler) handle(e Event) {
 		s.drain(e)
 	case Audited:
 		s.groups.audited(e)
+	case Resumed:
+		s.resumed = s.now
 	case Tick:
 	}
 }

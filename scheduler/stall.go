@@ -32,9 +32,11 @@ type progress struct {
 	// work is the longest predicted time of the groups that have had the present step. longest is the longest time that a
 	// step is known to have taken, which shows a proof that is slower than predicted.
 	work, longest time.Duration
-	// unaided says that the present step began before any helper had joined. overdue says that such a step has
-	// exceeded its limit, so that the proof is treated as a whole proof until its next step.
-	unaided, overdue bool
+	// unaidedWork is zero unless the present step began before any helper had joined. It is then the step's expected time,
+	// which ignores how long the step had lasted, because the coordinator may have hung before the join.
+	unaidedWork time.Duration
+	// overdue says that such a step has exceeded its limit, so that the proof is treated as a whole proof until its next step.
+	overdue bool
 }
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
@@ -68,7 +70,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	seen.silent += elapsed
 	l.awaitStep(elapsed)
 	if l.adopted && seen.pulses == 0 && state.Pulses != 0 {
-		l.inheritStep(state, p.s.now)
+		p.inheritStep(l, state)
 	}
 	if state.Pulses != seen.pulses {
 		seen.pulses, seen.silent = state.Pulses, 0
@@ -84,10 +86,12 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
-	case !l.coordinates() || seen.stepless-seen.excused <= p.stepLimit(l):
-	case seen.unaided: // Without helpers, nothing but the time limit would have ended this step.
-		p.stepOverdue(l)
-	default:
+	case !l.coordinates():
+	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
+		if seen.stepless-seen.excused > p.unaidedLimit(l) {
+			p.stepOverdue(l)
+		}
+	case seen.stepless-seen.excused > p.stepLimit(l):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
 	}
 }
@@ -117,17 +121,25 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.steppedAt = now
 	seen.longest = max(seen.longest, seen.stepless-seen.excused)
 	seen.work = 0
-	seen.unaided = false
+	seen.unaidedWork = 0
 	seen.overdue = false
 	l.limitStall(0)
 }
 
-// inheritStep reads the first counters of an adopted part. Its step may have begun without helpers, and may be as old as the part.
-func (l *lease) inheritStep(state DeviceState, now time.Time) {
-	seen := &l.progress
+// inheritStep reads the first counters of an adopted part. Its longest step took at most as long as all its finished steps.
+// The group that began the present step is unknown, so the step gets at least the time of one device.
+func (p *groups) inheritStep(l *lease, state DeviceState) {
+	seen, alone := &l.progress, l.device.run(l.job)
+	stepless := max(state.SteplessFor, 0)
 	seen.steps = state.Steps
-	seen.steppedAt = now
-	seen.work = max(l.device.run(l.job), min(state.RunningFor, l.timeLimit))
+	seen.steppedAt = p.s.now
+	seen.work = max(alone, min(state.RunningFor-stepless, l.timeLimit))
+	if state.StepUnaided {
+		seen.unaidedWork = seen.work
+		seen.work = max(alone, min(state.RunningFor, l.timeLimit))
+	} else if l.coordinates() { // It may have waited for its helpers, so it gets the time for its work again.
+		seen.stepless = max(seen.stepless, min(stepless, stepLeases*p.s.config.Lease))
+	}
 }
 
 // keepStepLimit is called before a group grows, because the new members do not shorten the step that is under way.
@@ -135,7 +147,7 @@ func (p *groups) keepStepLimit(c *lease) {
 	seen := &c.progress
 	seen.work = p.stepWork(c)
 	if !c.coordinates() {
-		seen.unaided = true
+		seen.unaidedWork = max(c.device.run(c.job), seen.longest, seen.unaidedWork)
 		seen.longest = max(seen.longest, seen.stepless)
 		c.limitStall(0)
 	}
@@ -194,6 +206,11 @@ func (l *lease) limitStall(most time.Duration) {
 // The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
 	return backoff(p.s.patience(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+}
+
+// unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
+func (p *groups) unaidedLimit(c *lease) time.Duration {
+	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of a lost

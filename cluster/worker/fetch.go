@@ -50,7 +50,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 		if in.task.Joins, in.task.Displaced = p.joins, p.displaced; p.Crew.GetOpen() {
 			in.task.Progress = func(steps uint64) {
 				p.Pulses.Add(1)
-				p.Steps.Store(steps)
+				p.SetSteps(steps, w.cfg.Now())
 				p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
 			}
 		}

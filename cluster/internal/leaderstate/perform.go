@@ -2,6 +2,7 @@ package leaderstate
 
 import (
 	"fmt"
+	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -9,9 +10,21 @@ import (
 	"rpp-node/scheduler"
 )
 
+// suspendedAfter is the delay of a timer which shows that the process or its machine was suspended.
+const suspendedAfter = 3 * time.Second
+
+// noticeSuspension tells the scheduler if its timer is that late.
+func (t *Term) noticeSuspension() {
+	if !t.wake.IsZero() && t.cfg.Now().Sub(t.wake) > suspendedAfter {
+		t.wake = time.Time{} // the step names the next one
+		t.step(scheduler.Resumed{})
+	}
+}
+
 // step lets the scheduler decide about an event, and does what it says. An event that comes
 // of an action waits until the actions before it are done.
 func (t *Term) step(e scheduler.Event) {
+	t.noticeSuspension()
 	t.events = append(t.events, e)
 	if len(t.events) > 1 {
 		return // within the loop below

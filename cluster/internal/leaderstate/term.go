@@ -98,6 +98,7 @@ func New(cfg Config, number uint64) *Term {
 
 // Tick lets time pass.
 func (t *Term) Tick() {
+	t.noticeSuspension()
 	if !t.wake.After(t.cfg.Now()) {
 		t.wake = time.Time{} // the step names the next one
 	}

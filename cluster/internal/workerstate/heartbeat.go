@@ -76,7 +76,9 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		if d.running != nil {
 			m.Running = d.running.Message()
 			m.RunningMs = d.ran(now).Milliseconds()
-			m.Pulses, m.Steps, m.Unreached = d.part.Pulses.Load(), d.part.Steps.Load(), d.unreached
+			m.Pulses = d.part.Pulses.Load()
+			m.Unreached = d.unreached
+			d.part.describeStep(m, now)
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}

@@ -29,10 +29,11 @@ type Part struct {
 
 	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.
 	LinkRate float64
-	// Pulses and Steps are for the heartbeats of a group's part. Whoever runs the part writes them, at any time.
-	Pulses, Steps atomic.Uint64
+	// Pulses is for the heartbeats of a group's part. Whoever runs the part writes it, at any time.
+	Pulses atomic.Uint64
 
 	work      atomic.Pointer[work]               // nil until the device reports its work
+	step      atomic.Pointer[step]               // nil until the first step has ended
 	seats     atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
 	cells     uint64
 	predicted time.Duration // by the leader

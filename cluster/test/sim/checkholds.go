@@ -123,7 +123,7 @@ func (s *watch) spareDevices(v scheduler.View, tenant string) int {
 func (s *watch) savesForGroup(v scheduler.View, tenant string, id fsm.JobID) bool {
 	sp := s.t.w.spec(id)
 	oversized := s.oversized(v, sp)
-	return s.deviceLimit(tenant) > 0 && sp.demand.Class != uint8(scheduler.Consensus) && slices.ContainsFunc(s.t.v.state.LiveJobs(), func(j *fsm.Job) bool {
+	return s.deviceLimit(tenant) > 0 && sp.demand.Class != uint8(scheduler.Consensus) && slices.ContainsFunc(s.liveJobs(), func(j *fsm.Job) bool {
 		other := s.t.w.spec(j.ID)
 		job, _ := s.Job(scheduler.JobID(j.ID))
 		return other != sp && job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, other) &&

@@ -197,7 +197,7 @@ func (s *watch) keptForGroups(v scheduler.View, tenant string) (devices int) {
 	if s.deviceLimit(tenant) == 0 {
 		return 0
 	}
-	for _, j := range s.t.v.state.LiveJobs() {
+	for _, j := range s.liveJobs() {
 		sp := s.t.w.spec(j.ID)
 		if job, _ := s.Job(scheduler.JobID(j.ID)); job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, sp) {
 			devices = max(devices, lowest(int(sp.demand.Shape.Blocks), int(sp.workersMax)))

@@ -76,6 +76,8 @@ type watch struct {
 	troubled map[scheduler.DeviceID]time.Duration     // until when a group may avoid a device
 	seats    map[scheduler.JobID][]scheduler.DeviceID // the devices that have been in the job's groups
 
+	memo *memo // nil outside checkProgress
+
 	veterans map[fsm.NodeID]bool // the members at the term's beginning
 	tenures  []tenure            // leases that ran at the last audit, or began since
 	had      map[holding]bool

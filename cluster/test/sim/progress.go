@@ -79,6 +79,7 @@ func (s *watch) checkProgress() {
 		s.hung = nil
 		return
 	}
+	defer s.memorise()()
 	v := s.View()
 	idle := slices.DeleteFunc(slices.Clone(v.Devices), func(d scheduler.DeviceView) bool { return !s.idleFor(v, d, "", 0) })
 	s.checkWaiting(v, idle)
@@ -135,7 +136,7 @@ type eagerJob struct {
 // eagerJobs lists the queued jobs, without those that have a reason of their own to wait.
 func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
 	patient := map[string]bool{} // tenants whose next job finishes earlier on a faster device, or on a worker that may reconnect
-	live := s.t.v.state.LiveJobs()
+	live := s.liveJobs()
 	for _, j := range live {
 		job, _ := s.Job(scheduler.JobID(j.ID))
 		switch job.Wait {

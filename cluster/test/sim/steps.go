@@ -44,14 +44,16 @@ func (c *crew) readShares() {
 	}
 }
 
+func (m *member) countStep() { m.part.SetSteps(m.part.Steps()+1, m.worker.wall()) }
+
 // Observe counts the steps that heartbeats report, and notes the use of a false result.
 func (c *crew) Observe(e splitmodel.Event, m *splitmodel.Member) {
 	switch e {
 	case splitmodel.TaskDone:
-		m.Device.(*member).part.Steps.Add(1)
+		m.Device.(*member).countStep()
 	case splitmodel.ResultUsed:
 		c.spoiled = c.spoiled || m.Seat > 0 && m.Seat == int(c.liar)
-		c.lead.part.Steps.Add(1)
+		c.lead.countStep()
 	case splitmodel.ShardsStolen:
 		c.w.hit(seenShardMoved)
 	case splitmodel.ShardHedged:

@@ -1,0 +1,41 @@
+package workerstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+)
+
+// step is the step of a group's part that is under way.
+type step struct {
+	before  uint64 // the number of steps that have ended
+	began   time.Time
+	unaided bool // no helper had joined when it began
+}
+
+// Steps is the number of results that the part's device has computed or received.
+func (p *Part) Steps() uint64 {
+	if s := p.step.Load(); s != nil {
+		return s.before
+	}
+	return 0
+}
+
+// SetSteps records that number. The goroutine that runs the part may call it at any time.
+func (p *Part) SetSteps(steps uint64, now time.Time) {
+	if steps != p.Steps() {
+		p.step.Store(&step{before: steps, began: now, unaided: len(p.Seats()) == 1})
+	}
+}
+
+// describeStep adds the present step to a heartbeat that has the part's running time.
+func (p *Part) describeStep(m *internalv1.DeviceState, now time.Time) {
+	if s := p.step.Load(); s != nil {
+		m.Steps = s.before
+		m.SteplessMs = now.Sub(s.began).Milliseconds()
+		m.StepUnaided = s.unaided
+	} else if p.Crew.GetOpen() {
+		m.SteplessMs = m.RunningMs
+		m.StepUnaided = len(p.Crew.Seats) == 1
+	}
+}
