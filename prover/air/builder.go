@@ -76,7 +76,7 @@ func (b *Builder) record(calls *[]authoring.Call) {
 
 // Extend starts from a table's graph: its nodes keep their numbers, its constraints are
 // left to the caller, and there are more main columns and public values behind its own.
-// The table itself is not changed.
+// The table itself is not changed. A Table has no periodic values, so its periodic columns become like those of NewPeriodic.
 func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
 	b := newBuilder(f, t.Name, t.Width+columns, t.Publics+publics, authoring.CalledByAuthor())
 	b.inherited = len(t.Nodes)
@@ -153,7 +153,8 @@ func (b *Builder) column(op Op, offset, col, width int) Expr {
 func (b *Builder) NewPeriodic() Expr { return b.periodic(nil) }
 
 // FixedPeriodic adds a column that repeats the given integers, and returns it. Their number must be a power of two.
-// p3.Compile makes them a part of the circuit, so a statement neither has nor can change them.
+// p3.Compile makes them a part of the circuit, so a p3.Statement neither has nor can change them. Exported files have
+// them in the statement.
 func (b *Builder) FixedPeriodic(values ...uint64) Expr {
 	if n := len(values); n == 0 || n&(n-1) != 0 {
 		panic(fmt.Sprintf("air: table %q has a periodic column of %d values, which is not a power of two", b.table.Name, n))

@@ -2,6 +2,7 @@ package air
 
 import (
 	"rpp-node/prover/field"
+	"slices"
 )
 
 // Program is a table's graph compiled for evaluation over blocks of rows: dead nodes
@@ -78,25 +79,14 @@ type compiler struct {
 
 func (c *compiler) markNeeded(constraints bool, pinned []NodeID) {
 	t := c.p.table
-	c.needed = make([]bool, len(t.Nodes))
+	roots := pinned
 	if constraints {
-		for _, id := range t.Constraints {
-			c.needed[id] = true
-		}
+		roots = slices.Concat(pinned, t.Constraints)
 	}
+	c.needed = t.reachable(roots)
 	c.pinned = make([]bool, len(t.Nodes))
 	for _, id := range pinned {
-		c.needed[id], c.pinned[id] = true, true
-	}
-	for i := len(t.Nodes) - 1; i >= 0; i-- {
-		n := t.Nodes[i]
-		if !c.needed[i] || n.Op.Leaf() {
-			continue
-		}
-		c.needed[n.A] = true
-		if n.Op != OpNeg {
-			c.needed[n.B] = true
-		}
+		c.pinned[id] = true
 	}
 	c.uniform = make([]bool, len(t.Nodes))
 	c.scalar = make([]int32, len(t.Nodes))

@@ -60,6 +60,9 @@ func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := config.copyValues(written); err != nil {
+		return nil, err
+	}
 	c := &compiled{config: config, written: written, tables: written}
 	for _, b := range tables {
 		c.notes = append(c.notes, notesOf(b))
@@ -76,6 +79,20 @@ func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	h := &handle{compiled: c}
 	h.cleanup = runtime.AddCleanup(h, release, c.usual.key)
 	return &Circuit{h}, nil
+}
+
+// copyValues gives a circuit its own preprocessed values, so that the caller may change the originals.
+func (c *Config) copyValues(circuit *air.Circuit) error {
+	var need demand
+	for i := range circuit.Tables {
+		need.heap += field.WordBytes * int64(len(circuit.Tables[i].Prep))
+	}
+	return c.withMemory(context.Background(), need, func() error {
+		for i := range circuit.Tables {
+			circuit.Tables[i].Prep = slices.Clone(circuit.Tables[i].Prep)
+		}
+		return nil
+	})
 }
 
 // commit makes the usual layout.
@@ -163,7 +180,6 @@ func collect(builders []*air.Builder) (*air.Circuit, error) {
 		if err := checkTable(b.Field(), &t, notesOf(b)); err != nil {
 			return nil, fmt.Errorf("%w: table %d (%q): %w", air.ErrCircuit, i, t.Name, err)
 		}
-		t.Prep = slices.Clone(t.Prep)
 		tables = append(tables, t)
 	}
 	circuit := &air.Circuit{Field: builders[0].Field(), Tables: tables}

@@ -15,7 +15,7 @@ type Files struct {
 }
 
 // Export encodes the inputs of a proof. It checks their shapes, but not the constraints. Without traces, it returns only
-// the two files that a verifier needs.
+// the two files that a verifier needs. The statement file has all periodic values, so a verifier must export it itself.
 func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 	circuit, done, err := c.open()
 	if err != nil {
@@ -27,16 +27,22 @@ func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 		return Files{}, err
 	}
 	s := l.key.Sys
-	files := Files{Definition: definition.Encode(s), Statement: definition.EncodeStatement(&st)}
-	if len(traces) == 0 {
-		return files, nil
+	var tracesBytes int64
+	need := demand{heap: 2 * definition.ValuesBytes(s)} // The file grows table by table.
+	if len(traces) > 0 {
+		if err := checkTraces(circuit.written, &st, traces); err != nil {
+			return Files{}, err
+		}
+		tracesBytes = definition.TracesBytes(s, st.LogHeights)
+		need.heap += tracesBytes + circuit.blindingBytes(&st)
 	}
-	if err := checkTraces(circuit.written, &st, traces); err != nil {
-		return Files{}, err
-	}
-	size := definition.TracesBytes(s, st.LogHeights)
-	err = circuit.config.withMemory(context.Background(), demand{heap: size + circuit.blindingBytes(&st)}, func() error {
-		encoded := bytes.NewBuffer(make([]byte, 0, size))
+	var files Files
+	err = circuit.config.withMemory(context.Background(), need, func() error {
+		files = Files{Definition: definition.Encode(s), Statement: definition.EncodeStatement(&st)}
+		if len(traces) == 0 {
+			return nil
+		}
+		encoded := bytes.NewBuffer(make([]byte, 0, tracesBytes))
 		err := definition.WriteTraces(encoded, circuit.blindTraces(traces))
 		files.Traces = encoded.Bytes()
 		return err

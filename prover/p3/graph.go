@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/authoring"
 )
 
 // graph has what is known about the nodes of a valid table without a trace.
@@ -14,9 +15,9 @@ type graph struct {
 	signs  []signs     // by node
 }
 
-func newGraph(f *field.Field, t *air.Table) *graph {
+func newGraph(f *field.Field, t *air.Table, periodic map[int]authoring.Periodic) *graph {
 	g := &graph{table: t, scales: scalesOf(t)}
-	g.findSigns(f)
+	g.findSigns(f, periodic)
 	return g
 }
 
@@ -128,19 +129,11 @@ func (s signs) times(o signs) (product signs) {
 
 // findSigns takes a main column to be positive if it is a bit, or a multiplicity that no constraint reads. Other
 // constraints may be meant to allow both signs, as x² = 1 does.
-func (g *graph) findSigns(f *field.Field) {
+func (g *graph) findSigns(f *field.Field, periodic map[int]authoring.Periodic) {
 	t := g.table
 	one := air.Node{Op: air.OpConst, Value: f.One()}
 	constrained := g.reach(t.Constraints)
-	bit := make([]bool, len(t.Nodes))
-	for id, n := range t.Nodes {
-		if !constrained[id] || n.Op != air.OpMul {
-			continue
-		}
-		if right := t.Nodes[n.B]; right.Op == air.OpSub && right.A == n.A && t.Nodes[right.B] == one { // as AssertBool makes it
-			bit[n.A] = true
-		}
-	}
+	bit := findBits(t, constrained, one)
 	preprocessed := make([]signs, t.PrepWidth)
 	for i, e := range t.Prep {
 		preprocessed[i%t.PrepWidth] |= signOf(f, e)
@@ -152,6 +145,10 @@ func (g *graph) findSigns(f *field.Field) {
 			g.signs[id] = signOf(f, n.Value)
 		case n.Op == air.OpPrep:
 			g.signs[id] = preprocessed[n.B]
+		case n.Op == air.OpPeriodic && periodic[int(n.A)].Values != nil:
+			for _, value := range periodic[int(n.A)].Values {
+				g.signs[id] |= signOf(f, f.FromUint(value))
+			}
 		case bit[id], n.Op == air.OpMain && !constrained[id], n.Op == air.OpSub && t.Nodes[n.A] == one && bit[n.B]:
 			g.signs[id] = positive
 		case n.Op == air.OpNeg:
@@ -166,4 +163,25 @@ func (g *graph) findSigns(f *field.Field) {
 			g.signs[id] = positive | negative
 		}
 	}
+}
+
+// findBits marks each node x for which a constraint contains x·(x − 1) or x² − x, with the operands in any order.
+func findBits(t *air.Table, constrained []bool, one air.Node) []bool {
+	isComplement := func(n air.Node, x int32) bool {
+		return n.Op == air.OpSub && (n.A == x && t.Nodes[n.B] == one || n.B == x && t.Nodes[n.A] == one)
+	}
+	isSquare := func(n air.Node, x int32) bool { return n.Op == air.OpMul && n.A == x && n.B == x }
+	bit := make([]bool, len(t.Nodes))
+	for id, n := range t.Nodes {
+		if !constrained[id] {
+			continue
+		}
+		for _, operands := range [][2]int32{{n.A, n.B}, {n.B, n.A}} {
+			x, other := operands[0], operands[1]
+			if n.Op == air.OpMul && isComplement(t.Nodes[other], x) || n.Op == air.OpSub && isSquare(t.Nodes[other], x) {
+				bit[x] = true
+			}
+		}
+	}
+	return bit
 }

@@ -64,7 +64,7 @@ func (c *compiled) report(mistakes []mistake) error {
 func (c *compiled) findMistakes() (found []mistake) {
 	var graphs []*graph
 	for i := range c.written.Tables {
-		g := newGraph(c.written.Field, &c.written.Tables[i])
+		g := newGraph(c.written.Field, &c.written.Tables[i], c.notes[i].Periodic)
 		graphs = append(graphs, g)
 		found = slices.Concat(found, c.builderMistakes(i), c.conditionMistakes(i, g), c.statementMistakes(i, g))
 	}

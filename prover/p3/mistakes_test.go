@@ -83,6 +83,9 @@ func TestMistakesAreLoggedOrRefused(t *testing.T) {
 		"nothing receives": {
 			func(d *draft) { d.b.Send("buss", d.b.Const(1), 1, d.x) },
 			func(d *draft) { d.b.Send("buss", d.bit.Not(), 1, d.x) },
+			func(d *draft) { d.b.Send("buss", d.b.FixedPeriodic(1, 0), 1, d.x) },
+			func(d *draft) { d.b.AssertZero(d.x.Not().Mul(d.x)); d.b.Send("buss", d.x, 1, d.x) },
+			func(d *draft) { d.b.AssertEqual(d.x.Square(), d.x); d.b.Send("buss", d.x, 1, d.x) },
 		},
 		"nothing sends": {
 			func(d *draft) { d.b.If(d.bit, func() { d.b.Provide("buss", d.x, d.x) }) },

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
@@ -85,30 +84,11 @@ func (c *compiled) locate(ctx context.Context, st *Statement, traces []matrix.Ma
 	if !ok {
 		return err
 	}
-	other := e.Counterpart
-	if other != nil && c.isLikelierWrong(other, e) {
-		e, other = other, e
-	}
 	err = &BusError{Bus: e.Bus, Table: e.Table, TableIndex: e.TableIndex, Row: e.Row, SharedName: e.SharedName}
 	err = atSite(err, siteOf(c.notes[e.TableIndex].Lookups, e.Lookup))
-	if other != nil {
+	if other := e.Counterpart; other != nil {
 		err = fmt.Errorf("%w; the message of %s, row %d, is left over on the other side", err, c.written.TableLabel(other.TableIndex), other.Row)
 		err = atSite(err, siteOf(c.notes[other.TableIndex].Lookups, other.Lookup))
 	}
 	return err
-}
-
-// isLikelierWrong reports whether two messages are the two sides of a permutation, and only the first has a column that
-// no constraint reads. All constraints hold when a bus is blamed, so they vouch for the second message.
-func (c *compiled) isLikelierWrong(first, second *air.BalanceError) bool {
-	describe := func(e *air.BalanceError) (side signs, free bool) {
-		g := newGraph(c.written.Field, &c.written.Tables[e.TableIndex])
-		message := g.table.Lookups[e.Lookup].Tuples[0]
-		constrained := g.reach(g.table.Constraints)
-		free = slices.ContainsFunc(message.Fields, func(id air.NodeID) bool { return g.table.Nodes[id].Op == air.OpMain && !constrained[id] })
-		return g.signs[message.Count], free && message.Weight > 0
-	}
-	firstSide, firstFree := describe(first)
-	secondSide, secondFree := describe(second)
-	return firstSide != secondSide && firstFree && !secondFree
 }

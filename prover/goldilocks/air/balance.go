@@ -21,8 +21,9 @@ type message struct {
 	key, name string
 	seed      uint64
 	table     *Table
-	index     int  // of the table
-	lookup    int  // within the table
+	index     int // of the table
+	lookup    int // within the table
+	tuple     *Tuple
 	query     bool // the count is bounded or constant, unlike that of a table's entry
 	row       int
 	fields    []field.Elem
@@ -41,7 +42,8 @@ func (w *witness) eachMessage(table int, m *Machine, from, n int, visit func(*me
 		digest := blake3.Sum256([]byte(msg.key))
 		msg.seed = binary.LittleEndian.Uint64(digest[:])
 		msg.lookup = i
-		for _, tp := range l.Tuples {
+		for k, tp := range l.Tuples {
+			msg.tuple = &l.Tuples[k]
 			msg.query = tp.Weight > 0 || t.Nodes[tp.Count].Op == OpConst
 			columns = columns[:0]
 			for _, id := range tp.Fields {
@@ -96,7 +98,9 @@ func sideOf(f *field.Field, count field.Elem) sides {
 // tally adds up the occurrences of one message.
 type tally struct {
 	place  BalanceError
-	query  bool // the occurrence at that place is a query
+	query  bool   // the occurrence at that place is a query
+	tuple  *Tuple // of that occurrence
+	side   sides  // of that occurrence
 	excess field.Elem
 	sides  sides
 }
@@ -105,6 +109,8 @@ type tally struct {
 func (t *tally) moveTo(m *message) {
 	t.place = BalanceError{Bus: m.name, Message: t.place.Message, Table: m.table.Name, TableIndex: m.index, Lookup: m.lookup, Row: m.row}
 	t.query = m.query
+	t.tuple = m.tuple
+	t.side = sideOf(m.f, m.count)
 }
 
 // suspicion ranks an unbalanced message by how likely its row has the wrong cell. A wrong value makes a message
@@ -151,32 +157,55 @@ func (buses busCounts) add(m *message) *tally {
 
 // balance returns the most suspicious message of the first bus that is not balanced.
 func (buses busCounts) balance(c *Circuit) error {
-	for _, key := range slices.Sorted(maps.Keys(buses)) {
-		if e, side := buses[key].suspect(c, bothSides); e != nil {
-			e.Counterpart, _ = buses[key].suspect(c, bothSides&^side)
-			return e
-		}
-	}
-	return nil
+	first, second := buses.suspects(c)
+	return imbalance(c, first, second)
 }
 
-// suspect returns the most suspicious message with an excess on one of the given sides, and that side.
-// It returns nil if there is no such message.
-func (b *busCount) suspect(c *Circuit, among sides) (*BalanceError, sides) {
-	var worst *tally
+// suspects returns the most suspicious message of the first bus that is not balanced, and that of the other side. Both may be nil.
+func (buses busCounts) suspects(c *Circuit) (first, second *tally) {
+	for _, key := range slices.Sorted(maps.Keys(buses)) {
+		if first := buses[key].suspect(c, bothSides); first != nil {
+			return first, buses[key].suspect(c, bothSides&^sideOf(c.Field, first.excess))
+		}
+	}
+	return nil, nil
+}
+
+// imbalance returns the error that blames a message, or nil without a message.
+func imbalance(c *Circuit, blamed, counterpart *tally) error {
+	if blamed == nil {
+		return nil
+	}
+	e := blamed.describe(c)
+	if counterpart != nil {
+		e.Counterpart = counterpart.describe(c)
+	}
+	return e
+}
+
+// suspect returns the most suspicious message with an excess on one of the given sides, or nil.
+func (b *busCount) suspect(c *Circuit, among sides) (worst *tally) {
 	for i := range b.list {
 		t := &b.list[i]
 		if t.excess != 0 && sideOf(c.Field, t.excess)&among != 0 && (worst == nil || t.suspicion() > worst.suspicion()) {
 			worst = t
 		}
 	}
-	if worst == nil {
-		return nil, 0
-	}
-	e := worst.place
-	e.Excess = c.Field.Uint(worst.excess)
+	return worst
+}
+
+// isFree reports whether the named occurrence has a bounded count, and a main column that no constraint reads.
+func (t *tally) isFree(c *Circuit) bool {
+	table := &c.Tables[t.place.TableIndex]
+	constrained := table.reachable(table.Constraints)
+	return t.tuple.Weight > 0 && slices.ContainsFunc(t.tuple.Fields, func(id NodeID) bool { return table.Nodes[id].Op == OpMain && !constrained[id] })
+}
+
+func (t *tally) describe(c *Circuit) *BalanceError {
+	e := t.place
+	e.Excess = c.Field.Uint(t.excess)
 	e.SharedName = c.sharesName(e.TableIndex)
-	return &e, sideOf(c.Field, worst.excess)
+	return &e
 }
 
 // Locate sorts messages into so many buckets, and counts those of at most so many buckets of each kind exactly.
@@ -241,5 +270,10 @@ func (c *Circuit) Locate(traces []matrix.Matrix, publics [][]field.Elem, periodi
 	if err != nil {
 		return err
 	}
-	return buses.balance(c)
+	first, second := buses.suspects(c)
+	// All constraints hold, so they vouch for the side of a permutation that they read.
+	if second != nil && first.side != second.side && second.isFree(c) && !first.isFree(c) {
+		first, second = second, first
+	}
+	return imbalance(c, first, second)
 }

@@ -134,3 +134,22 @@ func (c *Circuit) Packed() bool {
 	}
 	return len(c.Tables) > 0
 }
+
+// reachable marks the given nodes, and the nodes on which they depend.
+func (t *Table) reachable(roots []NodeID) []bool {
+	reached := make([]bool, len(t.Nodes))
+	for _, id := range roots {
+		reached[id] = true
+	}
+	for i := len(t.Nodes) - 1; i >= 0; i-- {
+		n := t.Nodes[i]
+		if !reached[i] || n.Op.Leaf() {
+			continue
+		}
+		reached[n.A] = true
+		if n.Op != OpNeg {
+			reached[n.B] = true
+		}
+	}
+	return reached
+}
