@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
+	workerdevice "rpp-node/cluster/worker/device"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -124,7 +125,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	m := &measurement{file: c.Output, proofMS: map[string]float64{}}
 	say, end := showProgress(e.Err, c.JSON, "calibrating the device")
 	if err = calibrate(ctx, e, cpu, builtIn, m, say); err == nil && len(own) > 0 {
-		err = proveOwn(ctx, e, cpu, own, m, say)
+		err = proveOwn(ctx, e, device.NewCPU(min(cpu.Workers(), workerdevice.CircuitThreads)), own, m, say)
 	}
 	end()
 	if err := m.finish(); err != nil {
@@ -179,7 +180,8 @@ func calibrate(ctx context.Context, e *cli.Env, cpu *device.CPU, samples []built
 	return nil
 }
 
-// proveOwn measures users' circuits in this process. The device process must have ended, because a GPU may be exclusive.
+// proveOwn measures users' circuits in this process, on the threads that a device gives them.
+// The device process must have ended, because a GPU may be exclusive.
 func proveOwn(ctx context.Context, e *cli.Env, cpu *device.CPU, samples []ownSample, m *measurement, say func(string)) (err error) {
 	proving := *e
 	if e.GPU != nil { // It is only described so far.
