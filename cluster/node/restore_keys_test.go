@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,6 +21,7 @@ import (
 // keyHolder is a device that keeps as many keys as it has room for.
 type keyHolder struct {
 	standIn
+	failsOnce atomic.Bool
 
 	mu          sync.Mutex // guards the rest
 	use         worker.KeyUse
@@ -29,6 +32,9 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.tries++
+	if d.failsOnce.Swap(false) {
+		return errors.New("the device was killed")
+	}
 	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.room {
 		d.use.Loads++
 		d.use.Held = append(d.use.Held, key)
@@ -83,5 +89,10 @@ func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
 		_, err = acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Job.Id}))
 		check(t, err)
 		poll.True(t, "the keys have returned", hasAll)
+
+		d.failsOnce.Store(true)
+		d.restart(all)
+		time.Sleep(time.Minute)
+		poll.True(t, "the keys have returned after a failure", hasAll)
 	})
 }

@@ -3,11 +3,15 @@ package devices
 import (
 	"context"
 	"slices"
+	"time"
 
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
+
+// retryAfter is how long restore waits after a key has failed to load. The failure may have restarted the device.
+const retryAfter = time.Minute
 
 // keyCounts changes whenever the keys of a device change.
 type keyCounts struct {
@@ -18,14 +22,14 @@ type keyCounts struct {
 func countsOf(use worker.KeyUse) keyCounts { return keyCounts{use.Loads, len(use.Held)} }
 
 // restore loads the preloaded keys that the device has lost to a restart or to a large job. It evicts no key, and stops
-// when the device gets work. A key that fails or does not fit is tried again only after the device's keys have changed.
+// when the device gets work. A key that does not fit is tried again only after the device's keys have changed.
 func (p *preloader) restore(ctx context.Context) {
 	use, _ := worker.KeysOf(p.device)
-	if len(use.Lost) == 0 || countsOf(use) == p.refusedAt {
+	if len(use.Lost) == 0 || countsOf(use) == p.refusedAt || p.dh.Self.Now().Before(p.retryAt) {
 		return
 	}
 	outcomes := p.snapshot().outcomes
-	refused := false
+	var refused, failed bool
 	defaults, others := byUse(p.dh.View.Keys())
 	for _, k := range slices.Concat(defaults, others) {
 		if outcomes[k.Fingerprint].state != keys.Loaded || !slices.Contains(use.Lost, p.dh.heldKey(k)) {
@@ -34,11 +38,16 @@ func (p *preloader) restore(ctx context.Context) {
 		if !p.idle() {
 			return
 		}
-		if p.load(ctx, k, nil).state != keys.Loaded {
+		switch p.load(ctx, k, nil).state {
+		case keys.NoRoom:
 			refused = true
+		case keys.LoadFailed:
+			failed = true
 		}
 	}
-	if refused {
+	if failed {
+		p.retryAt = p.dh.Self.Now().Add(retryAfter)
+	} else if refused {
 		use, _ = worker.KeysOf(p.device)
 		p.refusedAt = countsOf(use)
 	}
