@@ -219,7 +219,7 @@ func beginsDefinition(head []byte) bool { return bytes.HasPrefix(head, []byte("R
 
 // Definition returns the definition file that the argument stands for.
 func (n Name) Definition(notes io.Writer) string {
-	if n.Stem != n.Argument || !cli.NamesFile(n.Circuit) || n.meansFile(notes, beginsDefinition) {
+	if n.Argument == n.Circuit || !cli.NamesFile(n.Circuit) || n.meansFile(notes, beginsDefinition) {
 		return n.Argument
 	}
 	return n.Circuit
