@@ -50,6 +50,24 @@ func (j *job) hasOtherGroup(r *roster) bool {
 	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster != r })
 }
 
+// forgetStaleGroup makes room for a running part that needs its group. A new leader may first have heard of another group
+// of the job, from helpers alone. That group has probably ended if it is older, or if none of its helpers still works.
+func (p *groups) forgetStaleGroup(j *job, d *device, r Resident) {
+	last := j.group.last
+	if last == nil || last.confirmed || len(j.leases) > 0 || j.rosterOf(r) == last {
+		return
+	}
+	if len(r.Crew) == 0 || r.Finished || !r.Helps && r.finishesAlone(j, d) {
+		return
+	}
+	works := slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() && !h.finished })
+	if !works || last.seats[0].Fence.Less(r.Crew[0].Fence) {
+		p.disband(j, "the job has another group")
+		j.group.last = nil
+		j.group.heirs = nil
+	}
+}
+
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
 func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {

@@ -54,6 +54,7 @@ func TestRareSituations(t *testing.T) {
 		"a new leader is suspended before it hears callers and workers":   {1001395, Seams{Groups: true}},
 		"a new leader adopts a coordinator that has hung for long":        {1000325, Seams{Mixed: true}},
 		"a new leader adopts a hedge that hung before its first join":     {1000385, Seams{Mixed: true}},
+		"a new leader first hears from a helper of an ended group":        {1003198, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                   {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
