@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/mask"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -55,6 +56,9 @@ type Circuit interface {
 	// ExportKey is NewKey for a circuit that does not hide. It passes the LDEs and the Merkle tree to write,
 	// as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
 	ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
+	// ImportKey is NewKey for a caller that has the level of the Merkle tree with ImportedNodes nodes (see driver.Importing).
+	ImportKey(leastOmittedBytes int64, cpu *CPU, nodes []merkle.Digest) (Key, error)
+	ImportedNodes() int
 }
 
 // NeverCompact asks Circuit.NewKey for an ordinary key.

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
@@ -22,6 +23,18 @@ func TestCompactKeysMakeTheSameProofs(t *testing.T) {
 			checked++
 		}
 	}
+}
+
+// importing returns a device that takes its nodes from a key. It takes none if the key's Merkle cap lies below them.
+func importing(key *stark.Key, dev device.Device) device.Device {
+	nodes := make([]merkle.Digest, driver.KeyPlan{Sys: key.Sys}.ImportedNodes())
+	if len(nodes) < len(key.Sys.PrepCap) {
+		return dev
+	}
+	for i := range nodes {
+		nodes[i] = key.Prep.Tree.At(len(nodes), i)
+	}
+	return driver.Importing(dev, nodes)
 }
 
 // checkCompactKey compares a compact key with the ordinary key, and reports whether the compact key omits any rows.
@@ -43,7 +56,11 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 		return false
 	}
 	dev := device.NewCPU(1 + int(seed%3))
-	key := driver.NewCompactKey(plan, dev)
+	var builder device.Device = dev
+	if seed%4 < 2 {
+		builder = importing(ordinary.Key, dev)
+	}
+	key := driver.NewCompactKey(plan, builder)
 	defer key.Release()
 	if s.PrepCap = ordinary.Sys.PrepCap; !slices.Equal(key.Prep.Tree.Top(), s.PrepCap) {
 		t.Fatalf("seed %d: the commitment differs", seed)

@@ -30,12 +30,7 @@ type exporter struct {
 // The parts are the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
 // the leaves to the root. Each byte is written once. Calls of write do not overlap, and must not keep the data.
 func (p KeyPlan) Exporting(dev device.Device, write func(part int, offset int64, data []byte)) device.Device {
-	e := &exporter{Device: dev, write: write}
-	for _, t := range p.tables() {
-		e.width = max(e.width, 1<<t.logLDE)
-	}
-	e.left = e.width
-	return e
+	return &exporter{Device: dev, write: write, width: p.leaves(), left: p.leaves()}
 }
 
 // Tree implements device.Device.
@@ -43,10 +38,7 @@ func (e *exporter) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matr
 	if base != nil {
 		return e.Device.Tree(s, base, mats, stop)
 	}
-	width := 0
-	for _, m := range mats {
-		width = max(width, m.Height())
-	}
+	width := tallest(mats)
 	e.left -= width
 	coset := e.left / width
 
@@ -81,4 +73,12 @@ func (e *exporter) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matr
 func (e *exporter) writeLevel(part, first int, nodes []merkle.Digest) {
 	const digestBytes = int(unsafe.Sizeof(merkle.Digest{}))
 	e.write(part, int64(first)*int64(digestBytes), unsafe.Slice((*byte)(unsafe.Pointer(&nodes[0])), len(nodes)*digestBytes))
+}
+
+// tallest returns the greatest height of the matrices.
+func tallest(mats []matrix.Matrix) (height int) {
+	for _, m := range mats {
+		height = max(height, m.Height())
+	}
+	return height
 }

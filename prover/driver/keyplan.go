@@ -69,6 +69,14 @@ func (p KeyPlan) tables() (list []keyTable) {
 	return list
 }
 
+// leaves is the width of the key's Merkle tree.
+func (p KeyPlan) leaves() (n int) {
+	for _, t := range p.tables() {
+		n = max(n, 1<<t.logLDE)
+	}
+	return n
+}
+
 // reusesValues reports whether the table's stored rows take the place of its values.
 func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()

@@ -5,6 +5,7 @@ package custom
 import (
 	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
+	"rpp-node/prover/goldilocks/merkle"
 )
 
 // localKey implements Key.
@@ -41,6 +42,16 @@ func (c circuit) ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part in
 		return nil, nil, err
 	}
 	return localKey{k}, c.s.Codec().EncodeCap(nil, c.s.PrepCap), nil
+}
+
+func (c circuit) ImportedNodes() int { return driver.KeyPlan{Sys: c.s}.ImportedNodes() }
+
+func (c circuit) ImportKey(leastOmittedBytes int64, cpu *CPU, nodes []merkle.Digest) (Key, error) {
+	k, err := engine.NewCompactKey(c.s, leastOmittedBytes, driver.Importing(ownCPU(cpu), nodes))
+	if err != nil {
+		return nil, err
+	}
+	return localKey{k}, nil
 }
 
 func (k localKey) Circuit() Circuit { return circuit{k.Sys} }

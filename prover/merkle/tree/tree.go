@@ -82,6 +82,17 @@ func BuildVisited(s merkle.Suite, loop For, mats []matrix.Matrix, stop int, visi
 	return t
 }
 
+// Rebuild returns the tree that Build makes without a base, from a known level of that tree which has at least stop nodes.
+// It keeps no wider level. Of the known level it hashes only the first node again, so other first rows give another top.
+func Rebuild(s merkle.Suite, loop For, level []merkle.Digest, mats []matrix.Matrix, stop int) *Tree {
+	t := newTree(s, nil, mats, nil)
+	t.reserveLayers(len(level), stop)
+	copy(t.layers[0], level)
+	t.fromRows(t.layers[0][:1], logOf(t.width/len(level)), 0)
+	t.growLayers(loop)
+	return t
+}
+
 func newTree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, salter Salter) *Tree {
 	t := &Tree{suite: s, base: base, mats: mats, salter: salter, width: len(base)}
 	for _, m := range mats {
@@ -100,16 +111,26 @@ func (t *Tree) toDrop(stop int) int {
 
 func (t *Tree) build(loop For, dropped, stop int) {
 	width := t.width >> dropped
+	t.reserveLayers(width, stop)
+	wholeBatches(loop, width, t.granule(width, dropped), func(from, to int) { t.private().fromRows(t.layers[0][from:to], dropped, from) })
+	t.growLayers(loop)
+	if dropped == 0 {
+		t.base, t.mats, t.salter = nil, nil, nil // nothing will be hashed again
+	}
+}
+
+// reserveLayers gives the tree its levels from width to stop, without their contents.
+func (t *Tree) reserveLayers(width, stop int) {
 	take := t.reserve(width, stop)
 	for w := width; len(t.layers) == 0 || w >= stop; w /= 2 {
 		t.layers = append(t.layers, take(w))
 	}
-	wholeBatches(loop, width, t.granule(width, dropped), func(from, to int) { t.private().fromRows(t.layers[0][from:to], dropped, from) })
+}
+
+// growLayers computes all kept levels from the first kept level.
+func (t *Tree) growLayers(loop For) {
 	for k := 1; k < len(t.layers); {
 		k += t.grow(loop, k)
-	}
-	if dropped == 0 {
-		t.base, t.mats, t.salter = nil, nil, nil // nothing will be hashed again
 	}
 }
 

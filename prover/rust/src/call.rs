@@ -50,6 +50,9 @@ pub(crate) trait Call {
     /// Returns the salts of each preprocessed matrix. The Merkle trees must have salts.
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error>;
 
+    /// Returns the level of the preprocessed Merkle tree at this distance from the root, if it can be read.
+    fn preprocessed_nodes(&self, depth: usize) -> Option<Vec<u32>>;
+
     /// Reports whether the engine's proof must be converted to the encoding of Plonky3 0.6.
     fn converts(&self) -> bool;
 

@@ -141,8 +141,8 @@
 //!
 //! # Preprocessed columns
 //!
-//! After upstream's set-up, the engine must commit to the preprocessed columns a second time. To
-//! commit only once, change one more import:
+//! After upstream's set-up, the engine takes the hashes of the preprocessed columns from the prover's
+//! data. To let the engine make the set-up too, change one more import:
 //!
 //! ```text
 //! use rpp_p3::v08::setup_preprocessed;   // was: use p3_uni_stark::setup_preprocessed;

@@ -2,7 +2,7 @@
 //!
 //! The result has upstream's own types and is complete, with every row of the extension and every node
 //! of the tree. No other code therefore needs to know who has made it. The engine keeps its own key,
-//! so that the first proof does not commit again.
+//! so that the first proof does not build it again.
 
 use crate::fallback::refuse;
 use crate::format::definition::Outline;
@@ -59,7 +59,7 @@ macro_rules! declare {
         /// Commits to the preprocessed columns of an AIR, in place of `p3_uni_stark::setup_preprocessed`.
         ///
         /// The result equals upstream's. If the engine [makes it](crate#preprocessed-columns), the
-        /// first proof does not commit to the columns again.
+        /// first proof does not extend the columns again.
         $(#[$error_docs])*
         ///
         /// # Panics
@@ -82,7 +82,7 @@ macro_rules! declare {
         ///
         /// Its constructors give the same data as upstream's. If the engine
         /// [commits to the preprocessed columns](crate#preprocessed-columns), the first proof does not
-        /// commit to them again. The type dereferences to upstream's type, so all provers accept a
+        /// extend them again. The type dereferences to upstream's type, so all provers accept a
         /// reference to it, and the verifier takes its field `common`.
         pub struct ProverData<SC: StarkGenericConfig>(Upstream<SC>);
 

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 pub(crate) use set_up::set_up_pays;
 
-use crate::format::definition::Outline;
+use crate::format::definition::{Outline, Shape};
 use crate::format::prime::Prime;
 use crate::format::scheme::{Parameters, Suite};
 use crate::kernels::{Arithmetic, Hash, Set};
@@ -126,7 +126,7 @@ struct Work {
     row_arithmetic: f64,
     hashed_cells: f64,
     node_hashes: f64,
-    /// The extended cells of the preprocessed columns, which the engine commits to at its first proof.
+    /// The extended cells of the preprocessed columns, which the engine computes at its first proof.
     preprocessed_cells: f64,
     /// The leaves of the Merkle tree over the preprocessed columns.
     preprocessed_rows: f64,
@@ -199,15 +199,39 @@ impl Work {
         self.preprocessed_cells * (prime.words() * size_of::<u32>()) as f64
     }
 
-    /// Returns the time in which the engine receives the preprocessed values and commits to them.
-    fn key_time(&self, parameters: &Parameters, build: &Build) -> f64 {
+    /// Returns the time in which the engine receives and extends the preprocessed values, and does this share of their hashing.
+    fn key_time(&self, parameters: &Parameters, build: &Build, hashed: f64) -> f64 {
         let blowup = f64::from(parameters.log_blowup).exp2();
         let value_bytes = self.preprocessed_bytes(parameters.prime) / blowup;
         let arithmetic = Arithmetic::engine(build.engine, parameters.prime);
-        let commitment =
-            self.commitment_time(parameters, &arithmetic, |hash| hash.engine(build.engine));
+        let hash = |hash: Hash| hashed * hash.engine(build.engine);
+        let commitment = self.commitment_time(parameters, &arithmetic, hash);
         VALUE_BYTE * value_bytes + commitment / useful_threads(build.engine_threads)
     }
+}
+
+/// Returns the share of upstream's set-up that the engine hashes again for its first proof.
+///
+/// The engine receives the level of the Merkle tree that is two levels above the leaves. Shorter tables enter above that level.
+fn rehashed_share(outline: &Outline<'_>) -> f64 {
+    const UPPER_NODES: f64 = 0.05;
+    if outline
+        .parameters
+        .hiding
+        .is_some_and(|hiding| hiding.salt == 0)
+    {
+        return 1.0; // Such a tree is not read.
+    }
+    let shapes = || outline.preprocessed_shapes().map(|(_, shape)| shape);
+    let tallest = shapes().map(|shape| shape.log_height).fold(0, u32::max);
+    let cells =
+        |shape: &Shape<'_>| shape.preprocessed_width as f64 * f64::from(shape.log_height).exp2();
+    let shorter: f64 = shapes()
+        .filter(|shape| shape.log_height + 2 < tallest)
+        .map(cells)
+        .sum();
+    let all: f64 = shapes().map(cells).sum();
+    (UPPER_NODES + shorter / all.max(1.0)).min(1.0)
 }
 
 /// What a call through the engine is expected to save.
@@ -252,7 +276,9 @@ impl Estimate {
         } else {
             0.0
         };
-        let start = START + COMPILE_COLUMN * work.columns + work.key_time(parameters, build);
+        let start = START
+            + COMPILE_COLUMN * work.columns
+            + work.key_time(parameters, build, rehashed_share(outline));
         // The conversions saturate, so a negative saving becomes 0.
         Self {
             saving: saving as u64,
@@ -290,7 +316,6 @@ static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 mod tests {
     use super::Set::{Avx2, Avx512, Avx512Ifma, Neon, NeonSha3, Scalar};
     use super::*;
-    use crate::format::definition::Shape;
     use crate::format::scheme::{Challenger, Grinding, Hiding, Kind};
 
     pub(super) fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
@@ -498,13 +523,15 @@ mod tests {
     }
 
     #[test]
-    fn a_first_proof_goes_to_the_engine_if_it_saves_more_than_the_commitment_costs() {
+    fn a_first_proof_goes_to_the_engine_if_it_saves_more_than_the_key_costs() {
         for threads in [1, 2, 4] {
             let tuned = with_threads(threads, build(Avx512, Avx512));
             let stays = |outline: &_| Estimate::new(outline, &tuned).prefers_upstream(Some(0));
             let mut outline = recursion(17);
             assert!(!stays(&outline), "{threads} threads");
             outline.shapes[0].preprocessed_width = 200;
+            assert!(!stays(&outline), "{threads} threads");
+            outline.shapes[2].preprocessed_width = 2000;
             assert!(stays(&outline), "{threads} threads");
         }
     }

@@ -30,6 +30,8 @@ const (
 	frameReturned
 	framePiece
 	frameOutline
+	frameNeedNodes
+	frameNodes
 )
 
 const (

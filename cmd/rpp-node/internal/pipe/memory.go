@@ -77,6 +77,7 @@ func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
 	plan := func(s custom.Circuit) (d demand, err error) {
 		m := s.KeyMemory(c.compactFrom(), c.dev.Workers())
 		d = keyDemand(q.body, m)
+		d.building += int64(c.wantedNodes(s)) * digestBytes
 		if err := c.fits(min(m.Heap, s.KeyBytes())); err != nil {
 			return d, err
 		}
@@ -101,7 +102,7 @@ func (c *call) reserve(q *request, preferGPU bool) (r reservation, err error) {
 		peak := modes[len(modes)-1].Footprint.Peak
 		return d, c.fits(min(peak, d.key+max(baseBytes+d.building, peak-m.InFootprint+m.Querying)))
 	}
-	g, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) { return s.NewKey(c.compactFrom(), c.dev) })
+	g, err := c.acquire(q, plan, c.newKey)
 	if err != nil {
 		return r, err
 	}

@@ -75,7 +75,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x09" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0a" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -87,6 +87,7 @@ type job struct {
 	st     *verifier.Statement
 	trace  matrix.Matrix
 	values []byte
+	nodes  []byte // answer the request for a level of the Merkle tree
 }
 
 func newJob(logRows, width int, constant uint64) *job {
@@ -179,6 +180,7 @@ func (c *client) connect(shared *os.File) *net.UnixConn {
 type answer struct {
 	stages       []string
 	neededValues bool
+	neededNodes  int
 	returned     bool
 	notices      []string
 	parts        map[int][]byte // of a commitment
@@ -214,6 +216,9 @@ func converse(j *job, shared *os.File, socket *net.UnixConn) (a answer) {
 		case frameNeedTraces:
 			j.fill(shared)
 			must(0, writeFrame(socket, frameTraces, nil))
+		case frameNeedNodes:
+			a.neededNodes = 1 << binary.LittleEndian.Uint32(a.payload)
+			_ = writeFrame(socket, frameNodes, j.nodes) // The engine does not read a frame of the wrong size.
 		case frameNeedValues:
 			a.neededValues = true
 			must(0, writeFrame(socket, frameValues, j.values))
@@ -324,7 +329,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version9 + 1}))
+	must(c.control.Write([]byte{version10 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}
@@ -342,7 +347,7 @@ func FuzzRequest(f *testing.F) {
 	// Each version appends its fields, if it has new fields, and all of them may be zero.
 	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8}
 	seed := plain
-	for version := byte(version1); version <= version9; version++ {
+	for version := byte(version1); version <= version10; version++ {
 		seed = slices.Concat(seed, make([]byte, addedBytes[version]))
 		if _, err := decodeRequest(seed, version); err != nil {
 			f.Fatalf("the seed of version %d: %v", version, err)
@@ -350,7 +355,7 @@ func FuzzRequest(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for version := byte(version1); version <= version9; version++ {
+		for version := byte(version1); version <= version10; version++ {
 			q, err := decodeRequest(b, version)
 			if err != nil {
 				continue

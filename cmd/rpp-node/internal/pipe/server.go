@@ -23,15 +23,16 @@ import (
 // version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
 // preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
 const (
-	version1 = 1
-	version2 = 2
-	version3 = 3
-	version4 = 4
-	version5 = 5
-	version6 = 6
-	version7 = 7
-	version8 = 8
-	version9 = 9
+	version1  = 1
+	version2  = 2
+	version3  = 3
+	version4  = 4
+	version5  = 5
+	version6  = 6
+	version7  = 7
+	version8  = 8
+	version9  = 9
+	version10 = 10
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
@@ -76,7 +77,7 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version9)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version10)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()

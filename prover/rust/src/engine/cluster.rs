@@ -69,6 +69,7 @@ pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Resu
         job: Some(job),
         proof: &[],
         pieces: None,
+        nodes: None,
         deadline,
     };
     ask_without_traces(Some(identity), &request, &|| Ok(Vec::new()))
@@ -91,6 +92,7 @@ pub(crate) fn convert(
         job: None,
         proof,
         pieces: None,
+        nodes: None,
         deadline,
     };
     ask_without_traces(identity, &request, &|| Ok(Vec::new()))
@@ -137,6 +139,7 @@ fn ask_about(
         job: None,
         proof: &[],
         pieces: None,
+        nodes: None,
         deadline,
     };
     let values = || preprocessed_values(call, outline);

@@ -29,6 +29,8 @@ const TRACES: u32 = 10;
 const RETURNED: u32 = 11;
 const PIECE: u32 = 12;
 pub(super) const OUTLINE: u32 = 13;
+const NEED_NODES: u32 = 14;
+const NODES: u32 = 15;
 
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
@@ -75,6 +77,9 @@ pub(super) enum Action {
 /// Reads the contents of a piece frame, which have the given length.
 type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
 
+/// Returns the level of the preprocessed Merkle tree at the given distance from the root.
+type ReadNodes<'a> = dyn Fn(usize) -> Option<Vec<u32>> + 'a;
+
 /// The frame that says what a call is for. It has no `Debug` text, so that no message can contain the seed.
 pub(super) struct Request<'a> {
     pub action: Action,
@@ -88,6 +93,8 @@ pub(super) struct Request<'a> {
     pub proof: &'a [u8],
     /// Receives the pieces of a commitment.
     pub pieces: Option<&'a ReadPiece<'a>>,
+    /// Saves the engine the hashing of the preprocessed columns.
+    pub nodes: Option<&'a ReadNodes<'a>>,
     pub deadline: &'a Deadline,
 }
 
@@ -195,7 +202,12 @@ pub(super) fn run(
     memory: Memory<'_>,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
-    let (deadline, pieces) = (request.deadline, request.pieces);
+    let Request {
+        deadline,
+        pieces,
+        nodes,
+        ..
+    } = *request;
     let may_return = cfg!(target_os = "linux") && engine.version() >= RETURN_VERSION;
     let mut spare = match (&memory, request.action, request.seed) {
         (Memory::Filled(memory) | Memory::Outlined(memory, _), Action::Prove, None)
@@ -245,6 +257,13 @@ pub(super) fn run(
                 let tables = values().map_err(Failure::Other)?;
                 let parts: Vec<_> = tables.iter().map(|rows| as_bytes(rows)).collect();
                 send_frame(&mut stream, VALUES, &parts);
+            }
+            NEED_NODES => {
+                let _span = tracing::info_span!("send preprocessed nodes").entered();
+                let depth = Cursor(&contents).word().ok_or_else(malformed);
+                let depth = depth.map_err(Failure::Other)? as usize;
+                let level = nodes.and_then(|read| read(depth)).unwrap_or_default();
+                send_frame(&mut stream, NODES, &[as_bytes(&level)]);
             }
             NEED_TRACES => {
                 let transfer = deferred.take().ok_or_else(malformed);

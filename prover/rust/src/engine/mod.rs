@@ -27,7 +27,7 @@ pub(crate) use supervisor::{running, stop};
 use transfer::{Memory, Transfer};
 
 use crate::Error;
-use crate::call::{Call, export, preprocessed_values};
+use crate::call::{Call, export, guarded, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
@@ -118,6 +118,7 @@ pub(crate) fn prove(
             job: None,
             proof: &[],
             pieces: None,
+            nodes: Some(&|depth| guarded(|| call.preprocessed_nodes(depth)).ok()?),
             deadline,
         };
         exchange::run(engine, &request, memory, &values)
@@ -173,6 +174,7 @@ pub(crate) fn commit(
         job: None,
         proof: &[],
         pieces: Some(&|stream, len| read_piece(&mut parts.borrow_mut(), stream, len)),
+        nodes: None,
         deadline,
     };
     cluster::ask_without_traces(None, &request, values).map(drop)

@@ -10,7 +10,7 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, Trace, encode_commitment};
-use super::{config, p3, preprocessed, salts};
+use super::{config, copies, p3, preprocessed};
 use crate::Error;
 use crate::call::{Call, guarded};
 use crate::erased::Erased;
@@ -177,9 +177,15 @@ where
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
         let parameters = self.outline()?.parameters;
-        let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
+        let salts = |data| copies::salt_words::<SC>(Erased::new(data), &parameters);
         let data = &self.prover_data.prover_only.preprocessed_prover_data;
         data.as_ref().map_or(Ok(Vec::new()), salts)
+    }
+
+    fn preprocessed_nodes(&self, depth: usize) -> Option<Vec<u32>> {
+        let data = &self.prover_data.prover_only.preprocessed_prover_data;
+        let data = Erased::new(data.as_ref()?);
+        copies::level::<SC>(data, &self.outline().ok()?.parameters, depth)
     }
 
     fn converts(&self) -> bool {

@@ -17,15 +17,14 @@ use p3::matrix::Matrix;
 use p3::matrix::bitrev::BitReversibleMatrix;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::maybe_rayon::prelude::*;
-use p3::merkle_tree::MerkleTreeMmcs;
 use p3::symmetric::MerkleCap;
 use p3::uni_stark::{StarkGenericConfig, Val};
 use serde::de::DeserializeOwned;
 
 use super::api::{StarkPcs, committed, hides, may_have_field};
+use super::copies::{NoHash, Trees};
 use super::like::Data;
 use super::nodes::{Compress, Digest};
-use super::salts::NoHash;
 use super::tree::{Tree, assemble};
 use super::{bowers, fields, p3};
 use crate::Error;
@@ -59,9 +58,6 @@ type Fill<'a> = dyn Fn(&mut [&mut [u8]]) -> Result<(), Error> + 'a;
 /// Receives and checks the commitment to these matrices.
 pub(super) type Restore<SC> =
     fn(&SC, Layout<'_>, &[RowMajorMatrix<Val<SC>>], &Fill<'_>) -> Result<Committed<SC>, Error>;
-
-/// Trees that can only look up their matrices.
-type Trees<F, W, const DIGEST: usize> = MerkleTreeMmcs<F, W, NoHash, NoHash, 2, DIGEST>;
 
 /// The parameters that decide the shape and the nodes of a commitment.
 #[derive(Clone, Copy)]
@@ -302,6 +298,7 @@ mod tests {
     use p3::field::extension::BinomialExtensionField;
     use p3::fri::{FriParameters, TwoAdicFriPcs};
     use p3::koala_bear::{KoalaBear as F, default_koalabear_poseidon2_16};
+    use p3::merkle_tree::MerkleTreeMmcs;
     use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
     use p3::uni_stark::StarkConfig;
 

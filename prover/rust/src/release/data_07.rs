@@ -1,18 +1,17 @@
 //! The prover's data of a hiding commitment up to Plonky3 0.7, which is the Merkle tree itself.
 
-use p3::commit::Mmcs;
 use p3::field::Field;
 
-use super::body::salts::{Salted, Salts, copy};
+use super::body::copies::{Copier, Copies, Part, Salted};
 use super::p3;
 use crate::erased::Erased;
 use crate::format::scheme::Parameters;
 
-/// Returns the salts, or `None` unless the data has the digests of these plain trees.
-pub(super) fn salts<F, T>(trees: T, data: Erased<'_>, _: &Parameters) -> Option<Salts>
+/// Returns a part of the tree, or `None` unless the data has the digests of these plain trees.
+pub(super) fn copy<F, T>(trees: T, data: Erased<'_>, _: &Parameters, part: Part) -> Option<Copies>
 where
     F: Field,
-    T: Mmcs<F, ProverData<Salted<F>>: 'static>,
+    T: Copier<F, ProverData<Salted<F>>: 'static>,
 {
-    copy(&trees.get_matrices::<Salted<F>>(data.downcast()?))
+    trees.copy(data.downcast::<T::ProverData<Salted<F>>>()?, part)
 }

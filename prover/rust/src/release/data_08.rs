@@ -2,7 +2,7 @@
 //!
 //! The data's Merkle tree is private, and its `Debug` text contains the whole low-degree extension.
 //! But `HidingFriPcs` passes the tree to its MMCS when it looks up a committed matrix. This module
-//! builds a PCS over an MMCS that copies the salts at that moment.
+//! builds a PCS over an MMCS that copies a part of the tree at that moment.
 
 use std::cell::Cell;
 
@@ -18,23 +18,32 @@ use rand::SeedableRng;
 use rand::distr::{Distribution, StandardUniform};
 use rand::rngs::StdRng;
 
-use super::body::salts::{Salted, Salts, copy, not_needed};
+use super::body::copies::{Copier, Copies, Part, Salted, not_needed};
 use super::p3;
 use crate::erased::Erased;
 use crate::format::scheme::Parameters;
 
 type AnyChallenger<F> = SerializingChallenger64<F, HashChallenger<u8, Keccak256Hash, 32>>;
 
-/// Returns the salts, or `None` unless the data has the digests of these plain trees.
-pub(super) fn salts<F, T>(trees: T, data: Erased<'_>, parameters: &Parameters) -> Option<Salts>
+/// Returns a part of the tree, or `None` unless the data has the digests of these plain trees.
+pub(super) fn copy<F, T>(
+    trees: T,
+    data: Erased<'_>,
+    parameters: &Parameters,
+    part: Part,
+) -> Option<Copies>
 where
     F: TwoAdicField + PrimeField64,
     StandardUniform: Distribution<F>,
-    T: Mmcs<F, ProverData<Salted<F>>: 'static>,
+    T: Copier<F, ProverData<Salted<F>>: 'static>,
 {
     let data: &HidingFriPcsProverData<T::ProverData<Salted<F>>> = data.downcast()?;
-    let salts = &Cell::new(None);
-    let collector = Collector { trees, salts };
+    let copies = &Cell::new(None);
+    let collector = Collector {
+        trees,
+        part,
+        copies,
+    };
     let mut fri = FriParameters::new_testing(collector.clone(), 0);
     fri.log_blowup = parameters.log_blowup as usize;
     let codewords = parameters.hiding?.random_codewords as usize;
@@ -45,17 +54,18 @@ where
     UnivariateStarkPcs::<F, AnyChallenger<F>>::get_evaluations_on_domain_no_random(
         &pcs, data, 0, domain,
     );
-    salts.take()
+    copies.take()
 }
 
 /// An MMCS whose prover's data is that of hiding trees. It can only look up matrices.
 #[derive(Clone)]
 struct Collector<'a, T> {
     trees: T,
-    salts: &'a Cell<Option<Salts>>,
+    part: Part,
+    copies: &'a Cell<Option<Copies>>,
 }
 
-impl<F: Field, T: Mmcs<F>> Mmcs<F> for Collector<'_, T> {
+impl<F: Field, T: Copier<F>> Mmcs<F> for Collector<'_, T> {
     type ProverData<M> = T::ProverData<Salted<F, M>>;
     type Commitment = F;
     type Proof = ();
@@ -64,7 +74,7 @@ impl<F: Field, T: Mmcs<F>> Mmcs<F> for Collector<'_, T> {
 
     fn get_matrices<'a, M: Matrix<F>>(&self, tree: &'a Self::ProverData<M>) -> Vec<&'a M> {
         let leaves = self.trees.get_matrices(tree);
-        self.salts.set(copy(&leaves));
+        self.copies.set(self.trees.copy(tree, self.part));
         leaves.into_iter().map(|leaf| &leaf.left).collect()
     }
 
@@ -118,9 +128,10 @@ mod tests {
     use p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
     use p3::uni_stark::{StarkConfig, StarkGenericConfig, Val};
 
-    use super::super::body::{config, salts};
+    use super::super::body::{config, copies};
     use super::*;
     use crate::debug_text::Fields;
+    use crate::format::as_bytes;
     use crate::format::prime::Prime;
     use crate::format::scheme::Kind;
     use crate::reading::Reading;
@@ -131,9 +142,13 @@ mod tests {
             let matrix = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
             (pcs.natural_domain_for_degree(2 * rows), matrix)
         });
-        let (_, data) = pcs.commit_preprocessing(matrices).unwrap();
+        let (cap, data) = pcs.commit_preprocessing(matrices).unwrap();
         let parameters = config::parameters(config, &reading, Kind::Uni).unwrap();
-        let salts = salts::values::<SC>(Erased::new(&data), &parameters).unwrap();
+        let salts = copies::salt_words::<SC>(Erased::new(&data), &parameters).unwrap();
+        let level = |depth| copies::level::<SC>(Erased::new(&data), &parameters, depth);
+        let root = postcard::to_allocvec(&cap).unwrap();
+        assert_eq!(as_bytes(&level(0).unwrap()), &root[1..]);
+        assert_eq!((level(6).unwrap().len(), level(9)), (8 << 6, None));
         // The text of the data is a slow second way to the same values.
         type Data = HidingFriPcsProverData<MerkleTree<F, u8, Salted<F>, 2, 32>>;
         let text = Erased::new(&data).downcast::<Data>().unwrap();
@@ -145,7 +160,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "hashing is too slow")]
-    fn the_salts_of_each_matrix_are_read() {
+    fn the_salts_and_the_levels_are_read() {
         type Challenge = BinomialExtensionField<F, 4>;
         let (hash, rng) = (Keccak256Hash, StdRng::seed_from_u64);
         let nodes = CompressionFunctionFromHasher::<_, 2, 32>::new(hash);

@@ -13,7 +13,7 @@ use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::api::{StarkPcs, committed, hides};
-use super::{config, fields, p3, salts};
+use super::{config, copies, fields, p3};
 use crate::call::guarded;
 use crate::erased::{Erased, Type};
 use crate::format::saturate;
@@ -146,7 +146,7 @@ fn measure<SC: StarkGenericConfig>(config: &SC, parameters: &Parameters) -> Resu
             hiding: Some(own),
             ..parameters.clone()
         };
-        let salts = salts::read::<SC>(Erased::new(&data), &parameters)?;
+        let salts = copies::salts::<SC>(Erased::new(&data), &parameters)?;
         own.salt = saturate(salts.first().map_or(0, |salts| salts.width));
     }
     Ok(own)

@@ -13,7 +13,7 @@ use p3::uni_stark::{
 
 use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, Trace, encode_commitment};
-use super::{config, p3, preprocessed, salts};
+use super::{config, copies, p3, preprocessed};
 use crate::Error;
 use crate::call::Call;
 use crate::erased::Erased;
@@ -106,9 +106,14 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
 
     fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
         let parameters = self.outline()?.parameters;
-        let salts = |data| salts::values::<SC>(Erased::new(data), &parameters);
+        let salts = |data| copies::salt_words::<SC>(Erased::new(data), &parameters);
         let data = self.preprocessed.map(|data| &data.prover_data);
         data.map_or(Ok(Vec::new()), salts)
+    }
+
+    fn preprocessed_nodes(&self, depth: usize) -> Option<Vec<u32>> {
+        let data = Erased::new(&self.preprocessed?.prover_data);
+        copies::level::<SC>(data, &self.outline().ok()?.parameters, depth)
     }
 
     fn converts(&self) -> bool {

@@ -1,6 +1,6 @@
 //! Estimates whether the engine should commit to the preprocessed columns of a circuit.
 
-use super::{Build, EXPORT_COLUMN, Estimate, LEAST_WORK, START, Work};
+use super::{Build, EXPORT_COLUMN, Estimate, LEAST_WORK, START, Work, rehashed_share};
 use crate::format::definition::Outline;
 use crate::format::scheme::Suite;
 use crate::kernels::{Arithmetic, Hash};
@@ -41,7 +41,7 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
     // A commitment is large enough to use all threads.
     let upstream_threads = build.upstream_threads.max(1) as f64;
     let upstream = work.commitment_time(parameters, &arithmetic, hash) / upstream_threads;
-    let engine = work.key_time(parameters, build);
+    let engine = work.key_time(parameters, build, 1.0);
     let tree_bytes = 2.0 * work.preprocessed_rows * DIGEST_BYTES as f64;
     let bytes = work.preprocessed_bytes(parameters.prime) + tree_bytes;
     let transfer_threads = build.engine_threads.clamp(1, TRANSFER_THREADS) as f64;
@@ -49,8 +49,10 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
     let check = (bytes * CHECK_BYTE + rehash_time(outline, build, &work)) / upstream_threads;
     let saved = (upstream - copy - check - EXPORT_COLUMN * work.columns) * build.rust_slowdown();
     let further_cost = match proof {
-        // The engine would commit for its proof anyway.
-        Some(proof) if !proof.upstream_is_faster() => 0.0,
+        // The engine would extend the columns for its proof anyway.
+        Some(proof) if !proof.upstream_is_faster() => {
+            engine - work.key_time(parameters, build, rehashed_share(outline))
+        }
         // Once the engine has the key, it also gets the proof, unless that saves nothing.
         Some(proof) => (START + engine - proof.saving as f64).max(0.0),
         None => START + engine,
@@ -62,7 +64,7 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
 mod tests {
     use super::super::tests::{build, recursion, with_threads};
     use super::*;
-    use crate::kernels::Set::{Avx2, Avx512};
+    use crate::kernels::Set::{Avx2, Avx512, Scalar};
 
     /// Decides for a recursion circuit. A set-up decides before it knows the lookups.
     fn pays(build: &Build, log_height: u32, proves_here: bool) -> bool {
@@ -75,28 +77,32 @@ mod tests {
     }
 
     #[test]
-    fn a_set_up_pays_for_large_columns_unless_upstream_has_many_threads() {
-        // With a memory limit, the engine makes every large proof.
-        let with = |threads| Build {
-            limited: true,
-            ..with_threads(threads, build(Avx2, Avx2))
-        };
-        assert!(pays(&with(1), 17, true) && pays(&with(2), 17, true));
-        assert!(!pays(&with(64), 17, true) && !pays(&with(1), 6, true));
+    fn a_set_up_pays_for_large_columns_beside_a_default_build() {
+        for threads in [1, 2] {
+            let default = with_threads(threads, build(Scalar, Avx2));
+            assert!(pays(&default, 17, true) && pays(&default, 17, false));
+            assert!(!pays(&default, 4, true));
+        }
+        assert!(!pays(&with_threads(64, build(Scalar, Avx2)), 17, true));
     }
 
+    // The engine takes the hashes of upstream's set-up, so only faster kernels could pay for the transfer.
     #[test]
-    fn a_set_up_pays_on_two_threads_without_a_memory_limit() {
+    fn a_tuned_build_makes_its_own_set_up() {
         for set in [Avx2, Avx512] {
-            let with = |threads| with_threads(threads, build(set, set));
-            assert!(pays(&with(2), 17, true));
-            assert!(!pays(&with(16), 17, true));
+            for threads in [2, 16] {
+                let tuned = with_threads(threads, build(set, set));
+                assert!(!pays(&tuned, 17, true) && !pays(&tuned, 17, false));
+            }
         }
     }
 
     #[test]
     fn the_saving_of_the_first_proof_counts_only_if_this_machine_makes_it() {
-        assert!(pays(&build(Avx512, Avx512), 17, true));
-        assert!(!pays(&build(Avx512, Avx512), 17, false));
+        let most_threads = |proves_here| {
+            let with = |threads| with_threads(threads, build(Scalar, Avx2));
+            (1..64).rfind(|&threads| pays(&with(threads), 17, proves_here))
+        };
+        assert!(most_threads(true) > most_threads(false));
     }
 }

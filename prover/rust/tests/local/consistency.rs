@@ -40,6 +40,20 @@ fn changed_preprocessed_values_are_refused_after_their_circuit_is_registered() {
     assert_changed_values_are_refused(&rpp::Prover::cluster(data.join("validator-dev")).unwrap());
 }
 
+// An engine that hashed the columns itself would not notice the other tree.
+#[test]
+fn the_engine_builds_its_key_from_the_tree_in_the_provers_data() {
+    Isolated::new().warns(&[], || {
+        let config = config();
+        let [right, other] = [0, 1].map(|first| [Power { preprocessed: true, first, ..power::<true>(16) }]);
+        batch!(instances, data = &config, &right);
+        batch!(_other_instances, other_data = &config, &other);
+        let mixed = ProverData { common: data.common, prover_only: other_data.prover_only };
+        let error = rpp::Prover::local().unwrap().prove_batch(&config, &instances, &mixed).err().unwrap();
+        assert!(error.to_string().contains("preprocessed commitment"), "{error}");
+    });
+}
+
 // The commitment does not bind the short table, so both circuits have the same definition.
 #[test]
 fn a_table_below_the_cap_gets_upstreams_proof_of_its_own_values() {
