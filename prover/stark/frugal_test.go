@@ -90,6 +90,9 @@ func TestFrugalQueries(t *testing.T) {
 			if pruned := dev.extensions == 0; pruned != c.pruned {
 				t.Errorf("the queries took %d whole extensions; want pruning: %v", dev.extensions, c.pruned)
 			}
+			if dev.extensions >= 1<<c.logBlowup {
+				t.Errorf("the queries took %d whole extensions, although one coset was held", dev.extensions)
+			}
 			memory.Trim()
 			if now, _ := memory.Mapped(); now != before {
 				t.Errorf("%d bytes are still mapped", now-before)

@@ -30,8 +30,9 @@ type buffers struct {
 	slotLimit  int         // 0 if there is no limit
 	slots      map[int]int // by block
 	blocks     map[slotKey]block
-	latest     int  // the block that has entered the shared slot last, for any matrix
-	unfinished bool // some slots do not have their rows yet, which stays so if the system refuses memory
+	latest     int                      // the block that has entered the shared slot last, for any matrix
+	latestOf   map[system.RoundKind]int // the same for each commitment
+	unfinished bool                     // some slots do not have their rows yet, which stays so if the system refuses memory
 
 	trees  map[treeKey]*tree.Tree
 	unused int64 // the bytes that discard has freed, or that are reserved for the queries
@@ -60,6 +61,7 @@ func newBuffers(traces []matrix.Matrix, ownsTraces bool, slotLimit int) buffers 
 	return buffers{
 		traces: slices.Clone(traces), ownsTraces: ownsTraces, slotLimit: slotLimit,
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
+		latestOf:     map[system.RoundKind]int{},
 		slots:        map[int]int{},
 		blocks:       map[slotKey]block{},
 		trees:        map[treeKey]*tree.Tree{},
@@ -88,6 +90,7 @@ func (b *buffers) place(key slotKey, content block) {
 	b.blocks[key] = content
 	if key.slot == b.slotLimit-1 {
 		b.latest = content.number
+		b.latestOf[key.round] = content.number
 	}
 }
 

@@ -16,7 +16,7 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	j := p.job
 	out := make([]ResultOf[T], len(shards))
 	var block []shardValues[T]
-	order := p.heldFirst(shards)
+	order := p.heldFirst(p.latest, shards)
 	for k, i := range order {
 		out[i].Values = map[int][]T{}
 		block = append(block, shardValues[T]{shards[i], out[i].Values})
