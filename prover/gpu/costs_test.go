@@ -123,7 +123,7 @@ func launchesGate(t *testing.T) {
 		}
 	}
 	perRow := instructions >> (logRows + s.Layout.Tables[0].LogChunks)
-	tallWhole, tallCut := gridsOf(t, s, logTallRows, 0, 1), gridsOf(t, s, logTallRows, logShards, 1<<logShards)
+	tallWhole, tallCut := launchSizesOf(t, s, logTallRows, 0, 1), launchSizesOf(t, s, logTallRows, logShards, 1<<logShards)
 	quotientTime := scaledTime(whole, "quotient", tallWhole)
 	fmt.Printf("gpu-quotient keccak_instructions_per_row=%d modelled_ms=%.1f\n", perRow, 1e3*quotientTime.Seconds())
 	if perRow == 0 || perRow > maxInstructions || quotientTime > maxQuotientTime {

@@ -13,46 +13,46 @@ import (
 	"rpp-node/prover/system"
 )
 
-// gridRecorder is a driver that runs nothing, and notes the threads of each launch.
-type gridRecorder struct {
+// launchRecorder is a driver that runs nothing, and notes the threads of each launch.
+type launchRecorder struct {
 	driver.Driver
 	names   []string
 	buffers driver.Buffer
 	threads map[string][]int
 }
 
-func (g *gridRecorder) Build(string, string) (driver.Program, error)    { return 1, nil }
-func (g *gridRecorder) Available() (int64, error)                       { return math.MaxInt64, nil }
-func (g *gridRecorder) Pin(words int) ([]uint32, error)                 { return make([]uint32, words), nil }
-func (g *gridRecorder) Upload(driver.Buffer, int, []uint32, bool) error { return nil }
-func (g *gridRecorder) Download([]uint32, driver.Buffer, int) error     { return nil }
-func (g *gridRecorder) Flush() error                                    { return nil }
-func (g *gridRecorder) Wait() error                                     { return nil }
+func (g *launchRecorder) Build(string, string) (driver.Program, error)    { return 1, nil }
+func (g *launchRecorder) Available() (int64, error)                       { return math.MaxInt64, nil }
+func (g *launchRecorder) Pin(words int) ([]uint32, error)                 { return make([]uint32, words), nil }
+func (g *launchRecorder) Upload(driver.Buffer, int, []uint32, bool) error { return nil }
+func (g *launchRecorder) Download([]uint32, driver.Buffer, int) error     { return nil }
+func (g *launchRecorder) Flush() error                                    { return nil }
+func (g *launchRecorder) Wait() error                                     { return nil }
 
-func (g *gridRecorder) Alloc(int) (driver.Buffer, error) {
+func (g *launchRecorder) Alloc(int) (driver.Buffer, error) {
 	g.buffers++
 	return g.buffers, nil
 }
 
-func (g *gridRecorder) Kernel(_ driver.Program, name string) (driver.Kernel, error) {
+func (g *launchRecorder) Kernel(_ driver.Program, name string) (driver.Kernel, error) {
 	g.names = append(g.names, name)
 	return driver.Kernel(len(g.names)), nil
 }
 
-func (g *gridRecorder) Launch(k driver.Kernel, groups, columns int, _ []driver.Arg) error {
+func (g *launchRecorder) Launch(k driver.Kernel, groups, columns int, _ []driver.Arg) error {
 	name := g.names[k-1]
 	g.threads[name] = append(g.threads[name], groups*columns*source.Group)
 	return nil
 }
 
-// gridsOf returns the threads of each launch for the tree of a trace and its quotient, on a GPU that has the first shards of
+// launchSizesOf returns the threads of each launch for the tree of a trace and its quotient, on a GPU that has the first shards of
 // an even plan. Like a coordinator, it asks for the tree one shard at a time.
-func gridsOf(t *testing.T, s *system.System, logRows, logShards, owned int) map[string][]int {
+func launchSizesOf(t *testing.T, s *system.System, logRows, logShards, owned int) map[string][]int {
 	plan := shard.DefaultPlan()
 	plan.LogShards = logShards
 	plan.Even = logShards > 0
 	j := shard.NewJob(s, nil, shard.NewPrograms(s), []int{logRows}, [][]field.Elem{nil}, plan)
-	g := &gridRecorder{threads: map[string][]int{}}
+	g := &launchRecorder{threads: map[string][]int{}}
 	r := newDevice(Info{MemoryBytes: 1 << 40}, g).begin(j, nil)
 	v := r.newColumns(1<<j.LogMax(), s.Circuit.Tables[0].Width)
 	r.commitments[system.Main] = &commitment{mats: []view{v}, byTable: map[int]view{0: v}, blocks: map[int]view{v.height: v}}
@@ -69,13 +69,13 @@ func gridsOf(t *testing.T, s *system.System, logRows, logShards, owned int) map[
 	return g.threads
 }
 
-func TestLaunchesFillACard(t *testing.T) {
+func TestEachLaunchFillsACard(t *testing.T) {
 	const logRows = 17
 	leastThreads := int(feed.H200.Instructions / feed.H200.ThreadInstructions)
 	for _, name := range []string{"poseidon2", "keccak-f"} {
 		s := benchmarkSystem(t, name, logRows)
 		for _, c := range []struct{ logRows, logShards, owned int }{{logRows, 0, 1}, {logRows, 5, 32}, {logRows + 2, 5, 32}, {logRows + 2, 5, 8}} {
-			grids := gridsOf(t, s, c.logRows, c.logShards, c.owned)
+			grids := launchSizesOf(t, s, c.logRows, c.logShards, c.owned)
 			for kernel, threadRows := range map[string]int{"leaves": 1, "quotient": source.Rows} {
 				rows := 0
 				for _, threads := range grids[kernel] {
