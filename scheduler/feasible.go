@@ -166,8 +166,8 @@ func groupMemberRules() []rule {
 	}, {
 		name:    "whole GPU",
 		waived:  allBut(forSeat | forJoin), // The predicted end of a whole job includes this wait.
-		rejects: func(s *Scheduler, j *job, d *device) bool { return s.waitForGPU(d, j) > 0 },
-		reason:  says("would wait for a long job on another slot of its GPU"),
+		rejects: func(s *Scheduler, j *job, d *device) bool { return s.waitForGPU(d, j) > 0 || d.overtakesNeighbour(j) },
+		reason:  says("needs its whole GPU for the job, but another slot has a job"),
 	}, {
 		name:    "can join",
 		waived:  allBut(forJoin),

@@ -54,8 +54,12 @@ func (p *groups) earliest(j *job) []*device {
 }
 
 // chooseCoordinator moves a device to the front if the others could not compute its blocks. If such a helper hung, the
-// coordinator would make no step either, and would be blamed.
+// coordinator would make no step either, and would be blamed. A worker whose proof was rejected only helps, because an
+// audit can expose the results of a helper.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
+	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
+		group[0], group[i] = group[i], group[0]
+	}
 	room := roomOfAll(j, group)
 	for i, d := range group {
 		if overload*(room-d.room(j)) < j.Shape.Blocks && !p.troubled(j, d) {

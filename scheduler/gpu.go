@@ -51,6 +51,14 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	return wait
 }
 
+// overtakesNeighbour reports whether the job would take the device's whole GPU while another slot still downloads a witness.
+func (d *device) overtakesNeighbour(j *job) bool {
+	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		l := e.head()
+		return e != d && d.sharesGPU(e) && l != nil && !l.running() && j.bytesOn(d) > e.memory
+	})
+}
+
 // behindNeighbour reports whether a part that should be running may be waiting for another slot of its GPU. Later parts do not
 // overtake it, so a worker cannot use this excuse for ever.
 func (l *lease) behindNeighbour() bool {

@@ -51,17 +51,16 @@ func (j *job) hasOtherGroup(r *roster) bool {
 }
 
 // forgetStaleGroup makes room for a running part that needs its group. A new leader may first have heard of another group
-// of the job, from helpers alone. That group has probably ended if it is older, or if none of its helpers still works.
+// of the job, from helpers alone. That group has probably ended if it is older, or if all its helpers have finished.
 func (p *groups) forgetStaleGroup(j *job, d *device, r Resident) {
 	last := j.group.last
 	if last == nil || last.confirmed || len(j.leases) > 0 || j.rosterOf(r) == last {
 		return
 	}
-	if len(r.Crew) == 0 || r.Finished || !r.Helps && r.finishesAlone(j, d) {
+	if len(r.Crew) == 0 || r.Finished || !r.hasProgress(j) || !j.owner.mayUse(d) || !r.Helps && r.finishesAlone(j, d) {
 		return
 	}
-	works := slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() && !h.finished })
-	if !works || last.seats[0].Fence.Less(r.Crew[0].Fence) {
+	if len(j.group.heirs) == 0 || last.seats[0].Fence.Less(r.Crew[0].Fence) {
 		p.disband(j, "the job has another group")
 		j.group.last = nil
 		j.group.heirs = nil

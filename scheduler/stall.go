@@ -134,7 +134,7 @@ func (p *groups) inheritStep(l *lease, state DeviceState) {
 	seen.steps = state.Steps
 	seen.steppedAt = p.s.now
 	seen.work = max(alone, min(state.RunningFor-stepless, l.timeLimit))
-	if state.StepUnaided {
+	if state.StepUnaided || !l.split() {
 		seen.unaidedWork = seen.work
 		seen.work = max(alone, min(state.RunningFor, l.timeLimit))
 	} else if l.coordinates() { // It may have waited for its helpers, so it gets the time for its work again.

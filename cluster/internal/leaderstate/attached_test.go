@@ -65,7 +65,11 @@ func TestNewLeaderKeepsTheFeed(t *testing.T) {
 func TestAttachedJobFailsWithoutItsCallerAndIsRevived(t *testing.T) {
 	r, _, id := attachedJob(t)
 	job := r.job(id)
-	r.wait(time.Minute - time.Millisecond)
+	r.wait(time.Hour) // The time in which the leader is suspended does not count.
+	for range 59 {
+		r.wait(time.Second)
+	}
+	r.wait(time.Second - time.Millisecond)
 	none(t, take[Propose](r))
 	r.wait(time.Millisecond)
 	c, _ := proposal[*fsm.FailJob](r)

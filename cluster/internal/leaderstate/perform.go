@@ -10,13 +10,14 @@ import (
 	"rpp-node/scheduler"
 )
 
-// suspendedAfter is the delay of a timer which shows that the process or its machine was suspended.
-const suspendedAfter = 3 * time.Second
+// suspendedAfter is the gap between two steps which shows that the process or its machine was suspended.
+const suspendedAfter = tickMost + 3*time.Second
 
-// noticeSuspension tells the scheduler if its timer is that late.
+// noticeSuspension tells the scheduler of such a gap. That can end sessions, so it must precede the use of a session.
 func (t *Term) noticeSuspension() {
-	if !t.wake.IsZero() && t.cfg.Now().Sub(t.wake) > suspendedAfter {
-		t.wake = time.Time{} // the step names the next one
+	last := t.awake
+	t.awake = t.cfg.Now()
+	if !last.IsZero() && t.awake.Sub(last) > suspendedAfter {
 		t.step(scheduler.Resumed{})
 	}
 }

@@ -87,6 +87,7 @@ func (s *Session) Read(raw *internalv1.WorkerMessage) (m Message, err error) {
 
 // Receive takes a message, unless its worker has another session by now.
 func (t *Term) Receive(s *Session, m Message) {
+	t.noticeSuspension()
 	if t.sessions[s.worker] != s {
 		return
 	}
@@ -125,6 +126,7 @@ func (t *Term) superseded(s *Session) bool {
 
 // Join takes a worker in.
 func (t *Term) Join(s *Session) {
+	t.noticeSuspension()
 	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
 		t.readMembers()
 	}

@@ -46,6 +46,7 @@ type Term struct {
 	scheduler  Scheduler
 	events     []scheduler.Event // the one that the scheduler is deciding about, and those that wait
 	wake       time.Time         // when the scheduler wants a tick, zero if it does not
+	awake      time.Time         // of the latest step
 	asking     time.Time         // when a voter is to be asked again, zero if none is
 	attempts   recent[int]
 	violations recent[*fsm.Violation]
@@ -98,7 +99,6 @@ func New(cfg Config, number uint64) *Term {
 
 // Tick lets time pass.
 func (t *Term) Tick() {
-	t.noticeSuspension()
 	if !t.wake.After(t.cfg.Now()) {
 		t.wake = time.Time{} // the step names the next one
 	}

@@ -78,7 +78,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			m.RunningMs = d.ran(now).Milliseconds()
 			m.Pulses = d.part.Pulses.Load()
 			m.Unreached = d.unreached
-			d.part.describeStep(m, now)
+			d.part.describeStep(m, d.runTime, now)
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}

@@ -28,14 +28,14 @@ func (p *Part) SetSteps(steps uint64, now time.Time) {
 	}
 }
 
-// describeStep adds the present step to a heartbeat that has the part's running time.
-func (p *Part) describeStep(m *internalv1.DeviceState, now time.Time) {
+// describeStep adds the present step to a heartbeat. All pauses of the part are assumed to lie in that step.
+func (p *Part) describeStep(m *internalv1.DeviceState, clock runTime, now time.Time) {
 	if s := p.step.Load(); s != nil {
 		m.Steps = s.before
-		m.SteplessMs = now.Sub(s.began).Milliseconds()
+		m.SteplessMs = max(clock.ran(now)-s.began.Sub(clock.began), 0).Milliseconds()
 		m.StepUnaided = s.unaided
 	} else if p.Crew.GetOpen() {
-		m.SteplessMs = m.RunningMs
+		m.SteplessMs = clock.ran(now).Milliseconds()
 		m.StepUnaided = len(p.Crew.Seats) == 1
 	}
 }
