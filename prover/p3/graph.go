@@ -133,7 +133,7 @@ func (g *graph) findSigns(f *field.Field, periodic map[int]authoring.Periodic) {
 	t := g.table
 	one := air.Node{Op: air.OpConst, Value: f.One()}
 	constrained := g.reach(t.Constraints)
-	bit := findBits(t, constrained, one)
+	bit := g.findBits(one)
 	preprocessed := make([]signs, t.PrepWidth)
 	for i, e := range t.Prep {
 		preprocessed[i%t.PrepWidth] |= signOf(f, e)
@@ -165,22 +165,29 @@ func (g *graph) findSigns(f *field.Field, periodic map[int]authoring.Periodic) {
 	}
 }
 
-// findBits marks each node x for which a constraint contains x·(x − 1) or x² − x, with the operands in any order.
-func findBits(t *air.Table, constrained []bool, one air.Node) []bool {
-	isComplement := func(n air.Node, x int32) bool {
-		return n.Op == air.OpSub && (n.A == x && t.Nodes[n.B] == one || n.B == x && t.Nodes[n.A] == one)
-	}
-	isSquare := func(n air.Node, x int32) bool { return n.Op == air.OpMul && n.A == x && n.B == x }
-	bit := make([]bool, len(t.Nodes))
-	for id, n := range t.Nodes {
-		if !constrained[id] {
-			continue
-		}
-		for _, operands := range [][2]int32{{n.A, n.B}, {n.B, n.A}} {
-			x, other := operands[0], operands[1]
-			if n.Op == air.OpMul && isComplement(t.Nodes[other], x) || n.Op == air.OpSub && isSquare(t.Nodes[other], x) {
-				bit[x] = true
+// findBits marks each node x that a constraint allows only the values 0 and 1. Such a constraint has the factors x and
+// x − 1, or the factor x² − x, with either sign. No other factor has x as an operand.
+func (g *graph) findBits(one air.Node) []bool {
+	nodes := g.table.Nodes
+	bit := make([]bool, len(nodes))
+	for _, constraint := range g.table.Constraints {
+		factors := g.factors(int32(constraint))
+		onlyBit := map[int32]bool{} // by operand of a factor
+		for _, id := range factors {
+			n := nodes[id]
+			if n.Op.Leaf() {
+				continue
 			}
+			for _, operands := range [][2]int32{{n.A, n.B}, {n.B, n.A}} {
+				x, other := operands[0], nodes[operands[1]]
+				isComplement := other == one && slices.Contains(factors, x)
+				isSquare := other == air.Node{Op: air.OpMul, A: x, B: x}
+				_, seen := onlyBit[x]
+				onlyBit[x] = !seen && n.Op == air.OpSub && (isComplement || isSquare)
+			}
+		}
+		for x, is := range onlyBit { // any order
+			bit[x] = bit[x] || is
 		}
 	}
 	return bit

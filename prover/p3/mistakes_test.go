@@ -200,3 +200,12 @@ func TestInactiveRowOffersNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestCountWithBothSignsIsNoMistake(t *testing.T) {
+	d := newDraft()
+	d.b.AssertZero(d.x.Mul(d.x.Not()).Mul(d.x.AddConst(1)))
+	d.b.Send("signed", d.x, 1, d.bit)
+	if warnings, err := d.compile(); warnings != "" || err != nil {
+		t.Errorf("warnings %q, error %v", warnings, err)
+	}
+}
