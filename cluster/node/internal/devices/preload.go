@@ -29,6 +29,7 @@ type preloader struct {
 	index     int           // among the worker's devices
 	refusedAt keyCounts     // when a lost key last had no room; it belongs to run
 	retryAt   time.Time     // after a lost key has failed to load; it belongs to run
+	retryWait time.Duration // the latest such wait; it belongs to run
 
 	mu        sync.Mutex
 	progress  preloadProgress // guarded by mu; its maps are replaced, never changed

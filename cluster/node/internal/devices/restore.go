@@ -10,8 +10,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// retryAfter is how long restore waits after a key has failed to load. The failure may have restarted the device.
-const retryAfter = time.Minute
+// retryAfter is how long restore waits after a key has failed to load. A failure may restart the device, so each further
+// failure doubles the wait, up to retryAfterMax.
+const retryAfter, retryAfterMax = time.Minute, 24 * time.Hour
 
 // keyCounts changes whenever the keys of a device change.
 type keyCounts struct {
@@ -46,8 +47,12 @@ func (p *preloader) restore(ctx context.Context) {
 		}
 	}
 	if failed {
-		p.retryAt = p.dh.Self.Now().Add(retryAfter)
-	} else if refused {
+		p.retryWait = min(max(2*p.retryWait, retryAfter), retryAfterMax)
+		p.retryAt = p.dh.Self.Now().Add(p.retryWait)
+		return
+	}
+	p.retryWait = 0
+	if refused {
 		use, _ = worker.KeysOf(p.device)
 		p.refusedAt = countsOf(use)
 	}

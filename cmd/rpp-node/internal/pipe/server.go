@@ -22,6 +22,7 @@ import (
 // deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
 // version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
 // preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
+// Version 10 adds the nodes of a key.
 const (
 	version1  = 1
 	version2  = 2
