@@ -52,6 +52,8 @@ type jobGroup struct {
 	last *roster
 	// deserted is last if all helpers have lost its coordinator, which has no lease.
 	deserted *roster
+	// abandoned is the latest roster whose coordinator did not reconnect in time, or nil. That coordinator may still be proving.
+	abandoned *roster
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than SeatsMax.
 	heirs []DeviceID

@@ -50,14 +50,42 @@ func (j *job) hasOtherGroup(r *roster) bool {
 	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster != r })
 }
 
-// forgetStaleGroup makes room for a running part that needs its group. A new leader may first have heard of another group
-// of the job, from helpers alone. That group has probably ended if it is older, or if all its helpers have finished.
-func (p *groups) forgetStaleGroup(j *job, d *device, r Resident) {
-	last := j.group.last
-	if last == nil || last.confirmed || len(j.leases) > 0 || j.rosterOf(r) == last {
+// prepareAdoption makes room for the group of a running part that needs that group, if the job has no attempt with a lease.
+func (p *groups) prepareAdoption(j *job, d *device, r Resident) {
+	if len(j.leases) > 0 || len(r.Crew) == 0 || j.rosterOf(r) != nil || !j.owner.mayUse(d) {
 		return
 	}
-	if len(r.Crew) == 0 || r.Finished || !r.hasProgress(j) || !j.owner.mayUse(d) || !r.Helps && r.finishesAlone(j, d) {
+	if r.Finished || !r.hasProgress(j) || !r.Helps && r.finishesAlone(j, d) {
+		return
+	}
+	if old := j.group.abandoned; old != nil && r.Helps && old.awaits(r) && old.seats[0].Fence == r.Crew[0].Fence {
+		p.reviveAbandoned(j)
+	} else if p.s.fromEarlierTerm(j, d, r) {
+		p.forgetStaleGroup(j, r)
+	}
+}
+
+// awaits reports whether the roster keeps a seat for the resident part.
+func (r *roster) awaits(part Resident) bool {
+	return part.Position < len(r.seats) && r.seats[part.Position].Device == part.Device && !r.seats[part.Position].missing.IsZero()
+}
+
+// reviveAbandoned waits for an abandoned coordinator again, if nothing is left of the group that has replaced it.
+func (p *groups) reviveAbandoned(j *job) {
+	old := j.group.abandoned
+	if len(j.group.heirs) > 0 || j.hasOtherGroup(old) {
+		return
+	}
+	old.seats[0].missing = p.s.now
+	j.group.last = old
+	j.group.abandoned = nil
+}
+
+// forgetStaleGroup is for a new leader that has first heard of another group of the job, from helpers alone. That group has
+// probably ended if it is older than the part's group, or if all its helpers have finished.
+func (p *groups) forgetStaleGroup(j *job, r Resident) {
+	last := j.group.last
+	if last == nil || last.confirmed || j.group.spoiled {
 		return
 	}
 	if len(j.group.heirs) == 0 || last.seats[0].Fence.Less(r.Crew[0].Fence) {
@@ -74,7 +102,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 		return "the part's seat is invalid"
 	}
 	known := j.rosterOf(r)
-	awaited := known != nil && r.Position < len(known.seats) && known.seats[r.Position].Device == d.id && !known.seats[r.Position].missing.IsZero()
+	awaited := known != nil && known.awaits(r)
 	otherGroup := j.hasOtherGroup(known)
 	switch {
 	case !granted && !(awaited && (known.confirmed || known.seats[r.Position].leased)):

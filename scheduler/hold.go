@@ -43,6 +43,9 @@ func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 		if e.hold.job != p.forming || p.s.freeAt(e).Before(end) {
 			return false
 		}
+		if l := e.head(); l != nil && l.dismissed { // Its report is on the way.
+			return false
+		}
 		return p.optionalHelper(e) == nil && !p.aboutToGrow(e)
 	})
 }

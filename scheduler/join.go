@@ -136,8 +136,8 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the lease is still valid")
 		return true
 	}
-	if j, d := s.jobs[r.Job], s.byID[r.Device]; j != nil && d != nil && d.worker == w && d.standing() && s.fromEarlierTerm(j, d, r) {
-		s.groups.forgetStaleGroup(j, d, r)
+	if j, d := s.jobs[r.Job], s.byID[r.Device]; j != nil && d != nil && d.worker == w && d.standing() {
+		s.groups.prepareAdoption(j, d, r)
 	}
 	if why := s.unwanted(w, r); why != "" {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})

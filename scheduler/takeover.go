@@ -67,6 +67,7 @@ func (p *groups) endIfAbandoned(j *job) {
 		return
 	}
 	r.seats[0].missing = time.Time{}
+	j.group.abandoned = r
 	if j.group.deserted == r {
 		j.orphaned = time.Time{}
 	}
