@@ -174,13 +174,13 @@ func (s *Scheduler) jobsLimit(c Class) int {
 	return s.config.JobsMax - s.config.JobsMax/10
 }
 
-// monopolised reports whether one tenant has all unfinished jobs, including consensus jobs. In a small queue, those can
+// monopolised reports whether one tenant has all unfinished jobs. In a small queue, its consensus jobs can
 // take the places that crowds keeps free. The last place is then kept for the first job of another tenant.
 func (s *Scheduler) monopolised() bool {
 	n := s.unfinished()
-	for name, t := range s.fairness.tenants { // At most one tenant matches.
+	for name := range s.fairness.tenants { // At most one tenant matches.
 		if n > jobsPerFreePlace && s.unfinishedOf(name) == n {
-			return t.consensusJobs > 0
+			return true
 		}
 	}
 	return false

@@ -33,10 +33,15 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		if l.open() && !l.coordinates() { // A proof that can be joined needs more memory.
+		if l.open() && !l.coordinates() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
 			j.group.endSplitting()
 		}
 	}
+}
+
+// onlyWorkerAtFault reports whether no other worker has vanished during the job, and another worker can try the job.
+func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
+	return p.s.another(j) && !slices.ContainsFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost.worker != w.id })
 }
 
 // countLostWorker counts a worker that has vanished against the job, and fails the job if too many have.

@@ -34,7 +34,7 @@ func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
 	modest := !w.seams.Aggregates && !slices.ContainsFunc(v.Tenants, func(t scheduler.TenantView) bool { return t.Name == a.Tenant })
 	if verdict.Code == scheduler.CodeQueueFull {
 		if modest && len(v.Tenants) == 1 && w.config.JobsMax > smallQueue {
-			w.violate("%s: %s is within its share, but is refused because %s has filled the queue", s.t.v.name, a.Tenant, v.Tenants[0].Name)
+			w.violate("%s: %s is within its share, but is refused because %s has filled the queue: %s", s.t.v.name, a.Tenant, v.Tenants[0].Name, verdict.Reason)
 		}
 		return verdict
 	}
