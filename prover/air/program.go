@@ -1,8 +1,9 @@
 package air
 
 import (
-	"rpp-node/prover/field"
 	"slices"
+
+	"rpp-node/prover/field"
 )
 
 // Program is a table's graph compiled for evaluation over blocks of rows: dead nodes

@@ -3,8 +3,9 @@
 package air
 
 import (
-	"rpp-node/prover/goldilocks/field"
 	"slices"
+
+	"rpp-node/prover/goldilocks/field"
 )
 
 // Program is a table's graph compiled for evaluation over blocks of rows: dead nodes
