@@ -39,9 +39,9 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 		p.lackedHelpers(l, reason)
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit, r.Outcome == Declined && p.oversized(j):
 		p.groupFailed(l, r, reason)
-	case r.Outcome == Declined && !l.open() && j.group.shortages == 0:
-		// An older release does not report a lost connection, so its first decline leaves the job open to other helpers.
-		j.group.shortages++
+	case r.Outcome == Declined && !j.group.declined:
+		// The cause may be a join that never came, or a lost connection that an older release does not report.
+		j.group.declined = true
 		j.group.heirs = nil
 		return false
 	case r.Outcome == Declined, r.Outcome == InvalidWitness:

@@ -61,6 +61,7 @@ func TestRareSituations(t *testing.T) {
 		"a backfill is measured against helpers that have finished":       {1020211, Seams{Groups: true}},
 		"one worker vanishes twice during a long proof":                   {1021172, Seams{Groups: true}},
 		"one tenant has every ordinary place of a small queue":            {1020784, Seams{Mixed: true}},
+		"a successor declines because nobody has joined it":               {1030257, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                   {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
