@@ -122,7 +122,7 @@ func (p *attachments) checkCallers() {
 			}
 		case j.needsCaller() && p.s.now.Sub(j.orphaned) < p.s.config.JoinGrace: // Its worker may return with the traces.
 			p.checkCallerAt(j, j.orphaned.Add(p.s.config.JoinGrace))
-		case j.needsCaller() && p.s.now.Before(p.heardAgainBy()):
+		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.heardAgainBy()):
 			p.checkCallerAt(j, p.heardAgainBy())
 		case j.needsCaller():
 			p.s.counters.AbsentCallers++

@@ -39,6 +39,9 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 // A proof that idle devices are about to join does not count, because it will end earlier than is now predicted.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.finish(d, j).Add(j.feedTime())
+	if guest := d.guest(); guest != nil { // The clock of the paused part may not have counted this pause yet.
+		end = end.Add(p.s.now.Sub(guest.granted))
+	}
 	return !end.After(p.formedAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
 		if e.hold.job != p.forming || p.s.freeAt(e).Before(end) {
 			return false
