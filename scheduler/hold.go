@@ -53,6 +53,13 @@ func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	})
 }
 
+// justBackfilled reports whether a device of the forming group has got a backfill at this moment. The group must then keep
+// the devices by which that backfill was measured.
+func (p *groups) justBackfilled() bool {
+	isNew := func(l *lease) bool { return l.backfills && !l.over() && l.granted.Equal(p.s.now) }
+	return slices.ContainsFunc(p.s.devices, func(d *device) bool { return d.hold.job == p.forming && slices.ContainsFunc(d.queue, isNew) })
+}
+
 // aboutToGrow reports whether it would pay for idle devices to join the proof that runs on the device.
 func (p *groups) aboutToGrow(d *device) bool {
 	l := d.head()
