@@ -38,6 +38,7 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 	for name, change := range map[string]func(*scene){
 		"as many chunks as the blow-up": func(*scene) {},
 		"more chunks than the blow-up":  func(sc *scene) { sc.tables[0].LogChunks = 3 },
+		"a blow-up of 2":                func(sc *scene) { sc.fri.LogBlowup = 1 },
 		"hiding":                        func(sc *scene) { sc.hide(); sc.fri.LogBlowup = 1 },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -179,12 +179,21 @@ func (l layout) scratch(width, log, logCosets int) int64 {
 	return int64(ntt.ScratchBytes(width, log, logCosets, l.Workers))
 }
 
+// extensionScratch is the scratch memory in which a stage extends a matrix to one block. An unmasked chunk of the quotient
+// already is one of its committed cosets, so a blow-up of 2 leaves only one coset to compute.
+func (l layout) extensionScratch(stage Stage, m system.Mat) int64 {
+	if stage == StageCommit && !l.Sys.Hides() && l.logBlowup == 1 && l.Sys.Layout.Tables[m.Table].LogChunks <= 1 {
+		return l.scratch(m.Width, m.LogHeight, 0)
+	}
+	return l.scratch(m.Width, m.LogHeight, l.logCosets(m))
+}
+
 // sideBySide is the scratch memory of those of the matrices that are narrow, and are thus extended at the same time.
-func (l layout) sideBySide(mats []system.Mat) (bytes int64) {
+func (l layout) sideBySide(stage Stage, mats []system.Mat) (bytes int64) {
 	var panels []int64 // each has a worker
 	for _, m := range mats {
 		if n := ntt.Panels(m.Width); n > 0 && device.SideBySide(m.Width, l.Workers) {
-			panels = append(panels, slices.Repeat([]int64{l.scratch(m.Width, m.LogHeight, l.logCosets(m)) / int64(n)}, n)...)
+			panels = append(panels, slices.Repeat([]int64{l.extensionScratch(stage, m) / int64(n)}, n)...)
 		}
 	}
 	slices.Sort(panels)

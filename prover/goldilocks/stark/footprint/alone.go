@@ -124,7 +124,7 @@ func (t *timeline) addTree(logLeaves int) {
 // extend adds the blocks of some matrices, which lie beside their values or in place of them.
 func (t *timeline) extend(stage Stage, mats []system.Mat, inPlace bool) {
 	t.mapped -= t.again
-	scratch := t.sideBySide(mats)
+	scratch := t.sideBySide(stage, mats)
 	// The masks of one matrix, and the unmasked columns of all, exist beside the room for all extensions.
 	var masks, sources int64
 	if t.Sys.Hides() && stage != StageTrace {
@@ -143,12 +143,12 @@ func (t *timeline) extend(stage Stage, mats []system.Mat, inPlace bool) {
 			t.mapped -= t.values(m)
 		}
 		if !device.SideBySide(m.Width, t.Workers) {
-			own := t.scratch(m.Width, m.LogHeight, t.logCosets(m))
+			own := t.extensionScratch(stage, m)
 			scratch = max(scratch, own)
 			t.at(stage, own, 0)
 		}
 	}
-	t.at(stage, t.sideBySide(mats), 0)
+	t.at(stage, t.sideBySide(stage, mats), 0)
 	t.result.Buffers = max(t.result.Buffers, t.mapped+sources+max(masks+scratch, t.masking()))
 	if t.logBlocks > 0 {
 		t.at(stage, sources+t.masking(), 0) // No unwritten room makes up for them.
