@@ -27,6 +27,11 @@ func (l *lease) awaitsCoordinator() bool {
 // grouped reports whether the part belongs to a group, which may have only one seat.
 func (r Resident) grouped() bool { return r.Helps || r.Conducts || r.Open }
 
+// validSeat reports whether the part's own list of seats has the part at its position.
+func (r Resident) validSeat() bool {
+	return r.Position < len(r.Crew) && len(r.Crew) <= PositionsMax && r.Crew[r.Position].Device == r.Device && r.Helps == (r.Position > 0)
+}
+
 // rosterOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
 func (j *job) rosterOf(r Resident) *roster {
 	if last := j.group.last; last != nil && len(r.Crew) > 0 && last.seats[0].Fence == r.Crew[0].Fence {
@@ -52,7 +57,7 @@ func (j *job) hasOtherGroup(r *roster) bool {
 
 // prepareAdoption makes room for the group of a running part that needs that group, if the job has no attempt with a lease.
 func (p *groups) prepareAdoption(j *job, d *device, r Resident) {
-	if len(j.leases) > 0 || len(r.Crew) == 0 || j.rosterOf(r) != nil || !j.owner.mayUse(d) {
+	if len(j.leases) > 0 || !r.grouped() || j.rosterOf(r) != nil || !j.owner.mayUse(d) {
 		return
 	}
 	if r.Finished || !r.hasProgress(j) || !r.Helps && r.finishesAlone(j, d) {
@@ -98,9 +103,6 @@ func (p *groups) forgetStaleGroup(j *job, r Resident) {
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
 func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
-	if r.Position >= len(r.Crew) || len(r.Crew) > PositionsMax || r.Crew[r.Position].Device != d.id || r.Helps != (r.Position > 0) {
-		return "the part's seat is invalid"
-	}
 	known := j.rosterOf(r)
 	awaited := known != nil && known.awaits(r)
 	otherGroup := j.hasOtherGroup(known)

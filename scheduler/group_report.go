@@ -32,25 +32,39 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	case r.Outcome == Crashed && !r.Spoiled:
 		j.group.crashes++
 		p.coordinatorFailed(l, reason)
-	case r.Outcome == Declined && lostHelper && !l.roster.faulted:
-		p.lackedHelpers(l, reason)
-	case r.Outcome == Declined && r.Reason == ReasonDraining: // The leader does not know of the drain yet.
-		p.s.rest(l.device)
-		p.lackedHelpers(l, reason)
-	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit, r.Outcome == Declined && p.oversized(j):
+	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit:
 		p.groupFailed(l, r, reason)
-	case r.Outcome == Declined && !j.group.declined:
-		// The cause may be a join that never came, or a lost connection that an older release does not report.
-		j.group.declined = true
-		j.group.heirs = nil
-		return false
-	case r.Outcome == Declined, r.Outcome == InvalidWitness:
+	case r.Outcome == Declined:
+		return p.coordinatorDeclined(l, r, lostHelper, reason)
+	case r.Outcome == InvalidWitness:
 		j.group.endSplitting()
 		return false
 	case l.roster.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
 		p.holdHeirs(j, 2*p.s.config.Lease)
 		return false
 	default:
+		j.group.heirs = nil
+		return false
+	}
+	return true
+}
+
+// coordinatorDeclined is coordinatorReported for a coordinator that has given the job back.
+func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
+	j := l.job
+	switch {
+	case lostHelper && !l.roster.faulted:
+		p.lackedHelpers(l, reason)
+	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
+		p.s.rest(l.device)
+		p.lackedHelpers(l, reason)
+	case p.oversized(j):
+		p.groupFailed(l, r, reason)
+	case j.group.declined:
+		j.group.endSplitting()
+		return false
+	default: // The cause may be a join that never came, or a lost connection that an older release does not report.
+		j.group.declined = true
 		j.group.heirs = nil
 		return false
 	}

@@ -136,14 +136,16 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the lease is still valid")
 		return true
 	}
-	if j, d := s.jobs[r.Job], s.byID[r.Device]; j != nil && d != nil && d.worker == w && d.standing() {
+	j, d := s.jobs[r.Job], s.byID[r.Device]
+	why := s.unfit(w, r)
+	if why == "" {
 		s.groups.prepareAdoption(j, d, r)
+		why = s.unwanted(j, d, r)
 	}
-	if why := s.unwanted(w, r); why != "" {
+	if why != "" {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
 		return false
 	}
-	j, d := s.jobs[r.Job], s.byID[r.Device]
 	var l *lease
 	if r.grouped() {
 		l = s.groups.adopt(j, d, r)
@@ -168,7 +170,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.dequeue(j)
 	}
 	s.again(j, "a second device must repeat the proof") // A parked job was not in the queue.
-	why := "no other device has the job"
+	why = "no other device has the job"
 	if j.need() < 0 {
 		l.hedge, why = true, "this attempt began before the job's other attempt"
 		s.hedges++
@@ -185,7 +187,7 @@ func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	l.listed = true
 	l.finished = r.Finished
 	l.setGuest(r.guestOn(l.device, l.job))
-	if r.Fed || r.Finished {
+	if r.Fed || r.Finished && !r.Helps { // A helper may have ended because its witness never came.
 		s.attachments.fed(l)
 	}
 	if (r.Started || r.Finished) && !l.unfed() && l != l.device.guest() {
@@ -209,8 +211,8 @@ func (r Resident) guestOn(d *device, j *job) bool {
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil)
 }
 
-// unwanted says why a resident part that has no lease is not adopted, "" if it is.
-func (s *Scheduler) unwanted(w *worker, r Resident) string {
+// unfit says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".
+func (s *Scheduler) unfit(w *worker, r Resident) string {
 	j, d := s.jobs[r.Job], s.byID[r.Device]
 	switch {
 	case j == nil:
@@ -221,7 +223,20 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the device may not receive work"
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
+	case r.grouped() && !r.validSeat():
+		return "the part's seat is invalid"
+	case !d.mayFit(j) && !(r.grouped() && s.groups.roomOf(d, &j.Job) > 0):
+		return "the job does not fit the device"
+	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
+		return "the device's queue is full"
+	case !r.Finished && !j.attached() && !(r.guestOn(d, j) && d.guest() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
+		return "the device is limited to one job at a time until one of its proofs is released"
 	}
+	return ""
+}
+
+// unwanted says why the job does not need a resident part that has no lease, or returns "".
+func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
 	granted := j.wasWith(d) && !r.Helps || s.fromEarlierTerm(j, d, r)
 	if r.grouped() {
 		if why := s.groups.unwanted(j, d, r, granted); why != "" {
@@ -235,12 +250,6 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the job is " + j.state.String() + " without this device"
 	case j.on(d):
 		return "the device already has the job"
-	case !d.mayFit(j) && !(r.grouped() && s.groups.roomOf(d, &j.Job) > 0):
-		return "the job does not fit the device"
-	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
-		return "the device's queue is full"
-	case !r.Finished && !j.attached() && !(r.guestOn(d, j) && d.guest() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
-		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
 }

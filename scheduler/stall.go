@@ -27,6 +27,8 @@ type progress struct {
 	// excused is the part of the coordinator's stepless time for which a helper was paused or loaded large values.
 	// The coordinator's own field has the longest such time, also of helpers that have left.
 	excused time.Duration
+	// forgiven is the time that was taken off stepless, because helpers were lost during the present step.
+	forgiven time.Duration
 	// heldUp is how long any helper of the group has been paused, since this helper joined.
 	heldUp time.Duration
 	// work is the longest predicted time of the groups that have had the present step. longest is the longest time that a
@@ -91,8 +93,8 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		if seen.stepless-seen.excused > p.unaidedLimit(l) {
 			p.stepOverdue(l)
 		}
-	case seen.stepless-seen.excused > p.stepLimit(l):
-		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless)))
+	case seen.stepless-seen.excused > min(p.stepLimit(l), p.reworkLimit(l)-seen.forgiven):
+		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless+seen.forgiven)))
 	}
 }
 
@@ -123,6 +125,7 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.work = 0
 	seen.unaidedWork = 0
 	seen.overdue = false
+	seen.forgiven = 0
 	l.limitStall(0)
 }
 
@@ -202,10 +205,24 @@ func (l *lease) limitStall(most time.Duration) {
 	}
 }
 
-// stepLimit is the longest time between two steps of a coordinator. The coordinator may also wait for a lost helper.
+// stepLimit is the longest time between two steps of a coordinator.
+func (p *groups) stepLimit(c *lease) time.Duration { return p.limitFor(c, p.stepWork(c)) }
+
+// reworkLimit is stepLimit for a step in which any number of helpers are lost. The wait for their results and the repeated work
+// together take no longer than the whole proof, or than two of the longest known steps.
+func (p *groups) reworkLimit(c *lease) time.Duration {
+	alone := c.device.run(c.job)
+	known := c.progress.longest
+	if c.progress.work > alone { // The proof is slower than predicted.
+		known = max(known, c.progress.work)
+	}
+	return p.limitFor(c, max(alone, 2*known))
+}
+
+// limitFor is how long a coordinator may take for so much work. The coordinator may also wait for a lost helper.
 // The limit doubles with each failure, in case the prediction is wrong.
-func (p *groups) stepLimit(c *lease) time.Duration {
-	return backoff(p.s.patience(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+func (p *groups) limitFor(c *lease, work time.Duration) time.Duration {
+	return backoff(p.s.patience(work)+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
@@ -217,7 +234,9 @@ func (p *groups) unaidedLimit(c *lease) time.Duration {
 // helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
 	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
+		stalled := c.progress.stepless - c.progress.excused
 		c.limitStall(stepLeases * p.s.config.Lease)
+		c.progress.forgiven += stalled - c.progress.stepless
 	}
 }
 
