@@ -225,7 +225,8 @@ func (p *groups) leaseLost(l *lease, reason string) {
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
 		if l.roster == l.job.group.last && (l.roster.seats[0].missing.IsZero() || l.job.need() <= 0) {
-			p.disband(l.job, "the coordinator is gone: "+reason)
+			l.roster.coordinatorLoss = "the coordinator is gone: " + reason
+			p.disband(l.job, l.roster.coordinatorLoss)
 		}
 	}
 }

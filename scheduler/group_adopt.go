@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -100,6 +101,8 @@ func (p *groups) forgetStaleGroup(j *job, r Resident) {
 	}
 }
 
+const reasonSeatGone = "the helper's seat is no longer kept"
+
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
 func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
@@ -117,8 +120,11 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 		return "the job does not need this helper"
 	case known == nil && (j.group.last != nil || len(j.leases) > 0 || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
-	case known != nil && (!awaited && (known.confirmed || r.Position < len(known.seats)) || known.seats[0].missing.IsZero() && j.coordinator(known) == nil):
-		return "the helper's seat is no longer kept"
+	case known == nil:
+	case known.seats[0].missing.IsZero() && j.coordinator(known) == nil:
+		return cmp.Or(known.coordinatorLoss, reasonSeatGone)
+	case !awaited && (known.confirmed || r.Position < len(known.seats)):
+		return reasonSeatGone
 	}
 	return ""
 }

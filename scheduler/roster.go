@@ -37,6 +37,8 @@ type roster struct {
 	faulted       bool // a helper's device has failed, perhaps because of the job
 	// vanished is the latest helper whose worker has disappeared without notice.
 	vanished workerProcess
+	// coordinatorLoss says why the group has lost its coordinator for good. A helper that was cut off hears it when it reconnects.
+	coordinatorLoss string
 }
 
 // seat is a Seat and what the leader knows about it.

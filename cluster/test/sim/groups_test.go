@@ -67,6 +67,7 @@ func TestRareSituations(t *testing.T) {
 		"a backfill changes the best devices for the forming group":       {1030915, Seams{Groups: true}},
 		"helpers that never got their witness reconnect to a new leader":  {1031254, Seams{Groups: true}},
 		"a hung coordinator loses one of its first helpers late":          {1032923, Seams{Groups: true}},
+		"a helper reconnects after its coordinator was pre-empted":        {1040175, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                   {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                    {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                       {810115, Seams{Groups: true}},
