@@ -62,7 +62,7 @@ func (c *jobChecks) repeatOnce() { c.wanted, c.repeatedOnce = 1, true }
 // proof. In that case, it waits for the second proof.
 func (p *checks) proved(j *job, r result) {
 	j.checks.round = append(j.checks.round, r)
-	if p.sampled(j, r) {
+	if p.takeSample(j, r) {
 		p.compare(j, r)
 		j.checks.wanted = 2
 	} else if j.checks.wanted > 1 {

@@ -82,14 +82,30 @@ func (id DeviceID) isCardOf(w WorkerID) bool {
 	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
 }
 
-// sampled reports whether another worker must repeat a proof before its release, because a GPU's wrong Merkle node can
-// give a proof that verifies. The choice depends only on the job's ID, so every leader chooses the same jobs.
-func (p *checks) sampled(j *job, r result) bool {
+// takeSample reports whether another worker must repeat a proof before its release, because a GPU's wrong Merkle node can
+// give a proof that verifies. The job's ID decides when a sample is due. While the other workers have much longer parts, the
+// sample moves to the GPU's next proof, unless every proof is repeated.
+func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
-	if every == 0 || j.checks.wanted > 1 || j.attached() || binary.LittleEndian.Uint64(j.ID[:])%every != 0 {
+	if every == 0 || j.checks.wanted > 1 || j.attached() {
 		return false
 	}
-	return slices.ContainsFunc(r.participants(), func(id DeviceID) bool { return p.s.byID[id] != nil && IsGPU(p.s.byID[id].kind) })
+	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
+	var gpus []*device
+	for _, id := range r.participants() {
+		if d := p.s.byID[id]; d != nil && IsGPU(d.kind) && (due || d.owesSample) {
+			gpus = append(gpus, d)
+		}
+	}
+	if gpus == nil {
+		return false
+	}
+	soon := p.s.now.Add(max(longPart, gpus[0].run(j)))
+	taken := every == 1 || p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker || p.s.groups.emptyAt(d).After(soon) })
+	for _, d := range gpus {
+		d.owesSample = !taken
+	}
+	return taken
 }
 
 // sampling tells whether the job has a proof, and is only being repeated.

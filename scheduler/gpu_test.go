@@ -49,6 +49,32 @@ func TestSampleThatIsNotRepeated(t *testing.T) {
 	}
 }
 
+func TestSampleMovesToALaterProofWhileOtherWorkersHaveLongParts(t *testing.T) {
+	for _, every := range []int{1, 2} {
+		f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery, c.SplitMax = every, 1 })
+		long := f.step(cuttable(1, State, 1e9))[0]
+		f.byID["b/0"].kind = "cuda:0"
+		waits := func(id byte) bool {
+			f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
+			return f.jobs[JobID{id}].sampling()
+		}
+		if got := waits(2); got != (every == 1) {
+			t.Fatalf("one sample in %d: the proof waits for the long part: %v", every, got)
+		}
+		if every == 1 {
+			continue
+		}
+		next := f.step(cuttable(3, State, 1000))[0]
+		f.step(reportOf(long, Proved))
+		if repeat := f.step(reportOf(next, Proved)); len(repeat) != 1 || repeat[0].Job != next.Job || repeat[0].Worker != long.Worker {
+			t.Errorf("the GPU's next proof is not repeated: %+v", repeat)
+		}
+		if waits(5) {
+			t.Error("the sample is taken twice")
+		}
+	}
+}
+
 func TestWorkerAccusesItsDevice(t *testing.T) {
 	f := newFleet(t, 2, nil)
 	r := reportOf(f.step(cuttable(1, Transaction, 1000))[0], Unavailable)

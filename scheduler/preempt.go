@@ -133,7 +133,7 @@ func (p *preemption) preemptible(d *device) bool {
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.alone || j.checks.wanted > 1 || j.attached() || !p.s.fairness.urgent(j.owner) {
+	if j.blame.alone || j.checks.wanted > 1 || j.attached() || !p.s.fairness.urgent(j.owner) || !p.s.groups.ready(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
@@ -142,7 +142,7 @@ func (p *preemption) preempt(j *job) bool {
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
-		if !feasible.allows(d) {
+		if !feasible.allows(d) || p.s.awaitsWorker(j, d) {
 			continue
 		}
 		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))

@@ -107,7 +107,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.over() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) {
+		if h.over() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.awaitsWorker(j, h.device) {
 			continue
 		}
 		cost := len(h.job.group.helpers)
