@@ -80,13 +80,17 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 	j.blame.addWorker(d.worker.id)
 	p.s.counters.Suspicions++
 	p.s.note(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
-	j.group.endSplitting() // The cause may be in the code for shards, which a plain proof does not run.
 	p.countFailure(j, d)
 	limit := p.s.config.SuspicionsMax
 	if !p.s.now.Before(p.s.joinUntil) { // Before that time, most workers may still be reconnecting.
 		limit = min(limit, p.workingCount())
 	}
 	limit = max(limit, 2)
+	// The cause may be in the code for shards, so the job must get a plain proof before it can be given up.
+	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
+	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
+		j.group.endSplitting()
+	}
 	switch {
 	case len(j.blame.failedOn) >= limit:
 		p.quarantineSpec(j, fmt.Sprintf("%s; the job has failed on %s, and the limit is %d", reason, plural(len(j.blame.failedOn), "worker"), limit))
@@ -97,6 +101,13 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 	default:
 		p.s.again(j, reason+"; the next attempt runs alone")
 	}
+}
+
+// onlyWorkerAtFault reports whether the job has failed on no other worker, and another worker can try the job.
+func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
+	failedElsewhere := slices.ContainsFunc(j.blame.failedOn, func(id WorkerID) bool { return id != w.id })
+	vanishedElsewhere := slices.ContainsFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost.worker != w.id })
+	return !failedElsewhere && !vanishedElsewhere && p.s.another(j)
 }
 
 // countFailure counts an attempt, and makes the job run alone on another device. A device that fails repeatedly gets a

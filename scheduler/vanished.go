@@ -39,11 +39,6 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	}
 }
 
-// onlyWorkerAtFault reports whether no other worker has vanished during the job, and another worker can try the job.
-func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
-	return p.s.another(j) && !slices.ContainsFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost.worker != w.id })
-}
-
 // countLostWorker counts a worker that has vanished against the job, and fails the job if too many have.
 func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers, p.counted = append(j.blame.lostWorkers, process), true

@@ -70,6 +70,7 @@ func TestRareSituations(t *testing.T) {
 		"a helper reconnects after its coordinator was pre-empted":                 {1040175, Seams{Groups: true}},
 		"a long consensus job could pre-empt a device before its group reconnects": {1041313, Seams{Groups: true}},
 		"a GPU's sample is due while all other workers have long parts":            {1040125, Seams{Mixed: true}},
+		"a single worker hangs with a long job that it proves alone":               {1041722, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                            {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                             {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                {810115, Seams{Groups: true}},
