@@ -11,7 +11,7 @@ import (
 
 // leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
-	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.long(l.job, l.device) {
+	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
 		l.roster.seats[l.position].missing = p.s.now
 		l.roster.seats[l.position].leased = true
 		if l.unreachable && !l.job.hasHelpers(l.roster) { // Its former helpers keep their traces only briefly.

@@ -59,10 +59,9 @@ func (p *groups) grow() {
 	if len(running) == 0 || len(idle) == 0 && !slices.ContainsFunc(running, func(c *lease) bool { return len(c.job.group.helpers) > 0 }) {
 		return
 	}
-	waiting := p.waitingJobs()
-	idle = slices.DeleteFunc(idle, func(d *device) bool {
-		return slices.ContainsFunc(waiting, func(j *job) bool { return p.wants(j, d) && !p.prefersToWait(j, d) })
-	})
+	for _, j := range p.waitingJobs() {
+		idle = p.leftBy(j, idle)
+	}
 	claims := p.claims(running, len(idle))
 	for _, withinQuota := range [...]bool{true, false} {
 		for _, c := range claims {
@@ -82,6 +81,20 @@ func (p *groups) grow() {
 	for _, c := range running {
 		p.yieldToRival(c, idle)
 	}
+}
+
+// leftBy returns the idle devices that a waiting job does not want, and records it if the job waits for a faster device.
+func (p *groups) leftBy(j *job, idle []*device) []*device {
+	return slices.DeleteFunc(idle, func(d *device) bool {
+		if !p.wants(j, d) {
+			return false
+		}
+		if p.prefersToWait(j, d) {
+			j.decision = waiting(WaitFasterDevice)
+			return false
+		}
+		return true
+	})
 }
 
 // yieldToRival recalls the helpers of one attempt of a hedged job, if an older attempt would end clearly earlier with the idle

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -62,7 +63,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		return
 	}
 	seen := &l.progress
-	elapsed := min(p.s.now.Sub(seen.at), p.s.config.SilentAfter)
+	elapsed := min(p.s.now.Sub(cmp.Or(seen.at, l.start, l.granted)), p.s.config.SilentAfter)
 	seen.at = p.s.now
 	seen.residentBytes = state.ResidentBytes
 	if l.device.guest() != nil {
