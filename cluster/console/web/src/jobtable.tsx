@@ -25,9 +25,15 @@ export function NodeLinks({ names, most = Infinity }: { names: string; most?: nu
   );
 }
 
-const Workers = ({ names, split, progress }: { names: string; split: boolean; progress: string }): VNode => (
-  <>{split && <><span class="badge">split</span> </>}<NodeLinks names={names} most={workersNamed} />{progress && <div class="quiet">{progress}</div>}</>
+const Workers = ({ names, split }: { names: string; split: boolean }): VNode => (
+  <>{split && <><span class="badge">split</span> </>}<NodeLinks names={names} most={workersNamed} /></>
 );
+
+/** The progress stands below the circuit, because only that cell has the whole width on a phone. */
+function circuitAndProgress(job: Job): VNode {
+  if (!job.progress) return circuitOf(job);
+  return <>{circuitOf(job)}<div class="quiet">{progressText(job.progress)}</div></>;
+}
 
 /** The idempotency keys that callers have chosen. The default key, and the key of an aggregation's node, only repeat the job's ID. */
 function chosenKeys(job: Job): string {
@@ -42,8 +48,8 @@ const JobName = ({ id, keys }: { id: string; keys: string }): VNode => (
 export const JobTable = ({ jobs, nowMs, none }: { jobs?: Job[]; nowMs: string; none: string }): VNode => (
   <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Workers", "Tenant", "Accepted"]} none={none}
     rows={jobs?.map((j) => [
-      <JobName id={j.id} keys={chosenKeys(j)} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, nowMs)}</div>, circuitOf(j),
-      <Workers names={workersOf(j).join(" ")} split={j.workers > 1} progress={j.progress ? progressText(j.progress) : ""} />, tenantsOf(j), clock(j.acceptedMs, nowMs),
+      <JobName id={j.id} keys={chosenKeys(j)} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, nowMs)}</div>, circuitAndProgress(j),
+      <Workers names={workersOf(j).join(" ")} split={j.workers > 1} />, tenantsOf(j), clock(j.acceptedMs, nowMs),
     ])} />
 );
 
