@@ -87,12 +87,13 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 	}
 	limit = max(limit, 2)
 	// The cause may be in the code for shards, so the job must get a plain proof before it can be given up.
+	wasOpen := p.s.groups.joinable(j, d)
 	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
 	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
 		j.group.endSplitting()
 	}
 	switch {
-	case len(j.blame.failedOn) >= limit:
+	case len(j.blame.failedOn) >= limit && !wasOpen:
 		p.quarantineSpec(j, fmt.Sprintf("%s; the job has failed on %s, and the limit is %d", reason, plural(len(j.blame.failedOn), "worker"), limit))
 	case j.blame.attempts >= p.s.config.AttemptsMax && len(j.blame.failedOn) == 1:
 		p.s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried the job, so the worker may be at fault", reason, j.blame.attempts, p.s.config.AttemptsMax))

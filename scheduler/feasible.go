@@ -261,17 +261,21 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 }
 
 // worseRetry reports whether a job that has failed has a better device than this device. It first avoids the devices with no
-// more memory than it has exhausted, then the workers on which it has failed, and at last only the very devices.
+// more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
+// at last only the very devices.
 func (s *Scheduler) worseRetry(j *job, d *device) bool {
 	small := func(e *device) bool { return e.memory <= j.blame.outgrown }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
+	forged := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
 	switch {
 	case j.blame.outgrown > 0 && s.hasAlternative(j, small):
 		return small(d)
 	case !j.blame.avoids(d):
 		return false
+	case forged(d) && s.hasAlternative(j, forged):
+		return true
 	}
-	return s.another(j) || failed(d) && s.hasAlternative(j, failed)
+	return s.another(j) || failed(d) && s.hasAlternative(j, func(e *device) bool { return failed(e) || forged(e) && !forged(d) })
 }
 
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.

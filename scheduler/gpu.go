@@ -84,7 +84,7 @@ func (id DeviceID) isCardOf(w WorkerID) bool {
 
 // takeSample reports whether another worker must repeat a proof before its release, because a GPU's wrong Merkle node can
 // give a proof that verifies. The job's ID decides when a sample is due. While the other workers have much longer parts, the
-// sample moves to the GPU's next proof, unless every proof is repeated.
+// sample moves to the GPU's next proof, but only until another sample is due.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
 	if every == 0 || j.checks.wanted > 1 || j.attached() {
@@ -101,7 +101,13 @@ func (p *checks) takeSample(j *job, r result) bool {
 		return false
 	}
 	soon := p.s.now.Add(max(longPart, gpus[0].run(j)))
-	taken := every == 1 || p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker || p.s.groups.emptyAt(d).After(soon) })
+	unavailable := func(d *device) bool {
+		return d.worker.id == r.worker || j.blame.avoids(d) || p.s.groups.emptyAt(d).After(soon)
+	}
+	taken := every == 1 || p.s.hasAlternative(j, unavailable)
+	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.owesSample }) {
+		return true // The earlier sample is still owed.
+	}
 	for _, d := range gpus {
 		d.owesSample = !taken
 	}

@@ -75,6 +75,18 @@ func TestSampleMovesToALaterProofWhileOtherWorkersHaveLongParts(t *testing.T) {
 	}
 }
 
+func TestOnlyOneSampleIsPutOff(t *testing.T) {
+	f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery, c.SplitMax = 2, 1 })
+	f.step(cuttable(1, State, 1e9))
+	f.byID["b/0"].kind = "cuda:0"
+	for id := byte(2); id <= 4; id++ {
+		f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
+		if waits := f.jobs[JobID{id}].sampling(); waits != (id == 4) {
+			t.Errorf("job %d waits for a sample: %v", id, waits)
+		}
+	}
+}
+
 func TestWorkerAccusesItsDevice(t *testing.T) {
 	f := newFleet(t, 2, nil)
 	r := reportOf(f.step(cuttable(1, Transaction, 1000))[0], Unavailable)

@@ -210,3 +210,21 @@ func TestLargeInputCancelsTheGainOfASplit(t *testing.T) {
 	job.Job.InputBytes = 64 << 20
 	wantGrants(t, newFleet(t, 2, nil).step(job), 1, "cancel the gain")
 }
+
+func TestJobGetsAPlainProofBeforeItsSpecIsQuarantined(t *testing.T) {
+	f := newFleet(t, 3, nil)
+	job := cuttable(1, State, 1e9)
+	short := []Grant{f.step(cuttable(2, State, 1000))[0], f.step(cuttable(3, State, 1000))[0]}
+	first := f.step(job)[0]
+	for _, g := range short {
+		f.step(reportOf(g, Proved))
+	}
+	second := f.step(reportOf(first, Crashed))[0]
+	if !first.Open || !second.Open {
+		t.Fatalf("a crash on one worker closes the job to helpers: %+v, then %+v", first, second)
+	}
+	f.config.SuspicionsMax = 2 // as if the third worker had left
+	if third := f.step(reportOf(second, Crashed)); len(third) != 1 || third[0].Open {
+		t.Errorf("after two crashes: %+v", third)
+	}
+}

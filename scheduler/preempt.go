@@ -142,7 +142,7 @@ func (p *preemption) preempt(j *job) bool {
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
-		if !feasible.allows(d) || p.s.awaitsWorker(j, d) {
+		if !feasible.allows(d) {
 			continue
 		}
 		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
@@ -162,7 +162,7 @@ func (p *preemption) preempt(j *job) bool {
 			}
 		case d.guest() != nil:
 			likely = min(likely, d.guest().predict())
-		case d.held() >= p.s.config.QueueDepth:
+		case d.held() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
 		case l.pausableFor(j):
 			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.group.helpers)-len(pause.job.group.helpers), cmp.Compare(d.run(j), pause.device.run(j))) < 0) {
 				pause = l

@@ -131,14 +131,19 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 }
 
 // inheritStep reads the first counters of an adopted part. Its longest step took at most as long as all its finished steps.
-// The group that began the present step is unknown, so the step gets at least the time of one device.
+// The group that began the present step is unknown, so the step gets at least the time of the smallest possible group.
 func (p *groups) inheritStep(l *lease, state DeviceState) {
 	seen, alone := &l.progress, l.device.run(l.job)
 	stepless := max(state.SteplessFor, 0)
 	seen.steps = state.Steps
 	seen.steppedAt = p.s.now
-	seen.work = max(alone, min(state.RunningFor-stepless, l.timeLimit))
-	if state.StepUnaided || !l.split() {
+	unaided := state.StepUnaided || !l.split()
+	smallest := alone
+	if !unaided && l.coordinates() && !slices.ContainsFunc(l.roster.seats, func(at seat) bool { return at.Left }) {
+		smallest = p.pairTime(l)
+	}
+	seen.work = max(smallest, min(state.RunningFor-stepless, l.timeLimit))
+	if unaided {
 		seen.unaidedWork = seen.work
 		seen.work = max(alone, min(state.RunningFor, l.timeLimit))
 	} else if l.coordinates() { // It may have waited for its helpers, so it gets the time for its work again.
@@ -160,6 +165,17 @@ func (p *groups) keepStepLimit(c *lease) {
 // stepWork is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
 func (p *groups) stepWork(c *lease) time.Duration {
 	return max(scale(float64(c.device.run(c.job))*min(p.shareOf(c), 1)), c.progress.work, c.progress.longest)
+}
+
+// pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least
+// half as much as all members. Without helpers, it is the time on the coordinator's device.
+func (p *groups) pairTime(c *lease) time.Duration {
+	share := (1 + min(p.shareOf(c), 1)) / 2
+	for _, h := range c.members()[1:] {
+		slow := slowness(h.device, c.device, c.job)
+		share = max(share, slow/(1+slow))
+	}
+	return scale(float64(c.device.run(c.job)) * share)
 }
 
 // watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part.
@@ -210,14 +226,16 @@ func (l *lease) limitStall(most time.Duration) {
 func (p *groups) stepLimit(c *lease) time.Duration { return p.limitFor(c, p.stepWork(c)) }
 
 // reworkLimit is stepLimit for a step in which any number of helpers are lost. The wait for their results and the repeated work
-// together take no longer than the whole proof, or than two of the longest known steps.
+// together take no longer than pairTime, or than two of the longest known steps.
 func (p *groups) reworkLimit(c *lease) time.Duration {
-	alone := c.device.run(c.job)
+	if p.shareOf(c) > 1 { // An overloaded group may need more.
+		return durationMax
+	}
 	known := c.progress.longest
-	if c.progress.work > alone { // The proof is slower than predicted.
+	if c.progress.work > c.device.run(c.job) { // The proof is slower than predicted.
 		known = max(known, c.progress.work)
 	}
-	return p.limitFor(c, max(alone, 2*known))
+	return p.limitFor(c, max(p.pairTime(c), p.stepWork(c), 2*known))
 }
 
 // limitFor is how long a coordinator may take for so much work. The coordinator may also wait for a lost helper.
@@ -231,8 +249,8 @@ func (p *groups) unaidedLimit(c *lease) time.Duration {
 	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
-// excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of a lost
-// helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
+// excuseStall gives a coordinator the time for its work again, within reworkLimit, because the other members must repeat the work of
+// a lost helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
 	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
 		stalled := c.progress.stepless - c.progress.excused

@@ -74,6 +74,8 @@ func TestRareSituations(t *testing.T) {
 		"the coordinator of a short proof hangs before its first heartbeat":            {1042024, Seams{Groups: true}},
 		"a job recalls a helper, and then prefers a faster device to the idle devices": {1042201, Seams{Groups: true}},
 		"a lease expires during a job that takes slightly more than a lease period":    {1042231, Seams{Groups: true}},
+		"a new leader adopts a hung coordinator that is faster than predicted":         {2001883, Seams{Groups: true}},
+		"a worker forges proofs of a job that avoids all members of a spoiled group":   {2002373, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},
