@@ -275,6 +275,16 @@ func (p *groups) exclude(id DeviceID) {
 	}
 }
 
+// readmit ends the exclusion of the members that have finished a proof together. A job that needed a group has given them that
+// chance, and their earlier failure may have been the fault of another member.
+func (p *groups) readmit(members []*lease) {
+	for _, l := range members {
+		if !l.device.excludedUntil.After(l.granted.Add(excludedFor)) { // It has not been excluded again since its grant.
+			l.device.excludedUntil = time.Time{}
+		}
+	}
+}
+
 // backoff is a wait that doubles with each setback after the first, up to a limit.
 func backoff(first time.Duration, setbacks int, most time.Duration) time.Duration {
 	doublings := min(max(setbacks-1, 0), 16)

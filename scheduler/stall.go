@@ -100,19 +100,21 @@ func (p *groups) watch(l *lease, state DeviceState) {
 }
 
 // stepOverdue recalls the helpers of a coordinator whose unaided step has exceeded its limit. A job that cannot be hedged
-// keeps one helper with the witness, which takes over much later.
+// moves to another device much later. If its caller has left, it keeps one helper with the witness for that.
 func (p *groups) stepOverdue(c *lease) {
 	seen := &c.progress
 	seen.overdue = true
+	j := c.job
 	hasHeir := false
 	for _, h := range c.members()[1:] {
-		if c.job.neverHedged() && !hasHeir && !h.unfed() {
+		if j.caller.absent && !hasHeir && !h.unfed() {
 			hasHeir = true
 			continue
 		}
 		p.recall(h, "the coordinator has made no step since its first helper joined")
 	}
-	if hasHeir && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
+	replaceable := hasHeir || j.neverHedged() && !j.caller.absent && p.s.hasAlternative(j, func(d *device) bool { return d.worker == c.device.worker })
+	if replaceable && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, brief(seen.stepless)))
 	}
 }
