@@ -175,6 +175,29 @@ func TestHelperTakesOverFromAHangBeforeTheFirstJoin(t *testing.T) {
 	}
 }
 
+func TestHangBeforeTheFirstJoinHoldsNoHelperWhileTheCallerIsPresent(t *testing.T) {
+	l := newLive(t, 1)
+	l.workers["a"].stuck = true
+	attachedMinute(l)
+	attend := func(d time.Duration) {
+		for range d / time.Second {
+			l.step(CallerSeen{Job: JobID{1}})
+			l.pass(time.Second)
+		}
+	}
+	attend(10 * time.Second)
+	l.join("b", 2<<30)
+	l.wantMembers(1, 2)
+	attend(8 * time.Minute)
+	if v := l.wantMembers(1, 1); v.Attempts != 1 {
+		t.Fatalf("a slow step was ended: %+v", v)
+	}
+	attend(4 * time.Minute)
+	if v, _ := l.Job(JobID{1}); !slices.Equal(v.Devices, []DeviceID{"b/0"}) {
+		t.Errorf("the job has not moved: %+v", v)
+	}
+}
+
 func TestSuccessorMayEndALongStep(t *testing.T) {
 	for name, c := range map[string]struct {
 		workers int
