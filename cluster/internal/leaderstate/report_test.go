@@ -104,10 +104,9 @@ func TestFirstReportEndsTheSpan(t *testing.T) {
 }
 
 func TestRepeatedJobHasOneTimeline(t *testing.T) {
-	r, a, g := running(t)
+	r, _, g := running(t)
 	r.wait(r.config.Lease)
-	r.say(a, heartbeatMessage(&internalv1.Heartbeat{}))
-	r.granted(a)
+	r.granted(r.join("a")) // The expiry has closed the session, because the job may take a whole lease period.
 	r.wantObserved("granted consensus", 1)
 	if spans := r.spans(g, timeline.Lease); len(spans) != 2 || !strings.HasPrefix(spans[0].Outcome, "revoked") {
 		t.Errorf("%v", spans)
