@@ -198,6 +198,46 @@ func TestHangBeforeTheFirstJoinHoldsNoHelperWhileTheCallerIsPresent(t *testing.T
 	}
 }
 
+func TestHelperDoesNotWaitLongForACoordinatorThatHasLostItsGroup(t *testing.T) {
+	l := newLive(t, 2)
+	attachedMinute(l)
+	l.pass(2 * time.Second)
+	l.workers["a"].stuck = true
+	l.report("b", 1, Crashed)
+	l.join("c", 2<<30)
+	l.pass(5 * time.Second)
+	l.wantMembers(1, 2)
+	for range 135 { // This is between the helper's limit and the coordinator's limit.
+		l.step(CallerSeen{Job: JobID{1}})
+		l.pass(time.Second)
+	}
+	if v := l.wantMembers(1, 1); v.Attempts != 1 {
+		t.Errorf("a slow step was ended: %+v", v)
+	}
+}
+
+// A draining worker finishes its parts, so its group counts like any other group.
+func TestRunningGroupReplacesAStaleGroupAfterAnElection(t *testing.T) {
+	for _, draining := range []bool{false, true} {
+		l := newLive(t, 4)
+		e := lengthy(1, "t")
+		l.step(e)
+		l.pass(time.Minute)
+		l.workers["a"].mute = true
+		l.workers["d"].mute = true
+		l.pass(time.Minute)
+		l.wantMembers(1, 2)
+		l.elect(e)
+		l.workers["c"].hello.Draining = draining
+		for _, id := range []WorkerID{"d", "c", "b"} {
+			l.rejoin(id)
+		}
+		if parts := l.workers["c"].parts; len(parts) != 1 || !parts[0].began.Before(l.at) {
+			t.Errorf("draining=%v: the helper has lost its part", draining)
+		}
+	}
+}
+
 func TestSuccessorMayEndALongStep(t *testing.T) {
 	for name, c := range map[string]struct {
 		workers int

@@ -38,7 +38,10 @@ type progress struct {
 	// unaidedWork is zero unless the present step began before any helper had joined. It is then the step's expected time,
 	// which ignores how long the step had lasted, because the coordinator may have hung before the join.
 	unaidedWork time.Duration
-	// overdue says that such a step has exceeded its limit, so that the proof is treated as a whole proof until its next step.
+	// rejoinLimit is zero unless the coordinator lost all helpers during the present step, and others have joined since.
+	// It is then the stepless time until which the new helpers wait.
+	rejoinLimit time.Duration
+	// overdue says that a step of either kind has exceeded its limit, so that the proof is treated as a whole proof until its next step.
 	overdue bool
 }
 
@@ -91,11 +94,13 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
 	case !l.coordinates():
 	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
-		if seen.stepless-seen.excused > p.unaidedLimit(l) {
+		if seen.stepless-seen.excused > p.unaidedLimit(l, seen.unaidedWork) {
 			p.stepOverdue(l)
 		}
 	case seen.stepless-seen.excused > min(p.stepLimit(l), p.reworkLimit(l)-seen.forgiven):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless+seen.forgiven)))
+	case seen.rejoinLimit > 0 && seen.stepless-seen.excused > seen.rejoinLimit:
+		p.stepOverdue(l)
 	}
 }
 
@@ -111,7 +116,7 @@ func (p *groups) stepOverdue(c *lease) {
 			hasHeir = true
 			continue
 		}
-		p.recall(h, "the coordinator has made no step since its first helper joined")
+		p.recall(h, "the coordinator has made no step since its helpers joined")
 	}
 	replaceable := hasHeir || j.neverHedged() && !j.caller.absent && p.s.hasAlternative(j, func(d *device) bool { return d.worker == c.device.worker })
 	if replaceable && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
@@ -127,6 +132,7 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.longest = max(seen.longest, seen.stepless-seen.excused)
 	seen.work = 0
 	seen.unaidedWork = 0
+	seen.rejoinLimit = 0
 	seen.overdue = false
 	seen.forgiven = 0
 	l.limitStall(0)
@@ -161,6 +167,8 @@ func (p *groups) keepStepLimit(c *lease) {
 		seen.unaidedWork = max(c.device.run(c.job), seen.longest, seen.unaidedWork)
 		seen.longest = max(seen.longest, seen.stepless)
 		c.limitStall(0)
+	} else if len(c.members()) == 1 && p.shareOf(c) < stuckShare { // It finishes the step without the new members.
+		seen.rejoinLimit = seen.stepless - seen.excused + p.unaidedLimit(c, seen.work)
 	}
 }
 
@@ -247,8 +255,8 @@ func (p *groups) limitFor(c *lease, work time.Duration) time.Duration {
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
-func (p *groups) unaidedLimit(c *lease) time.Duration {
-	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
+func (p *groups) unaidedLimit(c *lease, work time.Duration) time.Duration {
+	return backoff(p.s.patience(work)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, within reworkLimit, because the other members must repeat the work of
