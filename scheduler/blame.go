@@ -23,6 +23,9 @@ type jobBlame struct {
 	failedOn []WorkerID
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects.
 	lostWorkers []workerProcess
+	// vanishedOpen says that a worker has vanished while it proved the job in the form that others can join. The job is
+	// then proved whole, for as long as it is suspected of killing workers.
+	vanishedOpen bool
 	// outgrown is the memory of the largest device on which the job ran out of memory.
 	outgrown uint64
 

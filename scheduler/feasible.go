@@ -25,11 +25,12 @@ const (
 	forGather                       // It is held for the group of a job that fits no single device.
 	forSeat                         // It begins a part in a group now.
 	forJoin                         // It could help with the running proof, once it is empty.
+	forRescue                       // It takes over from a coordinator, because only former helpers have the traces.
 
 	// outlooks ignore the conditions that end by themselves.
 	outlooks = forCapacity | forLater
 	// inGroup are the purposes that give the device only a share of the proof.
-	inGroup = forGather | forSeat | forJoin
+	inGroup = forGather | forSeat | forJoin | forRescue
 )
 
 // allBut is for a rule that only some purposes need.
@@ -210,6 +211,13 @@ func occupancyRules() []rule {
 		waived:  allBut(forSeat), // The other members would wait for it.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
 		reason:  says("is still busy"),
+	}, {
+		name:   "only a guest",
+		waived: allBut(forRescue), // A guest has its own process, but any other part would replace the traces.
+		rejects: func(_ *Scheduler, _ *job, d *device) bool {
+			return d.held() > 1 || d.held() == 1 && !slices.ContainsFunc(d.queue, (*lease).preempts)
+		},
+		reason: says("is busy with another job"),
 	}}
 }
 
@@ -264,18 +272,21 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 // more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
 // at last only the very devices.
 func (s *Scheduler) worseRetry(j *job, d *device) bool {
-	small := func(e *device) bool { return e.memory <= j.blame.outgrown }
+	small := func(e *device) bool { return j.blame.outgrown > 0 && e.memory <= j.blame.outgrown }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
 	forged := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
+	hasBetter := func(worse func(*device) bool) bool {
+		return s.hasAlternative(j, func(e *device) bool { return worse(e) || small(e) && !small(d) })
+	}
 	switch {
-	case j.blame.outgrown > 0 && s.hasAlternative(j, small):
-		return small(d)
+	case small(d) && hasBetter(small):
+		return true
 	case !j.blame.avoids(d):
 		return false
-	case forged(d) && s.hasAlternative(j, forged):
+	case forged(d) && hasBetter(forged):
 		return true
 	}
-	return s.another(j) || failed(d) && s.hasAlternative(j, func(e *device) bool { return failed(e) || forged(e) && !forged(d) })
+	return hasBetter(j.blame.avoids) || failed(d) && hasBetter(func(e *device) bool { return failed(e) || forged(e) && !forged(d) })
 }
 
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.

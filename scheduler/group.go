@@ -136,7 +136,8 @@ func (r *role) whole(took time.Duration) time.Duration {
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) splittable(j *job) bool {
-	return p.sizeLimit(&j.Job) > 1 && j.Shape.Blocks > 1 && !j.group.closed && j.checks.wanted == 1
+	closed := j.group.closed || j.blame.vanishedOpen && j.killsWorkers()
+	return p.sizeLimit(&j.Job) > 1 && j.Shape.Blocks > 1 && !closed && j.checks.wanted == 1
 }
 
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long

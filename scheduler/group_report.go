@@ -172,6 +172,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	case o == Crashed, o == OutOfMemory, o == Declined:
 		l.roster.faulted = l.roster.faulted || !l.device.worker.leaving()
 		p.exclude(l.device.id)
+		j.group.disinherit(l.device.id)
 	case o == Orphaned:
 		p.orphaned(l)
 	}

@@ -198,21 +198,78 @@ func TestHangBeforeTheFirstJoinHoldsNoHelperWhileTheCallerIsPresent(t *testing.T
 	}
 }
 
-func TestHelperDoesNotWaitLongForACoordinatorThatHasLostItsGroup(t *testing.T) {
+func TestHelperThatHasLeftDoesNotEndASlowStep(t *testing.T) {
 	l := newLive(t, 2)
 	attachedMinute(l)
 	l.pass(2 * time.Second)
-	l.workers["a"].stuck = true
 	l.report("b", 1, Crashed)
-	l.join("c", 2<<30)
-	l.pass(5 * time.Second)
-	l.wantMembers(1, 2)
-	for range 135 { // This is between the helper's limit and the coordinator's limit.
-		l.step(CallerSeen{Job: JobID{1}})
-		l.pass(time.Second)
-	}
+	l.pass(2 * time.Second)
+	l.workers["a"].stuck = true
+	l.pass(15 * time.Minute)
 	if v := l.wantMembers(1, 1); v.Attempts != 1 {
 		t.Errorf("a slow step was ended: %+v", v)
+	}
+}
+
+func TestUnreliableHelperTakesOverWithTheOnlyTraces(t *testing.T) {
+	l := newLive(t, 2)
+	attachedLengthy(l)
+	l.pass(2 * time.Minute)
+	l.groups.exclude("b/0")
+	l.workers["a"].mute = true
+	l.pass(2 * time.Minute)
+	if v := l.wantMembers(1, 1); v.Devices[0] != "b/0" {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestWorkerThatWasOnlyCutOffCanBeJoined(t *testing.T) {
+	l := newLive(t, 1)
+	l.step(lengthy(1, "t"))
+	l.pass(time.Second)
+	l.workers["a"].mute = true
+	l.pass(time.Minute)
+	l.join("b", 2<<30)
+	l.pass(time.Minute)
+	l.workers["b"].mute = true
+	l.join("c", 1<<20) // This small worker keeps the leader's clock running.
+	l.pass(20 * time.Second)
+	l.rejoin("b")
+	l.join("d", 2<<30)
+	l.pass(10 * time.Second)
+	l.wantMembers(1, 2)
+}
+
+func TestJobAvoidsAFaultyWorkerAfterItRanOutOfMemory(t *testing.T) {
+	l := newLive(t, 0)
+	l.join("busy", 4<<30)
+	l.step(whole(2, Transaction, time.Hour))
+	l.join("small", 2<<30)
+	l.step(whole(1, Transaction, time.Minute))
+	l.join("faulty", 4<<30)
+	l.report("small", 1, OutOfMemory)
+	l.report("faulty", 1, Crashed)
+	l.pass(time.Minute)
+	l.prove(2)
+	if v := l.wantMembers(1, 1); v.Devices[0] != "busy/0" {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestHelperIsRecalledToHedgeAJoinableProof(t *testing.T) {
+	l := newLive(t, 1)
+	late := lengthy(1, "t")
+	late.Job.Cells /= 40
+	l.workers["a"].stuck = true
+	l.step(late)
+	l.step(lengthy(2, "other"))
+	l.join("b", 2<<30)
+	l.pass(30 * time.Second) // The first proof now seems too short to join.
+	l.join("c", 2<<30)
+	l.wantMembers(2, 2)
+	l.pass(90 * time.Second)
+	if v, _ := l.Job(JobID{1}); !slices.Equal(v.Devices, []DeviceID{"a/0", "c/0"}) {
+		t.Errorf("the late proof has no hedge: %+v", v)
 	}
 }
 

@@ -209,11 +209,11 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 	return room >= j.Shape.Blocks || (urgent || !p.oversized(j)) && (room == 0 || overload*room >= j.Shape.Blocks)
 }
 
-// recallForHedge recalls a helper if a whole proof is late, and no device is idle for its hedge.
+// recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.head()
-		if l == nil || l.roster != nil || !p.s.late(l) || !p.s.affordable(l.job) || p.s.idleFor(l.job) != nil {
+		if l == nil || l.split() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.idleFor(l.job) != nil {
 			continue
 		}
 		j := l.job

@@ -114,6 +114,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.groups.form()
 	s.allot()
 	s.assign()
+	s.groups.rescue()
 	s.groups.makeWay()
 	s.steal()
 	s.hedge()

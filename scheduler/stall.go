@@ -13,7 +13,7 @@ import (
 // stepLeases is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeases = 3
 
-// overdueFactor is the multiple of its limit after which a step that began without helpers counts as a hang.
+// overdueFactor is the multiple of its limit after which a step without helpers counts as a hang.
 const overdueFactor = 4
 
 // progress is what the heartbeats have said about a part of a group.
@@ -35,13 +35,10 @@ type progress struct {
 	// work is the longest predicted time of the groups that have had the present step. longest is the longest time that a
 	// step is known to have taken, which shows a proof that is slower than predicted.
 	work, longest time.Duration
-	// unaidedWork is zero unless the present step began before any helper had joined. It is then the step's expected time,
-	// which ignores how long the step had lasted, because the coordinator may have hung before the join.
+	// unaidedWork is zero unless the coordinator makes the present step without helpers, because none had joined or all have left.
+	// It is then the step's expected time, which ignores how long the step had lasted, because the coordinator may have hung.
 	unaidedWork time.Duration
-	// rejoinLimit is zero unless the coordinator lost all helpers during the present step, and others have joined since.
-	// It is then the stepless time until which the new helpers wait.
-	rejoinLimit time.Duration
-	// overdue says that a step of either kind has exceeded its limit, so that the proof is treated as a whole proof until its next step.
+	// overdue says that such a step has exceeded its limit, so that the proof is treated as a whole proof until its next step.
 	overdue bool
 }
 
@@ -84,6 +81,9 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	if state.Steps != seen.steps || seen.pulses == 0 {
 		l.stepped(state.Steps, p.s.now)
 	}
+	if seen.unaidedWork == 0 && p.leftAlone(l) {
+		seen.unaidedWork = p.stepWork(l)
+	}
 	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
@@ -94,14 +94,18 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
 	case !l.coordinates():
 	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
-		if seen.stepless-seen.excused > p.unaidedLimit(l, seen.unaidedWork) {
+		if seen.stepless+seen.forgiven-seen.excused > p.unaidedLimit(l) {
 			p.stepOverdue(l)
 		}
 	case seen.stepless-seen.excused > min(p.stepLimit(l), p.reworkLimit(l)-seen.forgiven):
 		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless+seen.forgiven)))
-	case seen.rejoinLimit > 0 && seen.stepless-seen.excused > seen.rejoinLimit:
-		p.stepOverdue(l)
 	}
+}
+
+// leftAlone reports whether all helpers have left a coordinator that has the memory to continue.
+func (p *groups) leftAlone(c *lease) bool {
+	stays := func(at seat) bool { return !at.Left }
+	return c.coordinates() && !slices.ContainsFunc(c.roster.seats[1:], stays) && p.shareOf(c) < stuckShare
 }
 
 // stepOverdue recalls the helpers of a coordinator whose unaided step has exceeded its limit. A job that cannot be hedged
@@ -118,10 +122,18 @@ func (p *groups) stepOverdue(c *lease) {
 		}
 		p.recall(h, "the coordinator has made no step since its helpers joined")
 	}
-	replaceable := hasHeir || j.neverHedged() && !j.caller.absent && p.s.hasAlternative(j, func(d *device) bool { return d.worker == c.device.worker })
-	if replaceable && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
+	if (hasHeir || p.needsRestart(c)) && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, brief(seen.stepless)))
 	}
+}
+
+// needsRestart reports whether a coordinator's job gets no hedge, but could begin again on other devices.
+func (p *groups) needsRestart(c *lease) bool {
+	j := c.job
+	if j.caller.absent {
+		return false
+	}
+	return p.oversized(j) || j.neverHedged() && p.s.hasAlternative(j, func(d *device) bool { return d.worker == c.device.worker })
 }
 
 // stepped begins the wait for the next step.
@@ -132,7 +144,6 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.longest = max(seen.longest, seen.stepless-seen.excused)
 	seen.work = 0
 	seen.unaidedWork = 0
-	seen.rejoinLimit = 0
 	seen.overdue = false
 	seen.forgiven = 0
 	l.limitStall(0)
@@ -167,8 +178,6 @@ func (p *groups) keepStepLimit(c *lease) {
 		seen.unaidedWork = max(c.device.run(c.job), seen.longest, seen.unaidedWork)
 		seen.longest = max(seen.longest, seen.stepless)
 		c.limitStall(0)
-	} else if len(c.members()) == 1 && p.shareOf(c) < stuckShare { // It finishes the step without the new members.
-		seen.rejoinLimit = seen.stepless - seen.excused + p.unaidedLimit(c, seen.work)
 	}
 }
 
@@ -255,8 +264,8 @@ func (p *groups) limitFor(c *lease, work time.Duration) time.Duration {
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
-func (p *groups) unaidedLimit(c *lease, work time.Duration) time.Duration {
-	return backoff(p.s.patience(work)+p.s.config.Lease, c.job.group.failures+1, durationMax)
+func (p *groups) unaidedLimit(c *lease) time.Duration {
+	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, within reworkLimit, because the other members must repeat the work of

@@ -36,7 +36,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 
 // worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
 func (p *groups) worthHolding(j *job, helper *device) bool {
-	return p.s.long(j, helper) || p.oversized(j)
+	return p.s.long(j, helper) || p.oversized(j) || j.caller.excused
 }
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
@@ -94,7 +94,10 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return p.s.usable(l.device) }) {
 		return false, true
 	}
-	successors := p.successors(j)
+	successors := p.successors(j, forSeat)
+	if successors == nil && j.caller.excused {
+		successors = p.successors(j, forRescue)
+	}
 	if successors == nil {
 		j.group.heirs = nil // The helpers would drop their results before the next chance.
 		if p.forming != j {
@@ -107,12 +110,24 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	return true, false
 }
 
+// rescue tries the takeover of the jobs whose only traces are on a busy device. assign tries a job only if some device is open.
+func (p *groups) rescue() {
+	if p.s.now.Before(p.s.holdUntil) {
+		return
+	}
+	for _, d := range p.s.devices {
+		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.held() > 0 {
+			p.takeOver(j)
+		}
+	}
+}
+
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
-func (p *groups) successors(j *job) (devices []*device) {
+func (p *groups) successors(j *job, as purpose) (devices []*device) {
 	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), SeatsMax-len(j.group.helpers))
 	for _, id := range j.group.heirs {
-		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.s.allows(forSeat, j, d) && (devices == nil || p.compatible(devices[0], d)) {
+		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
 		}
 	}

@@ -34,7 +34,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 		j.blame.avoid(d)
 		p.isolate(j)
 		if l.open() && !l.coordinates() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
-			j.group.endSplitting()
+			j.blame.vanishedOpen = true
 		}
 	}
 }
