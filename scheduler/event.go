@@ -123,6 +123,9 @@ type DeviceState struct {
 	// if the worker's release does not report them.
 	SteplessFor time.Duration
 	StepUnaided bool
+	// Awaited is the position of the helper for which an idle coordinator waits. It is zero otherwise, or if the worker's
+	// release does not report it.
+	Awaited int
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
 	Work      Work // of the running part

@@ -59,7 +59,8 @@ type jobGroup struct {
 	heirs []DeviceID
 	// needs is the number of devices that the group needs while the job is in groups.gathering, and otherwise 0.
 	needs int
-	// failures counts the coordinators that have crashed or hung, and crashes only the former. Both only grow.
+	// failures counts the coordinators that have crashed or hung, and the helpers that have held a step up beyond its limit.
+	// crashes counts only the crashed coordinators. Both only grow.
 	failures, crashes int
 	// shortages counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
 	shortages int

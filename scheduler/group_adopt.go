@@ -156,6 +156,10 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	as := role{function: does, roster: known, position: r.Position}
 	as.peakBytes = seatBytes(j, d, as, at.Shards)
 	l := p.s.attach(j, d, as)
+	known.paced = cmp.Or(known.paced, known.share)
+	if !r.Helps { // Its prediction is that of the whole proof.
+		known.paced = 1
+	}
 	known.share = 0
 	if r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {
 		j.orphaned = p.s.now

@@ -211,6 +211,18 @@ func TestHelperThatHasLeftDoesNotEndASlowStep(t *testing.T) {
 	}
 }
 
+func TestHelperThatHoldsAStepUpIsEndedInsteadOfItsCoordinator(t *testing.T) {
+	l := newLive(t, 3)
+	attachedMinute(l)
+	l.pass(2 * time.Second)
+	l.workers["a"].stuck = true
+	l.workers["a"].awaited = l.workers["c"].parts[0].position
+	l.pass(2 * time.Minute)
+	if v := l.wantMembers(1, 2); v.Attempts != 1 || v.Helpers[0] != "b/0" {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestUnreliableHelperTakesOverWithTheOnlyTraces(t *testing.T) {
 	l := newLive(t, 2)
 	attachedLengthy(l)

@@ -336,7 +336,8 @@ func (p *groups) rework(c, lost *lease) time.Duration {
 // repace predicts the end of a group again after its members have changed. The old pace lasts for the warm-up, and the
 // rework comes on top.
 func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
-	before := cmp.Or(c.roster.share, 1)
+	before := cmp.Or(c.roster.paced, c.roster.share, 1)
+	c.roster.paced = 0
 	c.share, c.roster.share = 0, 0
 	after := p.shareOf(c)
 	if !c.begun() {

@@ -26,6 +26,7 @@ type liveWorker struct {
 	stuck     bool        // its device runs, but makes no step
 	ending    bool        // its device is still in the last step of a former part
 	unreached []int
+	awaited   int
 	work      Work
 }
 
@@ -159,7 +160,7 @@ func (l *live) pass(d time.Duration) {
 }
 
 func (w *liveWorker) state(now time.Time) DeviceState {
-	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work, StepUnaided: w.unaided}
+	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work, StepUnaided: w.unaided, Awaited: w.awaited}
 	for i, p := range w.parts {
 		if state.Fed = append(state.Fed, p.Fence); i > 0 || w.ending {
 			state.Waiting = append(state.Waiting, p.Fence)

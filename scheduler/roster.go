@@ -21,6 +21,8 @@ type roster struct {
 	// share is the fraction of the coordinator's time for the whole proof that the present members are predicted to
 	// need. It is 0 if that is not known.
 	share float64
+	// paced is the share on which the coordinator's predicted end rests, if members have been adopted since that prediction.
+	paced float64
 
 	// setbacks counts the helpers that have ended although nobody asked them to. No seat is added before growAt.
 	setbacks int

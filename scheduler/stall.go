@@ -98,8 +98,25 @@ func (p *groups) watch(l *lease, state DeviceState) {
 			p.stepOverdue(l)
 		}
 	case seen.stepless-seen.excused > min(p.stepLimit(l), p.reworkLimit(l)-seen.forgiven):
-		p.hung(l, fmt.Sprintf("the coordinator %s has made no step for %s", l.device.id, brief(seen.stepless+seen.forgiven)))
+		p.stepTimedOut(l, state.Awaited)
 	}
+}
+
+// stepTimedOut ends the part that holds a group up. That is the coordinator, unless it only waits for the helper at a position,
+// whose shards the other members lack the memory to compute.
+func (p *groups) stepTimedOut(c *lease, awaited int) {
+	seen := &c.progress
+	stalled := brief(seen.stepless + seen.forgiven)
+	helpers := c.members()[1:]
+	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.position == awaited })
+	if at < 0 {
+		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, stalled))
+		return
+	}
+	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
+	c.job.group.failures++
+	seen.forgiven = 0
+	c.limitStall(0)
 }
 
 // leftAlone reports whether all helpers have left a coordinator that has the memory to continue.

@@ -48,9 +48,10 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 			in.task.Links, in.task.Cut.Relayed = append(in.task.Links, relay), true
 		}
 		if in.task.Joins, in.task.Displaced = p.joins, p.displaced; p.Crew.GetOpen() {
-			in.task.Progress = func(steps uint64) {
+			in.task.Progress = func(m device.Progress) {
 				p.Pulses.Add(1)
-				p.SetSteps(steps, w.cfg.Now())
+				p.Awaited.Store(uint32(m.Awaited))
+				p.SetSteps(m.Steps, w.cfg.Now())
 				p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -207,7 +208,7 @@ func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 			for range step/time.Second - 1 {
 				time.Sleep(time.Second)
 				if c.runs {
-					task.Progress(0)
+					task.Progress(device.Progress{})
 				}
 			}
 			displaced := false

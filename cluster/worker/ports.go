@@ -140,8 +140,8 @@ type Task struct {
 	Cut   device.Cut
 	// Joins brings the links to the helpers that join the proof of an open coordinator.
 	Joins <-chan Joiner
-	// Progress, if set, is called whenever the device shows that it runs, with a number that grows with each step.
-	Progress func(steps uint64)
+	// Progress, if set, is called whenever the device shows that it runs.
+	Progress func(device.Progress)
 	// Advance, if set, gets the contents of each device.Advance.
 	Advance func(done, begun uint32)
 	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until

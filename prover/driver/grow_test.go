@@ -100,6 +100,32 @@ func TestJoinerOwnsItsShare(t *testing.T) {
 	}
 }
 
+func TestCoordinatorNamesTheHelperForWhichItWaits(t *testing.T) {
+	m := newTeam(t, hidingDesign, 3)
+	m.plan = eightShards
+	var waited [3]time.Duration
+	var awaited int
+	var since time.Time
+	err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
+		switch s {
+		case stark.StageTrace:
+			since = time.Now()
+			m.members[0].Listener.Await = func(position int) {
+				waited[awaited] += time.Since(since)
+				awaited = position
+				since = time.Now()
+			}
+			g.join(1, 2, 3, 3)
+			g.join(2, 2, 3, 3)
+		case stark.StageOpen:
+			g.paused[2] = time.Now().Add(500 * time.Millisecond)
+		}
+	})
+	if err != nil || awaited != 0 || waited[1] != 0 || waited[2] < 400*time.Millisecond {
+		t.Errorf("the coordinator has waited for %v by position, and still waits for %d (%v)", waited, awaited, err)
+	}
+}
+
 // Otherwise the helper would buffer a second copy of the quotient once the group has grown.
 func TestHelperClosesARelayThatItDoesNotNeed(t *testing.T) {
 	m := newTeam(t, hidingDesign, 2)

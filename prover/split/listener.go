@@ -13,6 +13,9 @@ type Listener struct {
 	// Advance, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
 	// result, and that have a result or are being computed.
 	Advance func(done, begun float64)
+	// Await, if set, gets the position of a helper whenever the coordinator has nothing to do but to wait for that helper's
+	// results. It gets 0 when the wait has ended.
+	Await func(position int)
 }
 
 // Joiner is a helper that joins a running proof. It has the witness.

@@ -28,6 +28,30 @@ func (b *barrier) reportProgress() {
 	b.listener.Advance(done/shards, (done+underWay)/shards)
 }
 
+// awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
+// while the coordinator computes, or if the step needs no helper.
+func (b *barrier) awaited() (position int) {
+	if b.members[0].inFlight != nil {
+		return 0
+	}
+	var oldest *call
+	for i, done := range b.done {
+		m := b.assignee(i)
+		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.began.Before(oldest.began)) {
+			oldest = m.inFlight
+			position = m.index
+		}
+	}
+	return position
+}
+
+// reportWait tells the listener for which helper the coordinator waits.
+func (b *barrier) reportWait(position int) {
+	if b.open() && b.listener.Await != nil {
+		b.listener.Await(position)
+	}
+}
+
 // extensionShare is about the largest part of a commitment's work that its extension takes.
 const extensionShare = 0.5
 

@@ -105,6 +105,21 @@ func (p *Proof) pending(m *Member) set {
 	return shards
 }
 
+// Awaited returns the seat of a helper for which the idle coordinator waits, or 0. It prefers the helper with the oldest task.
+func (p *Proof) Awaited() (seat int) {
+	if !p.begun || p.members[0].task.shards != 0 {
+		return 0
+	}
+	oldest := p.now
+	for _, m := range p.members[1:] {
+		if p.pending(m) != 0 && m.task.since <= oldest {
+			oldest = m.task.since
+			seat = m.Seat
+		}
+	}
+	return seat
+}
+
 // dispatch gives an idle member a task, and has the coordinator look again when the member's task is due.
 func (p *Proof) dispatch(m *Member) {
 	if !m.Device.Running() {

@@ -115,6 +115,7 @@ type task struct {
 	blocks set // that it extends
 	kind   taskKind
 	step   int
+	since  time.Duration // by the proof's clock
 	due    time.Duration // by the participant's clock
 }
 
@@ -178,7 +179,7 @@ func (m *Member) assign(shards set, kind taskKind) {
 	if p.step >= wireStep && m.repeated <= wireStep && len(p.members) > 1 {
 		took += p.Wire
 	}
-	m.task = task{shards, p.Shape.blocksOf(extends), kind, p.step, m.Device.Clock() + took}
+	m.task = task{shards, p.Shape.blocksOf(extends), kind, p.step, p.now, m.Device.Clock() + took}
 	if kind != hedged {
 		m.idle = 0
 	}

@@ -175,7 +175,7 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 		s := scheduler.DeviceState{
 			Device: scheduler.DeviceID(d.Name), Running: fenceOf(d.Running), RunningFor: time.Duration(d.RunningMs) * time.Millisecond,
 			ResidentBytes: d.ResidentBytes, Pulses: d.Pulses, Steps: d.Steps, Work: workOf(d),
-			SteplessFor: time.Duration(d.SteplessMs) * time.Millisecond, StepUnaided: d.StepUnaided,
+			SteplessFor: time.Duration(d.SteplessMs) * time.Millisecond, StepUnaided: d.StepUnaided, Awaited: int(d.Awaited),
 		}
 		for _, seat := range d.Unreached[:min(len(d.Unreached), scheduler.PositionsMax)] {
 			s.Unreached = append(s.Unreached, int(seat))

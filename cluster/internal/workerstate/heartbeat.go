@@ -77,6 +77,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			m.Running = d.running.Message()
 			m.RunningMs = d.ran(now).Milliseconds()
 			m.Pulses = d.part.Pulses.Load()
+			m.Awaited = d.part.Awaited.Load()
 			m.Unreached = d.unreached
 			d.part.describeStep(m, d.runTime, now)
 			if stage := d.Stage.Load(); stage != nil {

@@ -31,6 +31,8 @@ type Part struct {
 	LinkRate float64
 	// Pulses is for the heartbeats of a group's part. Whoever runs the part writes it, at any time.
 	Pulses atomic.Uint64
+	// Awaited is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
+	Awaited atomic.Uint32
 
 	work      atomic.Pointer[work]               // nil until the device reports its work
 	step      atomic.Pointer[step]               // nil until the first step has ended

@@ -93,6 +93,10 @@ func (w *worker) pulse() {
 	for _, s := range w.slots {
 		if m := w.members[s.working]; m != nil && m.hang.kind != stopped {
 			m.part.Pulses.Add(1)
+			m.part.Awaited.Store(0)
+			if m == m.crew.lead && m.works() {
+				m.part.Awaited.Store(uint32(m.crew.proof.Awaited()))
+			}
 		}
 	}
 }

@@ -79,6 +79,8 @@ func TestRareSituations(t *testing.T) {
 		"a coordinator is blamed for its hung helper, and then finishes another split": {1061782, Seams{Groups: true}},
 		"a helper joins an attached proof that already hangs":                          {1061960, Seams{Groups: true}},
 		"a hung coordinator loses all helpers, and others join it":                     {1070193, Seams{Groups: true}},
+		"a new leader adopts and loses helpers in turns":                               {1085036, Seams{Groups: true}},
+		"a slow helper has blocks that no other member can hold":                       {1085078, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},

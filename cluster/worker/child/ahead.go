@@ -20,7 +20,7 @@ type ahead struct {
 	values map[device.HeldKey]valuesID // guarded by sending
 	gone   *evictions
 	// progress is the Task.Progress of the task whose answer is being read. It belongs to whoever has the device's turn.
-	progress func(steps uint64)
+	progress func(device.Progress)
 	lastID   uint64       // guarded by sending; of the task sent last
 	asked    *worker.Task // guarded by sending; whose answer somebody waits for
 	early    *worker.Task // guarded by sending; sent, and not asked for yet
@@ -132,7 +132,7 @@ func (p *process) answer(id uint64) (device.Message, error) {
 			continue
 		case *device.Progress:
 			if p.progress != nil {
-				p.progress(m.Steps)
+				p.progress(*m)
 			}
 			continue
 		case *device.Advance:

@@ -281,7 +281,7 @@ func (d *Device) Next(t *worker.Task) {
 // ask hands a task to a process, with its key if need be, and waits for the answer.
 func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func(stage string)) (device.Message, error) {
 	if p.progress = t.Progress; t.Progress != nil {
-		t.Progress(0) // From now on, the process must show that it runs.
+		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}
 	defer func() { p.progress = nil }()
 	id, refusal, err := p.task(t)

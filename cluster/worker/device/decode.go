@@ -40,7 +40,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindJoin:
 		m = &Join{ID: r.u64(), Position: r.u8(), Shares: r.rest(math.MaxUint8)}
 	case KindProgress:
-		m = &Progress{Steps: r.u64()}
+		m = &Progress{Steps: r.u64(), Awaited: r.u8()}
 	case KindClaim:
 		m = &Claim{ID: r.u64()}
 	case KindYield:

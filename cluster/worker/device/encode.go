@@ -36,7 +36,7 @@ func (m *Join) encode() (head, tail []byte) {
 }
 
 func (m *Progress) encode() (head, tail []byte) {
-	return binary.LittleEndian.AppendUint64(nil, m.Steps), nil
+	return append(binary.LittleEndian.AppendUint64(nil, m.Steps), m.Awaited), nil
 }
 
 func (m *Claim) encode() (head, tail []byte) { return binary.LittleEndian.AppendUint64(nil, m.ID), nil }

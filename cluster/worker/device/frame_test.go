@@ -60,6 +60,7 @@ func samples() []Message {
 		&Leave{ID: 9},
 		&Advance{ID: 9, Done: 250_000, Begun: 500_000},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Mapped: true},
+		&Progress{Steps: 12, Awaited: 3},
 	}
 }
 

@@ -60,7 +60,7 @@ var maxPayload = map[Kind]int{
 	KindAttached:  8 + 4 + spec.MaxBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,
 	KindJoin:      8 + 1 + math.MaxUint8,
-	KindProgress:  8,
+	KindProgress:  8 + 1,
 	KindKept:      8 + 4 + spec.MaxBytes,
 	KindClaim:     8,
 	KindYield:     8,

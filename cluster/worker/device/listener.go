@@ -12,6 +12,7 @@ import (
 func (s *server) openListener(l *links) (listener *driver.Listener, shut func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
 	listener = &driver.Listener{Joins: joiners, Step: func() { s.steps.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
+	listener.Await = func(position int) { s.awaited.Store(uint32(position)) }
 	var passing sync.WaitGroup
 	passing.Go(func() {
 		for {
@@ -51,7 +52,7 @@ func (s *server) pulse(m Message) (stop func()) {
 		for {
 			select {
 			case <-ticker.C:
-				_ = s.write(&Progress{Steps: s.steps.Load()}) // as above
+				_ = s.write(&Progress{Steps: s.steps.Load(), Awaited: uint8(s.awaited.Load())}) // as above
 			case <-stopped:
 				return
 			}

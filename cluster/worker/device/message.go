@@ -130,7 +130,8 @@ type Join struct {
 
 // Progress shows that the device's process runs, while it loads a key or has a seat. It is not an answer.
 type Progress struct {
-	Steps uint64 // the stages and results so far, of all tasks
+	Steps   uint64 // the stages and results so far, of all tasks
+	Awaited uint8  // the position of the helper for which an idle coordinator waits, or 0
 }
 
 // Journal is an rpp.internal.v1.Journal of the task at hand.

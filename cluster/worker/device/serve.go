@@ -117,6 +117,7 @@ type server struct {
 	custody       custody
 	hidden        bool          // a hiding task has run since the buffers were last wiped
 	steps         atomic.Uint64 // for Progress
+	awaited       atomic.Uint32 // for Progress
 	writing       sync.Mutex    // guards out
 }
 

@@ -4025,8 +4025,11 @@ type DeviceState struct {
 	Work *Work `protobuf:"bytes,11,opt,name=work,proto3" json:"work,omitempty"`
 	// If the running part belongs to a group: the time since steps last changed, and whether the group had never had a helper
 	// at that moment. A new leader cannot know either. An older worker sends neither.
-	SteplessMs    int64 `protobuf:"varint,12,opt,name=stepless_ms,json=steplessMs,proto3" json:"stepless_ms,omitempty"`
-	StepUnaided   bool  `protobuf:"varint,13,opt,name=step_unaided,json=stepUnaided,proto3" json:"step_unaided,omitempty"`
+	SteplessMs  int64 `protobuf:"varint,12,opt,name=stepless_ms,json=steplessMs,proto3" json:"stepless_ms,omitempty"`
+	StepUnaided bool  `protobuf:"varint,13,opt,name=step_unaided,json=stepUnaided,proto3" json:"step_unaided,omitempty"`
+	// If the running part is a coordinator that has nothing to do but to wait for a helper: that helper's position.
+	// An older worker does not send it.
+	Awaited       uint32 `protobuf:"varint,14,opt,name=awaited,proto3" json:"awaited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4150,6 +4153,13 @@ func (x *DeviceState) GetStepUnaided() bool {
 		return x.StepUnaided
 	}
 	return false
+}
+
+func (x *DeviceState) GetAwaited() uint32 {
+	if x != nil {
+		return x.Awaited
+	}
+	return 0
 }
 
 // Work says how far the proof of a running part has come.
@@ -5970,7 +5980,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xc6\x03\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xe0\x03\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -5987,7 +5997,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x04work\x18\v \x01(\v2\x15.rpp.internal.v1.WorkR\x04work\x12\x1f\n" +
 	"\vstepless_ms\x18\f \x01(\x03R\n" +
 	"steplessMs\x12!\n" +
-	"\fstep_unaided\x18\r \x01(\bR\vstepUnaided\"P\n" +
+	"\fstep_unaided\x18\r \x01(\bR\vstepUnaided\x12\x18\n" +
+	"\aawaited\x18\x0e \x01(\rR\aawaited\"P\n" +
 	"\x04Work\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\rR\x04done\x12\x14\n" +
 	"\x05begun\x18\x02 \x01(\rR\x05begun\x12\x1e\n" +
