@@ -36,7 +36,11 @@ func (m *Join) encode() (head, tail []byte) {
 }
 
 func (m *Progress) encode() (head, tail []byte) {
-	return append(binary.LittleEndian.AppendUint64(nil, m.Steps), m.Awaited), nil
+	head = binary.LittleEndian.AppendUint64(nil, m.Steps)
+	if m.Awaited != 0 {
+		head = append(head, m.Awaited)
+	}
+	return head, nil
 }
 
 func (m *Claim) encode() (head, tail []byte) { return binary.LittleEndian.AppendUint64(nil, m.ID), nil }

@@ -10,6 +10,10 @@ import (
 // Magic is the first thing that each side sends: the protocol and its version.
 const Magic = "RPPDEV\x00\x01"
 
+// DetailVariable is set in a device's environment by a worker that reads KindAdvance and KindAwaiting. A worker of 0.5.0 would
+// take those frames for a crash. Such a worker starts this program if a package was installed, but its node not yet restarted.
+const DetailVariable = "RPP_DEVICE_DETAIL"
+
 // ErrFrame is wrapped by every error about what was received, but for those of reading.
 var ErrFrame = errors.New("device: invalid frame")
 

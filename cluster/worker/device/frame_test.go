@@ -60,6 +60,7 @@ func samples() []Message {
 		&Leave{ID: 9},
 		&Advance{ID: 9, Done: 250_000, Begun: 500_000},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Mapped: true},
+		&Progress{Steps: 12},
 		&Progress{Steps: 12, Awaited: 3},
 	}
 }
@@ -150,6 +151,15 @@ func TestReadRejects(t *testing.T) {
 	}
 	if err := ReadMagic(strings.NewReader("RPPDEV\x00\x02")); !errors.Is(err, ErrFrame) {
 		t.Errorf("another version: %v", err)
+	}
+}
+
+func TestOlderWorkerGetsOnlyTheFramesThatItReads(t *testing.T) {
+	var out bytes.Buffer
+	s := &server{o: Options{NoDetail: true}, out: &out}
+	err := errors.Join(s.write(&Advance{ID: 9, Done: 1}), s.write(&Progress{Steps: 12, Awaited: 3}))
+	if want := frameOf(KindProgress, 12, 0, 0, 0, 0, 0, 0, 0); err != nil || !bytes.Equal(out.Bytes(), want) {
+		t.Errorf("the device writes %x (%v), want %x", out.Bytes(), err, want)
 	}
 }
 

@@ -42,6 +42,7 @@ const (
 	KindClaim     Kind = 139
 	KindRecovered Kind = 140
 	KindAdvance   Kind = 141
+	KindAwaiting  Kind = 142
 )
 
 // Message is what one frame says.
@@ -221,10 +222,16 @@ type StageUsage struct {
 	Wall time.Duration
 }
 
+func (m *Progress) kind() Kind {
+	if m.Awaited != 0 {
+		return KindAwaiting
+	}
+	return KindProgress
+}
+
 func (*GPUWork) kind() Kind   { return KindGPUWork }
 func (*Piece) kind() Kind     { return KindPiece }
 func (*Join) kind() Kind      { return KindJoin }
-func (*Progress) kind() Kind  { return KindProgress }
 func (*Journal) kind() Kind   { return KindJournal }
 func (*Calibrate) kind() Kind { return KindCalibrate }
 func (*Drop) kind() Kind      { return KindDrop }

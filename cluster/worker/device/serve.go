@@ -35,6 +35,8 @@ type Options struct {
 	// Pulse is the time between two Progress messages, or 0 for none. A worker's device needs them, because the
 	// leader ends a group's part if its device has been silent for one lease period.
 	Pulse time.Duration
+	// NoDetail leaves out the frames that a worker must ask for with DetailVariable.
+	NoDetail bool
 	// File receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
 	File func() (file *os.File, padding uint64, err error)
 }
@@ -122,6 +124,14 @@ type server struct {
 }
 
 func (s *server) write(m Message) error {
+	if s.o.NoDetail {
+		switch detailed := m.(type) {
+		case *Advance:
+			return nil
+		case *Progress:
+			m = &Progress{Steps: detailed.Steps}
+		}
+	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	return Write(s.out, m)
