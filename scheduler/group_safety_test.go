@@ -223,6 +223,21 @@ func TestHelperThatHoldsAStepUpIsEndedInsteadOfItsCoordinator(t *testing.T) {
 	}
 }
 
+func TestHungCoordinatorIsEndedIfOnlyAGroupCouldReplaceIt(t *testing.T) {
+	l := newLive(t, 0)
+	l.join("large", 16<<30)
+	l.workers["large"].stuck = true
+	l.step(heavy(1, "t"))
+	for _, id := range []WorkerID{"a", "b", "c", "d"} {
+		l.join(id, 2<<30)
+	}
+	first := l.grants[0]
+	l.pass(10*first.Predicted + 3*time.Minute)
+	if l.workers["large"].part(first.Fence).Job == first.Job {
+		t.Errorf("the hung part still runs after %v", l.at.Sub(start))
+	}
+}
+
 func TestUnreliableHelperTakesOverWithTheOnlyTraces(t *testing.T) {
 	l := newLive(t, 2)
 	attachedLengthy(l)

@@ -43,6 +43,9 @@ func (l *lease) pausableFor(j *job) bool {
 	if l.preempts() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
+	if l.job.attached() && l.split() && l.roster.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
+		return false
+	}
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
 	if l.open() {
@@ -72,7 +75,7 @@ func (l *lease) loss(now time.Time) time.Duration {
 // killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) killable(now time.Time) bool {
-	return l.job.killed < l.length(now) && !l.job.caller.absent && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+	return l.job.killed < l.length(now) && !l.job.caller.absent && !l.job.caller.excused && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.over() && (other.job.attached() || other.job.Class == Consensus)
 	})
 }

@@ -115,6 +115,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 	}
 	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
 	c.job.group.failures++
+	c.roster.faulted = true
 	seen.forgiven = 0
 	c.limitStall(0)
 }
@@ -150,7 +151,12 @@ func (p *groups) needsRestart(c *lease) bool {
 	if j.caller.absent {
 		return false
 	}
-	return p.oversized(j) || j.neverHedged() && p.s.hasAlternative(j, func(d *device) bool { return d.worker == c.device.worker })
+	sameWorker := func(d *device) bool { return d.worker == c.device.worker }
+	if p.s.hasAlternative(j, sameWorker) {
+		return j.neverHedged()
+	}
+	others := slices.DeleteFunc(p.s.filter(j, forGather).among(p.s.devices), sameWorker)
+	return p.oversized(j) || roomOfAll(j, others) >= j.Shape.Blocks
 }
 
 // stepped begins the wait for the next step.

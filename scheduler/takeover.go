@@ -116,7 +116,7 @@ func (p *groups) rescue() {
 		return
 	}
 	for _, d := range p.s.devices {
-		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.held() > 0 {
+		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.held() > 0 && p.s.allows(forRescue, j, d) {
 			p.takeOver(j)
 		}
 	}

@@ -25,10 +25,10 @@ func (m *member) beginLastStep() time.Duration {
 // limitLastStep asks the worker's books regularly whether the helper may go on.
 func (m *member) limitLastStep() {
 	pulses := m.part.Pulses.Load()
-	if m.hang.kind != stopped && m.worker.grows {
-		m.part.Pulses.Add(1)
-	}
 	m.worker.after(workerstate.TakeoverWait, func() {
+		if m.hang.kind != stopped && m.worker.grows && !m.slot.paused {
+			m.part.Pulses.Add(1)
+		}
 		switch {
 		case m.slot.stopping != m:
 		case m.part.MayEndStep(pulses):

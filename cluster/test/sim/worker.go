@@ -195,7 +195,12 @@ func (w *worker) stopPart(e workerstate.Stop) {
 		if m := w.members[p]; m != nil && p.Helps() {
 			took += m.beginLastStep()
 		}
-		w.plan(p, ending{took: took, err: context.Canceled})
+		if last := (ending{took: took, err: context.Canceled}); s.paused && p.Helps() { // It ends its step after the guest.
+			s.ending = last
+			s.ends = s.guest.ends + took
+		} else {
+			w.plan(p, last)
+		}
 	}
 	if m := w.members[p]; m != nil {
 		m.leave()
