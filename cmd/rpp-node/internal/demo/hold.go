@@ -66,7 +66,7 @@ func (h *hold) pause(ctx context.Context, d pausable, t *worker.Task) {
 		case <-ctx.Done():
 			waiting = false
 		case <-time.After(holdPulse):
-			t.Progress(0)
+			t.Progress(device.Progress{})
 		}
 	}
 	h.mu.Lock()

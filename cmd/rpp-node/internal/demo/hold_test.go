@@ -36,7 +36,7 @@ func TestHoldLastsUntilAHelperHasTheTraces(t *testing.T) {
 				defer cancel()
 				var pulses atomic.Int32
 				h, d := newHold(), new(fakeDevice)
-				task := &worker.Task{Role: device.Conducts | device.Open, Progress: func(uint64) { pulses.Add(1) }}
+				task := &worker.Task{Role: device.Conducts | device.Open, Progress: func(device.Progress) { pulses.Add(1) }}
 				h.starts(task)
 				go h.reaches(ctx, d, task, "trace")
 				<-h.begun
