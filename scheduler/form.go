@@ -53,8 +53,8 @@ func (p *groups) earliest(j *job) []*device {
 	return nil
 }
 
-// chooseCoordinator moves a device to the front if the others could not compute its blocks. If such a helper hung, the
-// coordinator would make no step either, and would be blamed. A worker whose proof was rejected only helps, because an
+// chooseCoordinator moves a device to the front if the others could not compute its blocks. If such a helper hung, a
+// coordinator of 0.5.0 would be blamed, because it does not say for whom it waits. A worker whose proof was rejected only helps, because an
 // audit can expose the results of a helper.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {

@@ -88,10 +88,14 @@ func (p *groups) reviveAbandoned(j *job) {
 }
 
 // forgetStaleGroup is for a new leader that has first heard of another group of the job, from helpers alone. That group has
-// probably ended if it is older than the part's group, or if all its helpers have finished.
+// probably ended if it is older than the part's group, or if all its helpers have finished. A group whose coordinator has
+// reconnected is forgotten only if nothing is left of it.
 func (p *groups) forgetStaleGroup(j *job, r Resident) {
 	last := j.group.last
-	if last == nil || last.confirmed || j.group.spoiled {
+	if last == nil || j.group.spoiled {
+		return
+	}
+	if last.confirmed && (len(j.group.heirs) > 0 || j.hasHelpers(last) || !last.seats[0].missing.IsZero()) {
 		return
 	}
 	if len(j.group.heirs) == 0 || last.seats[0].Fence.Less(r.Crew[0].Fence) {
