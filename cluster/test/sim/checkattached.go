@@ -144,9 +144,6 @@ func (s *watch) checkMemory(g scheduler.Grant) {
 		if d.Paused == g.Job { // It has got a guest in the same step.
 			jobs = remove(jobs, d.Running)
 		}
-		if x := s.slot(id); x.paused && x.part.Job == g.Job { // The seat succeeds a paused helper, and begins after the guest.
-			jobs = remove(jobs, x.guest.part.Job)
-		}
 		if slices.Contains(jobs, g.Job) && len(remove(jobs, g.Job)) > 0 { // The same step may have pre-empted the seat.
 			s.t.w.violate("%s: %s has other jobs beside its seat in job %x", s.t.v.name, id, g.Job[:4])
 		}
