@@ -123,6 +123,7 @@ func (p *groups) workerJoined(w *worker, e WorkerJoined) {
 	for _, from := range p.s.workers { // any order
 		delete(from.link.cutOff, w.id)
 	}
+	p.disinheritWorker(w)
 }
 
 // bandwidth is the bytes per second that a worker can send to other workers.

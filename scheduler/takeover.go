@@ -34,6 +34,18 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 	}
 }
 
+// disinheritWorker records that a worker has restarted, so that its devices have no results with which they could take over.
+func (p *groups) disinheritWorker(w *worker) {
+	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
+		if d.hold.job != p.forming {
+			d.hold = hold{}
+		}
+		for _, j := range p.s.jobs { // any order
+			j.group.disinherit(d.id)
+		}
+	}
+}
+
 // worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
 func (p *groups) worthHolding(j *job, helper *device) bool {
 	return p.s.long(j, helper) || p.oversized(j) || j.caller.excused
