@@ -56,6 +56,11 @@ func (j *job) hasOtherGroup(r *roster) bool {
 	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster != r })
 }
 
+// hasConnectedAttempt reports whether a worker with a session proves or coordinates the job. Any other attempt may have crashed.
+func (j *job) hasConnectedAttempt() bool {
+	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker.connected })
+}
+
 // prepareAdoption makes room for the group of a running part that needs that group, if the job has no attempt with a lease.
 func (p *groups) prepareAdoption(j *job, d *device, r Resident) {
 	if len(j.leases) > 0 || !r.grouped() || j.rosterOf(r) != nil || !j.owner.mayUse(d) {
@@ -122,7 +127,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 		return ""
 	case !j.state.unproved() || len(j.group.helpers) >= SeatsMax-1 || otherGroup || !j.owner.mayUse(d):
 		return "the job does not need this helper"
-	case known == nil && (j.group.last != nil || len(j.leases) > 0 || r.Fence.Term == p.s.term):
+	case known == nil && (j.group.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
 	case known == nil:
 	case known.seats[0].missing.IsZero() && j.coordinator(known) == nil:
@@ -165,7 +170,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		known.paced = 1
 	}
 	known.share = 0
-	if r.Helps && len(j.leases) == 0 && j.orphaned.IsZero() {
+	if r.Helps && !j.hasConnectedAttempt() && (j.orphaned.IsZero() || len(j.leases) > 0) {
 		j.orphaned = p.s.now
 	}
 	if !r.Helps {

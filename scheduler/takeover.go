@@ -74,7 +74,7 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 // an earlier attempt has reconnected first, because the order in which workers reconnect says nothing about their progress.
 func (p *groups) endIfAbandoned(j *job) {
 	r := j.group.last
-	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted })
+	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
 	if r == nil || r.seats[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}

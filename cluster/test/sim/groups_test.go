@@ -84,6 +84,7 @@ func TestRareSituations(t *testing.T) {
 		"a group returns after a new leader has seen its takeover fail":                {1094299, Seams{Groups: true}},
 		"a takeover needs a helper that is paused":                                     {1202034, Seams{Groups: true}},
 		"all members of a new group restart before they have the witness":              {1203122, Seams{Groups: true}},
+		"a helper returns just after the worker of a new attempt has crashed":          {1206505, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},
