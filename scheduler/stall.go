@@ -16,6 +16,9 @@ const stepLeases = 3
 // overdueFactor is the multiple of its limit after which a step without helpers counts as a hang.
 const overdueFactor = 4
 
+// sharedStepMax bounds stepShare if the coordinator has a helper, or needs one.
+const sharedStepMax = 0.75
+
 // progress is what the heartbeats have said about a part of a group.
 type progress struct {
 	pulses, steps uint64
@@ -206,13 +209,22 @@ func (p *groups) keepStepLimit(c *lease) {
 
 // stepWork is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
 func (p *groups) stepWork(c *lease) time.Duration {
-	return max(scale(float64(c.device.run(c.job))*min(p.shareOf(c), 1)), c.progress.work, c.progress.longest)
+	return max(scale(float64(c.device.run(c.job))*p.stepShare(c)), c.progress.work, c.progress.longest)
+}
+
+// stepShare is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
+// one device, but only because it repeats work in every step.
+func (p *groups) stepShare(c *lease) float64 {
+	if len(c.members()) == 1 && p.shareOf(c) < stuckShare {
+		return min(p.shareOf(c), 1)
+	}
+	return min(p.shareOf(c), sharedStepMax)
 }
 
 // pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least
 // half as much as all members. Without helpers, it is the time on the coordinator's device.
 func (p *groups) pairTime(c *lease) time.Duration {
-	share := (1 + min(p.shareOf(c), 1)) / 2
+	share := (1 + p.stepShare(c)) / 2
 	for _, h := range c.members()[1:] {
 		slow := slowness(h.device, c.device, c.job)
 		share = max(share, slow/(1+slow))

@@ -37,12 +37,25 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 // disinheritWorker records that a worker has restarted, so that its devices have no results with which they could take over.
 func (p *groups) disinheritWorker(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
-		if d.hold.job != p.forming {
-			d.hold = hold{}
-		}
 		for _, j := range p.s.jobs { // any order
-			j.group.disinherit(d.id)
+			p.releaseHeir(j, d)
 		}
+	}
+}
+
+// neverStarted is for a cancelled part that its worker had not begun. Such a helper has no results, so a new group is better
+// than a takeover. The helper of an attached job may have the traces, and a successor has the results of its former part.
+func (p *groups) neverStarted(l *lease) {
+	if l.helps() && !l.running() && !l.job.attached() && !l.roster.resumed {
+		p.releaseHeir(l.job, l.device)
+	}
+}
+
+// releaseHeir records that the device will not take over the job.
+func (p *groups) releaseHeir(j *job, d *device) {
+	j.group.disinherit(d.id)
+	if d.hold.job == j && j != p.forming {
+		d.hold = hold{}
 	}
 }
 

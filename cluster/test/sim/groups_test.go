@@ -85,6 +85,8 @@ func TestRareSituations(t *testing.T) {
 		"a takeover needs a helper that is paused":                                     {1202034, Seams{Groups: true}},
 		"all members of a new group restart before they have the witness":              {1203122, Seams{Groups: true}},
 		"a helper returns just after the worker of a new attempt has crashed":          {1206505, Seams{Groups: true}},
+		"the coordinator of an overloaded group hangs":                                 {1209034, Seams{Groups: true}},
+		"a coordinator is quarantined before its helper has started":                   {1211087, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},
