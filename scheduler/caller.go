@@ -112,7 +112,7 @@ func (p *attachments) checkCallers() {
 				p.s.dequeue(j)
 				j.decision = waiting(WaitCaller)
 			}
-			if len(j.group.helpers) > 0 && len(j.leases) > 0 && j.leases[0].unfed() { // A whole group would wait for the traces.
+			if len(j.group.helpers) > 0 && len(j.leases) > 0 && p.leftUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.roster == nil || !l.roster.resumed {
 					j.group.startOver() // The helpers have no results, so they do not take over.
@@ -131,6 +131,12 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
 		}
 	}
+}
+
+// leftUnfed reports whether a lease was still unfed after its caller had left. A worker that is cut off from the leader may
+// have received the traces.
+func (p *attachments) leftUnfed(l *lease) bool {
+	return l.unfed() && l.device.worker.seen.After(l.job.caller.seen.Add(p.s.config.CallerInterval()))
 }
 
 // heardAgainBy is when the callers and the workers should have reached a leader that was suspended.
