@@ -112,7 +112,7 @@ func (p *attachments) checkCallers() {
 				p.s.dequeue(j)
 				j.decision = waiting(WaitCaller)
 			}
-			if len(j.group.helpers) > 0 && len(j.leases) > 0 && p.leftUnfed(j.leases[0]) { // A whole group would wait for the traces.
+			if len(j.group.helpers) > 0 && len(j.leases) > 0 && p.surelyUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.roster == nil || !l.roster.resumed {
 					j.group.startOver() // The helpers have no results, so they do not take over.
@@ -133,10 +133,11 @@ func (p *attachments) checkCallers() {
 	}
 }
 
-// leftUnfed reports whether a lease was still unfed after its caller had left. A worker that is cut off from the leader may
+// surelyUnfed reports whether a lease is known to be unfed. A worker that is cut off from the leader may
 // have received the traces.
-func (p *attachments) leftUnfed(l *lease) bool {
-	return l.unfed() && l.device.worker.seen.After(l.job.caller.seen.Add(p.s.config.CallerInterval()))
+func (p *attachments) surelyUnfed(l *lease) bool {
+	w := l.device.worker
+	return l.unfed() && w.connected && p.s.now.Sub(w.seen) <= p.s.config.SilentAfter
 }
 
 // heardAgainBy is when the callers and the workers should have reached a leader that was suspended.

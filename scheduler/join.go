@@ -146,6 +146,9 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
 		return false
 	}
+	if !r.Helps && len(j.leases) > 0 && j.leases[0].unfed() { // This comes first, so that a coordinator keeps its helpers.
+		s.cancel(j.leases[0], "an earlier worker is back, and has the traces")
+	}
 	var l *lease
 	if r.grouped() {
 		l = s.groups.adopt(j, d, r)
@@ -160,9 +163,6 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true
-	}
-	if other := j.leases[0]; other != l && other.unfed() {
-		s.cancel(other, "an earlier worker is back, and has the traces")
 	}
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells
