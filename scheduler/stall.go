@@ -16,7 +16,7 @@ const stepLeases = 3
 // overdueFactor is the multiple of its limit after which a step without helpers counts as a hang.
 const overdueFactor = 4
 
-// sharedStepMax bounds stepShare if the coordinator has a helper, or needs one.
+// sharedStepMax is the largest fraction of the whole proof's time that one step of a split is expected to take.
 const sharedStepMax = 0.75
 
 // progress is what the heartbeats have said about a part of a group.
@@ -84,9 +84,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	if state.Steps != seen.steps || seen.pulses == 0 {
 		l.stepped(state.Steps, p.s.now)
 	}
-	if seen.unaidedWork == 0 && p.leftAlone(l) {
-		seen.unaidedWork = p.stepWork(l)
-	}
+	p.noteIfAlone(l)
 	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
@@ -123,10 +121,15 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 	c.limitStall(0)
 }
 
-// leftAlone reports whether all helpers have left a coordinator that has the memory to continue.
-func (p *groups) leftAlone(c *lease) bool {
-	stays := func(at seat) bool { return !at.Left }
-	return c.coordinates() && !slices.ContainsFunc(c.roster.seats[1:], stays) && p.shareOf(c) < stuckShare
+// noteIfAlone makes the present step an unaided step, if all helpers have left a coordinator that has the memory to continue.
+func (p *groups) noteIfAlone(c *lease) {
+	seen := &c.progress
+	if !c.coordinates() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
+		return
+	}
+	if !slices.ContainsFunc(c.roster.seats[1:], func(at seat) bool { return !at.Left }) {
+		seen.unaidedWork = max(scale(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
+	}
 }
 
 // stepOverdue recalls the helpers of a coordinator whose unaided step has exceeded its limit. A job that cannot be hedged
@@ -199,6 +202,7 @@ func (p *groups) inheritStep(l *lease, state DeviceState) {
 // keepStepLimit is called before a group grows, because the new members do not shorten the step that is under way.
 func (p *groups) keepStepLimit(c *lease) {
 	seen := &c.progress
+	p.noteIfAlone(c)
 	seen.work = p.stepWork(c)
 	if !c.coordinates() {
 		seen.unaidedWork = max(c.device.run(c.job), seen.longest, seen.unaidedWork)
