@@ -99,6 +99,9 @@ func (g *jobGroup) disinherit(id DeviceID) {
 	g.heirs = slices.DeleteFunc(g.heirs, func(x DeviceID) bool { return x == id })
 }
 
+// disinheritAll keeps the former helpers from taking over.
+func (g *jobGroup) disinheritAll() { g.heirs = nil }
+
 // startOver lets the job be split as if it had had no group. Its former helpers do not take over.
 func (g *jobGroup) startOver() { g.closed, g.heirs = false, nil }
 

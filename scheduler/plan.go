@@ -37,6 +37,8 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.owner.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
+	case j.killed > 0 && j.group.last != nil && !j.group.last.open: // Such a group cannot be paused, so it would be killed again.
+		return nil, "its last group was pre-empted"
 	case j.group.closed || j.blame.alone || j.checks.wanted > 1 || len(j.blame.avoided) > 0 || len(j.group.helpers) > 0:
 		return nil, "an attempt has failed"
 	case j.group.moreComing || p.othersWait(j):

@@ -223,7 +223,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	p.s.fairness.takeTurn(j)
 	victim.job.killed += victim.loss(p.s.now)
 	if victim.coordinates() && !victim.open() {
-		victim.job.group.endSplitting()
+		victim.job.group.disinheritAll()
 	}
 	p.countKill(j, victim, victim.ran(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.

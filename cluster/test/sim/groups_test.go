@@ -90,6 +90,7 @@ func TestRareSituations(t *testing.T) {
 		"a group is cut off from the leader while it receives its traces":              {1213608, Seams{Groups: true}},
 		"a coordinator returns with a helper just after their takeover was granted":    {1216895, Seams{Groups: true}},
 		"a hung coordinator's only helper is replaced between two heartbeats":          {1218485, Seams{Groups: true}},
+		"a group of an older release is pre-empted before an upgrade":                  {1223113, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},
@@ -101,9 +102,12 @@ func TestRareSituations(t *testing.T) {
 		"two coordinators of one proof hang":                                           {700790, Seams{Groups: true}},
 		"only helpers have the traces after an election":                               {700099, Seams{Groups: true}},
 	} {
-		for _, v := range Run(c.seed, c.seams, nil).Violations {
-			t.Errorf("%s: %s", name, v)
-		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, v := range Run(c.seed, c.seams, nil).Violations {
+				t.Error(v)
+			}
+		})
 	}
 }
 
