@@ -44,9 +44,16 @@ func (p *groups) disinheritWorker(w *worker) {
 }
 
 // neverStarted is for a cancelled part that its worker had not begun. Such a helper has no results, so a new group is better
-// than a takeover. The helper of an attached job may have the traces, and a successor has the results of its former part.
+// than a takeover, unless it may have attached traces or the results of a former part.
 func (p *groups) neverStarted(l *lease) {
-	if l.helps() && !l.running() && !l.job.attached() && !l.roster.resumed {
+	if !l.helps() || l.running() {
+		return
+	}
+	useful := l.job.attached()
+	if l.roster.resumed { // The workers of a closed group run a release that kills a former part instead of waiting for its step.
+		useful = l.open() || p.s.now.Sub(l.granted) <= p.s.config.Lease
+	}
+	if !useful {
 		p.releaseHeir(l.job, l.device)
 	}
 }

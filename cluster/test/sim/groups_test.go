@@ -91,6 +91,7 @@ func TestRareSituations(t *testing.T) {
 		"a coordinator returns with a helper just after their takeover was granted":    {1216895, Seams{Groups: true}},
 		"a hung coordinator's only helper is replaced between two heartbeats":          {1218485, Seams{Groups: true}},
 		"a group of an older release is pre-empted before an upgrade":                  {1223113, Seams{Groups: true}},
+		"two successors of an older release lose their traces":                         {1229495, Seams{Groups: true}},
 		"one step refuses a helper and recalls another":                                {827078, Seams{Groups: true}},
 		"a tenant at its limit recalls its own helper":                                 {1606, Seams{Groups: true}},
 		"an adopted group has too few helpers left":                                    {810115, Seams{Groups: true}},
