@@ -1,6 +1,7 @@
 package p3
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,6 +170,7 @@ func collect(builders []*air.Builder) (*air.Circuit, error) {
 		return nil, fmt.Errorf("%w: a circuit needs at least one table", air.ErrCircuit)
 	}
 	var tables []air.Table
+	widths := busWidths{}
 	for i, b := range builders {
 		switch {
 		case b == nil || b.Field() != field.KoalaBear && b.Field() != field.BabyBear:
@@ -176,8 +178,8 @@ func collect(builders []*air.Builder) (*air.Circuit, error) {
 		case b.Field() != builders[0].Field():
 			return nil, fmt.Errorf("%w: table %d is over %s, but table 0 is over %s", air.ErrCircuit, i, b.Field().Name(), builders[0].Field().Name())
 		}
-		t := b.Table()
-		if err := checkTable(b.Field(), &t, notesOf(b)); err != nil {
+		t, notes := b.Table(), notesOf(b)
+		if err := cmp.Or(checkTable(b.Field(), &t, notes), widths.add(&t, notes)); err != nil {
 			return nil, fmt.Errorf("%w: table %d (%q): %w", air.ErrCircuit, i, t.Name, err)
 		}
 		tables = append(tables, t)
@@ -211,6 +213,24 @@ func checkTable(f *field.Field, t *air.Table, notes authoring.Notes) error {
 		if _, err := toElements(f, notes.Periodic[k].Values); err != nil {
 			return atSite(fmt.Errorf("periodic column %d: %w", k, err), notes.Periodic[k].Site)
 		}
+	}
+	return nil
+}
+
+// busWidths has the number of fields in the first message of each bus.
+type busWidths map[string]int
+
+// add records the buses of a table, and names the source line of a message that has another width.
+func (w busWidths) add(t *air.Table, notes authoring.Notes) error {
+	for k, l := range t.Lookups {
+		if l.Kind == air.Local {
+			continue
+		}
+		width := len(l.Tuples[0].Fields)
+		if first, known := w[l.Bus]; known && width != first {
+			return atSite(fmt.Errorf("a message has %d fields on bus %q, which carries %d", width, l.Bus, first), siteOf(notes.Lookups, k))
+		}
+		w[l.Bus] = width
 	}
 	return nil
 }

@@ -36,8 +36,8 @@ type Config struct {
 	// BlindBuses adds random messages between the tables that share a bus, so that a proof does not confirm a guess of
 	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.
 	BlindBuses bool
-	// MemoryLimit bounds the predicted bytes that one call of Compile, Prove or Export adds to the process. The default is
-	// whatever the operating system grants.
+	// MemoryLimit bounds the predicted bytes that the running calls of Compile, Prove and Export, on any circuit, add to the
+	// process. A call waits if it fits only without the others. The default is whatever the operating system grants.
 	MemoryLimit int64
 	// Logger receives the warnings of Compile. The default is slog.Default().
 	Logger *slog.Logger

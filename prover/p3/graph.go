@@ -45,7 +45,7 @@ func (g *graph) unreadPublics(except []int) (unread []int) {
 	for _, i := range except {
 		read[i] = true
 	}
-	for id, reached := range g.reach(slices.Concat(g.table.Constraints, g.table.LookupNodes())) {
+	for id, reached := range g.reach(g.effectiveRoots()) {
 		if n := g.table.Nodes[id]; reached && n.Op == air.OpPublic {
 			read[n.A] = true
 		}
@@ -56,6 +56,24 @@ func (g *graph) unreadPublics(except []int) (unread []int) {
 		}
 	}
 	return unread
+}
+
+// effectiveRoots returns the nodes of the constraints and messages, except those that fixed values turn off on every row.
+func (g *graph) effectiveRoots() (roots []air.NodeID) {
+	for _, constraint := range g.table.Constraints {
+		if g.signs[constraint] != 0 {
+			roots = append(roots, constraint)
+		}
+	}
+	for _, l := range g.table.Lookups {
+		for _, message := range l.Tuples {
+			if g.signs[message.Count] != 0 {
+				roots = append(roots, message.Count)
+				roots = append(roots, message.Fields...)
+			}
+		}
+	}
+	return roots
 }
 
 // vanishesWith reports whether a count is zero wherever one of the conditions is, because it has all their factors.

@@ -48,15 +48,15 @@ func (c *Config) withMemory(ctx context.Context, d demand, work func() error) er
 		return fmt.Errorf("%w: the call needs %d MiB, but Config.MemoryLimit is %d MiB; raise the limit, or use fewer threads or shorter tables",
 			ErrMemory, driver.Mebibytes(bytes), c.MemoryLimit>>20)
 	}
-	err := runReserved(ctx, d, work)
+	err := runReserved(ctx, d, c.MemoryLimit, work)
 	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {
 		return fmt.Errorf("%w: %w", ErrMemory, err)
 	}
 	return err
 }
 
-func runReserved(ctx context.Context, d demand, work func() error) (err error) {
-	if err := reserve(ctx, d); err != nil {
+func runReserved(ctx context.Context, d demand, limit int64, work func() error) (err error) {
+	if err := reserve(ctx, d, limit); err != nil {
 		return err
 	}
 	defer unreserve(d)
@@ -72,10 +72,10 @@ var running struct {
 }
 
 // reserve checks in advance that the process can get the memory, because Go ends a program whose heap cannot grow.
-// If it does not fit beside the running calls, it waits for those calls.
-func reserve(ctx context.Context, d demand) error {
+// If it does not fit beside the running calls, it waits for those calls. The limit is Config.MemoryLimit.
+func reserve(ctx context.Context, d demand, limit int64) error {
 	for {
-		retry, err := tryReserve(d)
+		retry, err := tryReserve(d, limit)
 		if retry == nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func reserve(ctx context.Context, d demand) error {
 }
 
 // tryReserve reserves the memory, refuses it, or returns a channel that says when to try again.
-func tryReserve(d demand) (retry chan struct{}, err error) {
+func tryReserve(d demand, limit int64) (retry chan struct{}, err error) {
 	if d == (demand{}) {
 		return nil, nil
 	}
@@ -96,7 +96,7 @@ func tryReserve(d demand) (retry chan struct{}, err error) {
 	defer running.Unlock()
 	total := running.bytes + d.mapped + d.heap
 	need := total + min(total, arenaBytes)
-	if memory.Probe(need) != nil {
+	if limit > 0 && total > limit || memory.Probe(need) != nil {
 		if running.bytes > 0 {
 			retry = make(chan struct{})
 			running.waiters = append(running.waiters, retry)

@@ -31,7 +31,7 @@ const (
 		"use them only as conditions of When, or use a column of zeros and ones"
 	selectorInMessage = "a message depends on First, Last or Transition, which need not be 1 on their rows; use a column of zeros and ones"
 	noRow             = "the selectors of a constraint exclude each other, so it applies to no row; do not nest them"
-	unreadPublic      = "no constraint or message reads public value %d%s, so any value can be proved; constrain it, or declare it with BindPublic"
+	unreadPublic      = "no constraint or message reads public value %d%s on any row, so any value can be proved; constrain it, or declare it with BindPublic"
 	unboundPeriodic   = "a proof is not bound to the periodic values of its statement, so a prover that chooses them can prove a false claim; " +
 		"use FixedPeriodic, or set Config.Strict for both the prover and the verifier"
 	oneSidedBus = "nothing %s the messages of bus %q; check the name of the bus, and pass all its tables to Compile"

@@ -43,6 +43,14 @@ func (d *draft) compile() (string, error) {
 	return log.String(), err
 }
 
+// inHelpers returns a function that calls body through many other functions.
+func inHelpers(depth int, body func()) func() {
+	if depth == 0 {
+		return body
+	}
+	return inHelpers(depth-1, func() { body() })
+}
+
 // Each mistake is a function of one line, which the warning and the error must name.
 func TestMistakesAreLoggedOrRefused(t *testing.T) {
 	f := field.KoalaBear
@@ -61,6 +69,7 @@ func TestMistakesAreLoggedOrRefused(t *testing.T) {
 		},
 		"belongs to another table": {
 			func(d *draft) { d.a.When(d.a.First(), func() { d.b.AssertZero(d.x) }) },
+			func(d *draft) { d.a.When(d.a.First(), inHelpers(30, func() { d.b.AssertZero(d.x) })) },
 			func(d *draft) { d.a.If(d.a.Main(1), func() { d.b.Provide("bus", d.x, d.x) }) },
 		},
 		"Not and sums": {
@@ -207,5 +216,38 @@ func TestCountWithBothSignsIsNoMistake(t *testing.T) {
 	d.b.Send("signed", d.x, 1, d.bit)
 	if warnings, err := d.compile(); warnings != "" || err != nil {
 		t.Errorf("warnings %q, error %v", warnings, err)
+	}
+}
+
+func TestPublicValueThatNoRowReadsIsRefused(t *testing.T) {
+	f := field.KoalaBear
+	for name, read := range map[string]func(b *air.Builder, selector uint64){
+		"a preprocessed selector": func(b *air.Builder, selector uint64) {
+			b.SetPreprocessed(1, []field.Elem{0, 0, 0, f.FromUint(selector)})
+			b.When(b.Prep(0), func() { b.AssertEqual(b.Main(0), b.Public(0)) })
+		},
+		"a periodic selector": func(b *air.Builder, selector uint64) {
+			b.If(b.FixedPeriodic(0, selector), func() { b.AssertEqual(b.Main(0), b.Public(0)) })
+		},
+		"a constant count": func(b *air.Builder, selector uint64) { b.Send("bus", b.Const(selector), 1, b.Public(0)) },
+	} {
+		for selector := range uint64(2) {
+			d := newDraft()
+			d.b = air.NewBuilder(f, "b", 1, 1)
+			read(d.b, selector)
+			if _, err := d.compile(); errors.Is(err, air.ErrCircuit) != (selector == 0) {
+				t.Errorf("%s of %d: %v", name, selector, err)
+			}
+		}
+	}
+}
+
+func TestMessageOfAnotherWidthNamesItsLine(t *testing.T) {
+	d := newDraft()
+	_, _, line, _ := runtime.Caller(0)
+	d.b.Send("bus", d.bit, 1, d.x, d.x)
+	_, err := p3.Compile(p3.Config{}, d.a, d.b)
+	if want := fmt.Sprintf("(mistakes_test.go:%d)", line+1); !errors.Is(err, air.ErrCircuit) || !strings.Contains(err.Error(), want) {
+		t.Errorf("%v, want a refusal with %s", err, want)
 	}
 }

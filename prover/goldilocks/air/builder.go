@@ -76,7 +76,7 @@ func (b *Builder) record(calls *[]authoring.Call) {
 	*calls = append(*calls, call)
 }
 
-// Extend starts from a table's graph: its nodes keep their numbers, its constraints are
+// Extend starts from a table's graph: its nodes keep their numbers, its constraints and messages are
 // left to the caller, and there are more main columns and public values behind its own.
 // The table itself is not changed. A Table has no periodic values, so its periodic columns become like those of NewPeriodic.
 func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
@@ -98,7 +98,7 @@ func (b *Builder) Node(id NodeID) Expr { return Expr{b, id} }
 // Field is the field of the table.
 func (b *Builder) Field() *field.Field { return b.f }
 
-// SetPreprocessed gives the table its preprocessed columns, row-major.
+// SetPreprocessed gives the table its preprocessed columns, row-major. Make the elements with Field.FromUint.
 func (b *Builder) SetPreprocessed(width int, values []field.Elem) {
 	b.table.PrepWidth, b.table.Prep = width, values
 }
@@ -189,7 +189,7 @@ func (b *Builder) checkPublic(i int) {
 	}
 }
 
-// Const is a constant.
+// Const is an integer constant, which is reduced by the modulus of the field.
 func (b *Builder) Const(v uint64) Expr { return b.Elem(b.f.FromUint(v)) }
 
 // Elem is a constant field element.

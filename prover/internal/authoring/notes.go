@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unique"
 )
 
 // Notes belong to one builder. They have no calls if a built-in circuit or the prover has made the builder.
@@ -35,20 +36,24 @@ type Periodic struct {
 	Values []uint64 // nil if each statement has its own values
 }
 
-// Site is the top of a call stack. The zero value is an unknown site.
-type Site [10]uintptr
+// stack is deep enough to show a call of When around many layers of helper functions.
+type stack [64]uintptr
+
+// Site is the top of a call stack. Equal sites share their memory. The zero value is an unknown site.
+type Site struct{ stack unique.Handle[stack] }
 
 // Here returns the site from which its caller was called.
-func Here() (s Site) {
+func Here() Site {
+	var s stack
 	runtime.Callers(3, s[:])
-	return s
+	return Site{unique.Make(s)}
 }
 
 // CalledByAuthor reports whether its caller was called from outside the prover and its built-in circuits.
 func CalledByAuthor() bool {
-	var s Site
-	runtime.Callers(3, s[:1])
-	frame, _ := runtime.CallersFrames(s[:1]).Next()
+	caller := make([]uintptr, 1)
+	runtime.Callers(3, caller)
+	frame, _ := runtime.CallersFrames(caller).Next()
 	return isAuthors(frame)
 }
 
@@ -59,7 +64,11 @@ func isAuthors(frame runtime.Frame) bool {
 // Frames returns the calls, beginning with the innermost.
 func (s Site) Frames() iter.Seq[runtime.Frame] {
 	return func(yield func(runtime.Frame) bool) {
-		counters := slices.DeleteFunc(slices.Clone(s[:]), func(pc uintptr) bool { return pc == 0 })
+		if s == (Site{}) {
+			return
+		}
+		padded := s.stack.Value()
+		counters := slices.DeleteFunc(padded[:], func(pc uintptr) bool { return pc == 0 })
 		frames := runtime.CallersFrames(counters)
 		for more := len(counters) > 0; more; {
 			var frame runtime.Frame
