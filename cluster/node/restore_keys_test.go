@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/testenv"
 )
 
 // keyHolder is a device that keeps as many keys as it has room for.
@@ -34,6 +35,9 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 	d.tries++
 	if d.failsOnce.Swap(false) {
 		return errors.New("the device was killed")
+	}
+	if t.Beside != nil && len(d.use.Held) >= d.room {
+		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.HeldKey) bool { return !slices.Contains(t.Beside, k) })
 	}
 	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.room {
 		d.use.Loads++
@@ -94,5 +98,40 @@ func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
 		d.restart(all)
 		time.Sleep(time.Minute)
 		poll.True(t, "the keys have returned after a failure", hasAll)
+	})
+}
+
+// proveWith counts a short job, after which its key is the only key that the device has.
+func (d *keyHolder) proveWith(key device.HeldKey) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.use.Hits++
+	d.use.Held = []device.HeldKey{key}
+}
+
+func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
+	testenv.FullOnly(t, "runs a cluster for eight virtual minutes")
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 0)
+		d := &keyHolder{standIn: standIn{w, "worker-1/0"}, room: 1}
+		w.device = d
+		w.add("worker-1")
+		_, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
+		check(t, err)
+		poll.True(t, "a key is loaded", func() bool { return len(d.Keys().Held) == 1 })
+		preloaded, users := d.Keys().Held, device.HeldKey{Fingerprint: [32]byte{1}}
+
+		d.restart(1)
+		for range 2 {
+			d.proveWith(users)
+			time.Sleep(3 * time.Minute)
+			if !slices.Contains(d.Keys().Held, users) {
+				t.Fatal("a user's key was evicted three minutes after its job")
+			}
+		}
+		time.Sleep(2*time.Minute + 5*time.Second)
+		if held := d.Keys().Held; !slices.Equal(held, preloaded) {
+			t.Errorf("the idle device has the keys %x, want %x", held, preloaded)
+		}
 	})
 }

@@ -27,7 +27,8 @@ type preloader struct {
 	dh        *Host
 	device    worker.Device // as NewDevice returned it
 	index     int           // among the worker's devices
-	refusedAt keyCounts     // when a lost key last had no room; it belongs to run
+	spell     idleSpell     // it belongs to run
+	refusedAt keyRoom       // when a lost key last had no room; it belongs to run
 	retryAt   time.Time     // after a lost key has failed to load; it belongs to run
 	retryWait time.Duration // the latest such wait; it belongs to run
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
@@ -14,32 +15,57 @@ import (
 // failure doubles the wait, up to retryAfterMax.
 const retryAfter, retryAfterMax = time.Minute, 24 * time.Hour
 
-// keyCounts changes whenever the keys of a device change.
-type keyCounts struct {
-	loads uint64
-	held  int
+// displaceAfter is how long a device must have had no job before a preloaded key may evict other keys. A user's key can
+// take long to build, so it must survive the pause between two of its jobs.
+const displaceAfter = 5 * time.Minute
+
+// keyRoom changes whenever a key that did not fit may fit.
+type keyRoom struct {
+	loads    uint64
+	held     int
+	displace bool
 }
 
-func countsOf(use worker.KeyUse) keyCounts { return keyCounts{use.Loads, len(use.Held)} }
+func roomOf(use worker.KeyUse, displace bool) keyRoom {
+	return keyRoom{loads: use.Loads, held: len(use.Held), displace: displace}
+}
 
-// restore loads the preloaded keys that the device has lost to a restart or to a large job. It evicts no key, and stops
-// when the device gets work. A key that does not fit is tried again only after the device's keys have changed.
+// idleSpell is a period in which a device has lacked keys and has had no job.
+type idleSpell struct {
+	since time.Time
+	tasks uint64 // It reveals a job that began and ended between two checks.
+}
+
+// restore loads the preloaded keys that the device has lost to a restart or to other keys, and stops when the device
+// gets work. A key that does not fit is tried again only after the room for it has changed.
 func (p *preloader) restore(ctx context.Context) {
 	use, _ := worker.KeysOf(p.device)
-	if len(use.Lost) == 0 || countsOf(use) == p.refusedAt || p.dh.Self.Now().Before(p.retryAt) {
+	if len(use.Lost) == 0 || !p.idle() {
+		p.spell = idleSpell{}
 		return
 	}
-	outcomes := p.snapshot().outcomes
+	now := p.dh.Self.Now()
+	if tasks := use.Hits + use.Misses; p.spell.since.IsZero() || p.spell.tasks != tasks {
+		p.spell = idleSpell{since: now, tasks: tasks}
+	}
+	displace := now.Sub(p.spell.since) >= displaceAfter
+	if roomOf(use, displace) == p.refusedAt || now.Before(p.retryAt) {
+		return
+	}
+	preloaded := p.preloaded()
+	var staying []fsm.Key
+	if displace {
+		staying = preloaded
+	}
 	var refused, failed bool
-	defaults, others := byUse(p.dh.View.Keys())
-	for _, k := range slices.Concat(defaults, others) {
-		if outcomes[k.Fingerprint].state != keys.Loaded || !slices.Contains(use.Lost, p.dh.heldKey(k)) {
+	for _, k := range preloaded {
+		if !slices.Contains(use.Lost, p.dh.heldKey(k)) {
 			continue
 		}
 		if !p.idle() {
 			return
 		}
-		switch p.load(ctx, k, nil).state {
+		switch p.load(ctx, k, staying).state {
 		case keys.NoRoom:
 			refused = true
 		case keys.LoadFailed:
@@ -54,8 +80,15 @@ func (p *preloader) restore(ctx context.Context) {
 	p.retryWait = 0
 	if refused {
 		use, _ = worker.KeysOf(p.device)
-		p.refusedAt = countsOf(use)
+		p.refusedAt = roomOf(use, displace)
 	}
+}
+
+// preloaded returns the keys that a request has loaded, the default keys first.
+func (p *preloader) preloaded() []fsm.Key {
+	outcomes := p.snapshot().outcomes
+	defaults, others := byUse(p.dh.View.Keys())
+	return slices.DeleteFunc(slices.Concat(defaults, others), func(k fsm.Key) bool { return outcomes[k.Fingerprint].state != keys.Loaded })
 }
 
 // spareSeat puts restore off after a helper has lost its coordinator. A new key would displace the results that the
