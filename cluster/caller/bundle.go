@@ -15,7 +15,7 @@ import (
 // SubmitBundle submits witnesses as one chain, each in the same way as Submit, and returns the IDs of their jobs.
 // Each child's number is appended to the request's idempotency key, and all children have the same deadline. A
 // *bundle.ChildError names the child that was refused. The jobs before that child continue, but their IDs may not
-// have been checked yet.
+// have been checked yet. If the context ends, all accepted jobs are returned.
 func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int, existing bool)) (ids [][]byte, err error) {
 	if n := len(witnesses); n < 1 || n > bundle.MaxChildren {
 		return nil, fault.New(fault.CodeField, "the bundle has %d children, but must have 1 to %d", n, bundle.MaxChildren)
@@ -37,7 +37,10 @@ func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, wi
 	for i, job := range jobs {
 		req.Witness = witnesses[i]
 		if err := c.checkJob(ctx, req, job); err != nil {
-			return ids[:i], &bundle.ChildError{Child: i + 1, Err: err}
+			if ctx.Err() == nil {
+				ids = ids[:i]
+			}
+			return ids, &bundle.ChildError{Child: i + 1, Err: err}
 		}
 	}
 	return ids, nil

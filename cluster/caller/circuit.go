@@ -2,6 +2,7 @@ package caller
 
 import (
 	"bytes"
+	"errors"
 	"runtime"
 	"sync"
 
@@ -15,6 +16,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
+	"rpp-node/prover/memory"
 )
 
 // Circuit is a user's own circuit in the form in which a cluster registers it. It is safe for concurrent use.
@@ -42,7 +44,7 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 	}
 	s, err := decode.File(definitionFile)
 	if err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, circuitError(err)
 	}
 	return CircuitOf(s)
 }
@@ -52,14 +54,14 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values []byte) ([]byte, error)) (*Circuit, error) {
 	body, values, err := decode.Parts(definitionFile)
 	if err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, circuitError(err)
 	}
 	s, err := decode.Body(body)
 	if err == nil && s.LacksCommitment() {
 		body, err = commit(s, values)
 	}
 	if err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, circuitError(err)
 	}
 	return CircuitWith(bytes.Clone(body), values)
 }
@@ -70,10 +72,24 @@ func Commit(s custom.Circuit, values []byte) (body []byte, err error) {
 	if err := s.ReadValues(bytes.NewReader(values), int64(len(values))); err != nil {
 		return nil, err
 	}
-	if err := s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0); err != nil {
+	if err := commitValues(s); err != nil {
 		return nil, err
 	}
 	return s.Body(), nil
+}
+
+// commitValues returns an error instead of ending the program if the system refuses the memory of the Merkle tree.
+func commitValues(s custom.Circuit) (err error) {
+	defer memory.Catch(&err)
+	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0)
+}
+
+// circuitError blames the circuit for an error, unless this machine lacks memory.
+func circuitError(err error) error {
+	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {
+		return err
+	}
+	return jobspec.CircuitError(err)
 }
 
 // CircuitOf is NewCircuit for a definition that has been decoded. If the definition lacks the commitment to its
@@ -84,8 +100,8 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 	case s.LacksValues():
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
 	case !stated:
-		if err := s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0); err != nil {
-			return nil, jobspec.CircuitError(err)
+		if err := commitValues(s); err != nil {
+			return nil, circuitError(err)
 		}
 	}
 	c, err := CircuitWith(s.Body(), s.Values())
@@ -134,7 +150,7 @@ func (c *Circuit) SlowToRegister() bool { return len(c.values) >= askFirstBytes 
 func openCircuit(body []byte) (*Circuit, error) {
 	s, err := decode.Registered(body)
 	if err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, circuitError(err)
 	}
 	return &Circuit{decoded: s, body: body, fingerprint: blake3.Sum256(body)}, nil
 }

@@ -1,12 +1,16 @@
 package caller
 
-import "regexp"
+import (
+	"regexp"
 
-var plainName = regexp.MustCompile(`^\w[\w .-]{0,63}$`)
+	"rpp-node/cluster/fsm"
+)
+
+var plainName = regexp.MustCompile(`^[\pL\d_][\pL\d_ ./-]*$`)
 
 // DefaultName names a circuit after its first table, if that name is short and plain.
 func DefaultName(c *Circuit) string {
-	if name := c.decoded.Tables()[0].Name; plainName.MatchString(name) {
+	if name := c.decoded.Tables()[0].Name; len(name) <= fsm.MaxCircuitNameBytes && plainName.MatchString(name) {
 		return name
 	}
 	return ""

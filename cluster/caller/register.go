@@ -10,7 +10,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
 )
 
 const (
@@ -32,7 +31,7 @@ func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, 
 // RegisterShowing is RegisterCircuit with a function, which may be nil, that shows the progress.
 func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, name string, show Uploading) (*rppv1.RegisterCircuitResponse, error) {
 	if err := circuit.checkValues(); err != nil {
-		return nil, jobspec.CircuitError(err)
+		return nil, circuitError(err)
 	}
 	req := &rppv1.RegisterCircuitRequest{Tenant: tenant, Name: name, Body: circuit.body}
 	if !circuit.inPieces() {

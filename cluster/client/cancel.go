@@ -44,7 +44,7 @@ func (e *Interrupted) Unwrap() error { return e.Err }
 
 // nameIfInterrupted adds the IDs to the error of a call whose context has ended.
 func nameIfInterrupted(ctx context.Context, err error, ids ...ID) error {
-	if err == nil || ctx.Err() == nil {
+	if err == nil || ctx.Err() == nil || len(ids) == 0 {
 		return err
 	}
 	return &Interrupted{IDs: ids, Err: err}

@@ -6,11 +6,15 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"connectrpc.com/connect"
+
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/prover/air"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
@@ -65,5 +69,39 @@ func TestInterruptedJobIsNamedAndCancelled(t *testing.T) {
 		if job := must(c.Watch(t.Context(), interrupted.IDs[0], nil)); job.State != rppv1.JobState_JOB_STATE_CANCELLED {
 			t.Errorf("hiding %t: the job is %v", hiding, job.State)
 		}
+	}
+}
+
+func TestInterruptedBundleNamesItsAcceptedJobs(t *testing.T) {
+	testenv.FullOnly(t, "needs a cluster")
+	c := must(client.Open("me"))
+	defer c.Close()
+	onStall.Store(new(context.CancelFunc(func() {})))
+	defer onStall.Store(nil)
+	var witnesses [][]byte
+	for _, w := range must(must(circuit.ByName("state")).SampleChain(circuit.SampleOptions{Size: 1, Seed: 1}, 16)) {
+		witnesses = append(witnesses, w.Binary())
+	}
+	accepted := func() []*rppv1.Job {
+		return must(c.API().Jobs.List(t.Context(), connect.NewRequest(&rppv1.ListRequest{Family: "state"}))).Msg.Jobs
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	result := make(chan error, 1)
+	go func() {
+		_, err := c.ProveBundle(ctx, client.Request{Family: "state"}, witnesses)
+		result <- err
+	}()
+	poll.True(t, "the client has the ID of the first job", func() bool { return len(accepted()) >= 2 })
+	cancel()
+	err := <-result
+	interrupted, ok := errors.AsType[*client.Interrupted](err)
+	// The answer for the last accepted job may not have arrived.
+	if !ok || len(interrupted.IDs) < len(accepted())-1 {
+		t.Errorf("%d jobs were accepted, and the error is %v", len(accepted()), err)
+	}
+	onStall.Store(nil)
+	for _, job := range accepted() {
+		_ = c.Cancel(t.Context(), client.ID(job.Id)) // The job may have ended since the device resumed its work.
 	}
 }

@@ -58,7 +58,7 @@ type CircuitRequest struct {
 	// call. Attached traces are not copied, so they may be a mapping of a large file. If that file shrinks, the call fails.
 	Statement, Traces []byte
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.
-	// The default is the name of the circuit's first table.
+	// The default is the name of the circuit's first table, if that name is short and plain.
 	Name string
 	// Key is an optional idempotency key, as in Request. Each request for a hiding circuit draws a new seed and is
 	// a new job, so it cannot use the key of an earlier request.

@@ -131,14 +131,14 @@ func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte)
 		return nil, err
 	}
 	ids, err := c.caller.SubmitBundle(ctx, req, witnesses, func(int, bool) {})
-	if err != nil {
-		return nil, err
-	}
-	file, err := c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
 	jobs := make([]ID, len(ids))
 	for i, id := range ids {
-		jobs[i] = ID(id)
+		copy(jobs[i][:], id) // After an error, the length of an ID may be unchecked.
 	}
+	if err != nil {
+		return nil, nameIfInterrupted(ctx, err, jobs...)
+	}
+	file, err := c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
 	return file, nameIfInterrupted(ctx, err, jobs...)
 }
 
