@@ -71,11 +71,12 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		}
 		return m[1:]
 	}
+	untuned, tuned := projects("default", "default, two threads"), projects("tuned", "tuned, two threads")
 	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
 	on16 := func(shape string) string { return row(shape + `.* / (\S+) \|$`)[0] }
 	for _, want := range []string{
-		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(projects("default")), slices.Max(projects("default", "default, two threads"))),
-		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(projects("tuned")), slices.Max(projects("tuned", "tuned, two threads"))),
+		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(untuned), slices.Max(untuned)),
+		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(tuned), slices.Max(tuned)),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
 		fmt.Sprintf("recursion proof takes %s of the time", on16("H, ")),
 		fmt.Sprintf("blow-up 2 takes %s,", on16("Keccak AIR, Keccak trees")),
