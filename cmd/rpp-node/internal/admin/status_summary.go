@@ -69,6 +69,8 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 			state = "quarantined"
 		case m.Liveness == "left":
 			state = "shut down"
+		case present(m) && awaitsVote(m):
+			state = "without a vote yet"
 		case m.Draining && present(m):
 			state = "drained"
 		}
@@ -84,6 +86,11 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "none")
+}
+
+// awaitsVote reports whether a node is a voter that does not count towards the majority yet.
+func awaitsVote(m *rppv1.Member) bool {
+	return m.Role == "voter" && m.RaftState != "leader" && m.RaftState != "follower"
 }
 
 func abridge(names []string) string {

@@ -18,12 +18,13 @@ func largeCluster() *rppv1.StatusResponse {
 		Capacity: &rppv1.Capacity{WindowMs: 900_000, ProofsPerHour: 1200, Utilisation: 0.4},
 	}
 	for i := range 5 {
-		s.Members = append(s.Members, &rppv1.Member{Name: fmt.Sprint("voter-", i), Role: "voter", Liveness: "alive", Health: "healthy"})
+		s.Members = append(s.Members, &rppv1.Member{Name: fmt.Sprint("voter-", i), Role: "voter", RaftState: "follower", Liveness: "alive", Health: "healthy"})
 	}
 	for i := range 200 {
 		name := fmt.Sprint("w", i)
 		s.Members = append(s.Members, &rppv1.Member{Name: name, Role: "worker", Liveness: "alive", Health: "healthy", Devices: []*rppv1.Device{{Name: name + "/0"}}})
 	}
+	s.Members[0].RaftState = "leader"
 	s.Members[5].Devices[0].Running = []byte{1}
 	return s
 }
@@ -71,4 +72,13 @@ func TestShortStatusShowsEveryProblem(t *testing.T) {
 	s.Queue.Stranded, s.Queue.StrandedReason = 1, "it needs 9 GiB"
 	assessAndSummarise(t, s, ": degraded;", "w1 is dead", "cluster remove w1", "GPU-1234", "an upgrade can be finalised",
 		"1 dead (w1), 1 quarantined (w2), 1 shut down (w3)", "no device can prove 1 job: it needs 9 GiB")
+}
+
+// An operator who reads "3 alive" may stop a voter, so that count must not include voters that cannot elect a leader.
+func TestShortStatusCountsVotersWithoutAVoteSeparately(t *testing.T) {
+	s := largeCluster()
+	s.Members[2].RaftState = "learner"
+	s.Members[3].RaftState = "" // The leader has not added this voter to Raft yet.
+	s.Members[4].RaftState, s.Members[4].Liveness = "learner", "dead"
+	assessAndSummarise(t, s, "2 alive (voter-0, voter-1), 2 without a vote yet (voter-2, voter-3), 1 dead (voter-4)")
 }
