@@ -9,6 +9,7 @@ import (
 	"net/http/httputil"
 	"net/netip"
 	"net/url"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect"
@@ -40,6 +41,9 @@ func encodeChain(chain []*x509.Certificate) string {
 func decodeChain(header string) ([]*x509.Certificate, error) {
 	if len(header) > base64.StdEncoding.EncodedLen(forwardedBytesMax) {
 		return nil, fault.New(fault.CodeUnauthenticated, "%s is longer than %d bytes", headerChain, forwardedBytesMax)
+	}
+	if strings.ContainsAny(header, "\r\n") { // Even the strict decoder skips these characters.
+		return nil, fault.New(fault.CodeUnauthenticated, "%s contains a line break", headerChain)
 	}
 	der, err := base64.StdEncoding.Strict().DecodeString(header)
 	if err != nil {

@@ -443,6 +443,7 @@ func FuzzForwardedChain(f *testing.F) {
 	w := newWorld(f)
 	chain := []*x509.Certificate{mustParse(f, w.credential(identity.Operator, "").Certificate().Certificate[0]), w.ca.Root()}
 	f.Add(encodeChain(chain))
+	f.Add("\r\n" + encodeChain(chain))
 	f.Add("")
 	f.Add("MAA=")
 	f.Fuzz(func(t *testing.T, header string) {
