@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use p3_field_08::PrimeCharacteristicRing;
 use rpp_p3::Error;
 use rpp_p3::v08::{Prover, prove};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, kill_process, setpgid};
 use serde::Serialize;
 
 use crate::hiding::{self, prove_hiding};
@@ -41,6 +41,10 @@ impl Dev {
             .process_group(0)
             .spawn()
             .unwrap();
+        // Under an emulator, spawn may return before the child has made its group. This call fails
+        // only if the child is already past that point.
+        let group = Some(Pid::from_child(&group_leader));
+        let _ = setpgid(group, group);
         command.process_group(group_leader.id().try_into().unwrap());
         let mut dev = Self {
             cluster: command.arg(data).stdout(Stdio::piped()).spawn().unwrap(),
