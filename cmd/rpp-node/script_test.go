@@ -19,6 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"rpp-node": func() {
+		leaveTerminal()
 		joinScriptGroup()
 		main()
 	}})

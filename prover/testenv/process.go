@@ -26,8 +26,9 @@ func ProcessGroup(tb testing.TB) int {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() {
+		_ = syscall.Kill(-leader.Process.Pid, syscall.SIGKILL) // A stopped leader would not notice the end of its input.
 		input.Close()
-		_ = leader.Wait() // The leader kills itself too.
+		_ = leader.Wait() // The error is the signal.
 	})
 	return leader.Process.Pid
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -43,5 +44,19 @@ func TestKilledTestLeavesNoProcess(t *testing.T) {
 	output.SetReadDeadline(time.Now().Add(time.Minute))
 	if _, err := io.ReadAll(output); err != nil {
 		t.Errorf("a process of the killed test is still running: %v", err)
+	}
+}
+
+// A terminal stops a whole background group if one of its processes tries to read.
+func TestStoppedGroupEndsWithItsTest(t *testing.T) {
+	var group int
+	t.Run("stops its group", func(t *testing.T) {
+		group = ProcessGroup(t)
+		if err := syscall.Kill(-group, syscall.SIGSTOP); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if syscall.Kill(-group, 0) == nil {
+		t.Error("the group has outlasted its test")
 	}
 }
