@@ -67,47 +67,56 @@ func runReserved(ctx context.Context, d demand, limit int64, work func() error) 
 // running counts the predicted memory of the calls that run in this process.
 var running struct {
 	sync.Mutex
-	bytes   int64
-	waiters []chan struct{} // closed when a call ends
+	bytes int64
 }
+
+var (
+	// turn is held by the next call to start, so that later calls cannot take the memory for which it waits.
+	turn = make(chan struct{}, 1)
+	// callEnded tells that call to try again.
+	callEnded = make(chan struct{}, 1)
+)
 
 // reserve checks in advance that the process can get the memory, because Go ends a program whose heap cannot grow.
 // If it does not fit beside the running calls, it waits for those calls. The limit is Config.MemoryLimit.
 func reserve(ctx context.Context, d demand, limit int64) error {
+	if d == (demand{}) {
+		return nil
+	}
+	select {
+	case turn <- struct{}{}:
+		defer func() { <-turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 	for {
-		retry, err := tryReserve(d, limit)
-		if retry == nil {
+		if wait, err := tryReserve(d, limit); !wait {
 			return err
 		}
 		select {
-		case <-retry:
+		case <-callEnded:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// tryReserve reserves the memory, refuses it, or returns a channel that says when to try again.
-func tryReserve(d demand, limit int64) (retry chan struct{}, err error) {
-	if d == (demand{}) {
-		return nil, nil
-	}
+// tryReserve reserves the memory, refuses it, or reports that a running call must end first.
+func tryReserve(d demand, limit int64) (wait bool, err error) {
 	running.Lock()
 	defer running.Unlock()
 	total := running.bytes + d.mapped + d.heap
 	need := total + min(total, arenaBytes)
 	if limit > 0 && total > limit || memory.Probe(need) != nil {
 		if running.bytes > 0 {
-			retry = make(chan struct{})
-			running.waiters = append(running.waiters, retry)
-			return retry, nil
+			return true, nil
 		}
 		if err := memory.Probe(need - min(d.heap, idleHeapBytes())); err != nil {
-			return nil, err
+			return false, err
 		}
 	}
 	running.bytes = total
-	return nil, nil
+	return false, nil
 }
 
 // idleHeapBytes collects the garbage of earlier calls, and returns what the Go heap can then hold without growing.
@@ -123,8 +132,8 @@ func unreserve(d demand) {
 	running.Lock()
 	defer running.Unlock()
 	running.bytes -= d.mapped + d.heap
-	for _, waiter := range running.waiters {
-		close(waiter)
+	select {
+	case callEnded <- struct{}{}:
+	default:
 	}
-	running.waiters = nil
 }

@@ -1,33 +1,64 @@
 package p3
 
 import (
-	"sync"
+	"context"
+	"errors"
+	"runtime"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
+var oneMebibyte = demand{mapped: 1 << 20}
+
+// startCall begins a call of 1 MiB, and returns the function that ends it.
+func startCall(t *testing.T, limit int64) (end func()) {
+	t.Helper()
+	if err := reserve(t.Context(), oneMebibyte, limit); err != nil {
+		t.Fatal(err)
+	}
+	return func() { unreserve(oneMebibyte) }
+}
+
+// emptyCall makes a call of 1 MiB that does no work.
+func emptyCall(ctx context.Context, limit int64) error {
+	config := Config{MemoryLimit: limit}
+	return config.withMemory(ctx, oneMebibyte, func() error { return nil })
+}
+
+func mustWait(t *testing.T, limit int64) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	if err := emptyCall(ctx, limit); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want a call that waits until its context ends", err)
+	}
+}
+
 // A container refuses no memory in advance, so only the limit keeps concurrent calls within it.
 func TestConcurrentCallsShareTheMemoryLimit(t *testing.T) {
-	for limit, want := range map[int64]time.Duration{0: time.Second, 2 << 20: 2 * time.Second, 1 << 20: 4 * time.Second} {
-		synctest.Test(t, func(t *testing.T) {
-			config, start := Config{MemoryLimit: limit}, time.Now()
-			var calls sync.WaitGroup
-			for range 4 {
-				calls.Go(func() {
-					err := config.withMemory(t.Context(), demand{mapped: 1 << 20}, func() error {
-						time.Sleep(time.Second)
-						return nil
-					})
-					if err != nil {
-						t.Error(err)
-					}
-				})
-			}
-			calls.Wait()
-			if took := time.Since(start); took != want {
-				t.Errorf("with a limit of %d bytes, the calls took %v of virtual time, want %v", limit, took, want)
-			}
-		})
+	const limit = 2 << 20
+	defer startCall(t, limit)()
+	endSecond := startCall(t, limit)
+	mustWait(t, limit)
+	if err := emptyCall(t.Context(), 0); err != nil {
+		t.Errorf("without a limit: %v", err)
+	}
+	endSecond()
+	if err := emptyCall(t.Context(), limit); err != nil {
+		t.Errorf("after a call has ended: %v", err)
+	}
+}
+
+func TestCallThatWaitsForMemoryIsNotOvertaken(t *testing.T) {
+	endFirst := startCall(t, 0)
+	limited := make(chan error, 1)
+	go func() { limited <- emptyCall(t.Context(), 1<<20) }()
+	for len(turn) == 0 && len(limited) == 0 {
+		runtime.Gosched()
+	}
+	mustWait(t, 0)
+	endFirst()
+	if err := <-limited; err != nil {
+		t.Error(err)
 	}
 }
