@@ -63,17 +63,24 @@ func (d *keyHolder) restart(room int) (tries int) {
 	return tries
 }
 
+// addPreloadedWorker adds a worker with room for so many keys, and returns the number of keys that it has preloaded.
+func addPreloadedWorker(ctx context.Context, t *testing.T, w *world, room int) (d *keyHolder, loaded int) {
+	t.Helper()
+	d = &keyHolder{standIn: standIn{w, "worker-1/0"}, room: room}
+	w.device = d
+	w.add("worker-1")
+	resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
+	check(t, err)
+	loaded = min(room, len(resp.Msg.Keys))
+	poll.True(t, "the keys are loaded", func() bool { return len(d.Keys().Held) == loaded })
+	return d, loaded
+}
+
 func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
-		d := &keyHolder{standIn: standIn{w, "worker-1/0"}, room: 100}
-		w.device = d
-		w.add("worker-1")
-		resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
-		check(t, err)
-		all := len(resp.Msg.Keys)
+		d, all := addPreloadedWorker(ctx, t, w, 100)
 		hasAll := func() bool { return len(d.Keys().Held) == all }
-		poll.True(t, "the keys are loaded", hasAll)
 
 		d.restart(1)
 		time.Sleep(10 * time.Second)
@@ -113,13 +120,8 @@ func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
 	testenv.FullOnly(t, "runs a cluster for eight virtual minutes")
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
-		d := &keyHolder{standIn: standIn{w, "worker-1/0"}, room: 1}
-		w.device = d
-		w.add("worker-1")
-		_, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
-		check(t, err)
-		poll.True(t, "a key is loaded", func() bool { return len(d.Keys().Held) == 1 })
-		preloaded, users := d.Keys().Held, device.HeldKey{Fingerprint: [32]byte{1}}
+		d, _ := addPreloadedWorker(ctx, t, w, 2)
+		preloaded, users := d.Keys().Held[:1], device.HeldKey{Fingerprint: [32]byte{1}}
 
 		d.restart(1)
 		for range 2 {
@@ -132,6 +134,13 @@ func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
 		time.Sleep(2*time.Minute + 5*time.Second)
 		if held := d.Keys().Held; !slices.Equal(held, preloaded) {
 			t.Errorf("the idle device has the keys %x, want %x", held, preloaded)
+		}
+
+		d.failsOnce.Store(true)
+		d.proveWith(preloaded[0])
+		time.Sleep(5 * time.Second)
+		if !d.failsOnce.Load() {
+			t.Error("a key that does not fit was tried again after a job that made no room")
 		}
 	})
 }

@@ -19,7 +19,7 @@ const retryAfter, retryAfterMax = time.Minute, 24 * time.Hour
 // take long to build, so it must survive the pause between two of its jobs.
 const displaceAfter = 5 * time.Minute
 
-// keyRoom changes whenever a key that did not fit may fit.
+// keyRoom describes the room that a device has for a key.
 type keyRoom struct {
 	loads    uint64
 	held     int
@@ -28,6 +28,11 @@ type keyRoom struct {
 
 func roomOf(use worker.KeyUse, displace bool) keyRoom {
 	return keyRoom{loads: use.Loads, held: len(use.Held), displace: displace}
+}
+
+// mayExceed reports whether a key may fit that did not fit into an earlier room.
+func (r keyRoom) mayExceed(earlier keyRoom) bool {
+	return r.loads != earlier.loads || r.held != earlier.held || r.displace && !earlier.displace
 }
 
 // idleSpell is a period in which a device has lacked keys and has had no job.
@@ -49,7 +54,7 @@ func (p *preloader) restore(ctx context.Context) {
 		p.spell = idleSpell{since: now, tasks: tasks}
 	}
 	displace := now.Sub(p.spell.since) >= displaceAfter
-	if roomOf(use, displace) == p.refusedAt || now.Before(p.retryAt) {
+	if !roomOf(use, displace).mayExceed(p.refusedAt) || now.Before(p.retryAt) {
 		return
 	}
 	preloaded := p.preloaded()
