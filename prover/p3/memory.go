@@ -109,7 +109,9 @@ func tryReserve(d demand, limit int64) (wait bool, err error) {
 	need := total + min(total, arenaBytes)
 	if limit > 0 && total > limit || memory.Probe(need) != nil {
 		if running.bytes > 0 {
-			return true, nil
+			// A call that would not even fit into the memory of the running calls must not hold up later calls.
+			err := memory.Probe(d.mapped - running.bytes)
+			return err == nil, err
 		}
 		if err := memory.Probe(need - min(d.heap, idleHeapBytes())); err != nil {
 			return false, err

@@ -62,3 +62,10 @@ func TestCallThatWaitsForMemoryIsNotOvertaken(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestCallThatCanNeverFitDoesNotWait(t *testing.T) {
+	defer startCall(t, 0)()
+	if wait, err := tryReserve(demand{mapped: 1 << 60}, 0); wait || err == nil {
+		t.Errorf("got wait=%t and %v, want a refusal", wait, err)
+	}
+}
