@@ -21,18 +21,19 @@ const displaceAfter = 5 * time.Minute
 
 // keyRoom describes the room that a device has for a key.
 type keyRoom struct {
-	loads    uint64
-	held     int
-	displace bool
+	loads     uint64
+	held      int
+	preloaded int // A retired key no longer has to stay.
+	displace  bool
 }
 
-func roomOf(use worker.KeyUse, displace bool) keyRoom {
-	return keyRoom{loads: use.Loads, held: len(use.Held), displace: displace}
+func roomOf(use worker.KeyUse, preloaded []fsm.Key, displace bool) keyRoom {
+	return keyRoom{loads: use.Loads, held: len(use.Held), preloaded: len(preloaded), displace: displace}
 }
 
 // mayExceed reports whether a key may fit that did not fit into an earlier room.
 func (r keyRoom) mayExceed(earlier keyRoom) bool {
-	return r.loads != earlier.loads || r.held != earlier.held || r.displace && !earlier.displace
+	return r.loads != earlier.loads || r.held != earlier.held || r.preloaded != earlier.preloaded || r.displace && !earlier.displace
 }
 
 // idleSpell is a period in which a device has lacked keys and has had no job.
@@ -54,10 +55,10 @@ func (p *preloader) restore(ctx context.Context) {
 		p.spell = idleSpell{since: now, tasks: tasks}
 	}
 	displace := now.Sub(p.spell.since) >= displaceAfter
-	if !roomOf(use, displace).mayExceed(p.refusedAt) || now.Before(p.retryAt) {
+	preloaded := p.preloaded()
+	if !roomOf(use, preloaded, displace).mayExceed(p.refusedAt) || now.Before(p.retryAt) {
 		return
 	}
-	preloaded := p.preloaded()
 	var staying []fsm.Key
 	if displace {
 		staying = preloaded
@@ -85,7 +86,7 @@ func (p *preloader) restore(ctx context.Context) {
 	p.retryWait = 0
 	if refused {
 		use, _ = worker.KeysOf(p.device)
-		p.refusedAt = roomOf(use, displace)
+		p.refusedAt = roomOf(use, preloaded, displace)
 	}
 }
 
