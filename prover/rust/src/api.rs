@@ -162,7 +162,15 @@ macro_rules! declare {
         {
             let call = Batch { config, instances, prover_data, reading: like::reading(config) };
             driver::offer(&call).map($success).unwrap_or_else(|fallback| {
-                let output = p3::batch_stark::prove_batch(config, instances, prover_data);
+                let upstream = || p3::batch_stark::prove_batch(config, instances, prover_data);
+                let risk = call.deadlock_risk().zip(fallback.error.as_deref());
+                let output = if risk.is_some_and(|(risk, error)| risk.needs_one_thread(error)) {
+                    // SAFETY: Inside a pool, this branch needs a configuration of upstream's own types, which are
+                    // `Sync` and give a proof that is `Send`. The bounds make the other arguments `Sync`.
+                    unsafe { $crate::one_thread::run(upstream) }
+                } else {
+                    upstream()
+                };
                 $finish(fallback, output, &|proof| call.verify(proof).is_ok())
             })
         }

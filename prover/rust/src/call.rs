@@ -71,9 +71,7 @@ pub(crate) trait Verified: Call {
     fn hides(&self) -> bool;
 
     /// Reports whether this is a hiding call of `prove_batch`, which never goes to upstream for speed.
-    ///
-    /// Plonky3 0.6 to 0.8 hold a spin lock across parallel work. Its holder can steal the job of another
-    /// table, and then waits for itself.
+    /// The module `deadlock` explains why.
     fn is_hiding_batch(&self) -> bool {
         false
     }

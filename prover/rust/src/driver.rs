@@ -49,12 +49,6 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
         Err(error) => {
             let fallback = Fallback::failed(dump, call.hides(), mode, &error);
             warn_about_defect(call);
-            if call.is_hiding_batch() && call.pool_size().is_some_and(|threads| threads > 1) {
-                warning::once(
-                    "before release 0.9, Plonky3's prover can deadlock on a hiding batch. \
-                     Remove the cause of the fallback, or set RAYON_NUM_THREADS=1.",
-                );
-            }
             Err(fallback.with_exposure(call))
         }
     }

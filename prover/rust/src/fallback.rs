@@ -24,6 +24,8 @@ pub(crate) struct Fallback {
     doubts_key: bool,
     /// What the proof may reveal, if it hides.
     exposure: Option<Exposure>,
+    /// Why the engine made no proof, if it was asked.
+    pub error: Option<Box<Error>>,
 }
 
 impl Fallback {
@@ -35,6 +37,7 @@ impl Fallback {
             verified: false,
             doubts_key: false,
             exposure: None,
+            error: None,
         }
     }
 
@@ -64,6 +67,7 @@ impl Fallback {
             verified: hides && large,
             doubts_key: false,
             exposure: None,
+            error: None,
         }
     }
 
@@ -114,6 +118,7 @@ impl Fallback {
             verified: hides,
             doubts_key: !hides && statistics().set_ups > 0 && contradicts_key(error),
             exposure: None,
+            error: Some(Box::new(error.clone())),
         }
     }
 

@@ -84,8 +84,9 @@
 //! # Fallback
 //!
 //! When the engine makes no proof, a free function prints one warning with the cause and the
-//! remedy, and calls upstream's prover, which then behaves as it always does. [`statistics()`]
-//! counts the outcomes. `RPP_FALLBACK` selects the policy:
+//! remedy, and calls upstream's prover, which then behaves as it always does. However, Plonky3 0.6 to 0.8
+//! get only one thread for a supported hiding batch, because they can deadlock on several threads.
+//! [`statistics()`] counts the outcomes. `RPP_FALLBACK` selects the policy:
 //!
 //! | value | small proofs | failures |
 //! |---|---|---|
@@ -220,6 +221,7 @@
 
 mod api;
 mod call;
+mod deadlock;
 mod debug_text;
 mod driver;
 mod dump;
@@ -239,6 +241,7 @@ mod kernels;
 mod limits;
 mod list_lengths;
 mod masking;
+mod one_thread;
 mod optional;
 mod parts;
 mod pending;

@@ -25,3 +25,6 @@ pub use api::{
     set_stand_in,
 };
 pub use symbolic::QuotientAir;
+
+/// Whether the hiding PCS holds a lock across parallel work.
+const CAN_DEADLOCK: bool = true;

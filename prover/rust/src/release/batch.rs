@@ -10,15 +10,16 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, Trace, encode_commitment};
-use super::{config, copies, p3, preprocessed};
-use crate::Error;
+use super::{CAN_DEADLOCK, config, copies, p3, preprocessed};
 use crate::call::{Call, guarded};
+use crate::deadlock::Risk;
 use crate::erased::Erased;
 use crate::format::definition::{Outline, Table};
 use crate::format::scheme::{Hashing, Kind};
 use crate::masking::Masking;
 use crate::reading::Reading;
 use crate::weakness::LookupWidths;
+use crate::{Error, one_thread};
 
 /// The arguments of `prove_batch`.
 pub(crate) struct Batch<'a, SC: StarkGenericConfig, A> {
@@ -38,6 +39,18 @@ impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
         instances
             .map(|instance| (instance.air.clone(), instance.public_values.clone()))
             .unzip()
+    }
+
+    /// Returns the risk that upstream's prover deadlocks in this call, if there is one.
+    pub(crate) fn deadlock_risk(&self) -> Option<Risk> {
+        let locks = CAN_DEADLOCK && self.config.is_zk() != 0;
+        if !locks || config::pool_size()? == 1 {
+            return None;
+        }
+        if one_thread::is_in_pool() && !config::is_upstreams(self.config) {
+            return Some(Risk::Unavoidable);
+        }
+        Some(Risk::Avoidable)
     }
 
     fn check_prover_data(&self) -> Result<(), Error> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use p3::field::{BasedVectorSpace, Field};
 use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
-use p3::uni_stark::{StarkGenericConfig, Val};
+use p3::uni_stark::{StarkConfig, StarkGenericConfig, Val};
 
 use super::api::{FORMAT, outer_grinding};
 use super::known::{Known, recognise};
@@ -15,7 +15,7 @@ use super::{constants, p3};
 use crate::Error;
 use crate::call::{Call, guarded};
 use crate::debug_text::Fields;
-use crate::erased::Erased;
+use crate::erased::{Erased, Type};
 use crate::format::scheme::{Grinding, Hashing, Hiding, Kind, Parameters, Transcript};
 use crate::format::{as_bytes, saturate};
 use crate::masking::{MaskedTable, Masking, few_codewords};
@@ -54,6 +54,12 @@ pub(crate) fn parameters<SC: StarkGenericConfig>(
         return Err(contradiction());
     }
     read_parameters(&known, reading, kind, outer_grinding(config))
+}
+
+/// Reports whether a configuration consists only of upstream's own types.
+pub(super) fn is_upstreams<SC: StarkGenericConfig>(config: &SC) -> bool {
+    let plain = Type::of::<StarkConfig<SC::Pcs, SC::Challenge, SC::Challenger>>();
+    Type::of::<SC>().equals(plain) && recognise(config).is_ok()
 }
 
 pub(super) fn contradiction() -> Error {
@@ -254,7 +260,6 @@ mod tests {
     use p3::merkle_tree::MerkleTreeMmcs;
     use p3::monty_31::dft::RecursiveDft;
     use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
-    use p3::uni_stark::StarkConfig;
 
     use super::super::bowers;
     use super::*;

@@ -25,4 +25,4 @@ mod table;
 mod tree;
 pub(super) mod uni;
 
-use super::{DISABLED_HASHES, api, data, p3, symbolic};
+use super::{CAN_DEADLOCK, DISABLED_HASHES, api, data, p3, symbolic};

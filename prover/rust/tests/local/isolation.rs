@@ -68,7 +68,7 @@ impl Isolated {
             command.arg(program);
         }
         command
-            .args([&test_name(), "--exact", "--nocapture"])
+            .args([&test_name(), "--exact", "--include-ignored", "--nocapture"])
             .env(INSIDE, "1");
         command.env("RUST_BACKTRACE", "0");
         for name in [

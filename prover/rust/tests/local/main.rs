@@ -10,6 +10,7 @@ mod byte_hashes;
 mod cluster;
 #[cfg(feature = "v06")]
 mod conversion;
+mod deadlock;
 mod dump;
 mod errors;
 mod fallback;
