@@ -38,12 +38,14 @@ func mustWait(t *testing.T, limit int64) {
 func TestConcurrentCallsShareTheMemoryLimit(t *testing.T) {
 	const limit = 2 << 20
 	defer startCall(t, limit)()
-	endSecond := startCall(t, limit)
-	mustWait(t, limit)
-	if err := emptyCall(t.Context(), 0); err != nil {
-		t.Errorf("without a limit: %v", err)
+	config := Config{MemoryLimit: limit}
+	err := config.withMemory(t.Context(), oneMebibyte, func() error {
+		mustWait(t, limit)
+		return emptyCall(t.Context(), 0)
+	})
+	if err != nil {
+		t.Errorf("a second call, and a third without a limit: %v", err)
 	}
-	endSecond()
 	if err := emptyCall(t.Context(), limit); err != nil {
 		t.Errorf("after a call has ended: %v", err)
 	}
