@@ -163,6 +163,8 @@ func (c *Config) checkStore() error {
 		return wrong("store.keep_witnesses", "%s: must not be negative", s.KeepWitnesses)
 	case s.KeepProofs < Duration(time.Minute):
 		return wrong("store.keep_proofs", "%s: must be at least 1m, so that clients have time to fetch their proofs", s.KeepProofs)
+	case s.KeepAudit != 0 && s.KeepAudit < Duration(24*time.Hour):
+		return wrong("store.keep_audit", "%s: must be 0s or at least 24h", s.KeepAudit)
 	}
 	return nil
 }

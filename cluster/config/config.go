@@ -87,6 +87,7 @@ type Store struct {
 	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
 	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness is kept after its job has ended."`
 	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept."`
+	KeepAudit     Duration `toml:"keep_audit" comment:"How long this node keeps the records of its audit log, such as 400d. 0s keeps every record."`
 }
 
 // Health holds the thresholds above which the node reports itself as degraded.

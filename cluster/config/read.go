@@ -127,7 +127,7 @@ func explain(err error, keys string, text []byte) error {
 }
 
 // added are keys that the first release refuses to read.
-var added = []string{"queue_wait", "wait_for_worker", "key_grace", "split_max", "gpu_repeat_every", "circuit_time_limit", "gpus", "gpu_slots", "split_cells", "split_network_mbit", "otlp_endpoint", "pool_worker_timeout", "min_version"}
+var added = []string{"queue_wait", "wait_for_worker", "key_grace", "split_max", "gpu_repeat_every", "circuit_time_limit", "gpus", "gpu_slots", "split_cells", "split_network_mbit", "otlp_endpoint", "pool_worker_timeout", "min_version", "keep_audit"}
 
 // Write writes the configuration with a comment on every key. One that was added stands in a
 // comment while it has its default, so that a node can go back to an earlier release.
