@@ -25,25 +25,27 @@ import (
 	"rpp-node/prover/proving"
 )
 
-// Service implements JobService. Slots limits how many witnesses are parsed concurrently.
+// Service implements JobService. Slots limits how many witnesses of built-in families are parsed concurrently.
+// CircuitSlots is a separate limit for registered circuits, so they cannot make a consensus job wait.
 type Service struct {
-	Self       *self.Self
-	Tasks      *lifecycle.Group
-	Machine    *fsm.Machine   // nil on a worker
-	Leader     *leader.Leader // nil on a worker
-	Keys       *keys.Cache
-	Catalog    *verify.Catalog
-	Slots      *verify.FairQueue
-	Telemetry  *telemetry.Telemetry
-	Circuits   Circuits
-	Commit     self.Committer
-	Fetches    Fetches
-	KeyService KeyService
-	Peers      *peers.Pool
-	Replica    Replica
-	Timelines  *Timelines
-	Verifier   Verifier
-	View       *view.View
+	Self         *self.Self
+	Tasks        *lifecycle.Group
+	Machine      *fsm.Machine   // nil on a worker
+	Leader       *leader.Leader // nil on a worker
+	Keys         *keys.Cache
+	Catalog      *verify.Catalog
+	Slots        *verify.FairQueue
+	CircuitSlots *verify.FairQueue
+	Telemetry    *telemetry.Telemetry
+	Circuits     Circuits
+	Commit       self.Committer
+	Fetches      Fetches
+	KeyService   KeyService
+	Peers        *peers.Pool
+	Replica      Replica
+	Timelines    *Timelines
+	Verifier     Verifier
+	View         *view.View
 
 	predictor proving.Predictor
 }

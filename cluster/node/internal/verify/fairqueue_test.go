@@ -69,6 +69,27 @@ func TestTurnsOfWhoGivesUp(t *testing.T) {
 	}
 }
 
+func TestOneTenantCannotTakeTheSpareSlot(t *testing.T) {
+	turns := NewFairQueueWithSpare(2)
+	impatient, cancel := context.WithCancel(t.Context())
+	cancel()
+	for i, c := range []struct {
+		tenant string
+		served bool
+	}{{"loud", true}, {"loud", true}, {"loud", false}, {"quiet", true}, {"third", false}} {
+		if _, err := turns.Acquire(impatient, c.tenant); (err == nil) != c.served {
+			t.Errorf("call %d of tenant %s: %v", i, c.tenant, err)
+		}
+	}
+	turns.release("quiet")
+	if _, err := turns.Acquire(impatient, "loud"); err == nil {
+		t.Error("the tenant with all regular slots has got the released spare slot")
+	}
+	if _, err := turns.Acquire(impatient, ""); err != nil {
+		t.Errorf("the node's own work: %v", err)
+	}
+}
+
 func (t *FairQueue) waiting() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
