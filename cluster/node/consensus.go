@@ -120,7 +120,7 @@ func (n *Node) openLeader() error {
 	p.reach = &fleet.Reach{}
 	p.catalog = &verify.Catalog{
 		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Floor: s.SecurityFloor, Systems: n.circuits, Replica: n.replica,
-		Slots: verify.NewFairQueue(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(max(1, runtime.GOMAXPROCS(0)/2)),
+		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 	p.verifier = &verify.Verifier{
 		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,

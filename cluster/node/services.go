@@ -92,11 +92,12 @@ func (n *Node) wireJobs() {
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
-		Slots: verify.NewFairQueue(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
+		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), CircuitSlots: verify.NewFairQueueWithSpare(max(1, runtime.GOMAXPROCS(0)/2)),
+		Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{
-		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Replica: n.replica,
+		Machine: n.machine, Slots: s.jobs.CircuitSlots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Replica: n.replica,
 		Now: n.self.Now,
 	}
 	s.aggregates = &jobs.Aggregations{

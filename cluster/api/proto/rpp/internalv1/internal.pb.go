@@ -1424,10 +1424,13 @@ func (x *ReadHistoryResponse) GetMore() bool {
 }
 
 type StoreWitnessRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Witness       []byte                 `protobuf:"bytes,1,opt,name=witness,proto3" json:"witness,omitempty"`
-	Digest        []byte                 `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	Job           []byte                 `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Witness []byte                 `protobuf:"bytes,1,opt,name=witness,proto3" json:"witness,omitempty"`
+	Digest  []byte                 `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	// All zero for a piece of a circuit's values.
+	Job []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
+	// The tenant whose quota the file counts against. Leaders before release 0.7.0 leave it empty.
+	Tenant        string `protobuf:"bytes,4,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1483,6 +1486,13 @@ func (x *StoreWitnessRequest) GetJob() []byte {
 	return nil
 }
 
+func (x *StoreWitnessRequest) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
 type StoreWitnessResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1530,7 +1540,9 @@ type StoreCircuitRequest struct {
 	// BLAKE3-256 of the values; all zero if the circuit has none.
 	ValuesDigest []byte `protobuf:"bytes,4,opt,name=values_digest,json=valuesDigest,proto3" json:"values_digest,omitempty"`
 	// Instead of the values: the digests of their pieces, of which values_digest is then the digest.
-	PieceDigests  []byte `protobuf:"bytes,5,opt,name=piece_digests,json=pieceDigests,proto3" json:"piece_digests,omitempty"`
+	PieceDigests []byte `protobuf:"bytes,5,opt,name=piece_digests,json=pieceDigests,proto3" json:"piece_digests,omitempty"`
+	// As in StoreWitnessRequest.
+	Tenant        string `protobuf:"bytes,6,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1598,6 +1610,13 @@ func (x *StoreCircuitRequest) GetPieceDigests() []byte {
 		return x.PieceDigests
 	}
 	return nil
+}
+
+func (x *StoreCircuitRequest) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
 }
 
 type StoreCircuitResponse struct {
@@ -5767,18 +5786,20 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\arecords\x18\x01 \x03(\fR\arecords\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"^\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"v\n" +
 	"\x13StoreWitnessRequest\x12\x1d\n" +
 	"\awitness\x18\x01 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x10\n" +
-	"\x03job\x18\x03 \x01(\fR\x03job\"\x16\n" +
-	"\x14StoreWitnessResponse\"\xb7\x01\n" +
+	"\x03job\x18\x03 \x01(\fR\x03job\x12\x16\n" +
+	"\x06tenant\x18\x04 \x01(\tR\x06tenant\"\x16\n" +
+	"\x14StoreWitnessResponse\"\xcf\x01\n" +
 	"\x13StoreCircuitRequest\x12\x17\n" +
 	"\x04body\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04body\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x1b\n" +
 	"\x06values\x18\x03 \x01(\fB\x03\x80\x01\x01R\x06values\x12#\n" +
 	"\rvalues_digest\x18\x04 \x01(\fR\fvaluesDigest\x12#\n" +
-	"\rpiece_digests\x18\x05 \x01(\fR\fpieceDigests\"\x16\n" +
+	"\rpiece_digests\x18\x05 \x01(\fR\fpieceDigests\x12\x16\n" +
+	"\x06tenant\x18\x06 \x01(\tR\x06tenant\"\x16\n" +
 	"\x14StoreCircuitResponse\"\x89\x01\n" +
 	"\x0eReceiptRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12\x1d\n" +
