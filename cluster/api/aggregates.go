@@ -48,7 +48,8 @@ func (a aggregates) Get(ctx context.Context, req *connect.Request[rppv1.GetAggre
 func (a aggregates) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
 	return answer(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
 		r.Limit = cmp.Or(r.Limit, listCountDefault)
-		return first(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job), ownTenant(ctx, &r.Tenant, false))
+		return first(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job),
+			checkText("id_prefix", r.IdPrefix, 2*digestBytes), ownTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.List)
 }
 

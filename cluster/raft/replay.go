@@ -10,6 +10,37 @@ import (
 // Replay reads the stores of a member that is down: first its newest snapshot, if it has one,
 // then the commands behind it. The last of those may not be committed.
 func Replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(io.Reader) error, command func([]byte)) error {
+	return replay(logs, snapshots, func(_ *hraft.SnapshotMeta, r io.Reader) error { return state(r) }, func(l *hraft.Log) error {
+		if l.Type == hraft.LogCommand {
+			command(l.Data)
+		}
+		return nil
+	})
+}
+
+// ReplayInto is like Replay, but executes the snapshot and the entries on an empty machine.
+func ReplayInto(logs hraft.LogStore, snapshots hraft.SnapshotStore, m Machine) error {
+	s := &shim{user: m}
+	return replay(logs, snapshots, func(meta *hraft.SnapshotMeta, r io.Reader) error {
+		if err := m.Restore(r); err != nil {
+			return err
+		}
+		s.StoreConfiguration(meta.ConfigurationIndex, meta.Configuration)
+		return nil
+	}, func(l *hraft.Log) error {
+		switch l.Type {
+		case hraft.LogCommand:
+			if h, halted := m.Apply(l.Index, l.Data).(Halt); halted {
+				return h.Err
+			}
+		case hraft.LogConfiguration:
+			s.StoreConfiguration(l.Index, hraft.DecodeConfiguration(l.Data))
+		}
+		return nil
+	})
+}
+
+func replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(*hraft.SnapshotMeta, io.Reader) error, entry func(*hraft.Log) error) error {
 	list, err := snapshots.List()
 	if err != nil {
 		return err
@@ -20,7 +51,7 @@ func Replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(io.Re
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(state(r), r.Close()); err != nil {
+		if err := errors.Join(state(meta, r), r.Close()); err != nil {
 			return err
 		}
 		behind = meta.Index
@@ -41,8 +72,8 @@ func Replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(io.Re
 		case err != nil:
 			return err
 		}
-		if l.Type == hraft.LogCommand {
-			command(l.Data)
+		if err := entry(&l); err != nil {
+			return err
 		}
 	}
 	return nil

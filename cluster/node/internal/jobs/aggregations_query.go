@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -42,6 +43,9 @@ func (svc *Aggregations) List(ctx context.Context, _ api.Caller, req *rppv1.List
 	resp := &rppv1.ListAggregationsResponse{}
 	for _, a := range all {
 		if req.State != 0 && req.State != stateOf(a) || len(req.Job) > 0 && !contains(a, fsm.JobID(req.Job)) {
+			continue
+		}
+		if !strings.HasPrefix(a.ID.String(), req.IdPrefix) {
 			continue
 		}
 		if resp.Total++; resp.Total <= req.Limit {

@@ -176,9 +176,11 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 		rp.View.AdoptTrust(record, record.Answered(resp.Msg))
 		rp.learn(resp.Msg)
 	}
+	anchor := &audit.Head{} // The node may have no anchor yet.
 	if len(resp.Msg.AuditHead) == 32 {
-		rp.Recorder.SetAnchor(&audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)})
+		anchor = &audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)}
 	}
+	rp.Recorder.SetAnchor(anchor)
 	if a := resp.Msg.Assessment; a != nil {
 		rp.Telemetry.Monitor.Adopt(a.Findings, rp.Self.Now())
 	}

@@ -910,7 +910,9 @@ type ListAggregationsRequest struct {
 	// At most 1,000; 0 means 100.
 	Limit uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Only the aggregations that have this job as an input or as a node. Empty means all.
-	Job           []byte `protobuf:"bytes,4,opt,name=job,proto3" json:"job,omitempty"`
+	Job []byte `protobuf:"bytes,4,opt,name=job,proto3" json:"job,omitempty"`
+	// Only the aggregations whose ID begins with these hexadecimal digits, in lower case. An older version ignores this field.
+	IdPrefix      string `protobuf:"bytes,5,opt,name=id_prefix,json=idPrefix,proto3" json:"id_prefix,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -971,6 +973,13 @@ func (x *ListAggregationsRequest) GetJob() []byte {
 		return x.Job
 	}
 	return nil
+}
+
+func (x *ListAggregationsRequest) GetIdPrefix() string {
+	if x != nil {
+		return x.IdPrefix
+	}
+	return ""
 }
 
 type ListAggregationsResponse struct {
@@ -1704,12 +1713,13 @@ const file_rpp_v1_aggregates_proto_rawDesc = "" +
 	"\x06tenant\x18\x04 \x01(\tR\x06tenant\"v\n" +
 	"\x16GetAggregationResponse\x125\n" +
 	"\vaggregation\x18\x01 \x01(\v2\x13.rpp.v1.AggregationR\vaggregation\x12%\n" +
-	"\x04tree\x18\x02 \x03(\v2\x11.rpp.v1.TreeEntryR\x04tree\"\x81\x01\n" +
+	"\x04tree\x18\x02 \x03(\v2\x11.rpp.v1.TreeEntryR\x04tree\"\x9e\x01\n" +
 	"\x17ListAggregationsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12&\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x10\n" +
-	"\x03job\x18\x04 \x01(\fR\x03job\"i\n" +
+	"\x03job\x18\x04 \x01(\fR\x03job\x12\x1b\n" +
+	"\tid_prefix\x18\x05 \x01(\tR\bidPrefix\"i\n" +
 	"\x18ListAggregationsResponse\x127\n" +
 	"\faggregations\x18\x01 \x03(\v2\x13.rpp.v1.AggregationR\faggregations\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\"B\n" +

@@ -784,9 +784,14 @@ func (x *TakeIssuerRequest) GetRoot() []byte {
 }
 
 type TakeIssuerResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	NotAfterMs    int64                  `protobuf:"varint,2,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Node       string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	NotAfterMs int64                  `protobuf:"varint,2,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	// The number of voters; 0 from an older leader.
+	Voters uint32 `protobuf:"varint,3,opt,name=voters,proto3" json:"voters,omitempty"`
+	// The number of voters that have stored the issuer. It is a majority, unless voters run a release that fetches the
+	// issuer only once a day.
+	StoredBy      uint32 `protobuf:"varint,4,opt,name=stored_by,json=storedBy,proto3" json:"stored_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -831,6 +836,20 @@ func (x *TakeIssuerResponse) GetNode() string {
 func (x *TakeIssuerResponse) GetNotAfterMs() int64 {
 	if x != nil {
 		return x.NotAfterMs
+	}
+	return 0
+}
+
+func (x *TakeIssuerResponse) GetVoters() uint32 {
+	if x != nil {
+		return x.Voters
+	}
+	return 0
+}
+
+func (x *TakeIssuerResponse) GetStoredBy() uint32 {
+	if x != nil {
+		return x.StoredBy
 	}
 	return 0
 }
@@ -4753,11 +4772,13 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x03csr\x18\x03 \x01(\fR\x03csr\"=\n" +
 	"\x11TakeIssuerRequest\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x12\n" +
-	"\x04root\x18\x02 \x01(\fR\x04root\"J\n" +
+	"\x04root\x18\x02 \x01(\fR\x04root\"\x7f\n" +
 	"\x12TakeIssuerResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12 \n" +
 	"\fnot_after_ms\x18\x02 \x01(\x03R\n" +
-	"notAfterMs\"0\n" +
+	"notAfterMs\x12\x16\n" +
+	"\x06voters\x18\x03 \x01(\rR\x06voters\x12\x1b\n" +
+	"\tstored_by\x18\x04 \x01(\rR\bstoredBy\"0\n" +
 	"\x14SetMinVersionRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\"I\n" +
 	"\x15SetMinVersionResponse\x12\x18\n" +
