@@ -175,8 +175,8 @@ lint: $(web)/node_modules bin/tools/actionlint ## check formatting, project rule
 licence-check: ## check that every compiled module has an allowed licence
 	go run ./cmd/tools/licences
 
-vuln: ## scan for known vulnerabilities; VULNDB names an offline database (default: the online database)
-	.ci/vuln $(VULNDB)
+vuln: ## scan for known vulnerabilities; VULNDB names an offline database as a zip file, a tar archive or a folder (default: the online database)
+	.ci/vuln '$(patsubst ~/%,$(HOME)/%,$(VULNDB))'
 
 ##### Generate
 
@@ -282,7 +282,9 @@ gate-years: ## simulate ten years of certificate renewal, expiry and revocation,
 	@.ci/gate $@ years ./cluster/node TestYearsGate \
 		life ./cluster/node TestLifeGate
 
+# The gate's machines have no internet access. At full size, they build a release, so they need its Go and the modules.
 gate-runbook: ## follow docs/runbook.md on a new cluster, causing and resolving each incident (needs root)
+	@[ '$(SCALE)' != 1 ] || GOTOOLCHAIN=go$$(cat .ci/go-version) go mod download
 	@.ci/gate $@ runbook ./cluster/test/process TestRunbookGate
 
 gate-throughput: ## measure the cluster's CPU and latency overhead on 200 jobs, relative to two local provers

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a release of the commit that is checked out:
-#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3] [--scan no] [--go installed]
+#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3] [--scan no|strict] [--go installed]
 # For each target, it writes an archive, a Debian package and a software bill of materials
 # (CycloneDX). SHA256SUMS lists all these files. With --sign-key, ssh-keygen also writes the
 # signature SHA256SUMS.sig. KEY is a private key, or a public key whose private key is held by an
@@ -12,13 +12,14 @@
 # The build is reproducible: the same commit always gives the same bytes. The script builds a fresh
 # copy of the commit with the compiler version in .ci/go-version, which Go downloads if necessary.
 #
-# The script first scans for vulnerabilities. It refuses an old database and an outdated Go; VULNDB names an
-# offline database. Use --scan no to reproduce an earlier release. For tests of the packaging, --go installed
-# builds with the installed Go, and does not scan.
+# The script first scans for vulnerabilities with .ci/vuln, and stops at a finding. VULNDB names an offline database.
+# An old or missing database and an outdated Go are warnings, but they stop a build with --sign-key or --scan strict.
+# Use --scan no to reproduce an earlier release despite a finding. For tests of the packaging, --go installed
+# builds with the installed Go, and scans only if --scan asks for it.
 set -euo pipefail
 
 targets=linux/amd64,linux/arm64 out=dist key= tags=prod,backend_plonky3
-gpu=yes scan=yes go=pinned
+gpu=yes scan= go=pinned
 synopsis() { sed -n '3p' "$0" | cut -c5-; }
 usage() { echo "build_release: $1" >&2; synopsis >&2; exit 2; }
 while [ $# -gt 0 ]; do
@@ -34,7 +35,7 @@ while [ $# -gt 0 ]; do
     --out) out=$2 ;;
     --sign-key) key=$(realpath -- "$2") ;;
     --gpu) case $2 in no | yes) gpu=$2 ;; *) usage "--gpu $2: the values are yes and no" ;; esac ;;
-    --scan) case $2 in no | yes) scan=$2 ;; *) usage "--scan $2: the values are yes and no" ;; esac ;;
+    --scan) case $2 in no | yes | strict) scan=$2 ;; *) usage "--scan $2: the values are yes, no and strict" ;; esac ;;
     --go) case $2 in installed | pinned) go=$2 ;; *) usage "--go $2: the values are pinned and installed" ;; esac ;;
     --features)
       IFS=', ' read -ra features <<< "$2"
@@ -49,6 +50,9 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 [ "$gpu" = yes ] || tags+=,nogpu
+[ $go = pinned ] || scan=${scan:-no}
+scan=${scan:-yes}
+[[ -z $key || $scan = no ]] || scan=strict
 for target in ${targets//,/ }; do
   case $target in
     linux/amd64 | linux/arm64) ;;
@@ -86,15 +90,19 @@ version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%
 unset GOEXPERIMENT GODEBUG GOOS GOARCH
 . .ci/env
 export GOTOOLCHAIN GOFLAGS=$build_flags GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
+fail() { echo "build_release: $1" >&2; exit 1; }
+case $scan in
+  no) echo 'build_release: this build has no vulnerability scan' >&2 ;;
+  yes) .ci/vuln --release "$database" || fail 'the vulnerability check has failed; to reproduce an earlier release, add --scan no' ;;
+  strict) .ci/vuln --strict "$database" || fail 'the vulnerability check has failed; it is strict because of --sign-key or --scan strict' ;;
+esac
 if [ $go = installed ]; then
-  echo "build_release: this is a test build with $(go env GOVERSION) and without a vulnerability scan: do not publish it" >&2
-elif [ $scan = no ]; then
-  echo 'build_release: this build has no vulnerability scan' >&2
-elif ! .ci/vuln --release "$database"; then
-  echo 'build_release: the vulnerability check has failed; to reproduce an earlier release, add --scan no' >&2
-  exit 1
+  echo "build_release: this is a test build with $(go env GOVERSION): do not publish it" >&2
+else
+  GOTOOLCHAIN=go$(cat .ci/go-version)
+  go version > /dev/null ||
+    fail "$GOTOOLCHAIN is not installed and cannot be downloaded; see docs/operate/install.md#build-without-internet-access"
 fi
-[ $go = installed ] || GOTOOLCHAIN=go$(cat .ci/go-version)
 program() { go build -buildvcs=true -tags "$tags" -o "$1" ./cmd/rpp-node; }
 
 program bin/rpp-node # built for this machine, because it must run to write the manual pages

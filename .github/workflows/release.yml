@@ -15,6 +15,6 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with: {go-version-file: .ci/go-version, cache: false}
-      - run: scripts/build_release.sh
+      - run: scripts/build_release.sh --scan strict
       - uses: actions/upload-artifact@v7
         with: {name: dist, path: dist}

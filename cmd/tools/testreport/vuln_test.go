@@ -1,34 +1,122 @@
 package main
 
 import (
+	"archive/zip"
+	"bytes"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 )
 
-// The go command of this test knows one newest patch, and ends the script where the scan would begin.
-func TestReleaseNeedsACurrentDatabaseAndGo(t *testing.T) {
-	daysAgo := func(days int) time.Time { return time.Now().UTC().AddDate(0, 0, -days) }
+// fakeGo is a go command whose proxy names $NEWEST_GO, and which builds fakeScanner.
+const fakeGo = `#!/bin/sh
+case $1 in
+list) [ -n "$NEWEST_GO" ] && echo "$NEWEST_GO" ;;
+build) cp scanner "$3" ;;
+esac
+`
+
+// fakeScanner has an online database of the date $ONLINE. It creates the file "scanned" when it scans the project.
+// .ci/release tests the real scanner.
+const fakeScanner = `#!/bin/sh
+case $* in
+-version) [ -n "$ONLINE" ] && echo "DB updated: $ONLINE" ;;
+*canary*) echo 'Vulnerability #1'; exit 3 ;;
+*) touch scanned; exit "${FINDING:-0}" ;;
+esac
+`
+
+func daysAgo(days int) string { return time.Now().UTC().AddDate(0, 0, -days).Format(time.RFC3339) }
+
+// newVulnClone returns a clone that is built with Go 1.26.10, and has a database of the given date in the folder db.
+func newVulnClone(t *testing.T, updated string) scratchClone {
+	c := newScratchClone(t, "vuln", "skips")
+	c.write(".ci/go-version", "1.26.10\n")
+	c.write("bin/go", fakeGo)
+	c.write("scanner", fakeScanner)
+	c.write("db/index/db.json", fmt.Sprintf(`{"modified":%q}`, updated))
+	return c
+}
+
+// vuln runs .ci/vuln. Unless the variables say otherwise, the clone's Go is the newest patch.
+func (c scratchClone) vuln(variables, arguments string) (out string, scanned bool, err error) {
+	out, err = c.run("rm -f scanned; PATH=$PWD/bin:$PATH NEWEST_GO=1.26.10 " + variables + " .ci/vuln " + arguments)
+	_, missing := os.Stat(filepath.Join(c.dir, "scanned"))
+	return out, missing == nil, err
+}
+
+func TestOnlyAStrictScanNeedsACurrentDatabaseAndGo(t *testing.T) {
 	for name, test := range map[string]struct {
-		flag, newestGo string
-		updated        time.Time
-		scans          bool
+		updated, variables, database string
+		warning                      string // empty if a strict scan passes
 	}{
-		"a current database":           {"--release", "1.26.10", daysAgo(3), true},
-		"an old database":              {"--release", "1.26.10", daysAgo(31), false},
-		"an undated database":          {"--release", "1.26.10", time.Time{}, false},
-		"a newer Go":                   {"--release", "1.26.11", daysAgo(3), false},
-		"a proxy that lags":            {"--release", "1.26.9", daysAgo(3), true},
-		"an old database for a change": {"", "1.26.11", daysAgo(31), true},
+		"a current copy":          {daysAgo(3), "", "db", ""},
+		"an old copy":             {daysAgo(32), "", "db", "days old"},
+		"a higher limit":          {daysAgo(32), "VULNDB_MAX_AGE_DAYS=45", "db", ""},
+		"a lower limit":           {daysAgo(7), "VULNDB_MAX_AGE_DAYS=5", "db", "days old"},
+		"an undated copy":         {"0001-01-01T00:00:00Z", "", "db", "age is unknown"},
+		"an impossible date":      {"2026-19-45T00:00:00Z", "", "db", "age is unknown"},
+		"a copy from the future":  {daysAgo(-9), "", "db", "future"},
+		"a quiet month online":    {"", "ONLINE=" + daysAgo(35), "", ""},
+		"a newer Go":              {daysAgo(3), "NEWEST_GO=1.26.11", "db", "1.26.11"},
+		"a proxy that lags":       {daysAgo(3), "NEWEST_GO=1.26.9", "db", ""},
+		"a machine without proxy": {daysAgo(3), "NEWEST_GO=", "db", "proxy"},
 	} {
-		c := newScratchClone(t, "vuln", "skips")
-		c.write(".ci/go-version", "1.26.10\n")
-		c.write("bin/go", "#!/bin/sh\n[ $1 != list ] || exec echo "+test.newestGo+"\necho the scan begins\nexit 1\n")
-		c.write("index/db.json", fmt.Sprintf(`{"modified":%q}`, test.updated.Format(time.RFC3339)))
-		out, _ := c.run("tar -czf db.tgz index && PATH=$PWD/bin:$PATH .ci/vuln " + test.flag + " db.tgz")
-		if strings.Contains(out, "the scan begins") != test.scans || !strings.Contains(out, " days old") {
-			t.Errorf("%s:\n%s", name, out)
+		c := newVulnClone(t, test.updated)
+		out, scanned, err := c.vuln(test.variables, "--strict "+test.database)
+		if fit := test.warning == ""; (err == nil) != fit || scanned != fit {
+			t.Errorf("%s, strict: scanned %t, %v:\n%s", name, scanned, err, out)
 		}
+		out, scanned, err = c.vuln(test.variables, "--release "+test.database)
+		if err != nil || !scanned || strings.Contains(out, "warning") != (test.warning != "") || !strings.Contains(out, test.warning) {
+			t.Errorf("%s: scanned %t, %v:\n%s", name, scanned, err, out)
+		}
+	}
+}
+
+func TestOnlyAStrictScanNeedsADatabase(t *testing.T) {
+	c := newVulnClone(t, "")
+	if out, _, err := c.vuln("", "--strict"); err == nil {
+		t.Errorf("a strict scan passes without a database:\n%s", out)
+	}
+	if out, _, err := c.vuln("", "--release"); err != nil || !strings.Contains(out, "warning") {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
+func TestAFindingFailsEveryScan(t *testing.T) {
+	c := newVulnClone(t, daysAgo(3))
+	for _, mode := range []string{"", "--release", "--strict"} {
+		if out, scanned, err := c.vuln("FINDING=3", mode+" db"); err == nil || !scanned {
+			t.Errorf("%q: scanned %t, %v:\n%s", mode, scanned, err, out)
+		}
+	}
+}
+
+func TestFormsOfAnOfflineDatabase(t *testing.T) {
+	c := newVulnClone(t, daysAgo(3))
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	if err := errors.Join(w.AddFS(os.DirFS(filepath.Join(c.dir, "db"))), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	c.write("vulndb.zip", archive.String())
+	c.write("cut.zip", archive.String()[:archive.Len()/2])
+	c.write("page.zip", "<html>Access denied</html>")
+	c.mustRun("tar -czf db.tgz -C db index && tar -czf wrapped.tgz db && cp -r db 'my db' && tar -czf other.tgz bin")
+	for database, valid := range map[string]bool{
+		"vulndb.zip": true, "db.tgz": true, "wrapped.tgz": true, "db/": true, "'my db'": true,
+		"cut.zip": false, "page.zip": false, "other.tgz": false, "bin": false, "absent": false,
+	} {
+		if out, scanned, err := c.vuln("", "--release "+database); (err == nil) != valid || scanned != valid {
+			t.Errorf("%s: scanned %t, %v:\n%s", database, scanned, err, out)
+		}
+	}
+	if out, scanned, err := c.vuln("VULNDB_MAX_AGE_DAYS=30d", "--strict db"); err == nil || scanned {
+		t.Errorf("a limit that is not a number: scanned %t, %v:\n%s", scanned, err, out)
 	}
 }
