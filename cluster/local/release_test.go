@@ -47,6 +47,7 @@ var released = map[string]struct {
 	"21cc05e":  {time.Date(2026, 12, 28, 8, 35, 57, 0, time.UTC), 5},
 	"eebaf464": {time.Date(2026, 12, 30, 8, 18, 30, 0, time.UTC), 6},
 	"d81e3573": {time.Date(2027, 1, 1, 19, 38, 50, 0, time.UTC), 7},
+	"d261b906": {time.Date(2027, 1, 3, 1, 56, 52, 0, time.UTC), 8},
 }
 
 // unpack writes an archive's files below a directory.
@@ -119,6 +120,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			for _, node := range []string{"voter-1", "voter-2", "voter-3"} {
 				checkAudit(t, filepath.Join(dir, node, "data"))
 			}
+			if release.logVersion >= fsm.CallsVersion {
+				checkTrustRecords(t, dir)
+			}
 			claimSavedPorts(t, dir)
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -138,6 +142,10 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			if release.logVersion >= fsm.TenantsVersion {
 				w.keepsTenants(ctx, t, dir)
 				w.keepsGoldilocksJob(ctx, t, dir)
+			}
+			if release.logVersion >= fsm.CallsVersion {
+				w.keepsOutcomes(ctx, t)
+				w.refusesRemovedOperator(ctx, t, dir)
 			}
 			w.goesOn(ctx, t)
 			if release.logVersion < fsm.TenantsVersion {
@@ -190,6 +198,12 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				t.Error("all voters were stopped, and none has handed over")
 			}
 			w.serves(ctx, t, dir)
+			if release.logVersion >= fsm.CallsVersion {
+				w.keepsSharedRecords(t)
+			}
+			if release.logVersion >= fsm.HeavyVersion && testenv.InGate() { // This moves 73 MiB between four nodes.
+				w.restoresCircuitInPieces(ctx, t, dir)
+			}
 		})
 	}
 }

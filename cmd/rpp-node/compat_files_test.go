@@ -70,6 +70,7 @@ func TestCompatFiles(t *testing.T) {
 		"21cc05e":  {"mine": "100"},
 		"eebaf464": {"mine": "100", "gold": "3"},
 		"d81e3573": {"mine": "100", "gold": "3"},
+		"d261b906": {"mine": "100", "gold": "3"},
 	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)

@@ -7,9 +7,11 @@ set -euo pipefail
 
 archive=$(realpath -m "${1:?usage: RPP=PROGRAM make-release-data.sh ARCHIVE}")
 RPP=$(realpath "${RPP:?must name the binary of the release}")
-samples=$(realpath "$(dirname "$0")/../../../prover/decode/testdata")
-work=$(mktemp -d) dev=
-trap '[ -z "$dev" ] || { kill "$dev"; wait "$dev"; } || true; rm -rf "$work"' EXIT
+here=$(realpath "$(dirname "$0")")
+samples=$here/../../../prover/decode/testdata
+work=$(mktemp -d)
+trap 'jobs -p | xargs -r kill || true; wait; rm -rf "$work"' EXIT
+go build -C "$here" -o "$work/calls" ./calls
 mkdir "$work/cluster" "$work/cluster/proofs" "$work/cluster/files"
 cd "$work/cluster"
 
@@ -19,8 +21,13 @@ for node in voter-1 voter-2 voter-3 worker-1; do
   printf '{"API":"127.0.0.1:%d","Gossip":"127.0.0.1:%d","HTTP":"127.0.0.1:%d"}' $port $((port + 1)) $((port + 2)) > $node.ports
   port=$((port + 3))
 done
-"$RPP" dev --voters 3 --workers 1 --threads 1 --data . --json > ../dev.json & dev=$!
-until [ -s ../dev.json ]; do kill -0 "$dev"; sleep .2; done
+start_cluster() {
+  rm -f ../dev.json
+  "$RPP" dev --voters 3 --workers 1 --threads 1 --data . --json > ../dev.json & dev=$!
+  until [ -s ../dev.json ]; do kill -0 "$dev"; sleep .2; done
+}
+stop() { kill "$1"; wait "$1" || true; }
+start_cluster
 RPP_API=$(grep -o -m1 '127.0.0.1:[0-9]*' voter-1.ports | sed -n 1p)
 export RPP_API RPP_DATA=voter-1
 token() { "$RPP" cluster token create "$@"; }
@@ -58,6 +65,24 @@ for ending in circuit statement traces; do cp "$samples/08-batch-goldilocks5-sha
 sleep 11 # The leader records device time every 10 seconds.
 "$RPP" cluster tenants usage --tenant gold --period total --json > files/usage.json
 
+# A backup with proofs is restored. The user keeps the backup and its digest.
+"$RPP" cluster backup --proofs -o files/proofs.backup --json > files/proofs.backup.json
+"$RPP" cluster restore files/proofs.backup --yes
+
+# A fourth voter has an operator in its data directory, and both are removed. A copy of that operator is kept.
+"$RPP" join "$(token voter)" --data ../retired --name retired --listen "127.0.0.1:$port"
+"$RPP" start --data ../retired & retired=$!
+until "$RPP" cluster members | grep -q '^retired .*follower'; do kill -0 "$retired"; sleep .2; done
+"$RPP" cluster token list --data ../retired --api "127.0.0.1:$port"
+sleep 5 # The voter reports its operator to the leader.
+cp -r ../retired/operator retired-operator
+"$RPP" cluster remove retired
+stop "$retired"
+
+# A request with a known ID sets a tenant's weight, which then changes again.
+../calls weight
+"$RPP" cluster tenants set once --weight 5
+
 "$RPP" validator vrf rotate --epoch 5 --as validator-acme
 "$RPP" cluster remove gone
 "$RPP" keys rotate pruning
@@ -84,9 +109,19 @@ submit --family pruning --witness ../pruning.json --profile production-fast --id
 "$RPP" keys derive --family transaction --profile production --keys keys
 "$RPP" capacity record --since 1d -o files/load.jsonl
 "$RPP" evidence collect -o files/evidence.tar.gz jobs.json
-kill "$dev"
-wait "$dev" || true
-dev=
+stop "$dev"
+rm -f ./*/data/BALLAST
+
+# Voters encrypt values in pieces, so the archive could not compress them. Only a backup of a copy of the cluster has such a circuit.
+cp -a . ../copy
+cd ../copy
+mkdir circuit-in-pieces
+start_cluster
+../calls pieces
+"$RPP" cluster backup -o circuit-in-pieces/backup
+stop "$dev"
+cd ../cluster
+mv ../copy/circuit-in-pieces .
 
 # A cluster of 'dev' has no sealed root, so this one belongs to a cluster that never ran.
 unset RPP_API RPP_DATA
@@ -94,6 +129,5 @@ echo 'only for this test' > files/passphrase
 "$RPP" init --data ../sealed --name a --cluster sealed --listen 127.0.0.1:7400 --passphrase-file files/passphrase
 mv ../sealed/root.sealed files/
 
-rm -f ./*/data/BALLAST
 tar --sort=name --owner=0 --group=0 --numeric-owner -cf - . | zstd -q -f -19 --long=26 -o "$archive"
 echo "made at $(date -u '+%F %T') UTC"

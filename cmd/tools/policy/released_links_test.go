@@ -26,6 +26,7 @@ var releasedLinks = []string{
 	"docs/installing.md",
 	"docs/keys-manifest.json",
 	"docs/operate/capacity.md",
+	"docs/operate/gpu.md",
 	"docs/operate/install.md",
 	"docs/operate/kubernetes.md",
 	"docs/operate/operating.md",
@@ -38,6 +39,7 @@ var releasedLinks = []string{
 	"docs/runbook.md#a-gpu-is-failing",
 	"docs/runbook.md#a-job-needs-more-workers",
 	"docs/runbook.md#a-node-is-unreachable",
+	"docs/runbook.md#files-are-lost",
 	"docs/runbook.md#jobs-wait",
 	"docs/runbook.md#keys-are-missing",
 	"docs/runbook.md#latency-spike",
@@ -49,6 +51,7 @@ var releasedLinks = []string{
 	"docs/runbook.md#voters-are-missing",
 	"docs/simnet.md",
 	"docs/use/cluster-jobs.md#from-a-rust-program",
+	"docs/use/rust.md",
 	"docs/use/rust.md#how-local-mode-works",
 	"docs/use/rust.md#preprocessed-columns",
 	"docs/use/rust.md#setting-up",
@@ -56,6 +59,7 @@ var releasedLinks = []string{
 	"docs/use/rust.md#what-is-supported",
 	"docs/use/rust.md#your-own-types",
 	"docs/use/zero-knowledge.md",
+	"docs/use/zero-knowledge.md#lookup-terminals",
 }
 
 var (
