@@ -158,8 +158,11 @@ func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rp
 func (ctl *Control) approversOf(names []string) (ids []fsm.NodeID, err error) {
 	for _, name := range names {
 		m, err := ctl.View.Member(name)
-		if err != nil {
+		if fault.Is(err, fault.CodeNoMember) {
 			return nil, fault.New(fault.CodeField, "approvers: no member is named %q; see 'rpp-node cluster dual-control show'", name)
+		}
+		if err != nil {
+			return nil, err
 		}
 		ids = append(ids, m.ID)
 	}

@@ -9,20 +9,30 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Member finds a node or a user by its name or its ID. The first 16 digits of an ID suffice, as tables print them.
+// idDigitsLeast is the length of an ID in tables.
+const idDigitsLeast = 16
+
+// Member finds a node or a user by its name, its ID, or the first digits of its ID. It refuses a text that can mean
+// several members. A whole ID comes before a name, so that every member can be selected.
 func (vw *View) Member(name string) (*fsm.Member, error) {
-	var found *fsm.Member
-	vw.Machine.View(func(s *fsm.State) {
-		for _, m := range s.Members() {
-			if m.Name == name || len(name) >= 16 && strings.HasPrefix(m.ID.String(), name) && found == nil {
-				found = m
-			}
-		}
+	var found []*fsm.Member
+	vw.Machine.View(func(s *fsm.State) { found = s.Members() })
+	found = slices.DeleteFunc(found, func(m *fsm.Member) bool {
+		return m.Name != name && (len(name) < idDigitsLeast || !strings.HasPrefix(m.ID.String(), name))
 	})
-	if found == nil {
-		return nil, fault.New(fault.CodeNoMember, "no node or user has the name or ID %q", name)
+	if exact := slices.IndexFunc(found, func(m *fsm.Member) bool { return m.ID.String() == name }); exact >= 0 {
+		return found[exact], nil
 	}
-	return found, nil
+	switch len(found) {
+	case 0:
+		return nil, fault.New(fault.CodeNoMember, "no node or user has the name or ID %q", name)
+	case 1:
+		return found[0], nil
+	}
+	err := fault.New(fault.CodeField, "%q can mean several members, such as %s with the ID %s and %s with the ID %s",
+		name, found[0].Name, found[0].ID, found[1].Name, found[1].ID)
+	err.Remedy = "pass a whole ID"
+	return nil, err
 }
 
 // NameOf returns the name of the member with a hexadecimal ID, or the ID if there is no such member.

@@ -46,7 +46,7 @@ func (f *aggregationFlags) id(ctx context.Context, from *caller.Caller) ([]byte,
 	if len(typed[0]) == idDigits {
 		return hex.DecodeString(typed[0])
 	}
-	resp, err := from.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Limit: api.ListCountMax}))
+	resp, err := from.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Limit: api.ListCountMax, IdPrefix: typed[0]}))
 	if err != nil {
 		return nil, err
 	}

@@ -1,11 +1,13 @@
 package validator
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"connectrpc.com/connect"
@@ -121,12 +123,12 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 
 // circuitFlags name a registered circuit.
 type circuitFlags struct {
-	Circuit string `arg:"" help:"The circuit's name, or its fingerprint: all 64 hexadecimal digits, or at least the first 8. If several of a tenant's circuits have the name, it means the circuit that was used last."`
+	Circuit string `arg:"" help:"The circuit's name, or its fingerprint: all 64 hexadecimal digits, or at least the first 8."`
 	Tenant  string `help:"For operators and auditors: the tenant that registered the circuit." placeholder:"TENANT"`
 }
 
-// find returns the registration that the flags name.
-func (f *circuitFlags) find(ctx context.Context, e *cli.Env, from *caller.Caller) (*rppv1.Circuit, error) {
+// find returns the registrations that the flags can mean, beginning with the registration that was used last.
+func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) ([]*rppv1.Circuit, error) {
 	if f.Circuit == "" {
 		return nil, exit.UsageError(errors.New("specify a circuit, by its name or its fingerprint"))
 	}
@@ -134,37 +136,60 @@ func (f *circuitFlags) find(ctx context.Context, e *cli.Env, from *caller.Caller
 	if err != nil {
 		return nil, err
 	}
-	return f.choose(e.Err, resp.Msg.Circuits)
-}
-
-// choose finds the circuit in a list. Each edit of a circuit is a new registration under the same name.
-func (f *circuitFlags) choose(notes io.Writer, circuits []*rppv1.Circuit) (found *rppv1.Circuit, err error) {
-	digits := cleanID(f.Circuit)
-	older := 0
-	for _, r := range circuits {
-		switch byDigits := len(digits) >= idDigitsLeast && strings.HasPrefix(hex.EncodeToString(r.Fingerprint), digits); {
-		case !byDigits && r.Name != f.Circuit:
-		case found != nil && r.Name == f.Circuit && found.Name == r.Name && found.Tenant == r.Tenant:
-			older++
-			if r.LastUsedMs > found.LastUsedMs {
-				found = r
-			}
-		case found != nil:
-			return nil, exit.UsageError(fmt.Errorf("%s names several circuits, such as %x of tenant %s and %x of tenant %s; pass a whole fingerprint, or --tenant",
-				plaintext.Quote(f.Circuit), found.Fingerprint, found.Tenant, r.Fingerprint, r.Tenant))
-		default:
-			found = r
-		}
-	}
-	if found == nil {
+	found := f.matches(resp.Msg.Circuits)
+	if len(found) == 0 {
 		missing := fault.New(fault.CodeNoCircuit, "no registered circuit has the name or fingerprint %s", plaintext.Quote(f.Circuit))
 		missing.Remedy = "list the circuits with 'rpp-node circuits registered'"
 		return nil, missing
 	}
-	if older > 0 {
-		_ = output.Line(notes, 0, "note: %d circuits have this name, and %s was used last; 'rpp-node circuits registered' lists them all", older+1, output.ShortHex(found.Fingerprint))
-	}
 	return found, nil
+}
+
+// matches does the search of find. A whole fingerprint comes before a name, so that every circuit can be selected.
+func (f *circuitFlags) matches(circuits []*rppv1.Circuit) []*rppv1.Circuit {
+	digits := cleanID(f.Circuit)
+	var exact, found []*rppv1.Circuit
+	for _, r := range circuits {
+		switch fingerprint := hex.EncodeToString(r.Fingerprint); {
+		case fingerprint == digits:
+			exact = append(exact, r)
+		case r.Name == f.Circuit, len(digits) >= idDigitsLeast && strings.HasPrefix(fingerprint, digits):
+			found = append(found, r)
+		}
+	}
+	if len(exact) > 0 {
+		found = exact
+	}
+	slices.SortStableFunc(found, func(a, b *rppv1.Circuit) int { return cmp.Compare(b.LastUsedMs, a.LastUsedMs) })
+	return found
+}
+
+// latest returns the first of the matches, if they are all versions of one circuit. Each edit of a circuit is a new
+// registration under the same name.
+func (f *circuitFlags) latest(notes io.Writer, found []*rppv1.Circuit) (*rppv1.Circuit, error) {
+	if len(found) == 1 {
+		return found[0], nil
+	}
+	if slices.ContainsFunc(found, func(r *rppv1.Circuit) bool { return r.Name != f.Circuit || r.Tenant != found[0].Tenant }) {
+		return nil, f.ambiguous(notes, found)
+	}
+	_ = output.Line(notes, 0, "note: %d circuits have this name, and %s was used last; 'rpp-node circuits registered' lists them all", len(found), output.ShortHex(found[0].Fingerprint))
+	return found[0], nil
+}
+
+// ambiguous lists several matches, and returns the error that asks the user to choose.
+func (f *circuitFlags) ambiguous(notes io.Writer, found []*rppv1.Circuit) error {
+	t := output.NewTable(notes, "CIRCUIT", "TENANT", "JOBS", "ENDED", "LAST USED")
+	for _, r := range found {
+		t.Row(idCell(r.Fingerprint), r.Tenant, r.LiveJobs, r.FinishedJobs, output.Timestamp(r.LastUsedMs))
+	}
+	_ = t.Flush() // The error is complete without the list.
+	remedy := "pass a fingerprint instead"
+	if slices.ContainsFunc(found, func(r *rppv1.Circuit) bool { return r.Tenant != found[0].Tenant }) {
+		remedy = "pass --tenant, and a fingerprint if necessary"
+	}
+	return exit.UsageError(fmt.Errorf("%s names several circuits, such as %x of tenant %s and %x of tenant %s; %s",
+		plaintext.Quote(f.Circuit), found[0].Fingerprint, found[0].Tenant, found[1].Fingerprint, found[1].Tenant, remedy))
 }
 
 type circuitsShowCmd struct {
@@ -173,13 +198,18 @@ type circuitsShowCmd struct {
 }
 
 func (c *circuitsShowCmd) Help() string {
-	return "The security of a proof depends on the heights of its tables, so 'rpp-node jobs show' shows it for each job.\n\n" +
+	return "If several of a tenant's circuits have the name, the command shows the circuit that was used last. " +
+		"The security of a proof depends on the heights of its tables, so 'rpp-node jobs show' shows it for each job.\n\n" +
 		"Examples:\n  rpp-node validator circuits show fibonacci --as me\n  rpp-node validator circuits show 9f2c41d7 --as me --json"
 }
 
 func (c *circuitsShowCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		r, err := c.find(ctx, e, to)
+		found, err := c.find(ctx, to)
+		if err != nil {
+			return err
+		}
+		r, err := c.latest(e.Err, found)
 		if err != nil {
 			return err
 		}
@@ -219,19 +249,28 @@ type circuitsRemoveCmd struct {
 
 func (c *circuitsRemoveCmd) Help() string {
 	return "The command is refused while the circuit has unfinished jobs. It also deletes the circuit's finished jobs and their proofs, " +
-		"so fetch the proofs that you need first.\n\nExample:\n  rpp-node validator circuits remove fibonacci --as me"
+		"so fetch the proofs that you need first. If several circuits have the name, the command lists their fingerprints and removes " +
+		"nothing.\n\nExamples:\n  rpp-node validator circuits remove fibonacci --as me\n  rpp-node validator circuits remove 9f2c41d7 --as me"
 }
 
 func (c *circuitsRemoveCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		r, err := c.find(ctx, e, to)
+		found, err := c.find(ctx, to)
 		if err != nil {
 			return err
 		}
+		if len(found) > 1 {
+			return c.ambiguous(e.Err, found)
+		}
+		r := found[0]
 		resp, err := to.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint}))
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "circuit %x is removed", r.Fingerprint)
+		var deleted string
+		if n := resp.Msg.Circuit.GetFinishedJobs(); n > 0 {
+			deleted = fmt.Sprintf("\ndeleted with it: %s and %s", output.Count(n, "finished job"), output.Agree(n, "its proof", "their proofs"))
+		}
+		return c.Show(e, resp.Msg, "circuit %x is removed%s", r.Fingerprint, deleted)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,8 +20,6 @@ import (
 const (
 	// The ID of a job or an aggregation has idDigits hexadecimal digits. A user types at least idDigitsLeast of them.
 	idDigits, idDigitsLeast = 64, 8
-	// jobsSearched is how many jobs are searched for the beginning of an ID.
-	jobsSearched = 20_000
 )
 
 // cleanID removes what copying may have added to an ID. It converts a whole ID in base64, as the API's JSON has it, to hexadecimal.
@@ -60,7 +59,8 @@ func completeID(what, digits string, ids [][]byte, missing fault.Code) (found []
 	return found, nil
 }
 
-// jobIDs returns the whole IDs of jobs. It lists the jobs at most once, and only if an ID is shortened.
+// jobIDs returns the whole IDs of jobs. It lists the jobs at most once, and only if an ID is shortened. The list
+// has no limit, because an older job can make the digits ambiguous.
 func jobIDs(ctx context.Context, from *caller.Caller, cleaned []string) (ids [][]byte, err error) {
 	var known [][]byte
 	ids = make([][]byte, len(cleaned))
@@ -69,7 +69,11 @@ func jobIDs(ctx context.Context, from *caller.Caller, cleaned []string) (ids [][
 			ids[i], err = hex.DecodeString(digits)
 		} else {
 			if known == nil {
-				jobs, err := (&proofsListCmd{Limit: jobsSearched}).list(ctx, from)
+				listing := &proofsListCmd{Limit: math.MaxInt}
+				if len(cleaned) == 1 {
+					listing.search = digits
+				}
+				jobs, err := listing.list(ctx, from)
 				if err != nil {
 					return nil, err
 				}

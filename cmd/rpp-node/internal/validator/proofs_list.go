@@ -29,6 +29,8 @@ type proofsListCmd struct {
 	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
 
 	Verbose bool `help:"Show whole job IDs, exact times, attempts, devices, proof sizes and security."`
+
+	search string // see ListRequest.Search
 }
 
 func (c *proofsListCmd) Help() string {
@@ -64,7 +66,7 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 }
 
 func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1.Job, error) {
-	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State)}
+	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State), Search: c.search}
 	var jobs []*rppv1.Job
 	for {
 		req.Limit = uint32(min(c.Limit-len(jobs), api.ListCountMax))
