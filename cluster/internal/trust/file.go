@@ -40,9 +40,15 @@ func Load(disk identity.FS, path string) (*Record, error) {
 	m := &internalv1.TrustRecord{}
 	switch {
 	case end < len(fileHeader) || !bytes.HasPrefix(file, []byte(fileHeader)):
-		return empty, fault.New(fault.CodeIdentityFile, "%s is not a trust record of version 1", path)
+		return empty, unusable(path, "is not a trust record of version 1")
 	case fsm.DigestOf(file[:end]) != fsm.Digest(file[end:]) || proto.Unmarshal(file[len(fileHeader):end], m) != nil:
-		return empty, fault.New(fault.CodeIdentityFile, "%s is damaged", path)
+		return empty, unusable(path, "is damaged")
 	}
 	return New(m), nil
+}
+
+func unusable(path, why string) error {
+	err := fault.New(fault.CodeIdentityFile, "%s %s", path, why)
+	err.Remedy = "the node replaces the file by itself, so do not restore an older copy"
+	return err
 }

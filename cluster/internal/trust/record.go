@@ -98,6 +98,9 @@ func (r *Record) Update(digest []byte) *internalv1.ReadTrustResponse {
 	return &internalv1.ReadTrustResponse{Record: r.message}
 }
 
+// IsEmpty reports whether the record says nothing, like the record of a missing file.
+func (r *Record) IsEmpty() bool { return proto.Size(r.message) == 0 }
+
 // Index returns the log index of the record.
 func (r *Record) Index() uint64 { return r.message.Index }
 

@@ -22,6 +22,9 @@ type trustCopy struct {
 	derived atomic.Bool
 	// stranded says that no voter gives this worker a record.
 	stranded atomic.Bool
+	// lost says that inUse may be older than a record that this node has had. The node then admits only voters, from
+	// which it gets a current record, and it stores nothing.
+	lost atomic.Bool
 
 	saving sync.Mutex
 	saved  fsm.Digest // guarded by saving
@@ -32,14 +35,39 @@ func (t *trustCopy) set(r *trust.Record) {
 	t.inUse.Store(r)
 }
 
-// LoadTrust reads the stored record. A damaged record is replaced when the node reaches the cluster.
+// LoadTrust reads the stored record.
 func (vw *View) LoadTrust() {
 	r, err := trust.Load(vw.Self.Disk, vw.Self.Dir.TrustFile())
 	if err != nil {
-		vw.Self.Log.Error("cannot load the trust record", "error", err)
+		vw.Self.Log.Warn("cannot load the trust record; the node admits only voters until it has a new record", "error", err)
 	}
 	vw.trust.set(r)
 	vw.trust.saved = r.Digest()
+	vw.trust.lost.Store(err != nil || vw.Machine == nil && r.IsEmpty())
+}
+
+// RebuildTrust replaces a voter's missing or damaged record. replay must execute the voter's whole Raft log on the
+// machine, including the entries that are not known to be committed. The result then has every removal that the voter
+// has ever known, which the state of its snapshot may lack.
+func (vw *View) RebuildTrust(replay func(*fsm.Machine) error) {
+	if !vw.Trust().IsEmpty() {
+		return
+	}
+	scratch := fsm.NewMachine(vw.Self.Cluster, func(error) {}) // replay returns the error.
+	if err := replay(scratch); err != nil {
+		vw.Self.Log.Warn("cannot rebuild the trust record from the Raft log; the node admits only voters until it has reached a leader", "error", err)
+		vw.trust.lost.Store(true)
+		return
+	}
+	var r *trust.Record
+	scratch.View(func(s *fsm.State) { r = trust.Of(s, s.AppliedIndex()) })
+	// A new voter gets a record when it joins, so its log can be older than the record that it has lost.
+	if r.Lists(identity.Identity{ID: identity.NodeID(vw.Self.ID), Role: identity.Voter}) {
+		vw.trust.set(r)
+		vw.trust.lost.Store(false)
+		vw.SaveTrust()
+		vw.Self.Log.Info("rebuilt the trust record from the Raft log", "index", r.Index())
+	}
 }
 
 // Trust returns this node's trust record.
@@ -50,6 +78,9 @@ func (vw *View) OwnTrust() *trust.Record { return vw.trust.own.Load() }
 
 // Decide judges the holder of a verified certificate.
 func (vw *View) Decide(id identity.Identity) trust.Verdict {
+	if vw.trust.lost.Load() && id.Role != identity.Voter {
+		return trust.Unknown
+	}
 	return vw.Trust().Decide(id, id.Role == identity.Voter && vw.ExpectsVoter(id.ID))
 }
 
@@ -73,7 +104,7 @@ func (vw *View) ExpectsVoter(id identity.NodeID) bool {
 func (vw *View) SetStranded(stranded bool) { vw.trust.stranded.Store(stranded) }
 
 // TrustIsDerived reports whether this voter's state has reached its record.
-func (vw *View) TrustIsDerived() bool { return vw.trust.derived.Load() }
+func (vw *View) TrustIsDerived() bool { return vw.trust.derived.Load() && !vw.trust.lost.Load() }
 
 // DeriveTrust takes the record from this voter's state, unless that state is older than the record. If the leader has
 // confirmed the state at an index, the state counts whatever index the record claims.
@@ -88,6 +119,9 @@ func (vw *View) DeriveTrust(confirmed uint64) {
 			t.set(trust.Of(s, max(s.AppliedIndex(), confirmed)))
 		}
 	})
+	if confirmed > 0 {
+		t.lost.Store(false)
+	}
 	t.mu.Unlock()
 	if !t.own.Load().CountsEqual(before) { // Pool workers come and go too often for the log to wait for a sync.
 		vw.SaveTrust()
@@ -113,6 +147,7 @@ func (vw *View) AdoptTrust(asked, answered *trust.Record) {
 	defer t.mu.Unlock()
 	if held := vw.Trust(); held == asked || answered.Continues(held) {
 		t.set(answered)
+		t.lost.Store(false)
 	}
 }
 
@@ -121,6 +156,9 @@ func (vw *View) SaveTrust() {
 	t := &vw.trust
 	t.saving.Lock()
 	defer t.saving.Unlock()
+	if t.lost.Load() {
+		return
+	}
 	r := t.own.Load()
 	if r.Digest() == t.saved {
 		return
