@@ -31,6 +31,8 @@ func RootConsent(ctx context.Context, to *Caller, root *identity.CA, id uint64) 
 type SignedIssuer struct {
 	Node     string
 	NotAfter time.Time
+	// StoredBy of the Voters have stored the issuer. Both are 0 if the numbers are unknown.
+	StoredBy, Voters int
 }
 
 // signTries limits the attempts to sign an issuer when the leader changes in between.
@@ -57,7 +59,8 @@ func SignIssuer(ctx context.Context, to *Caller, root *identity.CA) (SignedIssue
 		var taken *connect.Response[rppv1.TakeIssuerResponse]
 		taken, err = to.Cluster.TakeIssuer(ctx, connect.NewRequest(&rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: root.Root().Raw}))
 		if err == nil {
-			return SignedIssuer{taken.Msg.Node, time.UnixMilli(taken.Msg.NotAfterMs).UTC()}, nil
+			m := taken.Msg
+			return SignedIssuer{Node: m.Node, NotAfter: time.UnixMilli(m.NotAfterMs).UTC(), StoredBy: int(m.StoredBy), Voters: int(m.Voters)}, nil
 		}
 		if !fault.Is(api.FromError(err), fault.CodeIssuer) {
 			break

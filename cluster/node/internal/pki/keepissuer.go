@@ -32,7 +32,7 @@ func (auth *Authority) KeepIssuer(ctx context.Context) {
 		switch {
 		case auth.Identity.holds(recorded):
 		case auth.mustPublish(recorded):
-			if err := auth.publishIssuer(ctx); err != nil {
+			if _, err := auth.publishIssuer(ctx); err != nil {
 				auth.Self.Log.Debug("cannot publish the issuer", "error", err)
 			}
 		case now.Sub(asked).Abs() < issuerAgain:

@@ -52,7 +52,7 @@ func (auth *Authority) nextIssuerKey() (ed25519.PrivateKey, error) {
 	return identity.NewKey(h.Digest())
 }
 
-// TakeIssuer installs an issuer certificate that the root has signed. It succeeds when a majority of the voters has it.
+// TakeIssuer installs an issuer certificate that the root has signed. The answer says how many voters have it.
 func (auth *Authority) TakeIssuer(ctx context.Context, caller api.Caller, req *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error) {
 	chain, roots, err := certs.ParseAnswer(req.Chain, [][]byte{req.Root})
 	if err != nil {
@@ -64,10 +64,13 @@ func (auth *Authority) TakeIssuer(ctx context.Context, caller api.Caller, req *r
 		}
 		auth.Recorder.Record(caller, "issuer.take", auth.Self.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
 	}
-	if err := auth.publishIssuer(ctx); err != nil {
+	reached, err := auth.publishIssuer(ctx)
+	if err != nil {
 		return nil, err
 	}
-	return &rppv1.TakeIssuerResponse{Node: auth.Self.Name, NotAfterMs: chain[0].NotAfter.UnixMilli()}, nil
+	return &rppv1.TakeIssuerResponse{
+		Node: auth.Self.Name, NotAfterMs: chain[0].NotAfter.UnixMilli(), Voters: uint32(reached.voters), StoredBy: uint32(reached.stored),
+	}, nil
 }
 
 func (auth *Authority) installIssuer(chain, offered []*x509.Certificate) error {

@@ -3,7 +3,6 @@ package pki
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 
 	"connectrpc.com/connect"
 
@@ -12,14 +11,19 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/view"
 )
+
+// spread says how many of the voters have stored an issuer.
+type spread struct{ stored, voters int }
 
 // publishIssuer has a majority of the voters store this voter's issuer, and then records it in the log. On a
 // follower the second step fails, but the leader then has the issuer and records it.
-func (auth *Authority) publishIssuer(ctx context.Context) error {
+func (auth *Authority) publishIssuer(ctx context.Context) (spread, error) {
 	ca := auth.Identity.Issuer()
-	if err := auth.offerToVoters(ctx); err != nil || !auth.sharesIssuer() {
-		return err
+	reached, err := auth.offerToVoters(ctx)
+	if err != nil || !auth.sharesIssuer() {
+		return reached, err
 	}
 	issuer := fsm.Issuer{
 		Chain:    identity.EncodeChain(ca.IssuerChain()),
@@ -27,35 +31,49 @@ func (auth *Authority) publishIssuer(ctx context.Context) error {
 		SignedMS: identity.SignedAt(ca.Top()).UnixMilli(),
 	}
 	if _, err := auth.Commit.ProposeAs(ctx, auth.Self.Name, &fsm.SetIssuer{Issuer: issuer}); err != nil {
-		return fault.New(fault.CodeNoQuorum, "the issuer is stored, but not recorded yet: %s", fault.Of(err).Message)
+		return reached, fault.New(fault.CodeNoQuorum, "the issuer is stored, but not recorded yet: %s", fault.Of(err).Message)
 	}
-	return nil
+	return reached, nil
 }
 
-// offerToVoters counts a voter of an earlier release as if it had the issuer. Such a voter asks within a day.
-func (auth *Authority) offerToVoters(ctx context.Context) error {
+// offerToVoters asks the other voters to fetch this voter's issuer.
+func (auth *Authority) offerToVoters(ctx context.Context) (spread, error) {
 	ctx, cancel := context.WithTimeout(ctx, offerTimeout)
 	defer cancel()
 	voters := auth.Commit.Voters()
-	var stored atomic.Int64
+	answers := make([]error, len(voters))
 	var offering sync.WaitGroup
-	for _, voter := range voters {
+	for i, voter := range voters {
 		if voter == auth.Self.ID {
-			stored.Add(1)
-		} else if c, ok := auth.Peers.Of(voter); ok {
-			offering.Go(func() {
-				_, err := c.Peer.OfferIssuer(ctx, connect.NewRequest(&internalv1.OfferIssuerRequest{}))
-				if err == nil || fault.Is(err, fault.CodeVersion) {
-					stored.Add(1)
-				}
-			})
+			continue
 		}
+		c, ok := auth.Peers.Of(voter)
+		if !ok {
+			answers[i] = view.ErrNoAddress
+			continue
+		}
+		offering.Go(func() { _, answers[i] = c.Peer.OfferIssuer(ctx, connect.NewRequest(&internalv1.OfferIssuerRequest{})) })
 	}
 	offering.Wait()
-	if int(stored.Load()) <= len(voters)/2 {
-		return fault.New(fault.CodeNoQuorum, "only %d of %d voters have stored the issuer", stored.Load(), len(voters))
+	return spreadOf(answers)
+}
+
+// spreadOf counts the voters' answers to an offer. Voters of an earlier release take no offers, and ask within a day
+// instead. They do not count as having the issuer, but they cause no error, because signing must work during an upgrade.
+func spreadOf(answers []error) (spread, error) {
+	s, earlier := spread{voters: len(answers)}, 0
+	for _, err := range answers {
+		switch {
+		case err == nil:
+			s.stored++
+		case fault.Is(err, fault.CodeVersion):
+			earlier++
+		}
 	}
-	return nil
+	if s.stored+earlier <= s.voters/2 {
+		return s, fault.New(fault.CodeNoQuorum, "only %d of %d voters have stored the issuer", s.stored, s.voters)
+	}
+	return s, nil
 }
 
 // OfferIssuer implements the call of PeerService.

@@ -26,7 +26,7 @@ type signFlags struct {
 }
 
 // sign has the root sign the issuer of a voter.
-func (f *signFlags) sign(root *identity.CA) (s caller.SignedIssuer, err error) {
+func (f *signFlags) sign(e *cli.Env, root *identity.CA) (s caller.SignedIssuer, err error) {
 	if f.Directly {
 		return bootstrap.SignIssuerIn(f.DataDir(), root, identity.OS, time.Now, rand.Reader)
 	}
@@ -34,6 +34,10 @@ func (f *signFlags) sign(root *identity.CA) (s caller.SignedIssuer, err error) {
 		s, err = caller.SignIssuer(ctx, to, root)
 		return err
 	})
+	if err == nil && s.Voters > 0 && s.StoredBy <= s.Voters/2 {
+		fmt.Fprintf(e.Err, "warning: only %d of %d voters %s stored the issuer, because voters of an earlier release fetch it only once a day; "+
+			"restart or upgrade them now, or sign again if the disk of %s is lost before then\n", s.StoredBy, s.Voters, output.Agree(s.StoredBy, "has", "have"), s.Node)
+	}
 	return s, err
 }
 
@@ -48,6 +52,7 @@ func (c *rootSignCmd) Help() string {
 	return "The voters sign all certificates with an intermediate CA, called the issuer, which is valid for two years. " +
 		"Run this command once a year, whenever 'status' asks for it, and after you have removed a compromised voter.\n\n" +
 		"The root signs an issuer with a new key, and the command succeeds when a majority of the voters has stored it. " +
+		"Voters of releases before 0.6.0 fetch the issuer later, and the command warns if no majority has it for that reason. " +
 		"The root's private key never leaves this process.\n\nExamples:\n  " +
 		"rpp-node root sign root.sealed --as operator --api 10.0.0.1:7400\n  rpp-node root sign root.sealed " +
 		"--directly --data /var/lib/rpp"
@@ -59,6 +64,8 @@ type signResult struct {
 	Node     string    `json:"node"`
 	NotAfter time.Time `json:"not_after"`
 	Root     string    `json:"sealed_root,omitempty"` // that is to be kept from now on
+	StoredBy int       `json:"stored_by,omitempty"`
+	Voters   int       `json:"voters,omitempty"`
 }
 
 func (c *rootSignCmd) Run(e *cli.Env) error {
@@ -70,15 +77,22 @@ func (c *rootSignCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	s, err := c.sign(root)
+	s, err := c.sign(e, root)
 	if err != nil {
 		return err
 	}
 	if c.JSON {
-		return output.WriteJSON(e.Out, &signResult{Cluster: root.Cluster(), Node: s.Node, NotAfter: s.NotAfter})
+		return output.WriteJSON(e.Out, &signResult{Cluster: root.Cluster(), Node: s.Node, NotAfter: s.NotAfter, StoredBy: s.StoredBy, Voters: s.Voters})
 	}
-	_, err = fmt.Fprintf(e.Out, "the issuer of %s is valid until %s; the other voters get their issuers from it\n", s.Node, s.NotAfter.Format(time.DateOnly))
+	_, err = fmt.Fprintf(e.Out, "the issuer of %s is valid until %s; %s\n", s.Node, s.NotAfter.Format(time.DateOnly), describeSpread(s))
 	return err
+}
+
+func describeSpread(s caller.SignedIssuer) string {
+	if s.Voters == 0 {
+		return "the other voters get their issuers from it"
+	}
+	return fmt.Sprintf("%d of %s %s stored it", s.StoredBy, output.Count(s.Voters, "voter"), output.Agree(s.StoredBy, "has", "have"))
 }
 
 // rootReplaceCmd replaces the root.
@@ -129,12 +143,12 @@ func (c *rootReplaceCmd) Run(e *cli.Env) error {
 	if err := identity.OS.WriteAtomic(c.Out, b, 0o600); err != nil {
 		return fmt.Errorf("writing %s: %w", c.Out, err)
 	}
-	s, err := c.sign(next)
+	s, err := c.sign(e, next)
 	if err != nil {
 		return fmt.Errorf("%s was written, but the cluster does not have the new root yet: continue with 'rpp-node root sign %s': %w", c.Out, cli.ShellQuote(c.Out), err)
 	}
 	if c.JSON {
-		return output.WriteJSON(e.Out, &signResult{Cluster: next.Cluster(), Node: s.Node, NotAfter: s.NotAfter, Root: c.Out})
+		return output.WriteJSON(e.Out, &signResult{Cluster: next.Cluster(), Node: s.Node, NotAfter: s.NotAfter, Root: c.Out, StoredBy: s.StoredBy, Voters: s.Voters})
 	}
 	_, err = fmt.Fprintf(e.Out, "%s replaces %s and is valid until %s: store it as securely as the old root\nthe new root has signed the "+
 		"issuer of %s; nodes and users get the new root with their next certificates\n",
