@@ -35,6 +35,9 @@ type Requests interface {
 	Recall(caller Caller, answer proto.Message) bool
 }
 
+// answerLoser is the optional method of a Requests that can remember a call without its answer.
+type answerLoser interface{ AnswerLost(Caller) bool }
+
 // cutResent returns the request with the path of its route, and reports whether the path had resentSuffix.
 func cutResent(r *http.Request) (*http.Request, bool) {
 	path, resent := strings.CutSuffix(r.URL.Path, resentSuffix)
@@ -80,6 +83,11 @@ func actOnce[Res any](s *Server, c Caller, act func(Caller) (*Res, error)) (*Res
 	recall := func() bool { return s.Requests.Recall(c, any(stored).(proto.Message)) }
 	if recall() {
 		return stored, nil
+	}
+	if memory, ok := s.Requests.(answerLoser); ok && memory.AnswerLost(c) {
+		lost := fault.New(fault.CodeNoEntry, "an earlier attempt has completed the call, but its answer was too long for the cluster to keep")
+		lost.Remedy = "do not repeat the call; 'rpp-node audit show' lists its effects"
+		return nil, lost
 	}
 	res, err := act(c)
 	switch {

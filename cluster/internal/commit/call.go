@@ -15,19 +15,26 @@ import (
 // If answer is not nil, the API returns it to later attempts of the call, which then do not reach the handler.
 // Otherwise the handler runs again, and gets results that only have Repeated set.
 func (l *Log) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error) {
-	return l.commitCall(ctx, l.FinalCall(caller, c, note, answer))
+	call, pieces := l.finalCall(caller, c, note, answer)
+	if err := l.storePieces(ctx, call, pieces); err != nil {
+		return nil, err
+	}
+	return l.commitCall(ctx, call)
 }
 
-// FinalCall returns the command that Finish commits.
+// FinalCall returns the command that Finish commits. Later attempts do not get an answer of over fsm.MaxAnswerBytes.
 func (l *Log) FinalCall(caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) *fsm.Call {
+	call, _ := l.finalCall(caller, c, note, answer)
+	return call
+}
+
+func (l *Log) finalCall(caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (_ *fsm.Call, pieces [][]byte) {
 	call := l.newCall(Actor(caller), callID(caller), c, note)
 	call.Final = true
-	call.Answer.Known = answer != nil
-	// A later attempt gets an empty answer in place of an answer that is too long.
-	if encoded, err := proto.Marshal(answer); err == nil && len(encoded) <= fsm.MaxAnswerBytes {
-		call.Answer.Message = encoded
+	if answer != nil {
+		call.Answer, pieces = encodeAnswer(answer)
 	}
-	return call
+	return call, pieces
 }
 
 // Step commits a command that changes nothing when it is repeated. It has an audit record if it changes the state.
@@ -93,9 +100,3 @@ func (l *Log) Remembers() bool { return l.version() >= fsm.CallsVersion }
 
 // Began implements api.Requests.
 func (l *Log) Began(caller api.Caller) bool { return l.Outcome(caller).FirstLeader != fsm.NodeID{} }
-
-// Recall implements api.Requests.
-func (l *Log) Recall(caller api.Caller, answer proto.Message) bool {
-	stored := l.Outcome(caller).Answer
-	return stored.Known && proto.Unmarshal(stored.Message, answer) == nil
-}
