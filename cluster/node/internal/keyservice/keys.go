@@ -31,6 +31,8 @@ type Service struct {
 	Manager  Members
 	Recorder self.Recorder
 	View     *view.View
+
+	preloads storedPreloads
 }
 
 // EnsureKey returns the cluster's current key for a variant. If there is none, it derives and registers the key.

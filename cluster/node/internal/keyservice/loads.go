@@ -28,6 +28,7 @@ func (ks *Service) requestPreload(families []string) (ms int64) {
 		requests[family] = ms
 	}
 	ks.View.RequestPreloads(requests)
+	ks.syncPreloads()
 	return ms
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // Preloads has, for each family, the time of the latest request to load its keys into the devices. A leader passes
-// the requests on when nodes report. They are not replicated.
+// the requests on when nodes report. They are not in the Raft log, but every voter stores the requests that it knows.
 type Preloads map[string]int64
 
 // Latest returns the time of the latest request for any family, or 0.
