@@ -2,15 +2,22 @@ package api
 
 import (
 	"context"
+	"strings"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 )
 
 // Audit is AuditService.
 type Audit interface {
 	ReadAudit(ctx context.Context, caller Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error
+}
+
+// lossAccepter is the optional method of an Audit backend that can accept a loss.
+type lossAccepter interface {
+	AcceptLoss(context.Context, Caller, *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error)
 }
 
 // audits serves AuditService.
@@ -25,4 +32,19 @@ func (a audits) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAu
 		return a.s.toWire(ctx, badField("from, to", "%d to %d is not a valid range", r.From, r.To))
 	}
 	return a.s.ended(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))
+}
+
+func (a audits) AcceptLoss(ctx context.Context, req *connect.Request[rppv1.AcceptLossRequest]) (*connect.Response[rppv1.AcceptLossResponse], error) {
+	backend, ok := a.s.Audit.(lossAccepter)
+	if !ok {
+		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot accept a loss of audit records"))
+	}
+	return answer(ctx, a.s, req, checkAcceptLoss, backend.AcceptLoss)
+}
+
+func checkAcceptLoss(r *rppv1.AcceptLossRequest) error {
+	if strings.TrimSpace(r.Reason) == "" {
+		return badField("reason", "required")
+	}
+	return first(checkNode("node", r.Node), checkReason("reason", r.Reason))
 }

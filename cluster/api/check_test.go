@@ -47,6 +47,8 @@ func checked(s *Server, m proto.Message) error {
 		return s.checkContain(r)
 	case *rppv1.QuarantineRequest:
 		return checkQuarantine(r)
+	case *rppv1.AcceptLossRequest:
+		return checkAcceptLoss(r)
 	case *rppv1.PreloadRequest:
 		return s.checkPreload(r)
 	case *rppv1.RotateRequest:
@@ -114,6 +116,7 @@ func TestGoodRequestsPass(t *testing.T) {
 		&rppv1.ListRequest{Limit: ListCountMax, State: rppv1.JobState_JOB_STATE_FAILED, Family: "pruning"},
 		&rppv1.CreateTokenRequest{Role: "worker", TtlMs: TokenLifetimeMax.Milliseconds()},
 		&rppv1.TransferLeadershipRequest{}, &rppv1.PreloadRequest{}, &rppv1.DrainRequest{Node: "w1"},
+		&rppv1.AcceptLossRequest{Node: "w1", Reason: "restored from a snapshot"},
 		&rppv1.ProfileRequest{Target: "w1/0", Kind: "cpu", DurationMs: 300_000}, &rppv1.ProfileRequest{Target: "w1", Kind: "heap"},
 		&internalv1.ChunkRequest{Digest: digest(1), Index: chunkIndexMax},
 	} {
@@ -189,6 +192,8 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"kind", fault.CodeField, with(goodLift, func(r *rppv1.LiftQuarantineRequest) { r.Kind = "planet" })},
 		{"subject", fault.CodeField, with(goodLift, func(r *rppv1.LiftQuarantineRequest) { r.Subject = "" })},
 		{"tenant", fault.CodeField, with(goodLift, func(r *rppv1.LiftQuarantineRequest) { r.Tenant = "?" })},
+		{"reason", fault.CodeField, &rppv1.AcceptLossRequest{Node: "w1", Reason: " "}},
+		{"node", fault.CodeField, &rppv1.AcceptLossRequest{Reason: "restored"}},
 		{"families", fault.CodeField, &rppv1.PreloadRequest{Families: make([]string, familyCountMax+1)}},
 		{"families[1]", fault.CodeFamily, &rppv1.PreloadRequest{Families: []string{"pruning", "x"}}},
 		{"family", fault.CodeFamily, &rppv1.RotateRequest{}},

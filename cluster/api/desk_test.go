@@ -378,6 +378,10 @@ func (d *desk) Quarantine(ctx context.Context, c Caller, r *rppv1.QuarantineRequ
 	return note(ctx, d, c, r, &rppv1.QuarantineResponse{})
 }
 
+func (d *desk) AcceptLoss(ctx context.Context, c Caller, r *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error) {
+	return note(ctx, d, c, r, &rppv1.AcceptLossResponse{})
+}
+
 func (d *desk) ReadAudit(ctx context.Context, c Caller, r *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error {
 	res, err := note(ctx, d, c, r, &rppv1.ReadAuditResponse{})
 	if err != nil {

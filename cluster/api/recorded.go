@@ -10,7 +10,7 @@ import (
 )
 
 // recorded bounds how often a caller and a tenant may make the calls that add a record to the
-// audit log at no other cost. That log is never shortened. Submissions need no rate here,
+// audit log at no other cost. That log has no limit on its size. Submissions need no rate here,
 // because the quota of jobs bounds them.
 type recorded struct {
 	mu    sync.Mutex // guards the rates

@@ -183,7 +183,8 @@ var routes = actions(map[identity.Action]route{
 	identity.ControlApprove: short(leader, idempotent),
 	identity.ControlReject:  short(leader, unique),
 
-	identity.AuditRead: streaming(here, smallBodyMax, harmless),
+	identity.AuditRead:       streaming(here, smallBodyMax, harmless),
+	identity.AuditAcceptLoss: short(leader, unique),
 
 	identity.CapacityReadLoad: streaming(voter, smallBodyMax, harmless),
 

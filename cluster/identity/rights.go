@@ -103,8 +103,11 @@ const (
 	ControlReject  Action = "/rpp.v1.ControlService/Reject"
 )
 
-// AuditRead is AuditService.
-const AuditRead Action = "/rpp.v1.AuditService/ReadAudit"
+// AuditService.
+const (
+	AuditRead       Action = "/rpp.v1.AuditService/ReadAudit"
+	AuditAcceptLoss Action = "/rpp.v1.AuditService/AcceptLoss"
+)
 
 // CapacityReadLoad is CapacityService.
 const CapacityReadLoad Action = "/rpp.v1.CapacityService/ReadLoad"
@@ -247,7 +250,8 @@ var rights = map[Action]map[Role]Scope{
 	ControlApprove: {Operator: All, Auditor: All}, // of them, those whom the policy names
 	ControlReject:  {Operator: All, Auditor: All},
 
-	AuditRead: {Operator: All, Auditor: All},
+	AuditRead:       {Operator: All, Auditor: All},
+	AuditAcceptLoss: {Operator: All},
 
 	CapacityReadLoad: {Voter: All, Operator: All, Auditor: All}, // a voter gathers the others' lines
 

@@ -12,7 +12,7 @@
 //     was recomputed. An attacker with write access to the disk can recompute the chain, or
 //     truncate the log and restore an earlier head. VerifyAgainst detects this with an anchor,
 //     which is a signed head that is stored elsewhere.
-//   - No record is ever deleted.
+//   - Only Prune deletes records. It deletes the oldest records, and records that in the chain.
 //
 // docs/formats/audit.md specifies the format. The package starts no goroutines: when several
 // callers append at the same time, one of them writes all their records. Only the process that

@@ -75,7 +75,7 @@ func (l *Log) Export(w io.Writer, from, to uint64) error {
 		to = l.Head().Sequence
 	}
 	out := bufio.NewWriter(w)
-	for sequence := max(from, 1); sequence <= to; sequence++ {
+	for sequence := max(from, l.First()); sequence <= to; sequence++ {
 		r, err := l.read(sequence)
 		if err != nil {
 			return fmt.Errorf("audit: %w", err)

@@ -15,4 +15,11 @@ const (
 
 	// maxGroup bounds the appends that share a sync.
 	maxGroup = 64
+
+	// maxPruneCount bounds the records of one Prune, whose IDs must fit into a batch.
+	maxPruneCount = 100_000
+	// skewMS is how far the times of one shared event can differ between logs.
+	skewMS = 60 * 60 * 1000
+	// recentMS is the age below which a shared event is always recorded.
+	recentMS = 12 * 60 * 60 * 1000
 )

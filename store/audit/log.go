@@ -24,22 +24,25 @@ type Log struct {
 	now func() time.Time
 
 	sharing sync.Mutex // held during AppendShared
+	pruning sync.Mutex // held during Prune; taken before sharing
 
 	mu      sync.Mutex // guards what follows
 	queue   []*waiter
 	writing bool // one of the callers of Append writes, or has been told to
 	head    Head
 	lastMS  int64
+	deleted Deletion
 	broken  error // why nothing is appended any more
 }
 
 // waiter is a call of Append.
 type waiter struct {
-	event  Event
-	shared *Shared // nil unless the event is shared
-	record Record
-	err    error
-	turn   chan bool // true: write for those who wait; false: it is done
+	event   Event
+	shared  *Shared  // nil unless the event is shared
+	pruning *pruning // nil unless the event is a deletion
+	record  Record
+	err     error
+	turn    chan bool // true: write for those who wait; false: it is done
 }
 
 // New opens the log of a store. Damage at its end is ErrBroken, with a log that can be
@@ -74,6 +77,7 @@ func (l *Log) recover() error {
 		l.lastMS = last.AtMS
 	}
 	l.head = head
+	l.deleted = l.storedDeletion()
 	lower, upper := recordKey(head.Sequence+1), tableEnd()
 	return l.db.Scan(lower, upper, func(key, _ []byte) error {
 		return fmt.Errorf("%w: there are records after the head, which is record %d", ErrRecord, head.Sequence)
@@ -254,6 +258,9 @@ func (l *Log) write(group []*waiter, head Head, lastMS int64) (Head, int64, erro
 		w.record = Record{Sequence: next.Sequence + 1, AtMS: nextMS, Previous: next.Digest, Event: w.event}
 		batch.Set(recordKey(w.record.Sequence), w.record.seal())
 		next = Head{w.record.Sequence, w.record.Digest}
+		if w.pruning != nil {
+			w.pruning.addTo(batch, next)
+		}
 	}
 	batch.Set(headKey, next.encode())
 	if err := batch.Commit(true); err != nil {
@@ -262,13 +269,13 @@ func (l *Log) write(group []*waiter, head Head, lastMS int64) (Head, int64, erro
 	return next, nextMS, nil
 }
 
-// Scan answers with up to limit records, MaxScanCount at most, from a sequence on. It
+// Scan answers with up to limit records, MaxScanCount at most, from a sequence on, or from First. It
 // stops with an error at a record that is damaged or missing.
 func (l *Log) Scan(from uint64, limit int) ([]Record, error) {
 	limit = min(limit, MaxScanCount)
 	head := l.Head()
 	var out []Record
-	for sequence := max(from, 1); sequence <= head.Sequence && len(out) < limit; sequence++ {
+	for sequence := max(from, l.First()); sequence <= head.Sequence && len(out) < limit; sequence++ {
 		r, err := l.read(sequence)
 		if err != nil {
 			return out, fmt.Errorf("audit: %w", err)

@@ -82,17 +82,21 @@ func (e Event) with(key, value string) Event {
 
 func sharedKey(id Digest) []byte { return append([]byte{store.KeyspaceAuditShared}, id[:]...) }
 
-// AppendShared is like AppendAll, but skips the events that the log already has. It returns ErrEvent only if
+// AppendShared is like AppendAll, but skips the events that the log has, or has deleted. It returns ErrEvent only if
 // all valid events were written.
 func (l *Log) AppendShared(events []Shared) error {
 	l.sharing.Lock()
 	defer l.sharing.Unlock()
 	var list []*waiter
 	var invalid error
+	deleted, now := l.deletion(), l.now()
 	queued := map[Digest]bool{}
 	for _, e := range events {
 		if err := e.check(); err != nil {
 			invalid = err
+			continue
+		}
+		if deleted.covers(e, now) {
 			continue
 		}
 		id := e.ID()

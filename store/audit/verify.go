@@ -63,7 +63,7 @@ func (f Fault) String() string {
 
 // Verify reads the records from one sequence to another and tells of every fault; to = 0
 // stands for the end of the log, and then the head and what stands behind it are looked
-// at too. The link of the first one is checked if there is a record before it. It ends
+// at too. The link of the first one is checked if there is or was a record before it. It ends
 // when onFault answers false. An error is the store's.
 func (l *Log) Verify(from, to uint64, onFault func(Fault) bool) error {
 	end := l.Head().Sequence
@@ -72,7 +72,10 @@ func (l *Log) Verify(from, to uint64, onFault func(Fault) bool) error {
 	}
 	v := verifier{report: onFault}
 	var err error
-	if from = max(from, 1); from > 1 {
+	deleted := l.deletion().Through
+	if from = max(from, deleted.Sequence+1); from == deleted.Sequence+1 {
+		v.last.Digest, v.known = deleted.Digest, deleted.Sequence > 0
+	} else {
 		v.quiet = true
 		err = l.verifyOne(&v, from-1)
 		v.quiet = false

@@ -19,7 +19,7 @@ import (
 )
 
 // routine lists the frequent actions that describe only one node's work. They are not part of the history.
-var routine = []string{"proof.make", "proof.verify", "certificate.renew"}
+var routine = []string{"proof.make", "proof.verify", "certificate.renew", audit.ActionFill}
 
 // History copies the audit records that this voter lacks from the other voters, so that the records outlive their
 // writers. These are the records of entries that this voter has not applied, and of actions outside the Raft log.
@@ -149,7 +149,7 @@ func (h *History) ReadHistory(ctx context.Context, _ api.Caller, req *internalv1
 	}
 	last := log.Head().Sequence
 	var page []audit.Record
-	for from := seen.Sequence + 1; from <= last && len(page) == 0 && ctx.Err() == nil; from++ {
+	for from := max(seen.Sequence+1, log.First()); from <= last && len(page) == 0 && ctx.Err() == nil; from++ {
 		page, _ = log.Scan(from, audit.MaxScanCount)
 	}
 	var records [][]byte

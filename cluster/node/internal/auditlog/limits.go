@@ -11,4 +11,10 @@ const (
 	copyTimeout = 30 * time.Second
 	// catchUpPatience is how long a census waits for the newest records.
 	catchUpPatience = time.Second
+	// pruneLook is the time between two checks for expired records.
+	pruneLook = 10 * time.Second
+	// prunePause is the shortest time between two deletions, each of which adds a record.
+	prunePause = time.Hour
+	// fillCountMax bounds the records with which a log is filled up, because a malicious leader can record any anchor.
+	fillCountMax = 10_000_000
 )

@@ -20,7 +20,7 @@ const auditPage = 256
 func (rec *Recorder) ReadAudit(ctx context.Context, _ api.Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error {
 	rec.Flush()
 	log := rec.Stores.Audit
-	from, to := max(req.From, 1), log.Head().Sequence
+	from, to := max(req.From, log.First()), log.Head().Sequence
 	if req.To > 0 {
 		to = min(to, req.To)
 	}
@@ -39,6 +39,11 @@ func (rec *Recorder) ReadAudit(ctx context.Context, _ api.Caller, req *rppv1.Rea
 			return err
 		}
 		records, err := log.Scan(from, int(min(auditPage, to-from+1)))
+		if from < log.First() {
+			overtaken := fault.New(fault.CodeNoEntry, "record %d of the audit log has expired and was deleted during the call", from)
+			overtaken.Remedy = "run the command again"
+			return overtaken
+		}
 		var lines bytes.Buffer
 		for _, r := range records {
 			line, err := json.Marshal(r)

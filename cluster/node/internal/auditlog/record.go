@@ -17,7 +17,7 @@ import (
 	"rpp-node/store/audit"
 )
 
-// Recorder adds records to the node's audit log, and implements AuditService.
+// Recorder adds records to the node's audit log, and reads them.
 type Recorder struct {
 	Self    *self.Self
 	Tasks   *lifecycle.Group
@@ -26,9 +26,10 @@ type Recorder struct {
 	Stores  *storage.Stores
 
 	batch    batch
-	anchor   atomic.Pointer[audit.Head] // the anchor that a leader last reported for this node
-	forged   atomic.Pointer[string]     // how the audit log contradicts its anchor
-	replayed atomic.Bool                // see Replayed
+	reported atomic.Pointer[reportedAnchor] // the anchor that a leader last reported for this node
+	filling  atomic.Bool                    // see headAfter
+	forged   atomic.Pointer[string]         // how the audit log contradicts its anchor
+	replayed atomic.Bool                    // see Replayed
 
 	awaitsHistory atomic.Bool // see NewHistory
 }
@@ -59,12 +60,16 @@ type batch struct {
 
 // RecordLater is like RecordAs, but writes the record in a batch. It is for the frequent events of jobs.
 func (rec *Recorder) RecordLater(who, action, subject string, details ...string) {
+	e := rec.ownEvent(who, action, subject, details...)
+	rec.enqueue(func(b *batch) { b.own = append(b.own, e) })
+}
+
+func (rec *Recorder) ownEvent(who, action, subject string, details ...string) audit.Event {
 	var term uint64
 	if rec.Raft != nil {
 		term = rec.Raft.Term()
 	}
-	e := event(who, fsm.NewNote(action, subject, details...), rec.Self.ID, term)
-	rec.enqueue(func(b *batch) { b.own = append(b.own, e) })
+	return event(who, fsm.NewNote(action, subject, details...), rec.Self.ID, term)
 }
 
 // RecordEntry writes the record of a log entry in a batch, unless the audit log already has that record.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -27,6 +28,7 @@ type AuditCmd struct {
 	Show   auditShowCmd   `cmd:"" help:"Show the latest audit records of a running node."`
 	Export auditExportCmd `cmd:"" help:"Write the audit records of a running node to a file."`
 	Verify auditVerifyCmd `cmd:"" help:"Verify the hash chain of a node's audit log, or of an exported log. Exits with code 1 if a record was changed."`
+	Accept auditAcceptCmd `cmd:"" help:"Let a node continue whose audit log has lost records, for example after a rollback of its disk."`
 }
 
 type auditVerifyCmd struct {
@@ -41,7 +43,8 @@ func (c *auditVerifyCmd) Help() string {
 		" not.\n\nEach record contains the hash of the previous record, so a changed record breaks the chain. " +
 		"However, an attacker who can write to the disk can rewrite the whole log. You can detect that only by " +
 		"comparing the log with its anchor: the latest hash of the log that the cluster has recorded. Every voter " +
-		"stores the anchors.\n\nExamples:\n  rpp-node audit verify --data a\n  rpp-node audit verify --node " +
+		"stores the anchors. Notes show the records that store.keep_audit has deleted, and losses that an operator has " +
+		"accepted.\n\nExamples:\n  rpp-node audit verify --data a\n  rpp-node audit verify --node " +
 		"voter-2 --as operator\n  rpp-node audit verify --data w1 --anchor 1042:9f2c..."
 }
 
@@ -52,6 +55,8 @@ type auditResult struct {
 	Head    string   `json:"head"`
 	Anchor  uint64   `json:"anchor"` // the record that the log was compared with; 0: none is known
 	Faults  []string `json:"faults"`
+	First   uint64   `json:"first"` // the number of the oldest record
+	Notes   []string `json:"notes"` // the deletions and losses that the log records
 }
 
 func (c *auditVerifyCmd) Run(e *cli.Env) error {
@@ -67,7 +72,7 @@ func (c *auditVerifyCmd) Run(e *cli.Env) error {
 	if _, err := os.Stat(dir); err != nil {
 		return exit.UsageError(fmt.Errorf("--data: %s does not contain a node's store: %w", data, fs.ErrNotExist))
 	}
-	anchors, err := c.anchors(e, data)
+	seen, err := c.reviewOf(e, data)
 	if err != nil {
 		return err
 	}
@@ -80,16 +85,10 @@ func (c *auditVerifyCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	head := log.Head()
-	r := auditResult{Verdict: "sound", Records: head.Sequence, Head: hex.EncodeToString(head.Digest[:]), Faults: []string{}}
-	for _, a := range anchors {
-		switch holds, err := log.Holds(a); {
-		case err != nil:
-			return err
-		case !holds:
-			r.Faults = append(r.Faults, fmt.Sprintf("record %d does not match the anchor: the log was rewritten", a.Sequence))
-		}
-		r.Anchor = max(r.Anchor, a.Sequence)
+	r := auditResult{Verdict: "sound", Head: log.Head().Digest.String(), Faults: []string{}}
+	seen.addLog(log)
+	if err := seen.conclude(&r); err != nil {
+		return err
 	}
 	err = log.Verify(1, 0, func(f audit.Fault) bool {
 		r.Faults = append(r.Faults, f.String())
@@ -117,6 +116,9 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 		for _, f := range r.Faults {
 			fmt.Fprintln(e.Out, " ", f)
 		}
+		for _, note := range r.Notes {
+			err = cmp.Or(err, output.Line(e.Out, 2, "note: %s", note))
+		}
 	}
 	if err == nil && len(r.Faults) > 0 {
 		err = fmt.Errorf("%w: the audit log of %s has %s", exit.ErrRejected, what, output.Count(len(r.Faults), "fault"))
@@ -124,29 +126,26 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 	return err
 }
 
-// anchors are the heads that the log must go on from.
-func (c *auditVerifyCmd) anchors(e *cli.Env, data string) (list []audit.Head, err error) {
-	own, err := bootstrap.ReadAnchor(identity.OS, data, e.Log)
+// reviewOf prepares the review of a stopped node's log.
+func (c *auditVerifyCmd) reviewOf(e *cli.Env, data string) (*review, error) {
+	recorded, err := bootstrap.ReadAnchor(identity.OS, data, e.Log)
 	if err != nil && !errors.Is(err, datadir.ErrNotMember) {
 		return nil, fmt.Errorf("%s: cannot read the anchor: %w; if the node is running, stop it first", data, err)
 	}
-	if own.Sequence > 0 {
-		list = append(list, own)
-	}
 	named, err := c.named()
-	return append(list, named...), err
+	return &review{recorded: recorded, named: named, whole: true}, err
 }
 
-// named is the anchor of the flag.
-func (c *auditVerifyCmd) named() ([]audit.Head, error) {
+// named returns the anchor of --anchor, or zero.
+func (c *auditVerifyCmd) named() (audit.Head, error) {
 	if c.Anchor == "" {
-		return nil, nil
+		return audit.Head{}, nil
 	}
 	sequence, digest, _ := strings.Cut(strings.TrimSpace(c.Anchor), ":")
 	n, err := strconv.ParseUint(sequence, 10, 64)
 	head, hexErr := hex.DecodeString(digest)
 	if err != nil || hexErr != nil || n == 0 || len(head) != 32 {
-		return nil, exit.UsageError(fmt.Errorf("--anchor: %q is invalid; expected a record number, a colon and 64 hexadecimal digits", c.Anchor))
+		return audit.Head{}, exit.UsageError(fmt.Errorf("--anchor: %q is invalid; expected a record number, a colon and 64 hexadecimal digits", c.Anchor))
 	}
-	return []audit.Head{{Sequence: n, Digest: audit.Digest(head)}}, nil
+	return audit.Head{Sequence: n, Digest: audit.Digest(head)}, nil
 }

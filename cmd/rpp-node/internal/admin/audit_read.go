@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/csv"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -223,12 +221,12 @@ func (c *auditVerifyCmd) verifyRunning(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		anchors, err := c.named()
-		if err != nil {
+		seen := &review{whole: true}
+		if seen.named, err = c.named(); err != nil {
 			return err
 		}
 		if m.AuditSequence > 0 && len(m.AuditHead) == 32 {
-			anchors = append(anchors, audit.Head{Sequence: m.AuditSequence, Digest: audit.Digest(m.AuditHead)})
+			seen.recorded = audit.Head{Sequence: m.AuditSequence, Digest: audit.Digest(m.AuditHead)}
 		}
 		from, to_ := io.Pipe()
 		go func() {
@@ -238,7 +236,7 @@ func (c *auditVerifyCmd) verifyRunning(e *cli.Env) error {
 			}))
 		}()
 		defer from.Close()
-		return c.report(e, m.Name, from, anchors, true)
+		return c.report(e, m.Name, from, seen)
 	})
 }
 
@@ -249,17 +247,16 @@ func (c *auditVerifyCmd) verifyExport(e *cli.Env) error {
 		return err
 	}
 	defer f.Close()
-	anchors, err := c.named()
+	named, err := c.named()
 	if err != nil {
 		return err
 	}
-	return c.report(e, c.Export, f, anchors, false)
+	return c.report(e, c.Export, f, &review{named: named})
 }
 
-// report reads a log as an export. A whole one begins with its first record.
-func (c *auditVerifyCmd) report(e *cli.Env, what string, in io.Reader, anchors []audit.Head, whole bool) error {
+// report verifies a log in the form of an export.
+func (c *auditVerifyCmd) report(e *cli.Env, what string, in io.Reader, seen *review) error {
 	r := auditResult{Verdict: "sound", Faults: []string{}}
-	seen := &watcher{anchors: anchors}
 	head, err := audit.VerifyExport(io.TeeReader(in, seen), func(f audit.Fault) bool {
 		r.Faults = append(r.Faults, f.String())
 		return len(r.Faults) < maxAuditFaults
@@ -267,54 +264,9 @@ func (c *auditVerifyCmd) report(e *cli.Env, what string, in io.Reader, anchors [
 	if err != nil {
 		return err
 	}
-	if whole && seen.first > 1 {
-		r.Faults = append(r.Faults, fmt.Sprintf("the log begins with record %d", seen.first))
+	r.Head = head.Digest.String()
+	if err := seen.conclude(&r); err != nil {
+		return err
 	}
-	for _, a := range anchors {
-		switch {
-		case slices.Contains(seen.held, a):
-			r.Anchor = max(r.Anchor, a.Sequence)
-		case whole || a.Sequence >= seen.first && a.Sequence <= head.Sequence:
-			r.Faults = append(r.Faults, fmt.Sprintf("record %d does not match the anchor: the log was rewritten", a.Sequence))
-		}
-	}
-	r.Records, r.Head = seen.count, hex.EncodeToString(head.Digest[:])
 	return c.print(e, what, &r)
-}
-
-// maxAuditFaults bounds what is said of one log.
-const maxAuditFaults = 1000
-
-// watcher looks for anchors in an export as it goes by.
-type watcher struct {
-	anchors, held []audit.Head
-	first, count  uint64
-	line          []byte // begun
-}
-
-func (w *watcher) Write(p []byte) (int, error) {
-	for rest := p; len(rest) > 0; {
-		part, more, whole := bytes.Cut(rest, []byte("\n"))
-		w.line = append(w.line, part...)
-		if rest = more; !whole {
-			break
-		}
-		var r struct {
-			Sequence uint64 `json:"sequence"`
-			Digest   string `json:"digest"`
-		}
-		if json.Unmarshal(w.line, &r) == nil {
-			w.count++
-			if w.first == 0 {
-				w.first = r.Sequence
-			}
-			for _, a := range w.anchors {
-				if a.Sequence == r.Sequence && a.Digest.String() == r.Digest {
-					w.held = append(w.held, a)
-				}
-			}
-		}
-		w.line = w.line[:0]
-	}
-	return len(p), nil
 }

@@ -23,7 +23,7 @@ const (
 
 type ReadAuditRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The first record to return; 0 means the oldest.
+	// The first record to return; 0 means the oldest record that the node keeps.
 	From uint64 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
 	// The last record to return; 0 means the newest.
 	To uint64 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
@@ -155,6 +155,114 @@ func (x *ReadAuditResponse) GetLines() []byte {
 	return nil
 }
 
+type AcceptLossRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name or ID of a voter or a worker.
+	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// The cause of the loss, for the audit log. It must not be empty.
+	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AcceptLossRequest) Reset() {
+	*x = AcceptLossRequest{}
+	mi := &file_rpp_v1_audit_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AcceptLossRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AcceptLossRequest) ProtoMessage() {}
+
+func (x *AcceptLossRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_audit_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AcceptLossRequest.ProtoReflect.Descriptor instead.
+func (*AcceptLossRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_audit_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *AcceptLossRequest) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *AcceptLossRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type AcceptLossResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the node.
+	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// The number of the anchored record that the log lacks.
+	LostSequence  uint64 `protobuf:"varint,2,opt,name=lost_sequence,json=lostSequence,proto3" json:"lost_sequence,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AcceptLossResponse) Reset() {
+	*x = AcceptLossResponse{}
+	mi := &file_rpp_v1_audit_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AcceptLossResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AcceptLossResponse) ProtoMessage() {}
+
+func (x *AcceptLossResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_audit_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AcceptLossResponse.ProtoReflect.Descriptor instead.
+func (*AcceptLossResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_audit_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *AcceptLossResponse) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *AcceptLossResponse) GetLostSequence() uint64 {
+	if x != nil {
+		return x.LostSequence
+	}
+	return 0
+}
+
 var File_rpp_v1_audit_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_audit_proto_rawDesc = "" +
@@ -168,9 +276,17 @@ const file_rpp_v1_audit_proto_rawDesc = "" +
 	"\x04last\x18\x05 \x01(\rR\x04last\"=\n" +
 	"\x11ReadAuditResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
-	"\x05lines\x18\x02 \x01(\fR\x05lines2R\n" +
+	"\x05lines\x18\x02 \x01(\fR\x05lines\"?\n" +
+	"\x11AcceptLossRequest\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"M\n" +
+	"\x12AcceptLossResponse\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12#\n" +
+	"\rlost_sequence\x18\x02 \x01(\x04R\flostSequence2\x97\x01\n" +
 	"\fAuditService\x12B\n" +
-	"\tReadAudit\x12\x18.rpp.v1.ReadAuditRequest\x1a\x19.rpp.v1.ReadAuditResponse0\x01B)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
+	"\tReadAudit\x12\x18.rpp.v1.ReadAuditRequest\x1a\x19.rpp.v1.ReadAuditResponse0\x01\x12C\n" +
+	"\n" +
+	"AcceptLoss\x12\x19.rpp.v1.AcceptLossRequest\x1a\x1a.rpp.v1.AcceptLossResponseB)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
 
 var (
 	file_rpp_v1_audit_proto_rawDescOnce sync.Once
@@ -184,16 +300,20 @@ func file_rpp_v1_audit_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_audit_proto_rawDescData
 }
 
-var file_rpp_v1_audit_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_rpp_v1_audit_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_rpp_v1_audit_proto_goTypes = []any{
-	(*ReadAuditRequest)(nil),  // 0: rpp.v1.ReadAuditRequest
-	(*ReadAuditResponse)(nil), // 1: rpp.v1.ReadAuditResponse
+	(*ReadAuditRequest)(nil),   // 0: rpp.v1.ReadAuditRequest
+	(*ReadAuditResponse)(nil),  // 1: rpp.v1.ReadAuditResponse
+	(*AcceptLossRequest)(nil),  // 2: rpp.v1.AcceptLossRequest
+	(*AcceptLossResponse)(nil), // 3: rpp.v1.AcceptLossResponse
 }
 var file_rpp_v1_audit_proto_depIdxs = []int32{
 	0, // 0: rpp.v1.AuditService.ReadAudit:input_type -> rpp.v1.ReadAuditRequest
-	1, // 1: rpp.v1.AuditService.ReadAudit:output_type -> rpp.v1.ReadAuditResponse
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
+	2, // 1: rpp.v1.AuditService.AcceptLoss:input_type -> rpp.v1.AcceptLossRequest
+	1, // 2: rpp.v1.AuditService.ReadAudit:output_type -> rpp.v1.ReadAuditResponse
+	3, // 3: rpp.v1.AuditService.AcceptLoss:output_type -> rpp.v1.AcceptLossResponse
+	2, // [2:4] is the sub-list for method output_type
+	0, // [0:2] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -210,7 +330,7 @@ func file_rpp_v1_audit_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_audit_proto_rawDesc), len(file_rpp_v1_audit_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

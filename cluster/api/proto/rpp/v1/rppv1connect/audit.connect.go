@@ -35,12 +35,17 @@ const (
 const (
 	// AuditServiceReadAuditProcedure is the fully-qualified name of the AuditService's ReadAudit RPC.
 	AuditServiceReadAuditProcedure = "/rpp.v1.AuditService/ReadAudit"
+	// AuditServiceAcceptLossProcedure is the fully-qualified name of the AuditService's AcceptLoss RPC.
+	AuditServiceAcceptLossProcedure = "/rpp.v1.AuditService/AcceptLoss"
 )
 
 // AuditServiceClient is a client for the rpp.v1.AuditService service.
 type AuditServiceClient interface {
 	// ReadAudit streams the records of the called node, oldest first.
 	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest]) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error)
+	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
+	// rolled back. The node must be reporting that loss. Every voter records the call.
+	AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error)
 }
 
 // NewAuditServiceClient constructs a client for the rpp.v1.AuditService service. By default, it
@@ -60,12 +65,19 @@ func NewAuditServiceClient(httpClient connect.HTTPClient, baseURL string, opts .
 			connect.WithSchema(auditServiceMethods.ByName("ReadAudit")),
 			connect.WithClientOptions(opts...),
 		),
+		acceptLoss: connect.NewClient[v1.AcceptLossRequest, v1.AcceptLossResponse](
+			httpClient,
+			baseURL+AuditServiceAcceptLossProcedure,
+			connect.WithSchema(auditServiceMethods.ByName("AcceptLoss")),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
 // auditServiceClient implements AuditServiceClient.
 type auditServiceClient struct {
-	readAudit *connect.Client[v1.ReadAuditRequest, v1.ReadAuditResponse]
+	readAudit  *connect.Client[v1.ReadAuditRequest, v1.ReadAuditResponse]
+	acceptLoss *connect.Client[v1.AcceptLossRequest, v1.AcceptLossResponse]
 }
 
 // ReadAudit calls rpp.v1.AuditService.ReadAudit.
@@ -73,10 +85,18 @@ func (c *auditServiceClient) ReadAudit(ctx context.Context, req *connect.Request
 	return c.readAudit.CallServerStream(ctx, req)
 }
 
+// AcceptLoss calls rpp.v1.AuditService.AcceptLoss.
+func (c *auditServiceClient) AcceptLoss(ctx context.Context, req *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error) {
+	return c.acceptLoss.CallUnary(ctx, req)
+}
+
 // AuditServiceHandler is an implementation of the rpp.v1.AuditService service.
 type AuditServiceHandler interface {
 	// ReadAudit streams the records of the called node, oldest first.
 	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest], *connect.ServerStream[v1.ReadAuditResponse]) error
+	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
+	// rolled back. The node must be reporting that loss. Every voter records the call.
+	AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error)
 }
 
 // NewAuditServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -92,10 +112,18 @@ func NewAuditServiceHandler(svc AuditServiceHandler, opts ...connect.HandlerOpti
 		connect.WithSchema(auditServiceMethods.ByName("ReadAudit")),
 		connect.WithHandlerOptions(opts...),
 	)
+	auditServiceAcceptLossHandler := connect.NewUnaryHandler(
+		AuditServiceAcceptLossProcedure,
+		svc.AcceptLoss,
+		connect.WithSchema(auditServiceMethods.ByName("AcceptLoss")),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/rpp.v1.AuditService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case AuditServiceReadAuditProcedure:
 			auditServiceReadAuditHandler.ServeHTTP(w, r)
+		case AuditServiceAcceptLossProcedure:
+			auditServiceAcceptLossHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -107,4 +135,8 @@ type UnimplementedAuditServiceHandler struct{}
 
 func (UnimplementedAuditServiceHandler) ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest], *connect.ServerStream[v1.ReadAuditResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.ReadAudit is not implemented"))
+}
+
+func (UnimplementedAuditServiceHandler) AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.AcceptLoss is not implemented"))
 }
