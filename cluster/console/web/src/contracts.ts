@@ -10,6 +10,7 @@ export interface Calls {
   "Aggregate/RemoveHistory": [RemoveHistoryRequest, RemoveHistoryResponse];
   "Aggregate/RewindHistory": [RewindHistoryRequest, RewindHistoryResponse];
   "Aggregate/Submit": [SubmitAggregationRequest, SubmitAggregationResponse];
+  "Audit/AcceptLoss": [AcceptLossRequest, AcceptLossResponse];
   "Circuit/Configure": [ConfigureCircuitsRequest, ConfigureCircuitsResponse];
   "Circuit/Get": [GetCircuitRequest, GetCircuitResponse];
   "Circuit/List": [ListCircuitsRequest, ListCircuitsResponse];
@@ -73,6 +74,8 @@ export interface Calls {
   "Tenant/Usage": [UsageRequest, UsageResponse];
 }
 
+export type AcceptLossRequest = { node: string; reason: string; };
+export type AcceptLossResponse = { node: string; lostSequence: string; };
 export type Admission = { families: string[]; closed: Refusal[]; recent: Refusal[]; };
 export type AggregateHistory = { tenant: string; name: string; head?: Job | null; leaves: number; updatedMs: string; appending: string; heads: HistoryHead[]; };
 export type Aggregation = { id: string; tenant: string; state: JobState; code: string; reason: string; remedy: string; failedJob: string; acceptedMs: string; finishedMs: string; set: string; seal: string; history: string; root: string; inputs: number; inputsReleased: number; nodes: number; nodesReleased: number; leaves: number; held: string; };
