@@ -1,7 +1,8 @@
-// Package backup reads and writes the file that 'rpp-node cluster backup' creates. The file
-// contains the replicated state, as cluster/raft encodes it, optionally followed by the blobs of
-// the registered circuits and by the released proofs. docs/formats/raft-backup.md describes the format.
+// Package backup takes, checks and restores the file that 'rpp-node cluster backup' creates. The file contains the
+// replicated state, as cluster/raft encodes it, optionally followed by the blobs of the registered circuits and by the
+// released proofs. docs/formats/raft-backup.md describes the format.
 //
-// The command line writes the file one proof at a time, and cluster recovery reads it. The reader
-// returns a proof only if the proof matches its digest. The package starts no goroutines.
+// The state names the digest and the size of every other file. [File.Check] uses them to authenticate those files, and
+// to find the intact files behind a damaged place. Its [Report] is the input of [Client.Restore] and of a recovery, so
+// neither can skip the check. The package holds the state and at most one other file in memory, and starts no goroutines.
 package backup

@@ -1,11 +1,9 @@
 package bootstrap
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -31,8 +29,11 @@ type Recovery struct {
 	Founding              // describes the new first voter; the cluster's ID comes from Root
 	Root     *identity.CA // with its private key decrypted
 	Backup   *backup.File
-	ChainID  *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
-	Log      *slog.Logger
+	Check    backup.Options // for the check of the backup
+	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
+	KeepOperators bool
+	ChainID       *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
+	Log           *slog.Logger
 	// Keep saves the configuration, after the cluster's chain ID has been set in it.
 	Keep func(config.Config) error
 }
@@ -40,30 +41,29 @@ type Recovery struct {
 // Recovered reports what a recovery has restored and what is lost.
 type Recovered struct {
 	*fsm.Salvaged
+	Backup  *backup.Report
 	ChainID uint64
 	TakenMS int64 // when the backup was taken, by the cluster's clock
 	Jobs    int
 	Proofs  int           // the number of restored proofs
 	Members []*fsm.Member // without the new voter and its operator
+	// Approvers are the approvers of dual control, including those that the recovery has removed.
+	Approvers []fsm.NodeID
 	// RootChecked is false if the backup is too old to name its roots.
 	RootChecked bool
 }
 
 // Recover creates the data directory of a voter that continues the cluster of a backup, with the same name, root,
-// members, keys and jobs. An interrupted call can be repeated.
+// members, keys and jobs. It checks the whole backup before it changes anything. An interrupted call can be repeated.
 func Recover(r Recovery) (*Recovered, error) {
 	l := datadir.Dir(r.Config.Node.Data)
 	r.Cluster = r.Root.Cluster()
-	if err := clearRecovery(r.Disk, l); err != nil {
+	report, err := r.Backup.Check(r.Check)
+	if err != nil {
 		return nil, err
 	}
-	state, err := fsm.ReadSnapshot(bytes.NewReader(r.Backup.State))
-	if err == nil {
-		err = fsm.CheckInvariants(state)
-	}
+	state := report.State
 	switch {
-	case err != nil:
-		return nil, fault.New(fault.CodeBackup, "%w", err)
 	case state.Cluster() != r.Cluster:
 		return nil, fault.New(fault.CodeWrongCluster, "the backup belongs to cluster %s, but the root CA belongs to cluster %s", state.Cluster(), r.Cluster)
 	case len(state.Roots()) > 0 && !r.Root.Continues(state.Roots()):
@@ -76,11 +76,14 @@ func Recover(r Recovery) (*Recovered, error) {
 			return nil, fault.New(fault.CodeNameTaken, "the name %q already belongs to a member with the role %s in the backup", m.Name, m.Role)
 		}
 	}
-	out := &Recovered{TakenMS: state.NowMS(), RootChecked: len(state.Roots()) > 0}
+	out := &Recovered{Backup: report, TakenMS: state.NowMS(), Approvers: state.DualControl().Approvers, RootChecked: len(state.Roots()) > 0}
 	if out.ChainID, err = r.chain(state); err != nil {
 		return nil, err
 	}
 	r.Config.Cluster.ChainID = out.ChainID
+	if err := clearRecovery(r.Disk, l); err != nil {
+		return nil, err
+	}
 	if err := r.Disk.WriteAtomic(l.RecoveryMarker(), nil, 0o600); err != nil {
 		return nil, err
 	}
@@ -159,7 +162,7 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 // fillStores fills the node's stores. The proofs and circuits come first, because the recovered state depends on
 // which of them exist.
 func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) error {
-	stored, err := r.restoreArtifacts(l, state)
+	stored, err := r.restoreArtifacts(l, out.Backup)
 	if err != nil {
 		return err
 	}
@@ -172,8 +175,9 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	var failed *fault.Error
 	if out.Salvaged, failed = state.Salvage(fsm.Salvage{
 		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
-		HasProof:   func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
-		HasCircuit: func(d fsm.Digest) bool { return stored[d] != 0 },
+		HasProof:      func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
+		HasCircuit:    func(d fsm.Digest) bool { return stored[d] != 0 },
+		KeepOperators: r.KeepOperators,
 	}); failed != nil {
 		return failed
 	}
@@ -202,17 +206,9 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	return errors.Join(err, db.Close())
 }
 
-// restoreArtifacts stores the backup's proofs and blobs of registered circuits that the state refers to, and returns
-// the kinds that they are stored as.
-func (r *Recovery) restoreArtifacts(l datadir.Dir, state *fsm.State) (map[fsm.Digest]artifact.Kind, error) {
-	wanted := map[fsm.Digest]artifact.Kind{}
-	state.References(func(k fsm.ArtifactKind, d fsm.Digest) {
-		if k == fsm.ProofArtifact {
-			wanted[d] = artifact.Proof
-		} else if k == fsm.CircuitArtifact && wanted[d] == 0 {
-			wanted[d] = artifact.Witness // a circuit is stored as secretly as a witness
-		}
-	})
+// restoreArtifacts stores the backup's intact proofs and blobs of registered circuits, and returns the kinds that they
+// are stored as.
+func (r *Recovery) restoreArtifacts(l datadir.Dir, report *backup.Report) (map[fsm.Digest]artifact.Kind, error) {
 	seal, _, err := secrets.OpenSealer(r.Disk, l, r.Rand)
 	if err != nil {
 		return nil, err
@@ -221,19 +217,21 @@ func (r *Recovery) restoreArtifacts(l datadir.Dir, state *fsm.State) (map[fsm.Di
 	if err != nil {
 		return nil, err
 	}
-	stored := map[fsm.Digest]artifact.Kind{}
 	artifacts, err := artifact.New(db, artifact.Options{QuotaBytes: 1 << 60, Now: r.Now, Rand: r.Rand, Sealer: seal})
-	for err == nil {
-		var d [32]byte
-		var proof []byte
-		if d, proof, err = r.Backup.Proof(); err == nil && wanted[d] != 0 {
-			if err = artifacts.PutChecked(wanted[d], d, proof); err == nil {
-				stored[d] = wanted[d]
-			}
+	if err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	stored := map[fsm.Digest]artifact.Kind{}
+	err = report.EachIntact(func(item *backup.Item) error {
+		b, err := report.Read(item)
+		if err != nil {
+			return err
 		}
-	}
-	if err == io.EOF {
-		err = nil
-	}
+		stored[item.Digest] = artifact.Witness // a circuit is stored as secretly as a witness
+		if item.IsProof() {
+			stored[item.Digest] = artifact.Proof
+		}
+		return artifacts.PutChecked(stored[item.Digest], artifact.Digest(item.Digest), b)
+	})
 	return stored, errors.Join(err, db.Close())
 }

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"rpp-node/cluster/fault"
 )
 
@@ -11,11 +13,17 @@ type Salvage struct {
 	HasProof func(Digest) bool // whether a released proof is still there
 	// HasCircuit reports whether a blob of a registered circuit is still there. If it is nil, none is.
 	HasCircuit func(Digest) bool
+	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
+	KeepOperators bool
 }
 
 // Salvaged says what that has meant.
 type Salvaged struct {
 	Removed []*Member // the former voters: their certificates count no more
+	// Operators have their keys in the former voters' data directories. They are removed, unless Salvage.KeepOperators is set.
+	Operators []*Member
+	// OperatorsKnown is false if the backup is too old to record the voters' operators.
+	OperatorsKnown bool
 	Lost
 }
 
@@ -42,16 +50,17 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 		s.validators[id] = v.exhausted()
 	}
 	t := &change{State: s, actor: by.Actor}
-	out := &Salvaged{}
-	for _, m := range s.Members() {
-		if m.Role != RoleVoter {
-			continue
-		}
+	out := &Salvaged{OperatorsKnown: s.CommandVersion() >= IssuerVersion}
+	out.Removed, out.Operators = s.votersAndTheirOperators()
+	leaving := out.Removed
+	if !by.KeepOperators {
+		leaving = slices.Concat(out.Removed, out.Operators)
+	}
+	for _, m := range leaving {
 		t.applied++
 		if err := (&RemoveMember{NodeID: m.ID}).apply(t); err != nil {
 			return nil, err
 		}
-		out.Removed = append(out.Removed, m)
 	}
 	out.Lost = s.FailLost("every voter was lost", func(kind ArtifactKind, d Digest) bool {
 		return kind == ProofArtifact && by.HasProof(d) || kind == CircuitArtifact && by.HasCircuit != nil && by.HasCircuit(d)
@@ -59,6 +68,24 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 	s.origin.recoveredMS = by.NowMS
 	t.applied++
 	return out, (&Finalise{Version: CommandVersion}).apply(t)
+}
+
+// votersAndTheirOperators lists the members that are voters, and the operators in their data directories.
+func (s *State) votersAndTheirOperators() (voters, operators []*Member) {
+	members := s.Members()
+	onVoter := map[NodeID]bool{}
+	for _, m := range members {
+		if m.Role == RoleVoter {
+			voters = append(voters, m)
+			onVoter[m.Operator] = true
+		}
+	}
+	for _, m := range members {
+		if m.Role == RoleOperator && onVoter[m.ID] {
+			operators = append(operators, m)
+		}
+	}
+	return voters, operators
 }
 
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.

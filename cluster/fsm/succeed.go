@@ -91,12 +91,17 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 			s.revoked[id] = r
 		}
 	}
+	lost := map[NodeID]bool{} // voters that were lost before the cluster was recovered, and their operators
+	for _, m := range former {
+		if m.Role == RoleVoter && present.origin.recoveredMS != 0 && s.members[m.ID] == nil {
+			lost[m.ID], lost[m.Operator] = true, true
+		}
+	}
 	for _, m := range slices.SortedFunc(maps.Values(former), compareMembers) {
 		switch {
 		case s.members[m.ID] != nil || s.revoked[m.ID] != nil:
 		case m.Pool != "": // it was retired since, which leaves no record
-		case names[m.Name], // another node has its place
-			m.Role == RoleVoter && present.origin.recoveredMS != 0: // it was lost before the recovery
+		case lost[m.ID], names[m.Name]: // in the second case, another node has its place
 			s.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: "restore", AtMS: s.nowMS}
 		default:
 			s.members[m.ID] = m

@@ -18,6 +18,20 @@ const (
 	backupMagic       = "RPPRAFTB"
 	backupVersion     = 1
 	backupHeaderBytes = len(backupMagic) + 4 + 8 + 8 + 8
+	backupContentsAt  = len(backupMagic) + 4 + 8 + 4
+)
+
+// Contents is the field of a backup's header that announces the files behind the state. Without it, a backup that
+// is cut at the end of its state would look whole. Releases up to 0.6.0 read it as the upper half of the term.
+type Contents uint32
+
+const (
+	// Unannounced is in a backup that ends with its state, and in every backup of a release up to 0.6.0.
+	Unannounced Contents = iota
+	// NeededFiles are the registered circuits, and the proofs that histories and unfinished aggregations need.
+	NeededFiles
+	// AllFiles are the registered circuits and all released proofs.
+	AllFiles
 )
 
 // Snapshot writes the Machine's state to the snapshot store now, whatever the threshold, and
@@ -76,7 +90,8 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) (index uint64, err error
 	head := []byte(backupMagic)
 	head = binary.LittleEndian.AppendUint32(head, backupVersion)
 	head = binary.LittleEndian.AppendUint64(head, meta.Index)
-	head = binary.LittleEndian.AppendUint64(head, meta.Term)
+	head = binary.LittleEndian.AppendUint32(head, uint32(meta.Term))
+	head = binary.LittleEndian.AppendUint32(head, uint32(Unannounced))
 	head = binary.LittleEndian.AppendUint64(head, uint64(meta.Size))
 	h := blake3.New()
 	both := io.MultiWriter(w, h)
@@ -135,8 +150,18 @@ func (n *Node) checkState(state []byte) error {
 // Backup is what Node.Backup wrote, read and checked.
 type Backup struct {
 	Index, Term uint64
+	Contents    Contents
 	State       []byte // a part of Bytes
 	Bytes       []byte // the header, the state and the digest
+}
+
+// Announce writes the contents into the header in b.Bytes, and updates the digest there.
+func (b *Backup) Announce(c Contents) {
+	b.Contents = c
+	binary.LittleEndian.PutUint32(b.Bytes[backupContentsAt:], uint32(c))
+	end := len(b.Bytes) - blake3Bytes
+	sum := blake3.Sum256(b.Bytes[:end])
+	copy(b.Bytes[end:], sum[:])
 }
 
 // ReadBackup reads what Node.Backup wrote without a cluster, and reads no further than that. It
@@ -174,7 +199,8 @@ func readState(r io.Reader) (*Backup, error) {
 	if v := binary.LittleEndian.Uint32(b); v != backupVersion {
 		return nil, fmt.Errorf("%w: version: %d, but this program reads version %d", ErrBackup, v, backupVersion)
 	}
-	index, term, size := binary.LittleEndian.Uint64(b[4:]), binary.LittleEndian.Uint64(b[12:]), binary.LittleEndian.Uint64(b[20:])
+	index, term, size := binary.LittleEndian.Uint64(b[4:]), binary.LittleEndian.Uint32(b[12:]), binary.LittleEndian.Uint64(b[20:])
+	contents := Contents(binary.LittleEndian.Uint32(head[backupContentsAt:]))
 	if size > SnapshotBytesMax {
 		return nil, fmt.Errorf("%w: size: %d bytes, but the limit is %d", ErrBackup, size, SnapshotBytesMax)
 	}
@@ -194,7 +220,7 @@ func readState(r io.Reader) (*Backup, error) {
 	if err := copyState(whole, r, head, int64(size)); err != nil {
 		return nil, err
 	}
-	return &Backup{Index: index, Term: term, State: whole.Bytes()[len(head):][:size], Bytes: whole.Bytes()}, nil
+	return &Backup{Index: index, Term: uint64(term), Contents: contents, State: whole.Bytes()[len(head):][:size], Bytes: whole.Bytes()}, nil
 }
 
 // copyState copies the state and the digest that follow a header, and checks the digest.

@@ -30,6 +30,7 @@ type ClusterCmd struct {
 	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
 	Backup     backupCmd            `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
+	Verify     verifyBackupCmd      `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
 	Restore    restoreCmd           `cmd:"" help:"Replace the cluster's replicated state with a backup."`
 	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that encrypts gossip, the membership messages between nodes."`
 	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`

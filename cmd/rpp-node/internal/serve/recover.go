@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,10 +24,14 @@ import (
 // voter.
 type RecoverCmd struct {
 	nodeFlags
-	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup'." required:"" placeholder:"FILE" type:"path"`
+	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup', or - for standard input." required:"" placeholder:"FILE" type:"path"`
 	Root    string   `help:"The cluster's sealed root: the root.sealed file from 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
 	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only if no job in the backup contains the chain ID." placeholder:"N"`
 	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Use the same value as for 'rpp-node init'. Default: 100." placeholder:"100"`
+
+	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
+
+	admin.BackupFlags
 	admin.PassphraseFlag
 	JSON bool `help:"Print the result as JSON."`
 }
@@ -36,7 +41,9 @@ func (c *RecoverCmd) Help() string {
 		"voters, do that instead.\n\nThe command creates a voter in the data directory. This voter continues the " +
 		"same cluster, with the same name, root CA, members, keys and jobs. The workers, validators and operators " +
 		"in the backup can connect again, including any that were removed after the backup was made. The lost " +
-		"voters, and members that joined after the backup, cannot connect. The command needs no other node. If it " +
+		"voters, the operators in their data directories, and members that joined after the backup, cannot connect. " +
+		"Erase or isolate the lost voters, because a majority of them would form a second cluster.\n\n" +
+		"The command first checks the whole backup, as 'rpp-node cluster verify-backup' does. It needs no other node. If it " +
 		"is interrupted, run it again.\n\nThe command lists the jobs that it cannot recover: jobs that were in " +
 		"progress, and jobs whose released proof is not in the backup. To have them proved again, submit them " +
 		"again with the same witness and idempotency key.\n\nExample:\n  rpp-node recover --backup cluster.backup " +
@@ -57,6 +64,12 @@ type recoverResult struct {
 	Removed  []string  `json:"removed"`
 	Members  []string  `json:"members"`
 	Lost     []lostJob `json:"lost"`
+
+	// The operators in the lost voters' data directories.
+	OperatorsRemoved []string `json:"operators_removed"`
+	OperatorsKept    []string `json:"operators_kept"`
+
+	admin.BackupFindings
 }
 
 // lostJob is a job that has to be submitted again.
@@ -86,11 +99,11 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return fmt.Errorf("--root: %w", err)
 	}
-	f, closeBackup, err := admin.OpenBackup(c.Backup)
+	f, err := c.OpenBackup(e, c.Backup)
 	if err != nil {
 		return fmt.Errorf("--backup: %w", err)
 	}
-	defer closeBackup()
+	defer f.Close()
 	root, _, err := c.Unseal(sealed, c.Root)
 	if err != nil {
 		return err
@@ -98,35 +111,60 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	r := recoverResult{Cluster: root.Cluster(), Node: k.Node.Name, Data: k.Node.Data, Operator: datadir.OperatorDir(k.Node.Data)}
 	got, err := bootstrap.Recover(bootstrap.Recovery{
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
-		Root:     root, Backup: f, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
+		Root:     root, Backup: f.File, Check: f.Options, KeepOperators: c.KeepOperator, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
 		Keep: func(k config.Config) (err error) {
 			r.Config, err = c.keep(k, identity.OS)
 			return err
 		},
 	})
+	f.Notes.Clear()
 	if err != nil {
 		return err
 	}
+	r.BackupFindings = admin.FindingsOf(got.Backup)
+	r.Warn(e.Err)
+	c.warnOfOperators(e.Err, got)
 	if !got.RootChecked {
 		fmt.Fprintln(e.Err, "warning: this backup does not record its root, so only the cluster's name was compared. "+
 			"If former members are refused with C101, the root belongs to another cluster: recover again with the right one.")
 	}
-	r.take(got)
+	r.take(got, c.KeepOperator)
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
 	return r.print(e.Out, c.runCommand("start", r.Data))
 }
 
-// take reads what came of it.
-func (r *recoverResult) take(got *bootstrap.Recovered) {
-	r.ChainID, r.Backup, r.Jobs, r.Proofs = got.ChainID, time.UnixMilli(got.TakenMS).UTC(), got.Jobs, got.Proofs
-	r.Removed, r.Members, r.Lost = []string{}, []string{}, []lostJob{}
-	for _, m := range got.Removed {
-		r.Removed = append(r.Removed, m.Name)
+// warnOfOperators says what the operator must still do about the operators of the lost voters.
+func (c *RecoverCmd) warnOfOperators(w io.Writer, got *bootstrap.Recovered) {
+	others := slices.DeleteFunc(slices.Clone(got.Members), func(m *fsm.Member) bool { return m.Role != fsm.RoleOperator })
+	if !got.OperatorsKnown && len(others) > 0 {
+		_ = output.Line(w, 0, "warning: this backup does not record which operators had their keys on the lost voters. Remove "+
+			"each of these operators that you do not use, with 'rpp-node cluster remove': %s", strings.Join(namesOf(others), ", "))
 	}
-	for _, m := range got.Members {
-		r.Members = append(r.Members, m.Name)
+	for _, m := range got.Operators {
+		if !c.KeepOperator && slices.Contains(got.Approvers, m.ID) {
+			_ = output.Line(w, 0, "warning: the removed operator %s was an approver. If too few approvers remain, request a new list "+
+				"with 'rpp-node cluster dual-control on', and approve it with --root.", m.Name)
+		}
+	}
+}
+
+func namesOf(members []*fsm.Member) []string {
+	names := []string{}
+	for _, m := range members {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// take copies the outcome of the recovery.
+func (r *recoverResult) take(got *bootstrap.Recovered, keepOperators bool) {
+	r.ChainID, r.Backup, r.Jobs, r.Proofs = got.ChainID, time.UnixMilli(got.TakenMS).UTC(), got.Jobs, got.Proofs
+	r.Removed, r.Members, r.Lost = namesOf(got.Removed), namesOf(got.Members), []lostJob{}
+	r.OperatorsRemoved, r.OperatorsKept = namesOf(got.Operators), []string{}
+	if keepOperators {
+		r.OperatorsRemoved, r.OperatorsKept = r.OperatorsKept, r.OperatorsRemoved
 	}
 	add := func(jobs []*fsm.Job, what string) {
 		for _, j := range jobs {
@@ -145,6 +183,13 @@ func (r *recoverResult) print(w io.Writer, next string) error {
 	fmt.Fprintf(w, "recovered cluster %s, chain %d, as of %s: %s, %s\n", r.Cluster, r.ChainID, r.Backup.Format(time.RFC3339), output.Count(r.Jobs, "job"), output.Count(r.Proofs, "proof"))
 	fmt.Fprintf(w, "its voter is %s, and the identity of its new operator is in %s\n", r.Node, r.Operator)
 	fmt.Fprintf(w, "voters removed permanently: %s\n", strings.Join(r.Removed, ", "))
+	if len(r.OperatorsRemoved) > 0 {
+		fmt.Fprintf(w, "operators removed with them: %s\n", strings.Join(r.OperatorsRemoved, ", "))
+	}
+	if len(r.OperatorsKept) > 0 {
+		fmt.Fprintf(w, "their data directories still give access as: %s\n", strings.Join(r.OperatorsKept, ", "))
+	}
+	fmt.Fprintln(w, "erase or isolate the lost voters: a majority of them would form a second cluster")
 	if len(r.Members) > 0 {
 		fmt.Fprintf(w, "still members: %s\n", strings.Join(r.Members, ", "))
 	}

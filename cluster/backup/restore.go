@@ -1,0 +1,91 @@
+package backup
+
+import (
+	"context"
+	"slices"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+// chunkBytes is the size of one message of a restore.
+const chunkBytes = 256 << 10
+
+// Restored is the outcome of a restore.
+type Restored struct {
+	*rppv1.RestoreResponse
+	Proofs int // that the cluster no longer had
+	// StateOnly is true if the cluster runs a release that cannot restore proofs.
+	StateOnly bool
+}
+
+// Restore sends a cluster the intact files that it lacks, and then replaces its state. It changes nothing if the check
+// that made the report has refused the backup.
+func (c Client) Restore(ctx context.Context, r *Report) (*Restored, error) {
+	out := &Restored{}
+	err := r.EachIntact(func(item *Item) error {
+		sent, err := c.supply(ctx, r, item)
+		if sent && item.IsProof() {
+			out.Proofs++
+		}
+		return err
+	})
+	if fault.Is(err, fault.CodeVersion) {
+		out.Proofs, out.StateOnly = 0, true
+	} else if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	err = c.Operator.Stream(ctx, rppv1connect.ClusterServiceRestoreProcedure, func(ctx context.Context) (err error) {
+		out.RestoreResponse, err = c.sendState(ctx, r.file.Restorable)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// supply uploads an item, unless the cluster has it.
+func (c Client) supply(ctx context.Context, r *Report, item *Item) (sent bool, _ error) {
+	if stored, err := c.offer(ctx, item, nil); stored || err != nil {
+		return false, err
+	}
+	b, err := r.Read(item)
+	if err != nil {
+		return false, err
+	}
+	return c.offer(ctx, item, b)
+}
+
+// offer uploads the bytes of an item. Without bytes, it only asks whether the cluster has the item.
+func (c Client) offer(ctx context.Context, item *Item, b []byte) (stored bool, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	req := &rppv1.RestoreProofRequest{Digest: item.Digest[:], ProofFile: b, CircuitBlob: !item.IsProof()}
+	resp, err := c.Operator.Cluster.RestoreProof(ctx, connect.NewRequest(req))
+	return err == nil && resp.Msg.Stored, err
+}
+
+func (c Client) sendState(ctx context.Context, state []byte) (*rppv1.RestoreResponse, error) {
+	stream := c.Operator.Cluster.Restore(ctx)
+	digest := fsm.DigestOf(state)
+	m := &rppv1.RestoreRequest{Digest: digest[:], Size: uint64(len(state))}
+	for chunk := range slices.Chunk(state, chunkBytes) {
+		m.Data = chunk
+		if err := stream.Send(m); err != nil {
+			break // CloseAndReceive returns the reason.
+		}
+		m = &rppv1.RestoreRequest{}
+	}
+	resp, err := stream.CloseAndReceive()
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
+}

@@ -1,0 +1,16 @@
+package fsm
+
+import (
+	"bytes"
+	"encoding/binary"
+)
+
+// SnapshotVersion returns the version that an encoded snapshot declares, even if this program cannot read that
+// version. It returns 0 if b is not a snapshot.
+func SnapshotVersion(b []byte) uint32 {
+	rest, ok := bytes.CutPrefix(b, []byte(snapshotMagic))
+	if !ok || len(rest) < 4 {
+		return 0
+	}
+	return binary.LittleEndian.Uint32(rest)
+}
