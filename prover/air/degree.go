@@ -13,44 +13,46 @@ const DegreeLimit = 1 << 20
 // the larger, products add. Constants fold first (const∘const, 0+x, x-0, 0-x, 1·x, 0·x),
 // which matters where a factor vanishes.
 func (t *Table) Degrees(f *field.Field) []int {
+	// One record for each node halves the cache misses of a large graph.
 	type info struct {
-		constant bool
 		value    field.Elem
+		degree   int32
+		constant bool
 	}
 	deg := make([]int, len(t.Nodes))
 	inf := make([]info, len(t.Nodes))
-	isZero := func(i info) bool { return i.constant && i.value == 0 }
+	constant := func(value field.Elem) info { return info{value: value, constant: true} }
 	for i, n := range t.Nodes {
 		switch n.Op {
 		case OpConst:
-			inf[i] = info{true, n.Value}
+			inf[i] = constant(n.Value)
 		case OpMain, OpPrep, OpPeriodic, OpFirst, OpLast:
-			deg[i] = 1
+			inf[i].degree = 1
 		case OpPublic, OpTrans:
 		case OpNeg:
-			deg[i] = deg[n.A]
-			if a := inf[n.A]; a.constant {
-				inf[i] = info{true, f.Neg(a.value)}
+			if inf[i] = inf[n.A]; inf[i].constant {
+				inf[i] = constant(f.Neg(inf[i].value))
 			}
 		case OpAdd, OpSub:
-			a, b := inf[n.A], inf[n.B]
-			deg[i] = max(deg[n.A], deg[n.B])
-			switch {
+			switch a, b := inf[n.A], inf[n.B]; {
 			case a.constant && b.constant && n.Op == OpAdd:
-				inf[i] = info{true, f.Add(a.value, b.value)}
+				inf[i] = constant(f.Add(a.value, b.value))
 			case a.constant && b.constant:
-				inf[i] = info{true, f.Sub(a.value, b.value)}
+				inf[i] = constant(f.Sub(a.value, b.value))
+			default:
+				inf[i].degree = max(a.degree, b.degree)
 			}
 		case OpMul:
-			a, b := inf[n.A], inf[n.B]
-			deg[i] = min(deg[n.A]+deg[n.B], DegreeLimit)
-			switch {
+			switch a, b := inf[n.A], inf[n.B]; {
 			case a.constant && b.constant:
-				inf[i] = info{true, f.Mul(a.value, b.value)}
-			case isZero(a), isZero(b):
-				inf[i], deg[i] = info{true, 0}, 0
+				inf[i] = constant(f.Mul(a.value, b.value))
+			case a == constant(0), b == constant(0):
+				inf[i] = constant(0)
+			default:
+				inf[i].degree = min(a.degree+b.degree, DegreeLimit)
 			}
 		}
+		deg[i] = int(inf[i].degree)
 	}
 	return deg
 }

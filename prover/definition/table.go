@@ -1,6 +1,7 @@
 package definition
 
 import (
+	"encoding/binary"
 	"math"
 	"math/bits"
 
@@ -27,6 +28,21 @@ const (
 var operands = [...]int{
 	air.OpConst: 1, air.OpMain: 2, air.OpPrep: 2, air.OpPublic: 1, air.OpPeriodic: 1,
 	air.OpAdd: 2, air.OpSub: 2, air.OpMul: 2, air.OpNeg: 1,
+}
+
+// tablesBytes is the size of the encoded tables.
+func tablesBytes(c *air.Circuit) (n int) {
+	for i := range c.Tables {
+		t := &c.Tables[i]
+		n += tableBytes + len(t.Name) + nodeBytes*len(t.Nodes) + numberBytes*len(t.Constraints) + lookupBytes*len(t.Lookups)
+		for _, l := range t.Lookups {
+			n += len(l.Bus)
+			for _, message := range l.Tuples {
+				n += messageBytes + numberBytes*len(message.Fields)
+			}
+		}
+	}
+	return n
 }
 
 func (w *writer) table(t *air.Table) {
@@ -92,14 +108,26 @@ func (r *reader) table(index int, limits *air.Limits) air.Table {
 	t.MainNext, t.PrepNext = flags&opensMainNext != 0, flags&opensPrepNext != 0
 	t.LogChunks = r.number("the log of the quotient chunks", limits.LogHeight)
 	t.Nodes = make([]air.Node, r.count("the nodes", limits.Nodes, nodeBytes))
-	for i := range t.Nodes {
-		t.Nodes[i] = r.node()
-	}
+	r.nodes(t.Nodes)
 	t.Constraints = r.nodeIDs("the constraints", limits.Constraints)
 	for range r.count("the lookup columns", limits.Lookups, lookupBytes) {
 		t.Lookups = append(t.Lookups, r.lookup(limits))
 	}
 	return t
+}
+
+// nodes fills a list whose bytes are known to be there. A definition may have millions of nodes, so the common nodes take a
+// short path. All other nodes, and so all errors, are left to node.
+func (r *reader) nodes(list []air.Node) {
+	for i := 0; i < len(list) && r.err == nil; i++ {
+		le, b := binary.LittleEndian, r.rest[:nodeBytes]
+		op, left, right := le.Uint32(b), le.Uint32(b[numberBytes:]), le.Uint32(b[2*numberBytes:])
+		if op < uint32(len(operands)) && operands[op] == 2 && left|right <= math.MaxInt32 {
+			list[i], r.rest = air.Node{Op: air.Op(op), A: int32(left), B: int32(right)}, r.rest[nodeBytes:]
+		} else {
+			list[i] = r.node()
+		}
+	}
 }
 
 func (r *reader) node() air.Node {

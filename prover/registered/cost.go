@@ -62,15 +62,15 @@ const (
 // peakBytes is the memory of a process that proves a job alone: if it keeps buffers for the next job, and in the
 // mode that needs least.
 func peakBytes(s *system.System, in *outline, workers int) (normal, least int64) {
-	other := otherBytes(s, in, workers)
+	other := overheadOf(s, in).bytes(workers)
 	normal, least = proverBytes(s, in, workers)
 	return normal + other, least + other
 }
 
 // plannedBytes is the memory to plan for a device of up to plannedWorkers. More workers may need less, because the
 // prover then extends a matrix or a codeword in another way.
-func plannedBytes(s *system.System, in *outline) (normal, least int64) {
-	other := otherBytes(s, in, plannedWorkers)
+func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
+	other := o.bytes(plannedWorkers)
 	for workers := 1; workers <= plannedWorkers; workers++ {
 		n, l := proverBytes(s, in, workers)
 		normal, least = max(normal, n+other), max(least, l+other)
@@ -79,15 +79,15 @@ func plannedBytes(s *system.System, in *outline) (normal, least int64) {
 }
 
 // splitOf models the split of a job.
-func splitOf(s *system.System, in *outline) driver.Split {
+func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.SeatSize {
 		shape := shapeOf(s, in, workers)
-		shape.OtherBytes += otherBytes(s, in, workers)
+		shape.OtherBytes += o.bytes(workers)
 		return shape.SeatSize(logShards)
 	})
 }
 
-// proverBytes is peakBytes without otherBytes.
+// proverBytes is peakBytes without the overhead.
 func proverBytes(s *system.System, in *outline, workers int) (normal, least int64) {
 	shape := shapeOf(s, in, workers)
 	f := shape.Footprint(driver.Mode{})
@@ -115,8 +115,13 @@ func shapeOf(s *system.System, in *outline, workers int) driver.Shape {
 	return shape
 }
 
-// otherBytes is the memory that a job needs beside the footprint of its proof and its witness.
-func otherBytes(s *system.System, in *outline, workers int) int64 {
+// overhead is the memory that a job needs beside the footprint of its proof and its witness.
+type overhead struct{ fixed, perWorker int64 }
+
+func (o overhead) bytes(workers int) int64 { return o.fixed + int64(workers)*o.perWorker }
+
+// overheadOf reads every node of the circuit, so its callers keep the result.
+func overheadOf(s *system.System, in *outline) overhead {
 	// The statement is copied when it is decoded and into the proof file, and verifying it takes
 	// extension elements for its periodic values.
 	const statementCopies, proofCopies = 16, 4
@@ -130,9 +135,11 @@ func otherBytes(s *system.System, in *outline, workers int) int64 {
 		vectors, weights = max(vectors, driver.LiveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
 	}
 	heights := in.statement.LogHeights
-	return slackBytes + statementCopies*int64(len(in.statementFile)) +
+	row := field.WordBytes * int64(vectors)
+	fixed := slackBytes + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
-		operationBytes*driver.Operations(s) + weights + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
+		operationBytes*driver.Operations(s) + weights + row*checkRows
+	return overhead{fixed, row * packetRows}
 }
 
 // weightBytes is the memory of the factors by which the quotient folds a table's constraints. Each chunk has its own, in a

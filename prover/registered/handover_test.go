@@ -210,6 +210,6 @@ func TestFrugalProofTakesTheWitnessOver(t *testing.T) {
 func frugalLimit(t *task) int64 {
 	in := must(readWitness(t.sys, t.witness))
 	shape := shapeOf(t.sys, &in.outline, 1)
-	shape.OtherBytes = otherBytes(t.sys, &in.outline, 1) // the device has no copy in its heap
+	shape.OtherBytes = overheadOf(t.sys, &in.outline).bytes(1) // the device has no copy in its heap
 	return shape.Footprint(driver.Mode{}).Peak - 1<<20
 }

@@ -177,7 +177,7 @@ func (k *Key) order(sp *spec.Spec, witness []byte, o *engine.Options) (*engine.O
 	}
 	order := &engine.Order{
 		Key: k.key, Spec: sp, Statement: in.statement, Traces: in.traces, TracesInMemory: in.file, Seed: in.seed,
-		OtherBytes: otherBytes(s, &in.outline, o.Device.Workers()), Group: engine.TakeSeat(o.Group, sp),
+		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()), Group: engine.TakeSeat(o.Group, sp),
 	}
 	if o.Handover == nil {
 		order.OtherBytes += in.witnessBytes

@@ -23,7 +23,7 @@ func TestSavingsNeverUnderestimate(t *testing.T) {
 		periodic := air.Periodic{{make([]field.Elem, 1<<random.IntN(heights[0]))}}
 		in := &outline{make([]byte, random.IntN(1<<20)), &verifier.Statement{LogHeights: heights, Periodic: periodic}, random.Int64N(1 << 28)}
 		m := ModelThreads(s, heights, in.witnessBytes)
-		planned, plannedLeast := plannedBytes(s, in)
+		planned, plannedLeast := plannedBytes(s, in, overheadOf(s, in))
 		for threads := 1; threads <= plannedWorkers; threads++ {
 			normal, least := peakBytes(s, in, threads)
 			reserved, reservedLeast := planned-m.Savings(planned)[threads-1], plannedLeast-m.Savings(plannedLeast)[threads-1]

@@ -7,6 +7,37 @@ import (
 
 // Rounds lists the opened commitments of a proof over tables of the given heights.
 func (s *System) Rounds(logHeights []int) []Round {
+	rounds := s.BriefRounds(logHeights)
+	for i, r := range rounds {
+		if r.Kind != Quotient {
+			continue
+		}
+		count := 0
+		for _, m := range r.Mats {
+			count += s.Copies(Quotient, m.Table)
+		}
+		chunks := make([]Mat, 0, count)
+		for _, m := range r.Mats {
+			for m.Chunk = range s.Copies(Quotient, m.Table) {
+				chunks = append(chunks, m)
+			}
+		}
+		rounds[i].Mats = chunks
+	}
+	return rounds
+}
+
+// Copies is the number of matrices of equal shape that a table has in a commitment to which it contributes.
+func (s *System) Copies(k RoundKind, table int) int {
+	if k == Quotient {
+		return 1 << s.Layout.Tables[table].LogChunks
+	}
+	return 1
+}
+
+// BriefRounds is Rounds with only the first chunk of each quotient, so its cost does not grow with the chunks. Each matrix
+// stands for as many matrices as Copies says.
+func (s *System) BriefRounds(logHeights []int) []Round {
 	var mats [Random + 1][]Mat
 	for i := range s.Circuit.Tables {
 		t, l := &s.Circuit.Tables[i], &s.Layout.Tables[i]
@@ -15,9 +46,7 @@ func (s *System) Rounds(logHeights []int) []Round {
 			mats[k] = append(mats[k], m)
 		}
 		add(Main, Mat{Width: t.Width, Next: t.MainNext})
-		for c := range 1 << l.LogChunks {
-			add(Quotient, Mat{Chunk: c, Width: s.Ext.D})
-		}
+		add(Quotient, Mat{Width: s.Ext.D})
 		if t.PrepWidth > 0 {
 			add(Preprocessed, Mat{Width: t.PrepWidth, Next: t.PrepNext})
 		}
@@ -52,10 +81,11 @@ func (s *System) Arities(logHeights []int) []int {
 // LeastProofBytes is the size of the values that a proof opens, which are most of a large proof.
 func (s *System) LeastProofBytes(logHeights []int) int64 {
 	var columns, siblings, salts int64
-	for _, r := range s.Rounds(logHeights) {
+	for _, r := range s.BriefRounds(logHeights) {
 		for _, m := range r.Mats {
-			columns += int64(m.Width)
-			salts += int64(s.Hiding().Salt)
+			copies := int64(s.Copies(r.Kind, m.Table))
+			columns += copies * int64(m.Width)
+			salts += copies * int64(s.Hiding().Salt)
 		}
 	}
 	for _, a := range s.Arities(logHeights) {

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -39,12 +40,13 @@ func EncodeBody(s *system.System) []byte {
 	w.scheme(s)
 	w.hiding(s.Hiding())
 	w.words(len(s.Circuit.Tables))
-	for i := range s.Circuit.Tables {
-		w.table(&s.Circuit.Tables[i])
-	}
 	var commitment []byte
 	if len(s.PrepCap) > 0 {
 		commitment = s.Codec().EncodeCap(nil, s.PrepCap)
+	}
+	w.b = slices.Grow(w.b, tablesBytes(s.Circuit)+numberBytes+len(commitment))
+	for i := range s.Circuit.Tables {
+		w.table(&s.Circuit.Tables[i])
 	}
 	w.bytes(commitment)
 	return w.b

@@ -214,28 +214,51 @@ func Operations(s *system.System) (n int64) {
 
 // LiveVectors estimates how many values of one row an evaluator of a table holds at once.
 func LiveVectors(s *system.System, t *air.Table) int {
-	last := make([]int32, len(t.Nodes)) // the last node that reads each node
-	for i, n := range t.Nodes {
-		if !n.Op.Leaf() {
-			if last[n.A] = int32(i); n.Op != air.OpNeg {
-				last[n.B] = int32(i)
-			}
-		}
-	}
-	ending := make([]int32, len(t.Nodes)) // how many values each node is the last to read
-	live, most := 0, 0
-	for i, n := range t.Nodes {
-		if !n.Op.Leaf() && last[i] > 0 {
-			live++
-			ending[last[i]]++
-		}
-		most = max(most, live)
-		live -= int(ending[i])
-	}
+	most := liveNodes(t.Nodes)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
 			most += len(message.Fields) + 4*s.Ext.D
 		}
 	}
 	return most + 2*(t.Width+t.PrepWidth) + t.Periodic
+}
+
+// liveNodes returns the most results of operations that are computed and still have a reader. It walks backwards, so a result
+// becomes live at its last reader. One byte for each node keeps the random accesses within the processor's caches.
+func liveNodes(nodes []air.Node) (most int) {
+	unread := make([]uint8, len(nodes)) // 1 for an operation of which no reader has been seen
+	for i := range nodes {
+		if !nodes[i].Op.Leaf() {
+			unread[i] = 1
+		}
+	}
+	live := 0
+	read := func(id int32) {
+		live += int(unread[id])
+		unread[id] = 0
+	}
+	for i := len(nodes) - 1; i >= 0; i-- {
+		n := &nodes[i]
+		if n.Op.Leaf() {
+			continue
+		}
+		if read(n.A); n.Op != air.OpNeg {
+			read(n.B)
+		}
+		most = max(most, live)
+		live -= 1 - int(unread[i])
+	}
+	return most
+}
+
+// KeyCost is the cost of committing to the preprocessed columns, in nanoseconds of one core.
+func KeyCost(s *system.System) float64 {
+	heights := keyHeights(s)
+	for _, r := range s.BriefRounds(heights) {
+		if r.Kind == system.Preprocessed {
+			commit, _ := roundCosts(s, r, heights, hashCostsOf(s))
+			return commit
+		}
+	}
+	return 0
 }

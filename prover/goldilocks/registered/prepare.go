@@ -85,12 +85,13 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	if err := sp.Check(); err != nil {
 		return nil, Job{}, err
 	}
-	normal, frugal := plannedBytes(s, in)
+	other := overheadOf(s, in)
+	normal, frugal := plannedBytes(s, in, other)
 	cost := engine.Cost{Cells: driver.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
 		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
-		Split:         splitOf(s, in),
+		Split:         splitOf(s, in, other),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
 }

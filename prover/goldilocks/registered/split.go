@@ -9,11 +9,18 @@ import (
 
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 )
 
-// maxCommitBytes bounds the memory, and so the time, that Split spends on a commitment.
-const maxCommitBytes = 64 << 20
+// Split computes a commitment only within so much memory, and so many nanoseconds of driver.KeyCost. A leader runs it for a
+// tenant's request, which may cost half a CPU second in all.
+const maxCommitBytes, maxCommitCost = 64 << 20, 100e6
+
+func tooLargeToCommit() error {
+	return fmt.Errorf("%w: the definition lacks the commitment to its preprocessed columns, which are too large for a voter "+
+		"to compute it; register the file with 'rpp-node circuits register'", ErrLimit)
+}
 
 // The flag that follows the body in a definition file.
 const withoutValues, withValues = "\x00\x00\x00\x00", "\x01\x00\x00\x00"
@@ -47,12 +54,14 @@ func withCommitment(body, values []byte) ([]byte, error) {
 	if err := checkLimits(s); err != nil {
 		return nil, err
 	}
+	if driver.KeyCost(s) > maxCommitCost {
+		return nil, tooLargeToCommit()
+	}
 	if err = definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err == nil {
 		err = CommitValues(s, device.NewCPU(1), maxCommitBytes)
 	}
 	if _, tooLarge := errors.AsType[*engine.MemoryError](err); tooLarge {
-		return nil, fmt.Errorf("%w: the definition lacks the commitment to its preprocessed columns, which are too large for a voter "+
-			"to compute it; register the file with 'rpp-node circuits register'", ErrLimit)
+		return nil, tooLargeToCommit()
 	} else if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDefinition, err)
 	}

@@ -25,13 +25,12 @@ type threadCost struct {
 // buffers are an exception, so no saving is counted for them.
 func ModelThreads(s *system.System, logHeights []int, witnessBytes int64) ThreadModel {
 	in := &outline{statement: &verifier.Statement{LogHeights: logHeights}, witnessBytes: witnessBytes}
-	// otherBytes is linear in the threads, and takes long for a large circuit.
-	other := otherBytes(s, in, 1)
-	further := otherBytes(s, in, 2) - other
+	o := overheadOf(s, in)
 	var costs [plannedWorkers]threadCost
 	var most threadCost
 	frugalBelow := int64(math.MaxInt64)
 	for i := range costs {
+		other := o.bytes(i + 1)
 		normal, least := proverBytes(s, in, i+1)
 		f := shapeOf(s, in, i+1).Footprint(driver.Mode{})
 		c := threadCost{normal: normal + other, least: least + other, lean: f.Peak + f.Excess + other}
@@ -39,7 +38,7 @@ func ModelThreads(s *system.System, logHeights []int, witnessBytes int64) Thread
 		if c.normal > most.normal {
 			most.normal, most.lean = c.normal, c.lean
 		}
-		costs[i], most.least, other = c, max(most.least, c.least), other+further
+		costs[i], most.least = c, max(most.least, c.least)
 	}
 	m := ThreadModel{NormalBytes: most.normal, LeastBytes: most.least, FrugalBelow: frugalBelow, FrugalEven: driver.ExceedsBlowup(s)}
 	for _, c := range costs {

@@ -1,6 +1,7 @@
 package footprint
 
 import (
+	"cmp"
 	"slices"
 
 	"rpp-node/prover/device"
@@ -25,10 +26,37 @@ type Proof struct {
 // coefficient of an opened value, or else the registers of a packet of rows.
 const stackBytes, columnBytes = 256 << 10, 256
 
+// mat stands for so many consecutive matrices of one shape. Only the chunks of a quotient have several copies. A circuit may have
+// 65,536 chunks, and a leader evaluates the model over a hundred times for each job, so the model never visits single chunks.
+type mat struct {
+	system.Mat
+	copies int
+}
+
+// round is a commitment.
+type round struct {
+	Kind system.RoundKind
+	Mats []mat
+}
+
+func roundsOf(s *system.System, logHeights []int) (rounds []round) {
+	for _, r := range s.BriefRounds(logHeights) {
+		mats := make([]mat, len(r.Mats))
+		for i, m := range r.Mats {
+			mats[i] = mat{m, s.Copies(r.Kind, m.Table)}
+		}
+		rounds = append(rounds, round{r.Kind, mats})
+	}
+	return rounds
+}
+
+// times is the size of all copies.
+func (m mat) times(bytes int64) int64 { return int64(m.copies) * bytes }
+
 // layout has the sizes of a participant's buffers, in bytes, for a proof with 2^logShards shards.
 type layout struct {
 	Proof
-	rounds                                    []system.Round
+	rounds                                    []round
 	logBlowup, logShards, logBlocks, logCrown int
 	stride                                    int // the elements of the base field that an element of the extension takes
 }
@@ -38,7 +66,7 @@ func (p Proof) layout(logShards int) layout {
 	plan := shard.DefaultPlan()
 	plan.LogShards = logShards
 	l := layout{
-		Proof: p, rounds: s.Rounds(p.LogHeights), stride: field.MaxDegree,
+		Proof: p, rounds: roundsOf(s, p.LogHeights), stride: field.MaxDegree,
 		logBlowup: s.FRI.LogBlowup, logShards: logShards, logBlocks: min(logShards, s.FRI.LogBlowup),
 		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
 	}
@@ -55,7 +83,7 @@ func (p Proof) KeyBytes(logShards, blocks int) int64 {
 }
 
 // mats lists the matrices of a commitment.
-func (l layout) mats(k system.RoundKind) []system.Mat {
+func (l layout) mats(k system.RoundKind) []mat {
 	for _, r := range l.rounds {
 		if r.Kind == k {
 			return r.Mats
@@ -64,9 +92,9 @@ func (l layout) mats(k system.RoundKind) []system.Mat {
 	return nil
 }
 
-func sum(mats []system.Mat, size func(system.Mat) int64) (bytes int64) {
+func sum(mats []mat, size func(mat) int64) (bytes int64) {
 	for _, m := range mats {
-		bytes += size(m)
+		bytes += m.times(size(m))
 	}
 	return bytes
 }
@@ -75,10 +103,10 @@ func sum(mats []system.Mat, size func(system.Mat) int64) (bytes int64) {
 func bufferBytes(elements int) int64 { return memory.Size(field.ElemWords * elements) }
 
 // cut reports whether a matrix is cut into shards.
-func (l layout) cut(m system.Mat) bool { return m.LogHeight+l.logBlowup > l.logCrown }
+func (l layout) cut(m mat) bool { return m.LogHeight+l.logBlowup > l.logCrown }
 
 // logCosets is the log of the number of cosets in one block of a matrix.
-func (l layout) logCosets(m system.Mat) int {
+func (l layout) logCosets(m mat) int {
 	if l.cut(m) {
 		return l.logBlowup - l.logBlocks
 	}
@@ -86,20 +114,20 @@ func (l layout) logCosets(m system.Mat) int {
 }
 
 // block is the size of one block of a matrix.
-func (l layout) block(m system.Mat) int64 {
+func (l layout) block(m mat) int64 {
 	return bufferBytes(m.Width << (m.LogHeight + l.logCosets(m)))
 }
 
 // values is the size of the values that a matrix extends.
-func (layout) values(m system.Mat) int64 { return bufferBytes(m.Width << m.LogHeight) }
+func (layout) values(m mat) int64 { return bufferBytes(m.Width << m.LogHeight) }
 
 // unmasked is the size of those values before they get their random rows and columns.
-func (l layout) unmasked(m system.Mat) int64 {
+func (l layout) unmasked(m mat) int64 {
 	return bufferBytes((m.Width - l.Sys.Hiding().RandomCodewords) << (m.LogHeight - l.Sys.LogMasking()))
 }
 
 // logLeaves is the log of the width of the tree over some matrices.
-func (l layout) logLeaves(mats []system.Mat) (log int) {
+func (l layout) logLeaves(mats []mat) (log int) {
 	for _, m := range mats {
 		log = max(log, m.LogHeight+l.logBlowup)
 	}
@@ -124,7 +152,7 @@ func (l layout) foldLeaves() (logs []int) {
 
 // storedKey is the size of what the key has before any proof: the salts, and the values or their whole extension.
 func (l layout) storedKey() int64 {
-	return sum(l.mats(system.Preprocessed), func(m system.Mat) int64 {
+	return sum(l.mats(system.Preprocessed), func(m mat) int64 {
 		log := m.LogHeight + l.logBlowup
 		if l.DividedKey {
 			log = m.LogHeight - l.Sys.LogMasking()
@@ -161,8 +189,8 @@ func (l layout) packed(codewords int64) int64 {
 }
 
 // widened lists, by table, the matrices that are extended again because the quotient has more chunks than the blow-up.
-func (l layout) widened() [][]system.Mat {
-	byTable := make([][]system.Mat, len(l.LogHeights))
+func (l layout) widened() [][]mat {
+	byTable := make([][]mat, len(l.LogHeights))
 	for _, m := range slices.Concat(l.mats(system.Main), l.mats(system.Permutation), l.mats(system.Preprocessed)) {
 		if l.Sys.LogExtension(m.Table) > l.Sys.LogCosets() {
 			byTable[m.Table] = append(byTable[m.Table], m)
@@ -181,7 +209,7 @@ func (l layout) scratch(width, log, logCosets int) int64 {
 
 // extensionScratch is the scratch memory in which a stage extends a matrix to one block. An unmasked chunk of the quotient
 // already is one of its committed cosets, so a blow-up of 2 leaves only one coset to compute.
-func (l layout) extensionScratch(stage Stage, m system.Mat) int64 {
+func (l layout) extensionScratch(stage Stage, m mat) int64 {
 	if stage == StageCommit && !l.Sys.Hides() && l.logBlowup == 1 && l.Sys.Layout.Tables[m.Table].LogChunks <= 1 {
 		return l.scratch(m.Width, m.LogHeight, 0)
 	}
@@ -189,18 +217,38 @@ func (l layout) extensionScratch(stage Stage, m system.Mat) int64 {
 }
 
 // sideBySide is the scratch memory of those of the matrices that are narrow, and are thus extended at the same time.
-func (l layout) sideBySide(stage Stage, mats []system.Mat) (bytes int64) {
-	var panels []int64 // each has a worker
+func (l layout) sideBySide(stage Stage, mats []mat) (bytes int64) {
+	type panels struct {
+		bytes int64 // of each
+		count int
+	}
+	var all []panels // Each panel has a worker.
 	for _, m := range mats {
 		if n := ntt.Panels(m.Width); n > 0 && device.SideBySide(m.Width, l.Workers) {
-			panels = append(panels, slices.Repeat([]int64{l.extensionScratch(stage, m) / int64(n)}, n)...)
+			all = append(all, panels{l.extensionScratch(stage, m) / int64(n), n * m.copies})
 		}
 	}
-	slices.Sort(panels)
-	for _, panel := range panels[max(0, len(panels)-l.Workers):] {
-		bytes += panel
+	slices.SortFunc(all, func(a, b panels) int { return cmp.Compare(b.bytes, a.bytes) })
+	idle := l.Workers
+	for _, p := range all {
+		busy := min(idle, p.count)
+		bytes += int64(busy) * p.bytes
+		idle -= busy
 	}
 	return bytes
+}
+
+// extendsCodeword is shard.ExtendsCodeword, which depends only on the number of columns of that height.
+func (l layout) extendsCodeword(logHeight int) bool {
+	all := system.Mat{LogHeight: logHeight}
+	for _, r := range l.rounds {
+		for _, m := range r.Mats {
+			if m.LogHeight == logHeight {
+				all.Width += m.copies * m.Width
+			}
+		}
+	}
+	return shard.ExtendsCodeword([]system.Round{{Mats: []system.Mat{all}}}, logHeight, l.Workers)
 }
 
 // masking is the scratch memory of the transforms that mask the chunks of a quotient side by side.

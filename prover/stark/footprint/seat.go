@@ -27,13 +27,13 @@ func (p Proof) Seat(logShards int) SeatSize {
 		var rows int64
 		for _, m := range r.Mats {
 			if !l.cut(m) {
-				heap += 2 * l.block(m)
+				heap += m.times(2 * l.block(m))
 				continue
 			}
-			rows += l.block(m)
+			rows += m.times(l.block(m))
 			traces, other := l.sources(r.Kind, m)
-			z.Traces += traces
-			z.Mapped += other
+			z.Traces += m.times(traces)
+			z.Mapped += m.times(other)
 		}
 		z.Rows += rows
 		switch r.Kind {
@@ -57,7 +57,7 @@ func (p Proof) Seat(logShards int) SeatSize {
 
 // sources is the memory of a matrix's values while they exist beside its first block. That block replaces
 // the values if they need no masks, no lookup reads them, and the block has their height.
-func (l layout) sources(k system.RoundKind, m system.Mat) (trace, other int64) {
+func (l layout) sources(k system.RoundKind, m mat) (trace, other int64) {
 	s := l.Sys
 	if l.logCosets(m) > 0 && k != system.Preprocessed {
 		other = l.values(m)
@@ -95,9 +95,11 @@ func (l layout) seatConstants() (inverse, perBlock int64) {
 	heights := map[int]bool{}
 	for _, r := range l.rounds {
 		for _, m := range r.Mats {
-			inverse += ntt.ConstantBytes(m.LogHeight)
+			inverse += m.times(ntt.ConstantBytes(m.LogHeight))
 			unsampled := r.Kind == system.Quotient && l.Sys.LogExtension(m.Table) == l.Sys.Layout.Tables[m.Table].LogChunks
-			if unsampled || !heights[m.LogHeight] {
+			if unsampled {
+				perBlock += m.times(ntt.ConstantBytes(m.LogHeight))
+			} else if !heights[m.LogHeight] {
 				perBlock += ntt.ConstantBytes(m.LogHeight)
 			}
 			heights[m.LogHeight] = true
@@ -114,7 +116,7 @@ func (l layout) seatScratch() int64 {
 		for _, m := range r.Mats {
 			panel = max(panel, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, 1)))
 			widest = max(widest, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, l.Workers)))
-			together += int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers))
+			together += m.times(int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers)))
 		}
 		widest = max(widest, together)
 	}

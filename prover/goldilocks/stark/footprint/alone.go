@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/memory"
 )
@@ -41,19 +40,28 @@ type timeline struct {
 	threads int64
 	cached  int64 // the most that callers and the constants take
 
-	// The heap keeps the constants of each transform.
-	transforms         map[transform]bool
+	// The heap keeps the constants of each transform. The map counts the cosets of a series that have them.
+	transforms         map[transform]int
 	constants, largest int64
 }
 
+// transform names the transforms of one size and direction on a series of cosets.
 type transform struct {
 	log     int
 	inverse bool
-	coset   int
+	series  series
 }
 
+type series uint8
+
+const (
+	wholeDomain series = iota
+	committedCosets
+	quotientChunks
+)
+
 func (l layout) follow(consume, mapped bool) Footprint {
-	t := &timeline{layout: l, result: Footprint{Mapped: map[Stage]int64{}}, transforms: map[transform]bool{}, threads: l.threadBytes()}
+	t := &timeline{layout: l, result: Footprint{Mapped: map[Stage]int64{}}, transforms: map[transform]int{}, threads: l.threadBytes()}
 	t.loadKey()
 	t.commitTraces(consume, mapped)
 	t.commitQuotient()
@@ -83,31 +91,30 @@ func (t *timeline) at(stage Stage, outside, heap int64) {
 	t.cached = max(t.cached, t.callers+constants)
 }
 
-// learn adds the constants of a transform.
-func (t *timeline) learn(log int, inverse bool, coset int) {
-	if key := (transform{log, inverse, coset}); !t.transforms[key] {
-		t.transforms[key] = true
-		t.constants += ntt.ConstantBytes(log)
+// learn adds the constants of the transforms on the first cosets of a series.
+func (t *timeline) learn(log int, inverse bool, s series, cosets int) {
+	key := transform{log, inverse, s}
+	if known := t.transforms[key]; cosets > known {
+		t.transforms[key] = cosets
+		t.constants += int64(cosets-known) * ntt.ConstantBytes(log)
 		t.largest = max(t.largest, ntt.ConstantBytes(log))
 	}
 }
 
 // learnExtension adds the constants with which a matrix is extended.
-func (t *timeline) learnExtension(stage Stage, m system.Mat) {
+func (t *timeline) learnExtension(stage Stage, m mat) {
 	if t.logCosets(m) < t.logBlowup {
-		for coset := range 1 << t.logBlowup {
-			t.learn(m.LogHeight, false, -1-coset)
-		}
+		t.learn(m.LogHeight, false, committedCosets, 1<<t.logBlowup)
 	}
-	t.learn(m.LogHeight+t.logCosets(m), false, 0)
+	t.learn(m.LogHeight+t.logCosets(m), false, wholeDomain, 1)
 	if stage != StageCommit {
-		t.learn(m.LogHeight, true, 0)
+		t.learn(m.LogHeight, true, wholeDomain, 1)
 		return
 	}
-	t.learn(m.LogHeight, true, 1+m.Chunk)
+	t.learn(m.LogHeight, true, quotientChunks, m.copies)
 	if t.Sys.Hides() { // Masking a chunk takes two transforms of half the height.
-		t.learn(m.LogHeight-1, true, 1+m.Chunk)
-		t.learn(m.LogHeight-1, false, 1+m.Chunk)
+		t.learn(m.LogHeight-1, true, quotientChunks, m.copies)
+		t.learn(m.LogHeight-1, false, quotientChunks, m.copies)
 	}
 }
 
@@ -122,7 +129,7 @@ func (t *timeline) addTree(logLeaves int) {
 }
 
 // extend adds the blocks of some matrices, which lie beside their values or in place of them.
-func (t *timeline) extend(stage Stage, mats []system.Mat, inPlace bool) {
+func (t *timeline) extend(stage Stage, mats []mat, inPlace bool) {
 	t.mapped -= t.again
 	scratch := t.sideBySide(stage, mats)
 	// The masks of one matrix, and the unmasked columns of all, exist beside the room for all extensions.
@@ -136,9 +143,9 @@ func (t *timeline) extend(stage Stage, mats []system.Mat, inPlace bool) {
 			masks = max(masks, bufferBytes((t.Sys.Ext.D+t.Sys.Hiding().RandomCodewords)<<m.LogHeight))
 		}
 		if memory.InHeap(field.ElemWords * m.Width << (m.LogHeight + t.logCosets(m))) {
-			t.small += t.block(m)
+			t.small += m.times(t.block(m))
 		}
-		t.mapped += t.block(m)
+		t.mapped += m.times(t.block(m)) // The memory only grows from copy to copy, so the last copy decides.
 		if inPlace {
 			t.mapped -= t.values(m)
 		}
@@ -215,8 +222,8 @@ func (t *timeline) commitQuotient() {
 		for _, m := range mats {
 			rows += bufferBytes(m.Width << log)
 			scratch = max(scratch, t.scratch(m.Width, m.LogHeight, log-m.LogHeight))
-			t.learn(m.LogHeight, true, -1) // from the first committed coset
-			t.learn(log, false, 0)
+			t.learn(m.LogHeight, true, committedCosets, 1)
+			t.learn(log, false, wholeDomain, 1)
 		}
 		wider = max(wider, rows+scratch)
 	}
@@ -235,9 +242,9 @@ func (t *timeline) fold() {
 	b, top := t.logBlowup, slices.Max(t.LogHeights)+t.Sys.LogMasking()
 	t.at(StageOpen, 0, 2*t.reduced()>>b) // barycentric weights at two points
 	if t.logBlocks > 0 {                 // The codeword is extended from the coset that is held, into one coset at a time.
-		t.learn(top+b, false, 0)
+		t.learn(top+b, false, wholeDomain, 1)
 	}
-	if t.logBlocks > 0 || shard.ExtendsCodeword(t.rounds, top, t.Workers) {
+	if t.logBlocks > 0 || t.extendsCodeword(top) {
 		t.at(StageReduce, t.scratch(t.stride, top, max(b-1, 0)), t.reduced())
 	}
 	arity := min(t.Sys.FRI.MaxLogArity, max(top, 1))
