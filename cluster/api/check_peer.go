@@ -39,6 +39,7 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 		checkBytes("witness", r.Witness, WitnessBytesMax),
 		checkDigest("digest", r.Digest),
 		checkDigest("job", r.Job),
+		checkTenant("tenant", r.Tenant),
 	)
 }
 
@@ -47,6 +48,7 @@ func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
 		checkBytes("body", r.Body, DefinitionBytesMax-len(r.Values)),
 		checkDigest("fingerprint", r.Fingerprint),
 		checkDigest("values_digest", r.ValuesDigest),
+		checkTenant("tenant", r.Tenant),
 	)
 }
 

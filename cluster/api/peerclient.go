@@ -17,7 +17,7 @@ type peerClient struct {
 }
 
 func (p peerClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
-	rest := connect.NewRequest(&internalv1.StoreWitnessRequest{Digest: req.Msg.GetDigest(), Job: req.Msg.GetJob()})
+	rest := connect.NewRequest(&internalv1.StoreWitnessRequest{Digest: req.Msg.GetDigest(), Job: req.Msg.GetJob(), Tenant: req.Msg.GetTenant()})
 	maps.Copy(rest.Header(), req.Header())
 	return upload.Call(ctx, p.PeerServiceClient.StoreWitness, rest, req.Msg.GetWitness())
 }

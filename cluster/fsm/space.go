@@ -60,6 +60,9 @@ func (s *State) countSpace(j *Job, sign int) {
 		}
 	}
 	wanting := j.active()
+	if len(wanting) == 0 { // The voters keep a proof for as long as any tenant knows its job.
+		wanting = known
+	}
 	part := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
 	for _, tenant := range known {
 		u := s.space[tenant]
@@ -108,34 +111,6 @@ func (s *State) ReservedBytes() uint64 {
 		bytes += uint64(nodes) * NodeProofBytes
 	}
 	return bytes
-}
-
-// SpaceOf returns what a tenant occupies at a time, on a voter that keeps witnesses for that long after their job's end.
-func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration) (total Space) {
-	keptAfterMS := nowMS - keepWitnesses.Milliseconds() - discardMS
-	if u := s.space[tenant]; u != nil {
-		total = u.Space
-		for minute, bytes := range u.ended { // a sum: any order
-			if minute*minuteMS > keptAfterMS {
-				total.Witnesses += bytes
-			}
-		}
-	}
-	total.Reserved += uint64(s.nodesAhead[tenant]) * NodeProofBytes
-	for _, d := range s.discarded {
-		if d.tenant != tenant || d.AtMS+discardMS <= nowMS {
-			continue
-		}
-		if total.Proofs += d.proofBytes; d.endedMS > keptAfterMS {
-			total.Witnesses += d.witnessBytes
-		}
-	}
-	for key, c := range s.circuits {
-		if key.tenant == tenant {
-			total.Circuits += c.Bytes()
-		}
-	}
-	return total
 }
 
 // Discarded is a job that was forgotten for its tenant's sake, before the retention period ended. Voters delete

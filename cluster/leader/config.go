@@ -41,17 +41,15 @@ type Config struct {
 
 // Quota limits the bytes that a tenant stores.
 type Quota interface {
-	// Reserve refuses bytes that the tenant may not store. Otherwise it counts them until done is called.
-	Reserve(tenant string, bytes uint64) (done func(), err error)
-	// SetStray counts an artifact to which no job refers, for as long as the voters keep it. Zero bytes end that.
-	SetStray(tenant string, artifact fsm.Digest, bytes uint64)
+	// Reserve refuses files, and further bytes for proofs, that the tenant may not store. Otherwise it counts them until
+	// done is called.
+	Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error)
 }
 
 // unlimited is the Quota of a configuration that has none.
 type unlimited struct{}
 
-func (unlimited) Reserve(string, uint64) (func(), error) { return func() {}, nil }
-func (unlimited) SetStray(string, fsm.Digest, uint64)    {}
+func (unlimited) Reserve(string, uint64, ...fsm.File) (func(), error) { return func() {}, nil }
 
 // Raft is the log of commands.
 type Raft interface {

@@ -49,7 +49,6 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 	if released || jobspec.KindOfJob(&c.Statement).Witness == jobspec.FromCaller {
 		s = release.NewAttachedSubmit()
 	}
-	storing := false
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:
@@ -62,7 +61,7 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })
 			}
-			next, storing = release.Wait, true
+			next = release.Wait
 		case release.Wait:
 			select {
 			case err := <-stored:
@@ -77,13 +76,7 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 			next = release.Answer
 		}
 	}
-	result, err := s.Outcome()
-	if storing && err != nil { // The voters keep the witness, even if its caller has gone.
-		l.cfg.Quota.SetStray(c.Tenant, c.WitnessDigest, c.WitnessBytes)
-	} else if storing {
-		l.cfg.Quota.SetStray(c.Tenant, c.WitnessDigest, 0)
-	}
-	return result, err
+	return s.Outcome()
 }
 
 // admit reserves the job's place in the queue and its disk space. It also asks the replicated state,
@@ -110,7 +103,8 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 	})
 	unreserve = func() {}
 	if err == nil && !released {
-		unreserve, err = l.cfg.Quota.Reserve(c.Tenant, c.StoredBytes()+c.ReservedBytes(c.VariantID))
+		witness := fsm.File{Kind: fsm.WitnessArtifact, Digest: c.WitnessDigest, Bytes: c.StoredBytes(), Job: fsm.JobIDOf(c.Spec)}
+		unreserve, err = l.cfg.Quota.Reserve(c.Tenant, c.ReservedBytes(c.VariantID), witness)
 	}
 	if err != nil {
 		l.forget(ctx, c)

@@ -62,7 +62,7 @@ func (s *Submit) Stored(err error) Next {
 	case s.lacking == 0:
 		s.storing = false
 		return Propose
-	case fault.Of(err).Kind == fault.NoSpace:
+	case fault.Of(err).Kind == fault.NoSpace, fault.Is(err, fault.CodeStorageQuota):
 		return s.Abandon(fault.Of(err))
 	}
 	return s.Abandon(fault.New(fault.CodeNoQuorum, "the witness could not be stored on a majority of voters: %w", err))

@@ -17,7 +17,7 @@ const maxCommitBytes, maxCommitCost = 64 << 20, 100e6
 
 func tooLargeToCommit() error {
 	return fmt.Errorf("%w: the definition lacks the commitment to its preprocessed columns, which are too large for a voter "+
-	"to compute it; register the file with 'rpp-node circuits register'", ErrLimit)
+		"to compute it; register the file with 'rpp-node circuits register'", ErrLimit)
 }
 
 // The flag that follows the body in a definition file.

@@ -68,7 +68,9 @@ func samples() map[string]struct {
 	}
 	i := intent{Key, 12345, start.UnixMilli()}
 	e := evidence{start.UnixMilli(), 2, sampleRecord(Key).encode(about)}
+	c := Charge{Digest: about, Owner: "acme", Purpose: 2, Job: [32]byte{7}, SizeBytes: 12345, AtMS: start.UnixMilli()}
 	return map[string]sample{
+		"charge":         {c.encode(), c, func(b []byte) (any, error) { return decodeCharge(about, b) }},
 		"record-key":     {sampleRecord(Key).encode(about), sampleRecord(Key), func(b []byte) (any, error) { return decodeRecord(about, b) }},
 		"record-file":    {sampleFileRecord().encode(about), sampleFileRecord(), func(b []byte) (any, error) { return decodeRecord(about, b) }},
 		"record-sealed":  {sampleSealedRecord().encode(about), sampleSealedRecord(), func(b []byte) (any, error) { return decodeRecord(about, b) }},
@@ -152,6 +154,8 @@ func TestGoldenKeys(t *testing.T) {
 		{pieceKey(d, 1, 2, 3), "b" + hex + "\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x00\x02\x00\x03"},
 		{tablePin.key(d), "c" + hex},
 		{[]byte(tablePlan), "d"},
+		{Charge{Digest: d, Owner: "acme"}.key(), "ao" + hex + "acme"},
+		{[]byte(tableCheck), "ap"},
 		{[]byte(fileName(d, 1)), strings.Repeat("ee", 32) + "0000000000000001.chunks"},
 	} {
 		if string(c.got) != c.want {

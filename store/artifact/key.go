@@ -15,6 +15,8 @@ const (
 	tableDataKey = table(string(rune(store.KeyspaceArtifact)) + "d") // digest, instance → wrapped data key
 	tableIntent  = table(string(rune(store.KeyspaceArtifact)) + "i") // digest, instance → intent
 	tableAside   = table(string(rune(store.KeyspaceArtifact)) + "x") // digest, instance → evidence
+	tableCharge  = table(string(rune(store.KeyspaceArtifact)) + "o") // digest, owner → charge
+	tableCheck   = table(string(rune(store.KeyspaceArtifact)) + "p") // → position of the check
 	tableChunk   = table(rune(store.KeyspaceArtifactData))           // digest, instance, chunk, piece → bytes
 	tablePin     = table(rune(store.KeyspaceArtifactRef))            // digest → time
 	tablePlan    = table(rune(store.KeyspaceArtifactPlan))           // → collection plan

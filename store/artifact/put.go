@@ -88,7 +88,7 @@ func (s *Store) write(kind Kind, d Digest, b []byte, replaced *record, tagsOnly 
 // sound reads and checks an artifact. If it is not there, or is set aside now, the answer
 // is false; an error is the store's.
 func (s *Store) sound(d Digest) (bool, error) {
-	switch err := s.verify(d); {
+	switch err := s.verify(d, unpaced); {
 	case err == nil:
 		return true, nil
 	case errors.Is(err, ErrNotFound), errors.Is(err, ErrCorrupt):

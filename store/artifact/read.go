@@ -98,7 +98,7 @@ func (s *Store) ReadChunk(d Digest, i int) (data []byte, count int, sizeBytes in
 }
 
 // verify reads an artifact as Get does, in the memory of one chunk.
-func (s *Store) verify(d Digest) error {
+func (s *Store) verify(d Digest, pause func(bytes int) error) error {
 	return s.withRecord(d, func(r *record) error {
 		key, err := s.dataKey(d, r)
 		if err != nil {
@@ -111,6 +111,9 @@ func (s *Store) verify(d Digest) error {
 				return err
 			}
 			_, _ = h.Write(data)
+			if err := pause(len(data)); err != nil {
+				return err
+			}
 		}
 		if Digest(h.Sum(nil)) != d {
 			return &damage{noChunk, errors.New("digest")}

@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"connectrpc.com/connect"
 
@@ -17,36 +18,39 @@ import (
 // served to a worker only under a lease. Storing a blob pins it, also if it is there already. The pin
 // protects it from garbage collection until the registration is committed.
 
-// StoreCircuit stores a circuit that keys.OpenCircuit has checked, and returns when a quorum of the
+// StoreCircuitFor stores a tenant's circuit that keys.OpenCircuit has checked, and returns when a quorum of the
 // voters has synced it. The voters that have not answered by then fetch it after its registration.
 // Values in pieces must have been stored before.
-func (rep *Replica) StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error {
+func (rep *Replica) StoreCircuitFor(ctx context.Context, tenant string, blobs fsm.CircuitBlobs, body, values []byte) error {
 	// The leader serves the circuit to the workers, so it must be among the quorum.
-	if err := rep.storeCircuit(blobs, body, values); err != nil {
+	if err := rep.storeCircuit(tenant, blobs, body, values); err != nil {
 		return err
 	}
 	req := &internalv1.StoreCircuitRequest{
 		Body: body, Fingerprint: blobs.Fingerprint[:], Values: values, ValuesDigest: blobs.ValuesDigest[:], PieceDigests: []byte(blobs.Pieces),
+		Tenant: tenant,
 	}
 	return rep.completeQuorum(ctx, func(ctx context.Context, voter fsm.NodeID) error { return rep.storeCircuitOn(ctx, voter, req) })
 }
 
-// StorePiece is StoreCircuit for one piece of a circuit's values. This node must have computed the digest itself.
-func (rep *Replica) StorePiece(ctx context.Context, digest fsm.Digest, piece []byte) error {
-	if err := rep.StoreWitness(digest, piece); err != nil {
+// StorePieceFor is StoreCircuitFor for one piece of a circuit's values. This node must have computed the digest itself.
+func (rep *Replica) StorePieceFor(ctx context.Context, tenant string, digest fsm.Digest, piece []byte) error {
+	if err := rep.storeFor(tenant, fsm.JobID{}, digest, piece); err != nil {
 		return err
 	}
 	return rep.completeQuorum(ctx, func(ctx context.Context, voter fsm.NodeID) error {
-		return rep.StoreWitnessOn(ctx, voter, fsm.JobID{}, digest, piece)
+		return rep.StoreWitnessOn(ctx, voter, tenant, fsm.JobID{}, digest, piece)
 	})
 }
 
-// completeQuorum calls store for all other voters, and returns when they and this node are a quorum.
+// completeQuorum calls store for all other voters, and returns when they and this node are a quorum. The remaining voters
+// then get as much time again. A healthy voter thus has every piece of an upload, and counts it after an election.
 func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Context, fsm.NodeID) error) error {
 	var voters []fsm.NodeID
 	rep.Machine.View(func(s *fsm.State) { voters = s.Voters() })
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
+	began := time.Now()
 	answers := make(chan error, len(voters))
 	for _, voter := range voters {
 		if voter == rep.ID {
@@ -57,17 +61,32 @@ func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Conte
 	}
 	lacking := len(voters)/2 + 1
 	failed := error(fault.New(fault.CodeNoMember, "no voter is known"))
-	for range voters {
+	for i := range voters {
 		if err := <-answers; err != nil {
-			failed = err
+			if !fault.Is(failed, fault.CodeStorageQuota) { // This refusal says more than a voter that is down.
+				failed = err
+			}
 		} else if lacking--; lacking == 0 {
+			await(answers, len(voters)-i-1, time.Since(began))
 			return nil
 		}
 	}
-	if fault.Of(failed).Kind == fault.NoSpace {
+	if fault.Of(failed).Kind == fault.NoSpace || fault.Is(failed, fault.CodeStorageQuota) {
 		return failed
 	}
 	return fault.New(fault.CodeNoQuorum, "the circuit could not be stored on a majority of voters: %w", failed)
+}
+
+// await waits for so many answers, but at most for the given time.
+func await(answers <-chan error, count int, patience time.Duration) {
+	end := time.After(patience)
+	for range count {
+		select {
+		case <-answers:
+		case <-end:
+			return
+		}
+	}
 }
 
 func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *internalv1.StoreCircuitRequest) error {
@@ -81,15 +100,15 @@ func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *i
 	return nil
 }
 
-func (rep *Replica) storeCircuit(blobs fsm.CircuitBlobs, body, values []byte) error {
-	if err := rep.StoreWitness(blobs.Fingerprint, body); err != nil || len(values) == 0 {
+func (rep *Replica) storeCircuit(tenant string, blobs fsm.CircuitBlobs, body, values []byte) error {
+	if err := rep.storeFor(tenant, fsm.JobID{}, blobs.Fingerprint, body); err != nil || len(values) == 0 {
 		return err
 	}
-	return rep.StoreWitness(blobs.ValuesDigest, values)
+	return rep.storeFor(tenant, fsm.JobID{}, blobs.ValuesDigest, values)
 }
 
 // StoreCircuit checks a circuit against its digests and the cluster's limits, and stores it on this voter.
-func (srv *Server) StoreCircuit(_ context.Context, _ api.Caller, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
+func (srv *Server) StoreCircuit(ctx context.Context, _ api.Caller, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
 	if srv.Replica.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters store circuits")
 	}
@@ -100,7 +119,14 @@ func (srv *Server) StoreCircuit(_ context.Context, _ api.Caller, req *internalv1
 	if string(blobs.Fingerprint[:]) != string(req.Fingerprint) || string(blobs.ValuesDigest[:]) != string(req.ValuesDigest) {
 		return nil, fault.New(fault.CodeCorrupt, "circuit: digest mismatch")
 	}
-	return &internalv1.StoreCircuitResponse{}, srv.Replica.storeCircuit(blobs, req.Body, req.Values)
+	files := blobs.Files()
+	if blobs.Pieces != "" { // The request has only the body.
+		files = files[:1]
+	}
+	if err := srv.Replica.checkSent(ctx, req.Tenant, files...); err != nil {
+		return nil, err
+	}
+	return &internalv1.StoreCircuitResponse{}, srv.Replica.storeCircuit(req.Tenant, blobs, req.Body, req.Values)
 }
 
 func openStored(req *internalv1.StoreCircuitRequest) (fsm.CircuitBlobs, error) {

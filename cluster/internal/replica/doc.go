@@ -9,6 +9,8 @@
 // The Inventory is the only measure of the files that a voter lacks. Repair and health read it on the voter itself, and
 // the leader reads it through CountFiles before it promotes or removes a voter.
 //
+// The ledger counts the files of a tenant that the replicated state does not know. Together they are the tenant's Allowance.
+//
 // A receipt attests a voter's copy of a proof. The Signer signs it only after the voter has verified the
 // proof and its disk has synced, and the leader's Collector asks for it. Package release has the rules.
 package replica

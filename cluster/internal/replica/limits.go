@@ -22,8 +22,17 @@ const (
 	suspectPause = 10 * time.Minute
 	// chunkTimeout limits the download of one chunk from one peer.
 	chunkTimeout = 20 * time.Second
-	// checkPause is the time between two integrity checks of all referenced artifacts.
-	checkPause = time.Hour
+	// checkPass is the time in which the check reads all referenced artifacts, one of checkSectors in each step.
+	checkPass, checkSectors = 24 * time.Hour, 24 * 60
+	// A step continues with up to stepSectorsMax sectors until it has read smallStepBytes. A small store is therefore
+	// checked every hour.
+	stepSectorsMax, smallStepBytes = 24, 4 << 20
+	// checkBytesPerSecond is an eighth of a basic cloud volume. A store of over 1.3 TiB takes longer than checkPass.
+	checkBytesPerSecond = 16 << 20
+	// leastReadBytes is what a short read counts, which bounds the check to 128 reads a second.
+	leastReadBytes = 128 << 10
+	// reviewPause is the time between two reviews of the charges, and reviewBatch is how many charges one lock covers.
+	reviewPause, reviewBatch = 15 * time.Second, 4096
 	// repairPause is the time between two attempts to fetch missing artifacts.
 	repairPause = 2 * time.Second
 	// lostPause is the time between two attempts to fetch an artifact that no voter had.

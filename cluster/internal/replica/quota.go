@@ -1,78 +1,35 @@
 package replica
 
 import (
+	"context"
 	"fmt"
 	"math"
-	"sync"
 	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/store"
-	"rpp-node/store/artifact"
 )
 
 // Allowance is a tenant's use of this voter's disk, and its limit.
 type Allowance struct {
 	fsm.Space
+	// Unused is the part of the space that no job or registered circuit accounts for.
+	Unused     uint64
 	LimitBytes uint64 // zero if no limit is set and the size of the disk is unknown
 	Default    bool   // no operator has set the limit, so it follows the free space
 }
 
-// arrivals counts the bytes that tenants are storing, and that the replicated state does not show yet.
-type arrivals struct {
-	mu       sync.Mutex
-	byTenant map[string]uint64
+// reservation is what a call in progress is about to store.
+type reservation struct {
+	bytes uint64 // for proofs
+	files []fsm.File
 }
 
-// strays are the artifacts that tenants have stored recently, and to which the replicated state may not refer.
-type strays struct {
-	mu       sync.Mutex
-	byTenant map[string]map[fsm.Digest]stray
-}
-
-type stray struct {
+// freeSpace is the result of Replica.room.
+type freeSpace struct {
 	bytes uint64
-	since time.Time
-}
-
-// SetStray counts an artifact for a tenant, for as long as the voters keep an artifact that nothing refers to.
-// The fingerprint of a circuit, or the digest of its pieces, counts only while the tenant has no such circuit.
-// Zero bytes end the count.
-func (rep *Replica) SetStray(tenant string, d fsm.Digest, bytes uint64) {
-	all := &rep.strays
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	if bytes == 0 {
-		delete(all.byTenant[tenant], d)
-		return
-	}
-	if all.byTenant == nil {
-		all.byTenant = map[string]map[fsm.Digest]stray{}
-	}
-	if all.byTenant[tenant] == nil {
-		all.byTenant[tenant] = map[fsm.Digest]stray{}
-	}
-	all.byTenant[tenant][d] = stray{bytes, rep.Now()}
-}
-
-// strayBytes sums a tenant's strays, and forgets those that have expired.
-func (rep *Replica) strayBytes(s *fsm.State, tenant string) (bytes uint64) {
-	all, now := &rep.strays, rep.Now()
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	inPieces := sync.OnceValue(func() map[fsm.Digest]bool { return s.ValuesInPieces(tenant) })
-	for d, x := range all.byTenant[tenant] {
-		if now.Sub(x.since).Abs() > max(artifact.DefaultPin, rep.KeepWitnesses) {
-			delete(all.byTenant[tenant], d)
-		} else if _, registered := s.Circuit(tenant, d); !registered && !inPieces()[d] {
-			bytes += x.bytes
-		}
-	}
-	if len(all.byTenant[tenant]) == 0 {
-		delete(all.byTenant, tenant)
-	}
-	return bytes
+	known bool
 }
 
 // Allowance returns what a tenant uses and may use.
@@ -80,32 +37,39 @@ func (rep *Replica) strayBytes(s *fsm.State, tenant string) (bytes uint64) {
 // The default limit is a part of the space that the tenant has or that is still free. However much the other
 // tenants store, some space therefore remains for a tenant that has stored little.
 func (rep *Replica) Allowance(tenant string) (a Allowance) {
-	room, known := rep.room()
-	sole := false
-	rep.Machine.View(func(s *fsm.State) {
-		a.Space, a.LimitBytes = s.SpaceOf(tenant, rep.Now().UnixMilli(), rep.KeepWitnesses), s.LimitsOf(tenant).StoredBytes
-		a.Witnesses, sole = a.Witnesses+rep.strayBytes(s, tenant), s.SoleTenant(tenant)
+	room := rep.room()
+	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
+		a = allowanceOf(tenant, s, account.Space, t.unused(account), room)
 	})
-	if a.Default = a.LimitBytes == 0; a.Default && known {
+	return a
+}
+
+func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, room freeSpace) Allowance {
+	a := Allowance{Space: used, Unused: unused.Total(), LimitBytes: s.LimitsOf(tenant).StoredBytes}
+	a.Witnesses += unused.Witnesses
+	a.Proofs += unused.Proofs
+	a.Circuits += unused.Circuits
+	if a.Default = a.LimitBytes == 0; a.Default && room.known {
 		share := defaultShare
-		if sole {
+		if s.SoleTenant(tenant) {
 			share = soleTenantShare
 		}
-		a.LimitBytes = max(uint64(share*float64(a.Total()+room)), 1)
+		a.LimitBytes = max(uint64(share*float64(a.Total()+room.bytes)), 1)
 	}
 	return a
 }
 
-// room returns the bytes that new work may take, or false if nothing is known to limit them.
-func (rep *Replica) room() (bytes uint64, known bool) {
-	bytes = math.MaxInt64
+// room returns the bytes that new work may take, if anything is known to limit them.
+func (rep *Replica) room() freeSpace {
+	room := freeSpace{bytes: math.MaxInt64}
 	if disk, err := rep.Data.Space(); err == nil && disk.TotalBytes != 0 {
-		bytes, known = disk.FreeBytes-min(disk.KeptBytes, disk.FreeBytes), true
+		room = freeSpace{disk.FreeBytes - min(disk.KeptBytes, disk.FreeBytes), true}
 	}
 	if u := rep.Artifacts.Usage(); u.QuotaBytes < noQuotaBytes {
-		bytes, known = min(bytes, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0))), true
+		room = freeSpace{min(room.bytes, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0))), true}
 	}
-	return bytes - min(rep.reserved(), bytes), known
+	room.bytes -= min(rep.reserved(), room.bytes)
+	return room
 }
 
 func (rep *Replica) reserved() (bytes uint64) {
@@ -124,33 +88,85 @@ func (rep *Replica) Admit(bytes int64) error {
 	return err
 }
 
-// Reserve refuses bytes that would take a tenant beyond its limit. Otherwise they count for the tenant until done
-// is called, which must be after the command that refers to them was applied or has failed.
-func (rep *Replica) Reserve(tenant string, bytes uint64) (done func(), err error) {
-	if room, known := rep.room(); known && bytes > room {
-		return nil, rep.DiskError(fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
-			store.ErrDiskFull, mebibytes(bytes), mebibytes(room)))
-	}
-	in := &rep.arrivals
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	if a := rep.Allowance(tenant); a.LimitBytes != 0 && a.Total()+in.byTenant[tenant]+bytes > a.LimitBytes {
-		return nil, fault.New(fault.CodeStorageQuota,
-			"tenant %s may store %s, and needs %s more; it has %s of witnesses, %s of proofs and %s of circuits, and %s are reserved for its jobs",
-			tenant, mebibytes(a.LimitBytes), mebibytes(bytes), mebibytes(a.Witnesses), mebibytes(a.Proofs), mebibytes(a.Circuits),
-			mebibytes(a.Reserved+in.byTenant[tenant])).After(30 * time.Second)
-	}
-	if in.byTenant == nil {
-		in.byTenant = map[string]uint64{}
-	}
-	in.byTenant[tenant] += bytes
-	return func() {
-		in.mu.Lock()
-		defer in.mu.Unlock()
-		if in.byTenant[tenant] -= bytes; in.byTenant[tenant] == 0 {
-			delete(in.byTenant, tenant)
+// Reserve refuses files, and further bytes for proofs, that would take a tenant beyond its limit. A file that already
+// counts for the tenant needs no space. The reservation counts until done is called, which must be after the files were
+// stored and the command that refers to them was applied, or after a failure.
+func (rep *Replica) Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error) {
+	r, room := &reservation{bytes, files}, rep.room()
+	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
+		a := allowanceOf(tenant, s, account.Space, t.unused(account), room)
+		arriving, needed := t.growth(account, r)
+		if room.known && needed > room.bytes {
+			err = rep.DiskError(fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
+				store.ErrDiskFull, mebibytes(needed), mebibytes(room.bytes)))
+			return
 		}
-	}, nil
+		a.Reserved += arriving
+		if err = a.check(tenant, needed); err == nil {
+			t.reservations[r] = true
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return func() { rep.withLedger(tenant, func(t *tenantLedger) { delete(t.reservations, r) }) }, nil
+}
+
+// growth returns the bytes that the reservations in progress will add to a tenant's allowance, and the bytes that
+// another reservation would add after them.
+func (t *tenantLedger) growth(account *fsm.Account, next *reservation) (arriving, needed uint64) {
+	seen := map[fsm.Digest]uint64{} // The tenant may have declared a wrong size, so the largest size counts.
+	added := func(r *reservation) uint64 {
+		bytes := r.bytes
+		for _, f := range r.files {
+			if f.Bytes > seen[f.Digest] && t.open[f.Digest] == nil && !account.Includes(f) {
+				bytes += f.Bytes - seen[f.Digest]
+				seen[f.Digest] = f.Bytes
+			}
+		}
+		return bytes
+	}
+	for r := range t.reservations {
+		arriving += added(r)
+	}
+	return arriving, added(next)
+}
+
+// check refuses further bytes beyond the limit.
+func (a Allowance) check(tenant string, needed uint64) error {
+	if needed == 0 || a.LimitBytes == 0 || a.Total()+needed <= a.LimitBytes {
+		return nil
+	}
+	var unused string
+	if a.Unused > 0 {
+		unused = "; " + mebibytes(a.Unused) + " of its files belong to no job or registered circuit, and count until they expire"
+	}
+	return fault.New(fault.CodeStorageQuota,
+		"tenant %s may store %s, and needs %s more; it has %s of witnesses, %s of proofs and %s of circuits, and %s are reserved for its jobs%s",
+		tenant, mebibytes(a.LimitBytes), mebibytes(needed), mebibytes(a.Witnesses), mebibytes(a.Proofs), mebibytes(a.Circuits),
+		mebibytes(a.Reserved), unused).After(30 * time.Second)
+}
+
+// checkSent is a follower's check of files that the leader has admitted. A new leader does not know the unused files that
+// only other voters have, so a voter with such files applies the tenant's limit itself. It refuses only from a current state.
+func (rep *Replica) checkSent(ctx context.Context, tenant string, files ...fsm.File) error {
+	check := func() (err error) {
+		room := rep.room()
+		rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
+			if a := allowanceOf(tenant, s, account.Space, t.unused(account), room); a.Unused > 0 {
+				_, needed := t.growth(account, &reservation{files: files})
+				err = a.check(tenant, needed)
+			}
+		})
+		return err
+	}
+	if tenant == "" || check() == nil {
+		return nil
+	}
+	if err := rep.CatchUp(ctx); err != nil {
+		return err
+	}
+	return check()
 }
 
 func mebibytes(bytes uint64) string { return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20)) }

@@ -160,36 +160,3 @@ func (rep *Replica) Count(ctx context.Context) (Shortfall, error) {
 		}
 	}
 }
-
-// CheckLoop runs Check every hour. Damaged artifacts are quarantined and fetched again.
-func (rep *Replica) CheckLoop(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(checkPause):
-		}
-		if err := rep.Check(ctx); err != nil && !errors.Is(err, context.Canceled) {
-			rep.Logger.Error("check", "error", err)
-		}
-	}
-}
-
-// Check reads every artifact that the state refers to, and starts the repair of the missing and damaged artifacts.
-func (rep *Replica) Check(ctx context.Context) error {
-	var refs []artifact.Digest
-	for d := range rep.Referenced() {
-		refs = append(refs, d)
-	}
-	found, err := rep.Artifacts.Check(ctx, refs)
-	if err != nil {
-		return err
-	}
-	if len(found.Corrupt)+len(found.Missing) > 0 {
-		rep.Logger.Warn("check", "corrupt", len(found.Corrupt), "missing", len(found.Missing))
-		rep.Inventory.swapStale(true)
-		rep.KeysChanged()
-		_, err = rep.Count(ctx)
-	}
-	return err
-}

@@ -36,7 +36,12 @@ func (srv *Server) StoreWitness(ctx context.Context, _ api.Caller, req *internal
 		srv.Replica.Observer.Refused("witness", "", "digest mismatch")
 		return nil, fault.New(fault.CodeCorrupt, "witness: digest mismatch")
 	}
-	return &internalv1.StoreWitnessResponse{}, srv.Replica.StoreWitness(d, req.Witness)
+	var job fsm.JobID
+	copy(job[:], req.Job)
+	if err := srv.Replica.checkSent(ctx, req.Tenant, sealedFile(job, d, req.Witness)); err != nil {
+		return nil, err
+	}
+	return &internalv1.StoreWitnessResponse{}, srv.Replica.storeFor(req.Tenant, job, d, req.Witness)
 }
 
 // Chunk serves a part of an artifact, if the caller may read the artifact.

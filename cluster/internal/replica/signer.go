@@ -57,8 +57,29 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 
 // sign stores and verifies the proof, and signs a receipt. The caller has checked the proof's digest.
 func (sg *Signer) sign(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
-	store := func() error { return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }
+	store := func() error {
+		f := fsm.File{Kind: fsm.ProofArtifact, Digest: ask.Digest, Bytes: uint64(len(ask.File)), Job: ask.Job}
+		return sg.Replica.storeCharged(sg.payerOf(ask.Job), f, func() error {
+			return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File)
+		})
+	}
 	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, ask, store, func(j *fsm.Job) error {
 		return sg.Verifier.VerifyProof(ctx, j, ask.Digest, ask.File)
 	})
+}
+
+// payerOf returns the tenant for which a proof counts if its job ends without it. That is the first tenant that wants the job.
+func (sg *Signer) payerOf(job fsm.JobID) (tenant string) {
+	sg.Machine.View(func(s *fsm.State) {
+		j, ok := s.Job(job)
+		if !ok {
+			return
+		}
+		for _, sub := range j.Subscriptions {
+			if tenant = sub.Tenant; sub.Interest == fsm.Active {
+				return
+			}
+		}
+	})
+	return tenant
 }

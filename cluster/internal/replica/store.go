@@ -43,8 +43,7 @@ type Replica struct {
 
 	channels signals
 	suspects suspects
-	arrivals arrivals
-	strays   strays
+	ledger   ledger
 }
 
 // Observer counts the events of a Replica.
@@ -88,18 +87,32 @@ func (rep *Replica) DiskError(err error) error {
 	return err
 }
 
-// StoreWitnessOn stores a witness on a voter, which may be this node. It does not read b after it has returned.
-func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error {
+// sealedFile describes a witness, or the blob of a circuit if the job is zero.
+func sealedFile(job fsm.JobID, digest fsm.Digest, b []byte) fsm.File {
+	f := fsm.File{Kind: fsm.WitnessArtifact, Digest: digest, Bytes: uint64(len(b)), Job: job}
+	if job == (fsm.JobID{}) {
+		f.Kind = fsm.CircuitArtifact
+	}
+	return f
+}
+
+// storeFor is StoreWitness for a file that counts against a tenant's quota.
+func (rep *Replica) storeFor(tenant string, job fsm.JobID, digest fsm.Digest, b []byte) error {
+	return rep.storeCharged(tenant, sealedFile(job, digest, b), func() error { return rep.StoreWitness(digest, b) })
+}
+
+// StoreWitnessOn stores a tenant's witness on a voter, which may be this node. It does not read b after it has returned.
+func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant string, job fsm.JobID, digest fsm.Digest, b []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
 	if voter == rep.ID {
-		return rep.StoreWitness(digest, b)
+		return rep.storeFor(tenant, job, digest, b)
 	}
 	c, ok := rep.Peers.Of(voter)
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:]}))
+	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:], Tenant: tenant}))
 	if err != nil {
 		return api.FromError(err)
 	}

@@ -18,12 +18,13 @@ var variant = fsm.VariantID{Family: "pruning", Variant: "v", Profile: "fast", Ha
 type voter struct {
 	*Replica
 	t     *testing.T
+	dir   string
 	index uint64
 }
 
 func newVoter(t *testing.T, quotaBytes int64) *voter {
-	v := &voter{t: t, index: 1}
-	db, err := store.Open(store.Options{Dir: t.TempDir()})
+	v := &voter{t: t, dir: t.TempDir(), index: 1}
+	db, err := store.Open(store.Options{Dir: v.dir})
 	v.check(err)
 	t.Cleanup(func() { db.Close() })
 	sealer, err := artifact.NewSealer(make([]byte, artifact.StoreKeyBytes))
@@ -124,31 +125,6 @@ func TestConcurrentUploadsCountAgainstTheLimit(t *testing.T) {
 	done()
 	_, err = v.Reserve("a", 100)
 	v.check(err)
-}
-
-func TestStraysCountUntilTheyExpire(t *testing.T) {
-	v, circuit := finalised(t, 1<<30), fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 100}
-	want := func(when string, bytes uint64) {
-		t.Helper()
-		if got := v.Allowance("a").Total(); got != bytes {
-			t.Errorf("%s: %d bytes, want %d", when, got, bytes)
-		}
-	}
-	v.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
-	v.SetStray("a", circuit.Fingerprint, 100)
-	v.commit(&fsm.PutCircuit{Tenant: "a", CircuitBlobs: circuit})
-	want("registered", 100)
-	v.commit(&fsm.DropCircuit{Tenant: "a", Fingerprint: circuit.Fingerprint})
-	want("removed", 100)
-	v.SetStray("a", fsm.Digest{2}, 10)
-	want("abandoned", 110)
-	v.SetStray("a", fsm.Digest{2}, 0)
-	want("accepted after all", 100)
-	v.Now = func() time.Time { return time.Now().Add(artifact.DefaultPin + time.Minute) }
-	v.KeepWitnesses = 2 * artifact.DefaultPin
-	want("kept for longer", 100)
-	v.KeepWitnesses = 0
-	want("expired", 0)
 }
 
 // Earlier releases cannot open a store that has a record of version 3.

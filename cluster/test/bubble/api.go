@@ -36,7 +36,7 @@ func (l *life) submit(ctx context.Context, key string, o order) (a answer, err e
 		Command: c,
 		Store: func(voter fsm.NodeID, done func(error)) {
 			l.do(func(ctx context.Context) {
-				done(l.replica.StoreWitnessOn(ctx, voter, o.id, c.WitnessDigest, o.witness))
+				done(l.replica.StoreWitnessOn(ctx, voter, c.Tenant, o.id, c.WitnessDigest, o.witness))
 			})
 		},
 		Propose: func() (_ *fsm.Result, err error) {

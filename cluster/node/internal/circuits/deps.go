@@ -13,10 +13,9 @@ type Bodies interface {
 
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
-	Reserve(tenant string, bytes uint64) (done func(), err error)
-	SetStray(tenant string, artifact fsm.Digest, bytes uint64)
-	StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error
-	StorePiece(ctx context.Context, digest fsm.Digest, piece []byte) error
+	Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error)
+	StoreCircuitFor(ctx context.Context, tenant string, blobs fsm.CircuitBlobs, body, values []byte) error
+	StorePieceFor(ctx context.Context, tenant string, digest fsm.Digest, piece []byte) error
 	Has(digest fsm.Digest) bool
 	Witness(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }

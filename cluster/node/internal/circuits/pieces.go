@@ -39,13 +39,7 @@ func (svc *Service) missingPieces(tenant string, blobs fsm.CircuitBlobs) ([]uint
 		if registered { // The same values take no more space.
 			return nil
 		}
-		done, err := svc.reserve(tenant, blobs.ValuesBytes, blobs.ValuesBytes/fsm.PiecesDiscount)
-		if err != nil {
-			return err
-		}
-		defer done()
-		svc.Replica.SetStray(tenant, key.values, blobs.ValuesBytes)
-		return nil
+		return svc.budget.charge(tenant, blobs.ValuesBytes/fsm.PiecesDiscount, svc.Now())
 	})
 	if err != nil {
 		return nil, err
@@ -53,7 +47,7 @@ func (svc *Service) missingPieces(tenant string, blobs fsm.CircuitBlobs) ([]uint
 	return u.missing(svc.stamp(), svc.Replica.Has), nil
 }
 
-// StorePiece stores a piece of an upload on a quorum of voters.
+// StorePiece stores a piece of an upload on a quorum of voters, unless the piece exceeds the tenant's quota.
 func (svc *Service) StorePiece(ctx context.Context, _ api.Caller, req *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
 	key := uploadKey{req.Tenant, fsm.Digest(req.PiecesDigest)}
 	u := svc.uploads.find(key, svc.Now())
@@ -64,16 +58,20 @@ func (svc *Service) StorePiece(ctx context.Context, _ api.Caller, req *rppv1.Sto
 	if index >= u.pieces.Count() || uint64(len(req.Data)) != fsm.PieceSize(u.bytes, index) || fsm.DigestOf(req.Data) != u.pieces.At(index) {
 		return nil, fault.New(fault.CodeCircuit, "piece %d of the preprocessed values does not have the size and the digest that the registration names", index)
 	}
-	svc.Replica.SetStray(key.tenant, key.values, u.bytes)
-	if err := svc.storePiece(ctx, u, index, req.Data); err != nil {
+	unreserve, err := svc.Replica.Reserve(req.Tenant, 0, fsm.File{Kind: fsm.CircuitArtifact, Digest: u.pieces.At(index), Bytes: uint64(len(req.Data))})
+	if err != nil {
 		return nil, err
 	}
-	return &rppv1.StorePieceResponse{}, svc.renewPins(ctx, u)
+	defer unreserve()
+	if err := svc.storePiece(ctx, req.Tenant, u, index, req.Data); err != nil {
+		return nil, err
+	}
+	return &rppv1.StorePieceResponse{}, svc.renewPins(ctx, req.Tenant, u)
 }
 
-func (svc *Service) storePiece(ctx context.Context, u *upload, index int, data []byte) error {
+func (svc *Service) storePiece(ctx context.Context, tenant string, u *upload, index int, data []byte) error {
 	began := svc.stamp()
-	err := svc.Replica.StorePiece(ctx, u.pieces.At(index), data)
+	err := svc.Replica.StorePieceFor(ctx, tenant, u.pieces.At(index), data)
 	if err == nil {
 		u.record(index, began)
 	}
@@ -81,14 +79,14 @@ func (svc *Service) storePiece(ctx context.Context, u *upload, index int, data [
 }
 
 // renewPins stores the old pieces of a slow upload again, because the voters would otherwise delete them.
-func (svc *Service) renewPins(ctx context.Context, u *upload) error {
+func (svc *Service) renewPins(ctx context.Context, tenant string, u *upload) error {
 	for _, index := range u.ageing(svc.Now()) {
 		data, err := svc.Replica.Witness(ctx, u.pieces.At(index))
 		if err != nil {
 			u.record(index, stamp{}) // The tenant will be asked for it.
 			continue
 		}
-		if err := svc.storePiece(ctx, u, index, data); err != nil {
+		if err := svc.storePiece(ctx, tenant, u, index, data); err != nil {
 			return err
 		}
 	}

@@ -39,26 +39,27 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	}
 	var former fsm.Circuit
 	svc.Machine.View(func(s *fsm.State) { former, _ = s.Circuit(req.Tenant, blobs.Fingerprint) })
-	bytes := blobs.Bytes() // that this call stores
+	if blobs.Pieces != "" && former.CircuitBlobs == blobs && svc.hasAll(blobs) {
+		return svc.respond(ctx, caller, &fsm.Result{Circuit: &former, Existing: true}, req.Name)
+	}
+	// For values in pieces, this refuses early what cannot fit. Each piece then counts from its arrival.
+	unreserve, err := svc.Replica.Reserve(req.Tenant, 0, blobs.Files()...)
+	if err != nil {
+		return nil, err
+	}
+	defer unreserve()
 	if blobs.Pieces != "" {
-		if former.CircuitBlobs == blobs && svc.hasAll(blobs) {
-			return svc.respond(ctx, caller, &fsm.Result{Circuit: &former, Existing: true}, req.Name)
-		}
 		missing, err := svc.missingPieces(req.Tenant, blobs)
 		if err != nil || len(missing) > 0 {
 			return &rppv1.RegisterCircuitResponse{MissingPieces: missing}, err
 		}
-		bytes = blobs.BodyBytes
 	}
 	if former.CircuitBlobs != blobs { // the same blobs take no more space
-		unreserve, err := svc.reserve(req.Tenant, bytes, bytes)
-		if err != nil {
+		if err := svc.budget.charge(req.Tenant, uint64(len(req.Body)+len(req.Values)), svc.Now()); err != nil {
 			return nil, err
 		}
-		defer unreserve()
 	}
-	svc.Replica.SetStray(req.Tenant, blobs.Fingerprint, bytes) // The blobs outlast a failure or a removal.
-	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
+	if err := svc.Replica.StoreCircuitFor(ctx, req.Tenant, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
 	note := fsm.NewNote("circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
@@ -67,19 +68,6 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 		return nil, err
 	}
 	return svc.respond(ctx, caller, result, req.Name)
-}
-
-// reserve counts bytes against a tenant's disk space until done is called, and charges the tenant's budget.
-func (svc *Service) reserve(tenant string, bytes, charge uint64) (done func(), err error) {
-	done, err = svc.Replica.Reserve(tenant, bytes)
-	if err != nil {
-		return nil, err
-	}
-	if err := svc.budget.charge(tenant, charge, svc.Now()); err != nil {
-		done()
-		return nil, err
-	}
-	return done, nil
 }
 
 // respond gives a registered circuit its name, and describes it.

@@ -28,7 +28,7 @@ type Replica interface {
 	Admit(bytes int64) error
 	DiskError(err error) error
 	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
-	StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error
+	StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant string, job fsm.JobID, digest fsm.Digest, b []byte) error
 }
 
 // Verifier is the part of verify.Verifier that this package uses.

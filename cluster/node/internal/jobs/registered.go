@@ -28,7 +28,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 			return nil, refusal
 		}
 	}
-	done, err := js.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
+	done, err := js.CircuitSlots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return nil, err
 	}

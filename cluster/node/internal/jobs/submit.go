@@ -257,7 +257,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 			o.secret.addReader()
 			store := func(ctx context.Context) {
 				defer o.secret.removeReader()
-				done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness))
+				done(js.Replica.StoreWitnessOn(ctx, voter, c.Tenant, id, digest, o.witness))
 			}
 			if !js.Tasks.Go(store) {
 				o.secret.removeReader()

@@ -200,6 +200,7 @@ func (svc *Tenants) messages(ctx context.Context, names ...string) []*rppv1.Tena
 				Suspended: own.Suspended, SuspendedReason: own.Reason, SuspendedBy: own.By, SuspendedMs: own.AtMS,
 				UnfinishedJobs: uint32(s.LiveJobsOf(name)), Devices: devices[name], Users: users[name],
 				StoredBytes: a.Total(), WitnessBytes: a.Witnesses, ProofBytes: a.Proofs, CircuitBytes: a.Circuits, ReservedBytes: a.Reserved,
+				UnusedBytes: a.Unused,
 			}
 		})
 	}

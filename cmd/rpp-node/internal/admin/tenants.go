@@ -136,6 +136,9 @@ func printTenant(w io.Writer, v *rppv1.Tenant) error {
 	t.Row("    proofs", output.Bytes(v.ProofBytes))
 	t.Row("    circuits", output.Bytes(v.CircuitBytes))
 	t.Row("    reserved", output.Bytes(v.ReservedBytes))
+	if v.UnusedBytes > 0 {
+		t.Row("  unused", output.Bytes(v.UnusedBytes)+" of the stored files belong to no job or circuit, and count until they expire")
+	}
 	return t.Flush()
 }
 

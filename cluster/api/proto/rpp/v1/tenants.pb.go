@@ -116,6 +116,9 @@ type Tenant struct {
 	// For the proofs of unfinished jobs.
 	ReservedBytes uint64 `protobuf:"varint,14,opt,name=reserved_bytes,json=reservedBytes,proto3" json:"reserved_bytes,omitempty"`
 	Users         uint32 `protobuf:"varint,15,opt,name=users,proto3" json:"users,omitempty"`
+	// The part of stored_bytes that belongs to no job or registered circuit, such as unfinished uploads and removed
+	// circuits. It counts until the leader's copies expire.
+	UnusedBytes   uint64 `protobuf:"varint,16,opt,name=unused_bytes,json=unusedBytes,proto3" json:"unused_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -251,6 +254,13 @@ func (x *Tenant) GetReservedBytes() uint64 {
 func (x *Tenant) GetUsers() uint32 {
 	if x != nil {
 		return x.Users
+	}
+	return 0
+}
+
+func (x *Tenant) GetUnusedBytes() uint64 {
+	if x != nil {
+		return x.UnusedBytes
 	}
 	return 0
 }
@@ -1125,7 +1135,7 @@ const file_rpp_v1_tenants_proto_rawDesc = "" +
 	"\x06weight\x18\x01 \x01(\rR\x06weight\x12\x12\n" +
 	"\x04jobs\x18\x02 \x01(\rR\x04jobs\x12\x18\n" +
 	"\adevices\x18\x03 \x01(\rR\adevices\x12!\n" +
-	"\fstored_bytes\x18\x04 \x01(\x04R\vstoredBytes\"\x9c\x04\n" +
+	"\fstored_bytes\x18\x04 \x01(\x04R\vstoredBytes\"\xbf\x04\n" +
 	"\x06Tenant\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x06limits\x18\x02 \x01(\v2\x14.rpp.v1.TenantLimitsR\x06limits\x123\n" +
@@ -1144,7 +1154,8 @@ const file_rpp_v1_tenants_proto_rawDesc = "" +
 	"proofBytes\x12#\n" +
 	"\rcircuit_bytes\x18\r \x01(\x04R\fcircuitBytes\x12%\n" +
 	"\x0ereserved_bytes\x18\x0e \x01(\x04R\rreservedBytes\x12\x14\n" +
-	"\x05users\x18\x0f \x01(\rR\x05users\"s\n" +
+	"\x05users\x18\x0f \x01(\rR\x05users\x12!\n" +
+	"\funused_bytes\x18\x10 \x01(\x04R\vunusedBytes\"s\n" +
 	"\x04User\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
