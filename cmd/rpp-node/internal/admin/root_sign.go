@@ -52,7 +52,7 @@ func (c *rootSignCmd) Help() string {
 	return "The voters sign all certificates with an intermediate CA, called the issuer, which is valid for two years. " +
 		"Run this command once a year, whenever 'status' asks for it, and after you have removed a compromised voter.\n\n" +
 		"The root signs an issuer with a new key, and the command succeeds when a majority of the voters has stored it. " +
-		"Voters of releases before 0.6.0 fetch the issuer later, and the command warns if no majority has it for that reason. " +
+		"Voters that are not upgraded yet may fetch the issuer later, and the command warns if no majority has it for that reason. " +
 		"The root's private key never leaves this process.\n\nExamples:\n  " +
 		"rpp-node root sign root.sealed --as operator --api 10.0.0.1:7400\n  rpp-node root sign root.sealed " +
 		"--directly --data /var/lib/rpp"
