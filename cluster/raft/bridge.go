@@ -100,6 +100,14 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 			return true
 		}
 		r.Command = b.cut(c)
+	case *hraft.RequestPreVoteRequest:
+		known := *c
+		b.asKnownVoter(&known.RPCHeader)
+		r.Command = &known
+	case *hraft.RequestVoteRequest:
+		known := *c
+		b.asKnownVoter(&known.RPCHeader)
+		r.Command = &known
 	case *hraft.TimeoutNowRequest:
 		if b.stall.disk.Stalled() {
 			r.Respond(nil, errStalled)

@@ -138,7 +138,9 @@ func (c *contacts) RequestPreVote(id hraft.ServerID, to hraft.ServerAddress, req
 	if c.stall.disk.Stalled() {
 		return errStalled
 	}
-	return c.Transport.(hraft.WithPreVote).RequestPreVote(id, to, req, resp)
+	sent := *req
+	sent.RPCHeader = asReceiver(req.RPCHeader, id)
+	return c.Transport.(hraft.WithPreVote).RequestPreVote(id, to, &sent, resp)
 }
 
 func (c *contacts) Close() error {

@@ -26,10 +26,11 @@
 //
 // # Workarounds
 //
-// Two behaviours of the library could leave a majority unable to commit, so this package wraps the
+// Three behaviours of the library could leave a majority unable to commit, so this package wraps the
 // transport to correct them. The library backs off for a long time before it retries a follower
-// that has recovered (contact.go). And after a lost response, a follower refuses the entries that
-// follow its snapshot (bridge.go).
+// that has recovered (contact.go). After a lost response, a follower refuses the entries that
+// follow its snapshot (bridge.go). And a voter that has missed a membership change does not vote
+// for the new member (vote.go).
 //
 // # Autopilot
 //

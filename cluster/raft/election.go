@@ -66,8 +66,10 @@ func (c *contacts) RequestVote(id hraft.ServerID, to hraft.ServerAddress, req *h
 	if c.stall.disk.Stalled() {
 		return errStalled
 	}
+	sent := *req
+	sent.RPCHeader = asReceiver(req.RPCHeader, id)
 	began := time.Now()
-	err := c.Transport.RequestVote(id, to, req, resp)
+	err := c.Transport.RequestVote(id, to, &sent, resp)
 	if err == nil {
 		c.election.answered(c.raft.Load(), began)
 	}
