@@ -330,6 +330,9 @@ type Drain struct {
 	On     bool
 }
 
+// Configured replaces the configuration, which must be valid. Running leases keep their time limits.
+type Configured struct{ Config Config }
+
 // Resumed says that the leader has not run for a while, so nobody could reach it. It must be the first event after that gap.
 type Resumed struct{}
 
@@ -360,5 +363,6 @@ func (SpecLifted) event()        {}
 func (IntakeClosed) event()      {}
 func (Drain) event()             {}
 func (Audited) event()           {}
+func (Configured) event()        {}
 func (Resumed) event()           {}
 func (Tick) event()              {}

@@ -183,6 +183,8 @@ func (s *Scheduler) handle(e Event) {
 		s.drain(e)
 	case Audited:
 		s.groups.audited(e)
+	case Configured:
+		s.config, s.surveyAt = e.Config, s.now
 	case Resumed:
 		s.resumed = s.now
 	case Tick:

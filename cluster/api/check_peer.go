@@ -92,6 +92,9 @@ func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 	return checkOneOf("step", r.Step, "install", "use", "remove")
 }
 
+// settingsMax bounds the cluster settings in a report.
+const settingsMax = 256
+
 func checkReport(r *internalv1.ReportRequest) error {
 	return first(
 		checkEach("keys", r.Keys, reportKeysMax, checkDigest),
@@ -103,6 +106,8 @@ func checkReport(r *internalv1.ReportRequest) error {
 		optional(checkAddress)("gossip_address", r.GossipAddress),
 		checkEach("gossip_keys", r.GossipKeys, gossipKeysMax, checkDigest),
 		checkInstance(r.Instance),
+		checkCount("settings.values", len(r.Settings.GetValues()), settingsMax),
+		checkEach("settings.edited", r.Settings.GetEdited(), settingsMax, checkName),
 		checkCount("status", len(r.Status), statusBytesMax),
 	)
 }

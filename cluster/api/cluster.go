@@ -111,6 +111,10 @@ func (c cluster) Finalise(ctx context.Context, req *connect.Request[rppv1.Finali
 	return answer(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
+func (c cluster) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
+	return answer(ctx, c.s, req, anything[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
+}
+
 func (c cluster) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
 	return answer(ctx, c.s, req, anything[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
 }

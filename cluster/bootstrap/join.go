@@ -23,6 +23,7 @@ import (
 	"rpp-node/cluster/internal/jitter"
 	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/transport"
 )
@@ -96,6 +97,9 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 		if err := trust.New(resp.Trust).Save(j.Disk, datadir.Dir(j.Data).TrustFile()); err != nil {
 			return nil, err
 		}
+	}
+	if err := inherit(j.Disk, datadir.Dir(j.Data), settings.Values(resp.Settings).Valid()); err != nil {
+		return nil, err
 	}
 	if len(j.Peers) > 0 && role != identity.Voter {
 		if err := j.Disk.WriteAtomic(datadir.Dir(j.Data).PeersFile(), datadir.EncodePeers(j.Peers), 0o600); err != nil {

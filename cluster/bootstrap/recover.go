@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/raft"
 	"rpp-node/prover/spec"
@@ -33,8 +34,11 @@ type Recovery struct {
 	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
 	KeepOperators bool
 	ChainID       *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
+	// SecurityFloor replaces the cluster's floor. If it is nil, a floor in the configuration that is not the default does that.
+	SecurityFloor *float64
 	Log           *slog.Logger
-	// Keep saves the configuration, after the cluster's chain ID has been set in it.
+	// Keep saves the configuration, after the cluster's chain ID and security floor have been set in it. The data
+	// directory then has the inherited settings.
 	Keep func(config.Config) error
 }
 
@@ -77,6 +81,8 @@ func Recover(r Recovery) (*Recovered, error) {
 		}
 	}
 	out := &Recovered{Backup: report, TakenMS: state.NowMS(), Approvers: state.DualControl().Approvers, RootChecked: len(state.Roots()) > 0}
+	cluster := settings.Stored(state)
+	r.takeFixedSettings(cluster)
 	if out.ChainID, err = r.chain(state); err != nil {
 		return nil, err
 	}
@@ -95,6 +101,9 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, err
 	}
 	if err := r.fillStores(l, state, out); err != nil {
+		return nil, err
+	}
+	if err := r.inheritSettings(l, cluster); err != nil {
 		return nil, err
 	}
 	if err := r.Keep(r.Config); err != nil {

@@ -11,7 +11,7 @@ type Config struct {
 	Listen   Listen   `toml:"listen" comment:"The addresses that this node listens on, and the addresses at which other nodes reach it."`
 	Cluster  Cluster  `toml:"cluster" comment:"Settings that are the same on all nodes. The first node sets them; other nodes receive them when they join."`
 	Devices  Devices  `toml:"devices" comment:"The processes that make proofs on this node."`
-	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs."`
+	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs. Except for request_bytes, give every voter the same values."`
 	Store    Store    `toml:"store" comment:"Disk and memory use of the node's store."`
 	Health   Health   `toml:"health" comment:"Thresholds above which /health reports the node as degraded."`
 	Log      Log      `toml:"log" comment:"Logging and tracing."`
@@ -49,8 +49,8 @@ type Devices struct {
 	Count            int      `toml:"count" comment:"Number of device processes. -1 means none on a voter. On a worker, it means one for every 32 cores as far as the memory allows, or one if threads is set."`
 	Threads          int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
 	Memory           Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
-	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the leader's value applies."`
-	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. 0s means one hour, or 20 times the predicted time of one thread if that is longer. The shorter of the worker's and the leader's value applies."`
+	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the cluster's value applies."`
+	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. 0s means one hour, or 20 times the predicted time of one thread if that is longer. The shorter of the worker's and the cluster's value applies."`
 	UseGPU           bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU counts as one device for threads and memory, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
 	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the cards that 'rpp-node gpu list' shows."`
 	GPUSlots         int      `toml:"gpu_slots" comment:"Number of proofs that each GPU makes at a time, from 1 to 8. 0 means up to 4, as far as the GPU's threads and memory allow."`
@@ -86,7 +86,7 @@ type Store struct {
 	Cache         Bytes    `toml:"cache" comment:"Size of the store's block cache in memory."`
 	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
 	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness is kept after its job has ended."`
-	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept."`
+	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept. A shorter time applies only when every voter has it."`
 	KeepAudit     Duration `toml:"keep_audit" comment:"How long this node keeps the records of its audit log, such as 400d. 0s keeps every record."`
 }
 

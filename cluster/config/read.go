@@ -36,8 +36,10 @@ func (e *Error) Error() string {
 }
 
 // Read reads a file over the defaults and checks the whole.
-func Read(r io.Reader) (Config, error) {
-	c := Default()
+func Read(r io.Reader) (Config, error) { return ReadOver(Default(), r) }
+
+// ReadOver is like Read, but the keys that the file lacks have the values of c.
+func ReadOver(c Config, r io.Reader) (Config, error) {
 	b, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
 	if err != nil {
 		return c, err

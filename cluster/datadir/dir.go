@@ -23,6 +23,12 @@ func (l Dir) MembershipFile() string { return filepath.Join(string(l), "member.j
 // PeersFile returns the file that lists the addresses through which a worker or a user joined.
 func (l Dir) PeersFile() string { return filepath.Join(string(l), "peers.txt") }
 
+// SettingsFile returns the file in which a voter records which cluster settings were edited.
+func (l Dir) SettingsFile() string { return filepath.Join(string(l), "settings.json") }
+
+// InheritedFile returns the file with the cluster settings that a voter received when it joined or recovered its cluster.
+func (l Dir) InheritedFile() string { return filepath.Join(string(l), "inherited.toml") }
+
 // GossipKeysFile returns the file of the gossip keys.
 func (l Dir) GossipKeysFile() string { return filepath.Join(string(l), "secrets", "gossip.keys") }
 

@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 8
+const CommandVersion = 9
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -111,6 +111,7 @@ const (
 	kindSetOperator       kind = 182
 	kindRemoveVoter       kind = 183
 	kindPutPieces         kind = 184
+	kindPutSettings       kind = 190
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -164,6 +165,8 @@ var later = map[kind]uint8{
 	kindSetOperator: 8,
 	kindRemoveVoter: 8,
 	kindPutPieces:   8,
+
+	kindPutSettings: 9,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -239,6 +242,7 @@ var commands = map[kind]func() Command{
 	kindSetOperator:       func() Command { return new(SetOperator) },
 	kindRemoveVoter:       func() Command { return new(RemoveVoter) },
 	kindPutPieces:         func() Command { return new(encodedPieces) },
+	kindPutSettings:       func() Command { return new(PutSettings) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -169,8 +169,16 @@ func callSamples() []Command {
 	)
 }
 
+// settingSamples has one command of each kind of version 9.
+func settingSamples() []Command {
+	return append(announce(9, 0, 1, 2), &Finalise{Version: 9},
+		&PutSettings{Settings: []Setting{{"limits.split_max", 4}, {"advanced.lease", 20e9}}},
+		&PutSettings{Settings: []Setting{{"limits.split_max", 8}}},
+	)
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples, settingSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

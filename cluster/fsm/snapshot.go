@@ -58,6 +58,8 @@ type Frozen struct {
 	outcomes []*Outcome
 	restores []*AuditEvent
 
+	clusterSettings []Setting
+
 	once sync.Once // sorts
 }
 
@@ -84,6 +86,8 @@ func (s *State) Freeze() *Frozen {
 		issuer:   s.issuer,
 		outcomes: slices.Clone(s.outcomes),
 		restores: s.restores,
+
+		clusterSettings: s.clusterSettings,
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -272,6 +276,9 @@ func (f *Frozen) walk(c *wire.Coder) {
 		f.issuer.walk(c)
 		records(c, &f.outcomes, maxOutcomes, "outcomes", (*Outcome).walk)
 		records(c, &f.restores, 1, "latest restore", (*AuditEvent).walk)
+	}
+	if f.version >= SettingsVersion {
+		walkSettings(c, &f.clusterSettings)
 	}
 }
 

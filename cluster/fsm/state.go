@@ -49,6 +49,8 @@ type State struct {
 	outcomes []*Outcome    // oldest first
 	restores []*AuditEvent // only the latest restore
 
+	clusterSettings []Setting // sorted by key; replaced, never modified
+
 	index
 }
 

@@ -56,6 +56,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 			s.incidents[i.ID] = i
 		}
 	}
+	s.succeedSettings(present)
 	s.succeedTenants(present)
 	s.succeedQuarantine(present)
 	return nil

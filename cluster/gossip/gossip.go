@@ -251,9 +251,14 @@ func (g *Gossip) Join(ctx context.Context, seeds []string) error {
 }
 
 // Leave tells the others that this node goes, so that they need not find out.
-func (g *Gossip) Leave(ctx context.Context) error {
+func (g *Gossip) Leave(ctx context.Context) error { return g.depart(ctx, true) }
+
+// Fail is Leave for a node that cannot continue. The others get its latest status, and count it as dead at once.
+func (g *Gossip) Fail(ctx context.Context) error { return g.depart(ctx, false) }
+
+func (g *Gossip) depart(ctx context.Context, clean bool) error {
 	g.mu.Lock()
-	g.meta.Leaving = true
+	g.meta.Leaving = clean
 	b, err := g.meta.Encode()
 	if err == nil {
 		g.del.meta.Store(&b)

@@ -29,6 +29,7 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 	} else {
 		a.admission()
 		a.pools()
+		a.settings(now)
 	}
 	for _, m := range s.Members {
 		a.member(m)
@@ -98,6 +99,15 @@ func (a *assessment) pools() {
 
 // member checks one node. No problem of a single node makes the cluster worse than degraded.
 func (a *assessment) member(m *rppv1.Member) {
+	if m.NoVote != "" {
+		a.add(Degraded, NoVote, m.Name, "%s has no vote: %s", m.Name, m.NoVote)
+	}
+	if m.Fault != "" && m.Liveness != livenessAlive {
+		f := a.add(Degraded, NodeDown, m.Name, "%s has stopped on a fault: %s", m.Name, printable(m.Fault))
+		f.Since = m.SeenMs
+		f.Remedy = fmt.Sprintf("read the log of %s, fix the cause, and start the node again; only if the node is permanently lost, run 'rpp-node cluster remove %s'", m.Name, m.Name)
+		return
+	}
 	if m.Liveness == livenessLeft {
 		return
 	}

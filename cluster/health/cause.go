@@ -25,6 +25,8 @@ const (
 	NodeQuarantine   Cause = "node-quarantined"
 	DeviceQuarantine Cause = "device-quarantined"
 	WorkerLink       Cause = "worker-link"
+	SettingsDiffer   Cause = "settings-differ"
+	NoVote           Cause = "no-vote"
 )
 
 // Causes that a node reports about itself.
@@ -42,6 +44,7 @@ const (
 	DeviceStuck  Cause = "device-stuck"
 	Certificate  Cause = "certificate"
 	OverBudget   Cause = "over-budget"
+	RemovedVoter Cause = "removed-voter"
 	// NodeFault is every other problem of a node, and every cause that this release does not know.
 	NodeFault Cause = "node-fault"
 )
@@ -65,6 +68,9 @@ var remedies = map[Cause]string{
 	DeviceQuarantine: "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift device NAME'",
 	WorkerLink: "allow connections from NAME to the API addresses of these workers, which 'rpp-node cluster members' lists; " +
 		"the cluster tries again by itself",
+	SettingsDiffer: "give NAME the same value in the configuration of every voter, and restart the edited voters one by one; " +
+		"'rpp-node cluster settings' lists the values",
+	NoVote: "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
 
 	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
 		"voters and that a majority of them is running",
@@ -82,7 +88,9 @@ var remedies = map[Cause]string{
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",
 	Certificate: "see \"A certificate ends\" in the runbook",
 	OverBudget:  "run 'rpp-node diag latency', and read the log of NAME",
-	NodeFault:   "read the log of NAME, and run 'rpp-node preflight' on its machine",
+	RemovedVoter: "stop the removed voter, and erase its data directory; until then it can read its copy of the data, " +
+		"and clients may mistake it for the cluster",
+	NodeFault: "read the log of NAME, and run 'rpp-node preflight' on its machine",
 }
 
 // Causes lists every cause in alphabetical order.

@@ -111,16 +111,29 @@ func SetMember(m *rppv1.Member, findings []*rppv1.HealthFinding) {
 // so that the leader accepts the report whatever an error message contains.
 func (h Health) Report() (list []*rppv1.HealthFinding) {
 	for _, f := range h.Findings[:min(len(h.Findings), reportedMax)] {
-		reason := strings.Map(func(r rune) rune {
-			if unicode.IsPrint(r) {
-				return r
-			}
-			return ' '
-		}, f.Reason)
-		if len(reason) > messageBytesMax {
-			reason = strings.ToValidUTF8(reason[:messageBytesMax-len("…")], "") + "…"
-		}
-		list = append(list, &rppv1.HealthFinding{Level: f.Level.String(), Cause: string(f.Cause), Reason: reason, SinceMs: f.Since})
+		list = append(list, &rppv1.HealthFinding{Level: f.Level.String(), Cause: string(f.Cause), Reason: printable(f.Reason), SinceMs: f.Since})
 	}
 	return list
+}
+
+// DescribeFault returns the text with which a node tells others why it stops. It is empty without a fault.
+func DescribeFault(fault error) string {
+	if fault == nil {
+		return ""
+	}
+	return printable(fault.Error())
+}
+
+// printable shortens a message to one line of printable characters.
+func printable(message string) string {
+	message = strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return ' '
+	}, message)
+	if len(message) > messageBytesMax {
+		message = strings.ToValidUTF8(message[:messageBytesMax-len("…")], "") + "…"
+	}
+	return message
 }

@@ -36,6 +36,7 @@ const (
 	ClusterListQuarantine     Action = "/rpp.v1.ClusterService/ListQuarantine"
 	ClusterLiftQuarantine     Action = "/rpp.v1.ClusterService/LiftQuarantine"
 	ClusterFinalise           Action = "/rpp.v1.ClusterService/Finalise"
+	ClusterApplySettings      Action = "/rpp.v1.ClusterService/ApplySettings"
 	ClusterSetMinVersion      Action = "/rpp.v1.ClusterService/SetMinVersion"
 	ClusterRequestIssuer      Action = "/rpp.v1.ClusterService/RequestIssuer"
 	ClusterTakeIssuer         Action = "/rpp.v1.ClusterService/TakeIssuer"
@@ -194,6 +195,7 @@ var rights = map[Action]map[Role]Scope{
 	ClusterRemove:             {Operator: All},
 	ClusterTransferLeadership: {Operator: All},
 	ClusterFinalise:           {Operator: All},
+	ClusterApplySettings:      {Operator: All},
 	ClusterSetMinVersion:      {Operator: All},
 	ClusterRequestIssuer:      {Operator: All},
 	ClusterTakeIssuer:         {Operator: All},

@@ -22,6 +22,14 @@ func (l *Leader) Job(ctx context.Context, id fsm.JobID) (v scheduler.JobView, ok
 	return v, ok, err
 }
 
+// Configure replaces the settings of the present term.
+func (l *Leader) Configure(ctx context.Context, c scheduler.Config, heartbeat time.Duration) error {
+	if err := c.Validate(); err != nil {
+		return err
+	}
+	return l.do(ctx, func(t *term) { t.Configure(c, heartbeat) })
+}
+
 // Attempts is leaderstate.Term's.
 func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
 	_ = l.do(ctx, func(t *term) { n = t.Attempts(id) }) // without a term nobody knows

@@ -15,7 +15,7 @@ import (
 )
 
 // Config is what a Leader is made of. All of it is needed, but for Observer, Since,
-// OutboundOnly, Quota, Shelve and ModelThreads.
+// OutboundOnly, Quota, Shelve, ModelThreads and Settings.
 type Config struct {
 	Name         string
 	Version      string
@@ -37,6 +37,8 @@ type Config struct {
 	Shelve func(*fsm.Job, *rppv1.Timeline)
 	// ModelThreads computes the thread model of a registered job from its circuit.
 	ModelThreads func(context.Context, *fsm.Job) (registered.ThreadModel, error)
+	// Settings replaces Scheduler and Heartbeat at the beginning of each term.
+	Settings func() (_ scheduler.Config, heartbeat time.Duration)
 }
 
 // Quota limits the bytes that a tenant stores.

@@ -28,7 +28,10 @@ type term struct {
 }
 
 func newTerm(ctx context.Context, l *Leader, number uint64) *term {
-	c := &l.cfg
+	c := new(l.cfg)
+	if c.Settings != nil {
+		c.Scheduler, c.Heartbeat = c.Settings()
+	}
 	t := &term{cfg: c, began: c.Now(), calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*leaderstate.Session]*session{}}
 	t.ctx, t.cancel = context.WithCancel(ctx)
 	t.Term = leaderstate.New(leaderstate.Config{

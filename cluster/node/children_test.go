@@ -148,7 +148,7 @@ func (n *Node) Repeat(ctx context.Context, id fsm.JobID, d worker.Device) (fsm.D
 	var j *fsm.Job
 	n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	ref := &devices.Reference{
-		Self: n.self, Machine: n.machine, Catalog: n.proofs.catalog, Replica: n.replica, Slots: verify.NewFairQueue(1),
+		Self: n.self, Machine: n.machine, Catalog: n.proofs.catalog, Policy: n.policy, Replica: n.replica, Slots: verify.NewFairQueue(1),
 		NewDevice: func(context.Context) (worker.Device, error) { return d, nil },
 	}
 	return ref.Prove(ctx, j)

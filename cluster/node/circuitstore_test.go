@@ -60,7 +60,7 @@ func TestLifeOfACircuitsBlobs(t *testing.T) {
 		}
 		absent := w.names[slices.IndexFunc(w.names, func(name string) bool { return w.node(name) != first })]
 		w.stop(absent)
-		until("a quorum has the circuit", func() error { return first.replica.StoreCircuit(ctx, blobs, body, values) })
+		until("a quorum has the circuit", func() error { return first.replica.StoreCircuitFor(ctx, "acme", blobs, body, values) })
 		for _, name := range w.names {
 			if name != absent && held(w.node(name)) != 2 {
 				t.Fatalf("voter %s is needed for the quorum, but lacks a blob", name)

@@ -18,7 +18,8 @@ import (
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/devices"
 	"rpp-node/cluster/node/internal/jobs"
-	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/policy"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/raft"
@@ -37,6 +38,15 @@ func (n *Node) openAudit() error {
 	n.commit = &commit.Log{
 		ID: s.ID, Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Peers: n.peers, View: n.view, Audit: n.recorder,
 		FirstMinVersion: s.Config.Cluster.MinVersion,
+	}
+	return nil
+}
+
+// openPolicy makes the keeper of the cluster settings.
+func (n *Node) openPolicy() error {
+	n.policy = &policy.Keeper{Self: n.self, Machine: n.machine, Reports: &reporting.Table{}, Commit: n.commit, Recorder: n.recorder}
+	if n.self.Role == identity.Voter {
+		n.policy.Own = policy.OpenOwn(n.self)
 	}
 	return nil
 }
@@ -136,33 +146,22 @@ func (n *Node) openLeader() error {
 	n.leader = leader.New(leader.Config{
 		Name: s.Name, Version: s.Version, ChainID: s.ChainID, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
 		Reference: &devices.Reference{
-			Self: s, Machine: n.machine, Catalog: p.catalog, Replica: n.replica, Slots: verify.NewFairQueue(1),
+			Self: s, Machine: n.machine, Catalog: p.catalog, Policy: n.policy, Replica: n.replica, Slots: verify.NewFairQueue(1),
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
 		},
-		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),
+		Scheduler: scheduler.DefaultConfig(), Settings: n.leaderSettings, Observer: n.telemetry.LeaderObserver(),
 		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Quota: n.replica, Shelve: p.timelines.Store, ModelThreads: p.catalog.ModelThreads,
 	})
+	n.policy.Leader = n.leader
 	n.view.Follow(n.raft, n.leader)
 	n.identity.RefreshWith(func(ctx context.Context) bool { return n.commit.CatchUp(ctx) == nil })
 	return nil
 }
 
-func schedulerConfig(s *self.Self) scheduler.Config {
-	c := scheduler.DefaultConfig()
-	c.Build = s.Build
-	c.Lease = time.Duration(s.Config.Advanced.Lease)
-	c.SilentAfter = min(c.SilentAfter, c.Lease)
-	c.DeliveryGrace = min(c.DeliveryGrace, c.Lease)
-	c.JobsMax = s.Config.Limits.QueueJobs
-	c.TenantJobsMax = s.Config.Limits.TenantJobs
-	c.WaitMax = time.Duration(s.Config.Limits.QueueWait)
-	l := s.Config.Limits
-	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
-	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
-	c.TimeLimitMax, c.CircuitTimeLimit = time.Duration(s.Config.Devices.TimeLimit), s.Config.Devices.UsualCircuitTime()
-	c.LongCircuits = s.Config.Devices.CircuitTimeLimit == 0
-	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
-	return c
+// leaderSettings returns the cluster settings with which a term begins.
+func (n *Node) leaderSettings() (_ scheduler.Config, heartbeat time.Duration) {
+	c := n.policy.Config()
+	return policy.SchedulerConfig(c, n.self.Build), policy.Heartbeat(c)
 }
 
 // address is a host and port as a net.Addr.

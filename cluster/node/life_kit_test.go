@@ -40,14 +40,15 @@ type life struct {
 	failures                              []string
 }
 
-func newLife(t *testing.T, voters, workers int) *life {
+func newLife(t *testing.T, voters, workers int, adapt ...func(*config.Config)) *life {
 	l := &life{tenants: map[string]string{}}
 	t.Cleanup(func() { // The log of the nodes is long, so the failures are repeated after it.
 		for _, failure := range l.failures {
 			t.Log(failure)
 		}
 	})
-	_, l.world = start(t, voters, workers, func(c *config.Config) { c.Limits.WaitForWorker = config.Duration(7 * day) })
+	adapt = append(adapt, func(c *config.Config) { c.Limits.WaitForWorker = config.Duration(7 * day) })
+	_, l.world = start(t, voters, workers, adapt...)
 	var cancel context.CancelFunc
 	l.ctx, cancel = context.WithTimeout(t.Context(), time.Hour)
 	t.Cleanup(cancel)

@@ -38,7 +38,7 @@ type story struct {
 }
 
 func newStory(t *testing.T, seed uint64) *story {
-	s := &story{life: newLife(t, 3, 1), random: rand.New(rand.NewPCG(seed, 0)), audit: map[string]int{}}
+	s := &story{life: newLife(t, 3, 1, differentSettings(seed)), random: rand.New(rand.NewPCG(seed, 0)), audit: map[string]int{}}
 	slices.Reverse(s.members[:3]) // The founder is replaced first.
 	s.pool, _ = s.newToken(&rppv1.CreateTokenRequest{Role: "worker", Pool: "spot", Limit: 9, TtlMs: (365 * day).Milliseconds()})
 	s.admin, _ = s.user("operator")
@@ -56,10 +56,12 @@ func runStory(t *testing.T, seed uint64) bool {
 			events := []func(){
 				s.job, s.setTenant, s.removeUser, s.addUser, s.incident, s.replaceVoter, s.replaceVoter, s.replaceAllSlowly,
 				s.takeSnapshots, s.changeRoot, s.restartAll, s.absence, s.daysPass,
+				s.lateMajority, s.diskFails, s.fileDamaged, s.damagedBackup,
 			}
 			for range 8 {
 				pick(s, events)()
 				s.settled()
+				s.checkSettings()
 			}
 			s.restartAll()
 			s.judge()
@@ -76,6 +78,9 @@ func TestLife(t *testing.T) {
 		s.fetchProofs()
 		s.takeSnapshots()
 		s.replaceVoter()
+		s.daysPass()
+		s.lateMajority()
+		s.diskFails()
 		for _, late := range s.voters() {
 			s.restartWithout(late)
 		}
@@ -207,11 +212,19 @@ func (s *story) replaceVoter() {
 	if s.chance(2) {
 		s.takeSnapshots()
 	}
-	s.audit["node.join "+s.newcomer("voter")]++
-	s.settled()
+	s.addVoter()
 	if len(running) == 3 && s.chance(3) {
 		s.kill(old)
 	}
+	s.removeVoter(old)
+}
+
+func (s *story) addVoter() {
+	s.audit["node.join "+s.newcomer("voter")]++
+	s.settled()
+}
+
+func (s *story) removeVoter(old string) {
 	s.removeMember(old, s.data(old))
 	s.kill(old)
 	s.members = slices.DeleteFunc(s.members, func(name string) bool { return name == old })
@@ -318,6 +331,7 @@ func (s *story) fetchProofs() {
 func (s *story) judge() {
 	s.settled()
 	s.fetchProofs()
+	s.checkSettings()
 	s.wantRecords(s.audit)
 	s.renewUsers()
 	spot := s.joining(s.pool, "spot-1")

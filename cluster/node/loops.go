@@ -18,12 +18,13 @@ func (n *Node) openLoops() error {
 	loops := []func(context.Context){
 		n.peers.CloseExpired, n.stores.Disks.Run, n.discovery.JoinGossip, s.health.Announce, s.reporter.Run, n.keys.Follow,
 		n.peers.WatchRemovals, s.authority.KeepTrust, n.discovery.KeepAddresses, n.accepting(n.peers.Listener.Feeds(), n.devices.Feed),
+		n.recorder.Retain,
 	}
 	if n.self.Role == identity.Voter {
 		loops = append(loops,
 			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
 			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop, s.fetches.Run,
-			n.history.Run, n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
+			n.history.Run, s.keys.KeepPreloads, n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
 		)
 	}
 	for _, loop := range append(loops, n.devices.Run) {

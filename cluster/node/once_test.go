@@ -110,7 +110,7 @@ func TestEveryMutationSurvivesALostAnswer(t *testing.T) {
 			s.leader().services.members.HandOver()
 			time.Sleep(time.Second)
 		}
-		for _, part := range []func(){s.membership, s.keys, s.circuits, s.jobs, s.aggregates, s.incidents, s.restore, s.dualControl} {
+		for _, part := range []func(){s.membership, s.keys, s.circuits, s.jobs, s.aggregates, s.incidents, s.auditLoss, s.restore, s.dualControl} {
 			part()
 		}
 		s.wantRecords(s.audit)
@@ -141,6 +141,7 @@ func (s *losses) membership() {
 	lost(s, c.Remove, &rppv1.RemoveRequest{Node: user}, "node.remove")
 	lost(s, c.Drain, &rppv1.DrainRequest{Node: "voter-3"}, "node.drain")
 	lost(s, c.Finalise, &rppv1.FinaliseRequest{})
+	lost(s, c.ApplySettings, &rppv1.ApplySettingsRequest{})
 	s.want("the gossip key", lost(s, c.RotateGossipKey, &rppv1.RotateGossipKeyRequest{}, "gossip.rotate").Version, 1)
 
 	asked, err := c.RequestIssuer(s.ctx, connect.NewRequest(&rppv1.RequestIssuerRequest{}))
@@ -148,6 +149,11 @@ func (s *losses) membership() {
 	chain, err := s.root.IssueIssuer(asked.Msg.Csr, identity.NodeID(asked.Msg.Owner))
 	check(s.t, err)
 	lost(s, c.TakeIssuer, &rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: s.root.Root().Raw}, "issuer.take")
+}
+
+func (s *losses) auditLoss() {
+	s.rollBack("worker-1", 1)
+	lost(s, s.admin.Audit.AcceptLoss, &rppv1.AcceptLossRequest{Node: "worker-1", Reason: "a snapshot"}, "audit.accept")
 }
 
 func (s *losses) keys() {

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/internal/secrets"
 	"rpp-node/cluster/keys"
@@ -21,16 +22,22 @@ import (
 	"rpp-node/cluster/node/internal/devices"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/pki"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/status"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/raft"
 	"rpp-node/cluster/transport"
 	"rpp-node/store/artifact"
 )
 
-// gossipLeaveTimeout is how long a node that stops tries to announce that by gossip.
-const gossipLeaveTimeout = time.Second
+const (
+	// gossipLeaveTimeout is how long a node that stops tries to announce that by gossip.
+	gossipLeaveTimeout = time.Second
+	// gossipFaultTimeout is the same for a node with a fault, which may have to join the gossip first.
+	gossipFaultTimeout = 3 * time.Second
+)
 
 func (n *Node) openTelemetry() error {
 	// Nothing scrapes the metrics before the API opens, and the services exist by then.
@@ -58,6 +65,9 @@ func (n *Node) openStores() error {
 		if err := n.stores.OpenRaft(); err != nil {
 			return err
 		}
+		n.view.RebuildTrust(func(m *fsm.Machine) error {
+			return raft.ReplayInto(n.stores.RaftLog, n.stores.RaftLog, commit.Machine{Machine: m, Logger: n.self.Log})
+		})
 	}
 	n.stores.WatchDisks()
 	return nil
@@ -70,7 +80,8 @@ func (n *Node) openNetwork() error {
 		return fmt.Errorf("listen.api: %w", err)
 	}
 	s.APIAddress = cmp.Or(s.Config.Listen.AdvertiseAPI, base.Addr().String())
-	listening := transport.Config{Credentials: n.identity.Keeper, Verifier: n.identity.Trust, Now: s.Now, Log: s.Log}
+	n.removed = &status.RemovedVoters{Verifier: n.identity.Trust, Cluster: s.Cluster, Machine: n.machine, Now: s.Now}
+	listening := transport.Config{Credentials: n.identity.Keeper, Verifier: n.removed, Now: s.Now, Log: s.Log}
 	dialing := transport.DialerConfig{Base: s.Dial, Credentials: n.identity.Keeper, Verifier: n.identity.Trust, Now: s.Now}
 	// A worker may reach a voter through another voter. Voters must reach each other directly.
 	if s.Role == identity.Voter {
@@ -90,6 +101,16 @@ func (n *Node) openNetwork() error {
 }
 
 func (n *Node) openGossip() error {
+	if err := n.listenForGossip(); err != nil {
+		return err
+	}
+	s := n.self
+	s.GossipAddress, n.peers.Gossip = n.gossip.Address(), n.gossip
+	n.discovery = &peers.Finder{Self: s, Tasks: n.tasks, Machine: n.machine, Gossip: n.gossip, Dialer: n.peers.Dialer, View: n.view}
+	return nil
+}
+
+func (n *Node) listenForGossip() error {
 	s := n.self
 	g, err := secrets.ReadGossipKeys(s.Disk, s.Dir)
 	if err != nil {
@@ -113,15 +134,27 @@ func (n *Node) openGossip() error {
 	}
 	n.onClose("gossip", func() error {
 		if !n.killed.Load() {
-			ctx, cancel := context.WithTimeout(context.Background(), gossipLeaveTimeout)
-			defer cancel()
-			n.gossip.Leave(ctx)
+			n.announceDeparture()
 		}
 		return n.gossip.Close()
 	})
-	s.GossipAddress, n.peers.Gossip = n.gossip.Address(), n.gossip
-	n.discovery = &peers.Finder{Self: s, Tasks: n.tasks, Machine: n.machine, Gossip: n.gossip, Dialer: n.peers.Dialer, View: n.view}
 	return nil
+}
+
+// announceDeparture tells the other nodes by gossip whether this node shuts down or has failed.
+func (n *Node) announceDeparture() {
+	cause := n.tasks.Err()
+	if cause == nil || reporting.IsDismissal(cause) {
+		ctx, cancel := context.WithTimeout(context.Background(), gossipLeaveTimeout)
+		defer cancel()
+		n.gossip.Leave(ctx)
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), gossipFaultTimeout)
+	defer cancel()
+	if err := status.AnnounceFault(ctx, n.self, n.gossip, cause); err != nil {
+		n.self.Log.Debug("could not tell every node about the fault", "error", err)
+	}
 }
 
 // openArtifacts makes the replica of witnesses and proofs, and the cache of proving keys on top of it.

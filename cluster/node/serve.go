@@ -28,6 +28,7 @@ import (
 	"rpp-node/cluster/node/internal/keyservice"
 	"rpp-node/cluster/node/internal/members"
 	"rpp-node/cluster/node/internal/pki"
+	"rpp-node/cluster/node/internal/policy"
 	"rpp-node/cluster/node/internal/profiles"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/status"
@@ -62,6 +63,7 @@ type (
 		*backupService
 		*incidentService
 		*keyService
+		*policy.Keeper
 		*profiles.Profiler
 	}
 	peerBackend struct {
@@ -92,9 +94,9 @@ func (n *Node) openAPI() error {
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
-		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, s.profiler},
+		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, n.policy, s.profiler},
 		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler, n.census, s.backups, n.commit, n.history},
-		Keys:    s.keys, Circuits: s.circuits, Aggregates: s.aggregates, Incidents: s.incidents, Control: s.access, Audit: n.recorder, Capacity: s.load,
+		Keys:    s.keys, Circuits: s.circuits, Aggregates: s.aggregates, Incidents: s.incidents, Control: s.access, Audit: s.audit, Capacity: s.load,
 		Tenants: s.tenants, Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
 	})
 	if err != nil {

@@ -3,8 +3,11 @@ package node
 import (
 	"runtime"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node/internal/access"
+	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/circuits"
 	"rpp-node/cluster/node/internal/incidents"
@@ -25,6 +28,7 @@ type services struct {
 	reports    *reporting.Table
 	authority  *pki.Authority
 	access     *access.Control
+	audit      *auditlog.Service
 	members    *members.Manager
 	admission  *members.Admission
 	keyring    *members.Rotator
@@ -50,7 +54,7 @@ func (n *Node) openServices() error {
 	if err != nil {
 		return err
 	}
-	n.services = &services{reports: &reporting.Table{}}
+	n.services = &services{reports: n.policy.Reports}
 	clones, samples := &reporting.Clones{}, &status.Samples{}
 	n.wireMembership(clones)
 	n.wireJobs()
@@ -69,13 +73,17 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	s.access = &access.Control{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, View: n.view,
 	}
+	s.audit = &auditlog.Service{
+		Recorder: n.recorder, Access: s.access, Commit: n.commit, View: n.view,
+		Reported: func(id fsm.NodeID) []*rppv1.HealthFinding { return s.reports.Fresh(n.self.Now())[id].Findings },
+	}
 	s.members = &members.Manager{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Dialer: n.peers.Dialer,
-		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Census: n.census, Commit: n.commit, Recorder: n.recorder, View: n.view,
+		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Census: n.census, Commit: n.commit, Policy: n.policy, Recorder: n.recorder, View: n.view,
 	}
 	s.admission = &members.Admission{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
-		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, View: n.view,
+		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Policy: n.policy, View: n.view,
 	}
 	s.keyring = &members.Rotator{
 		Self: n.self, Machine: n.machine, Gossip: n.gossip, Reach: n.proofs.reach,
@@ -87,7 +95,7 @@ func (n *Node) wireJobs() {
 	s := n.services
 	s.keys = &keyservice.Service{
 		Self: n.self, Machine: n.machine, Keys: n.keys, Reports: s.reports, Gossip: n.gossip,
-		Access: s.access, Commit: n.commit, Devices: n.devices, Leader: n.leader, Manager: s.members, Recorder: n.recorder, View: n.view,
+		Access: s.access, Commit: n.commit, Devices: n.devices, Leader: n.leader, Manager: s.members, Policy: n.policy, Recorder: n.recorder, View: n.view,
 	}
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
@@ -133,12 +141,12 @@ func (n *Node) wireStatus(samples *status.Samples) {
 	s.health = &status.Local{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
 		Stores: n.stores, Telemetry: n.telemetry, Inventory: &n.replica.Inventory,
-		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Replica: n.replica, View: n.view,
+		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Removed: n.removed, Replica: n.replica, View: n.view,
 	}
 	s.status = &status.Cluster{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Reports: s.reports, History: samples,
 		Stores: n.stores, Telemetry: n.telemetry, Local: s.health,
-		Devices: n.devices, Identity: n.identity, KeyService: s.keys, Manager: s.members, Peers: n.peers, Replica: n.replica, View: n.view,
+		Devices: n.devices, Identity: n.identity, KeyService: s.keys, Manager: s.members, Peers: n.peers, Policy: n.policy, Replica: n.replica, View: n.view,
 	}
 	s.profiler = &profiles.Profiler{Self: n.self, Devices: n.devices, Peers: n.peers, Recorder: n.recorder, View: n.view}
 }
@@ -148,11 +156,11 @@ func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clon
 	s.reporter = &reporting.Reporter{
 		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,
 		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1),
-		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, View: n.view,
+		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, Settings: n.policy.Own, View: n.view,
 	}
 	s.responder = &reporting.Responder{
 		Self: n.self, Machine: n.machine, Reports: s.reports, Clones: clones, Instance: instance, Telemetry: n.telemetry,
-		Keyring: s.keyring, Manager: s.members, View: n.view,
+		Keyring: s.keyring, Manager: s.members, Settings: n.policy.Own, View: n.view,
 	}
 	if n.self.Role == identity.Worker {
 		n.identity.RefreshWith(s.reporter.ReportNow)

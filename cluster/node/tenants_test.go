@@ -67,7 +67,8 @@ func TestAbandonedWitnessCountsUntilItsJobIsAccepted(t *testing.T) {
 			calling, hangUp := context.WithCancel(ctx)
 			_, err := n.leader.Submit(calling, leader.Submission{
 				Command: &command, Propose: func() (*fsm.Result, error) { return n.commit.ProposeAs(ctx, "test", &command) },
-				Store: func(_ fsm.NodeID, done func(error)) {
+				Store: func(voter fsm.NodeID, done func(error)) {
+					check(t, n.replica.StoreWitnessOn(ctx, voter, "two", fsm.JobIDOf(command.Spec), command.WitnessDigest, witness))
 					if gone {
 						hangUp()
 					} else {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/policy"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/scheduler"
@@ -15,7 +15,7 @@ import (
 func grantedTime(t *testing.T, c config.Config, cells uint64) time.Duration {
 	t.Helper()
 	now := time.Unix(1000, 0)
-	s := scheduler.New(schedulerConfig(&self.Self{Config: c}), 1, now)
+	s := scheduler.New(policy.SchedulerConfig(c, ""), 1, now)
 	now = now.Add(time.Hour)
 	s.Step(now, scheduler.WorkerJoined{Worker: "w", Devices: []scheduler.Device{{ID: "w/0", Threads: 32, MemoryBytes: 1 << 40}}})
 	job := scheduler.Job{ID: scheduler.JobID{1}, Tenant: "t", RateKey: "registered/f/h", Cells: cells, Accepted: now}

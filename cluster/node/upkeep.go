@@ -16,7 +16,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		now := n.self.Now()
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
-			n.configure(ctx)
+			if err := n.policy.Agree(ctx); err != nil {
+				n.self.Log.Debug("failed to commit the cluster settings", "error", err)
+			}
 			n.services.members.UpdateVoters(ctx, now)
 			if now.Sub(expired) >= expirePause || n.deadlinePassed(now) {
 				expired = now
@@ -72,18 +74,4 @@ func (n *Node) anchorAll(ctx context.Context, now time.Time) bool {
 		}
 	}
 	return n.stores.Audit.Head().Sequence > 0
-}
-
-// configure copies the leader's configured limits into the replicated state. The leader's limits apply, because
-// the leader's scheduler also decides which jobs to admit.
-func (n *Node) configure(ctx context.Context) {
-	var now fsm.Configuration
-	n.machine.View(func(s *fsm.State) { now = s.Configuration() })
-	want := now
-	want.LiveJobsMax = uint32(n.self.Config.Limits.QueueJobs)
-	want.JobsPerTenantMax = uint32(n.self.Config.Limits.TenantJobs)
-	want.RetentionMS = fsm.RetentionMS(time.Duration(n.self.Config.Store.KeepProofs))
-	if want != now {
-		n.commit.Try(ctx, &fsm.Configure{Configuration: want})
-	}
 }

@@ -108,6 +108,8 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	switch e := e.(type) {
 	case scheduler.WorkerJoined:
 		r.joined(now, e)
+	case scheduler.Configured:
+		r.limits = load.LimitsOf(e.Config)
 	case scheduler.JobAccepted:
 		r.accepted(now, e.Job)
 	case scheduler.Report:

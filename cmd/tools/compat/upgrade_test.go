@@ -120,6 +120,7 @@ func upgrade(t *testing.T, release, today string) {
 			r.run(old, "root", "sign", "d/root.sealed", "--passphrase-file", "passphrase", "--data", "a")
 		}
 	}
+	r.wantRetentionKept(today)
 	var s struct {
 		Version uint32 `json:"log_version"`
 		Former  uint32 `json:"former"`

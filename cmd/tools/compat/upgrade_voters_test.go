@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"rpp-node/cluster/test/poll"
@@ -50,4 +51,29 @@ func (r *roll) wantOneIssuerAndHistory(program string) {
 			return nil
 		})
 	}
+}
+
+// wantRetentionKept lets a voter with a retention of a minute lead, which must not shorten the cluster's retention.
+func (r *roll) wantRetentionKept(program string) {
+	file := filepath.Join(r.dir, "b", "config.toml")
+	text, err := os.ReadFile(file)
+	if err == nil {
+		err = os.WriteFile(file, regexp.MustCompile(`(?m)^keep_proofs = .*$`).ReplaceAll(text, []byte("keep_proofs = '1m'")), 0o600)
+	}
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.stop("b")
+	r.start(program, "b")
+	r.whole(program)
+	kept := regexp.MustCompile(`(?m)^store.keep_proofs +720h0m0s +b: 1m0s`)
+	poll.Until(r.t.Context(), r.t, "the new leader keeps the retention", poll.DefaultLimit, func() error {
+		if b, err := r.command(program, "cluster", "transfer", "b", "--data", "a").CombinedOutput(); err != nil {
+			return fmt.Errorf("%w: %s", err, b)
+		}
+		if b, err := r.command(program, "cluster", "settings", "--data", "a").CombinedOutput(); !kept.Match(b) {
+			return fmt.Errorf("%v: %s", err, b)
+		}
+		return nil
+	})
 }

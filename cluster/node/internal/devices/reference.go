@@ -24,6 +24,7 @@ type Reference struct {
 	Machine *fsm.Machine
 	Catalog *verify.Catalog
 	Slots   *verify.FairQueue
+	Policy  self.Policy
 	Replica Replica
 	// MemoryBytes is the memory of the machine, or 0 if it is unknown.
 	MemoryBytes int64
@@ -78,9 +79,10 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut
 	if err != nil {
 		return nil, err
 	}
-	task := &worker.Task{Spec: s, Role: role, Cut: cut, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
+	limits := ref.Policy.Config().Devices
+	task := &worker.Task{Spec: s, Role: role, Cut: cut, TimeLimit: time.Duration(limits.TimeLimit)}
 	if kind.Untrusted {
-		task.TimeLimit = ref.Self.Config.Devices.UsualCircuitTime()
+		task.TimeLimit = limits.UsualCircuitTime()
 	}
 	if kind.Witness != jobspec.FromChildren { // the catalog loads the children of a node
 		if task.Witness, err = ref.Replica.Witness(ctx, j.WitnessDigest); err != nil {

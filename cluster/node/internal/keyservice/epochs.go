@@ -21,7 +21,7 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 	if err != nil {
 		return nil, fault.New(fault.CodeFamily, "family: %w", err)
 	}
-	grace := time.Duration(ks.Self.Config.Limits.KeyGrace)
+	grace := time.Duration(ks.Policy.Config().Limits.KeyGrace)
 	if req.GraceMs != nil {
 		grace = time.Duration(*req.GraceMs) * time.Millisecond
 	}

@@ -29,6 +29,7 @@ type Service struct {
 	Devices  Devices
 	Leader   reporting.Leader
 	Manager  Members
+	Policy   self.Policy
 	Recorder self.Recorder
 	View     *view.View
 

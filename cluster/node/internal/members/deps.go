@@ -6,6 +6,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/node/internal/self"
 )
 
@@ -23,6 +24,12 @@ type Authority interface {
 // Census is the part of replica.Census that this package uses.
 type Census interface {
 	MayLeave(ctx context.Context, voter *fsm.Member) error
+}
+
+// Policy is the part of policy.Keeper that Admission uses.
+type Policy interface {
+	Agree(ctx context.Context) error
+	Values() settings.Values
 }
 
 // Discovery is the part of peers.Finder that this package uses.

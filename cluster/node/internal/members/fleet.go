@@ -18,7 +18,7 @@ func (mgr *Manager) WatchFleet(ctx context.Context) {
 			workers := mgr.View.Workers()
 			mgr.observeFleet(workers)
 			mgr.recordDepartures(ctx, workers)
-			due := mgr.fleet.Due(time.Duration(mgr.Self.Config.Limits.PoolTimeout))
+			due := mgr.fleet.Due(time.Duration(mgr.Policy.Config().Limits.PoolTimeout))
 			if err := mgr.retire(ctx, due); err != nil {
 				mgr.Self.Log.Debug("failed to remove pool workers that are gone", "error", err)
 			}

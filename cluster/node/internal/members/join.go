@@ -24,6 +24,7 @@ type Admission struct {
 	Discovery Discovery
 	Identity  Identity
 	Manager   *Manager
+	Policy    Policy
 	View      *view.View
 }
 
@@ -54,6 +55,11 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	}
 	if err := adm.Commit.Founded(ctx); err != nil {
 		return nil, err
+	}
+	if role == identity.Voter { // Pending edits apply first, because a new member's silence would hold them back.
+		if err := adm.Policy.Agree(ctx); err != nil {
+			return nil, err
+		}
 	}
 	who := "rpp://" + adm.Self.Cluster + "/newcomer/" + c.id.String()
 	if c.token.Pool == "" {
@@ -162,6 +168,7 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 	if role != identity.Voter {
 		return resp, nil
 	}
+	resp.Settings = adm.Policy.Values()
 	if req.TakesIssuerKey && adm.View.LogVersion() >= fsm.IssuerVersion {
 		resp.IssuerChain = identity.EncodeChain(issuer.IssuerChain())
 		resp.IssuerKey = issuer.Seed()

@@ -38,6 +38,7 @@ type Manager struct {
 	Access   Access
 	Census   Census
 	Commit   self.Committer
+	Policy   self.Policy
 	Recorder self.Recorder
 	View     *view.View
 

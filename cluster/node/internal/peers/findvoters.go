@@ -64,9 +64,13 @@ func (fd *Finder) OtherAddresses(id identity.NodeID) (list []string) {
 
 // FindVoters identifies the voter at each known address, for as long as there is no leader. Raft uses the results
 // to reach the other voters, and the new leader then records their addresses.
+//
+// It also calls now and then while a voter is missing. If the cluster was recovered at that voter's address, the
+// recovered cluster thereby learns that this removed voter still runs.
 func (fd *Finder) FindVoters(ctx context.Context) {
-	for {
-		if id, _ := fd.View.RaftLeader(); id == "" {
+	for sought := time.Now(); ; {
+		if id, _ := fd.View.RaftLeader(); id == "" || time.Since(sought) >= missingPause && fd.missesVoter() {
+			sought = time.Now()
 			var asked sync.WaitGroup
 			for _, address := range append(slices.Clone(fd.Self.Peers), fd.Self.Membership().Voters...) {
 				if address != fd.Self.APIAddress {
@@ -81,6 +85,16 @@ func (fd *Finder) FindVoters(ctx context.Context) {
 		case <-fd.Tasks.Next(seekPause):
 		}
 	}
+}
+
+// missesVoter reports whether gossip has lost one of the voters.
+func (fd *Finder) missesVoter() bool {
+	var voters []fsm.NodeID
+	fd.Machine.View(func(s *fsm.State) { voters = s.Voters() })
+	return slices.ContainsFunc(voters, func(id fsm.NodeID) bool {
+		alive, _ := fd.Gossip.Alive(gossip.ID(id))
+		return !alive
+	})
 }
 
 func (fd *Finder) identify(ctx context.Context, address string) {

@@ -20,6 +20,8 @@ const (
 	meetPause = 2 * time.Second
 	// seekPause is the time between two searches for voters while there is no leader.
 	seekPause = time.Second
+	// missingPause is the time between two searches while there is a leader, but a voter is missing.
+	missingPause = 30 * time.Second
 	// addressesPause is the time between two checks whether the voters have changed.
 	addressesPause = 500 * time.Millisecond
 	// keepPause is the longest time between two updates of the voters' addresses in the data directory.

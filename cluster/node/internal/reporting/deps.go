@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/settings"
 )
 
 // Health is the part of status.Local that this package uses.
@@ -32,6 +33,13 @@ type Members interface {
 	AddSessions(caller identity.Identity, resp *internalv1.ReportResponse)
 	HeardWorker(id fsm.NodeID, leaving bool)
 	LearnSessions(resp *internalv1.ReportResponse)
+}
+
+// Settings is the part of policy.Own that this package uses.
+type Settings interface {
+	Applied() settings.Values
+	Learn(applied settings.Values)
+	Proposal() *internalv1.SettingsProposal
 }
 
 // Leader is the part of leader.Leader that this package uses.

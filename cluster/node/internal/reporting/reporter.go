@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/peerapi"
+	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/peers"
@@ -46,6 +47,7 @@ type Reporter struct {
 	Manager   Members
 	Peers     *peers.Pool
 	Recorder  *auditlog.Recorder
+	Settings  Settings // used only on a voter
 	View      *view.View
 
 	// Turn has one place. ReportNow holds it, so that the responses are applied in order.
@@ -150,6 +152,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	record := rp.View.Trust()
 	if rp.Self.Role == identity.Voter {
 		req.Operator = rp.Self.Operator()
+		req.Settings = rp.Settings.Proposal()
 	} else {
 		record.Describe(req)
 	}
@@ -175,6 +178,8 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	if rp.Self.Role == identity.Worker {
 		rp.View.AdoptTrust(record, record.Answered(resp.Msg))
 		rp.learn(resp.Msg)
+	} else {
+		rp.Settings.Learn(settings.Values(resp.Msg.Settings).Valid())
 	}
 	anchor := &audit.Head{} // The node may have no anchor yet.
 	if len(resp.Msg.AuditHead) == 32 {
@@ -248,12 +253,21 @@ func (rp *Reporter) ReportNow(ctx context.Context) bool {
 	return rp.ok
 }
 
-// ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it.
+// ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it. After a fault, the
+// report names the fault instead.
 func (rp *Reporter) ReportShutdown() {
-	if rp.Self.Role != identity.Worker || rp.View.Told() == nil || rp.Tasks.Err() != nil || rp.leaving.Swap(true) {
+	if rp.Self.Role != identity.Worker || rp.View.Told() == nil || IsDismissal(rp.Tasks.Err()) {
+		return
+	}
+	if rp.Tasks.Err() == nil && rp.leaving.Swap(true) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(rp.Tasks.Context(), farewellTimeout)
 	defer cancel()
 	rp.Send(ctx)
+}
+
+// IsDismissal reports whether a node stops because the cluster has told it to, which is no news for the cluster.
+func IsDismissal(err error) bool {
+	return fault.Is(err, fault.CodeRetired) || fault.Is(err, fault.CodeRevoked) || fault.Is(err, fault.CodeTwin)
 }

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
@@ -25,6 +26,7 @@ type Responder struct {
 	Telemetry *telemetry.Telemetry
 	Keyring   Keyring
 	Manager   Members
+	Settings  Settings
 	View      *view.View
 }
 
@@ -41,6 +43,9 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))
 		}
 		rep.Held[fsm.Digest(k)] = true
+	}
+	if p := req.Settings; p != nil {
+		rep.Settings = &internalv1.SettingsProposal{Values: settings.Values(p.Values).Valid(), Edited: p.Edited}
 	}
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
@@ -59,6 +64,8 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
 		rs.View.OwnTrust().Answer(req, resp)
+	} else {
+		resp.Settings = rs.Settings.Applied()
 	}
 	rs.Machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {

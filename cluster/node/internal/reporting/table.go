@@ -43,7 +43,8 @@ type Report struct {
 	Findings  []*rppv1.HealthFinding
 	Status    []byte // a worker's description of itself, as in gossip
 
-	Devices *internalv1.DevicesReport // nil from an older release
+	Devices  *internalv1.DevicesReport    // nil from an older release
+	Settings *internalv1.SettingsProposal // only valid values; nil from a worker or an older release
 }
 
 // MaxAge is the age at which a report expires.
@@ -65,6 +66,17 @@ func (r *Table) Last(id fsm.NodeID) (at time.Time, ok bool) {
 	defer r.mu.Unlock()
 	rep, ok := r.all[id]
 	return rep.At, ok
+}
+
+// LastFault returns the fault that a worker named in its latest report, or "".
+func (r *Table) LastFault(id fsm.NodeID) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	said := &rppv1.Member{}
+	if proto.Unmarshal(r.all[id].Status, said) != nil {
+		return ""
+	}
+	return said.Fault
 }
 
 // Keep forgets the report of every node for which wanted returns false.
@@ -109,6 +121,7 @@ func MergeDescription(m *rppv1.Member, payload []byte) {
 	}
 	m.Version, m.Health, m.Reasons, m.DiskFreeBytes = said.Version, said.Health, said.Reasons, said.DiskFreeBytes
 	m.Machine, m.CertificateEndMs, m.Findings = said.Machine, said.CertificateEndMs, said.Findings
+	m.Fault = said.Fault
 	if len(m.Devices) == 0 {
 		m.Devices = said.Devices
 	}

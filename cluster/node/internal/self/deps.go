@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
 )
 
@@ -30,6 +31,11 @@ type Recorder interface {
 	Record(caller api.Caller, action, subject string, details ...string)
 	RecordAs(who, action, subject string, details ...string)
 	RecordLater(who, action, subject string, details ...string)
+}
+
+// Policy gives the cluster settings. policy.Keeper implements it.
+type Policy interface {
+	Config() config.Config
 }
 
 // Approver enforces dual control. access.Control implements it.

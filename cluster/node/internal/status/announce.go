@@ -2,6 +2,7 @@ package status
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -31,6 +32,7 @@ func (loc *Local) Describe(h health.Health) []byte {
 func (loc *Local) description(h health.Health) *rppv1.Member {
 	m := &rppv1.Member{Version: loc.Self.Version, CertificateEndMs: loc.Keeper.NotAfter().UnixMilli(), Machine: loc.Devices.Machine()}
 	health.SetMember(m, h.Report())
+	m.Fault = health.DescribeFault(loc.Tasks.Err())
 	if s, err := loc.Stores.Data.Space(); err == nil {
 		m.DiskFreeBytes = s.FreeBytes
 	}
@@ -58,6 +60,24 @@ func (loc *Local) Announce(ctx context.Context) {
 		case <-loc.Tasks.Next(statusPause):
 		}
 	}
+}
+
+// AnnounceFault tells the other nodes by gossip that this node stops, and why. It does not use the disk, and works
+// for a node that has failed to start.
+func AnnounceFault(ctx context.Context, s *self.Self, g *gossip.Gossip, fault error) error {
+	description, err := proto.Marshal(&rppv1.Member{Version: s.Version, Fault: health.DescribeFault(fault)})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(g.SetMeta(BaseMeta(s, health.Unhealthy)), g.SetStatus(description)); err != nil {
+		return err
+	}
+	if len(g.Members()) <= 1 {
+		joining, cancel := context.WithTimeout(ctx, statusTimeout)
+		defer cancel()
+		_ = g.Join(joining, s.Membership().Seeds) // Some seeds may have answered in time.
+	}
+	return g.Fail(ctx)
 }
 
 // BaseMeta returns the gossip metadata of a node before its devices and keys are known.

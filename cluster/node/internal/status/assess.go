@@ -75,7 +75,9 @@ func (cl *Cluster) assessed(v *leaderstate.View, voters []voter) *rppv1.StatusRe
 		cl.deviceStates(resp, v)
 		cl.reportedHealth(resp)
 		cl.reportedProvers(resp)
+		cl.explainMissingVotes(resp)
 		resp.Admission = cl.admission(v)
+		resp.Settings = cl.Policy.Describe()
 	}
 	cl.assess(resp)
 	return resp

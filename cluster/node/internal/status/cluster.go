@@ -43,6 +43,7 @@ type Cluster struct {
 	Local      *Local
 	Manager    Members
 	Peers      *peers.Pool
+	Policy     Policy
 	Replica    Replica
 	View       *view.View
 
@@ -181,7 +182,7 @@ func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 		settleHealth(m, health.Level(g.Meta.Health))
 	}
 	for _, m := range resp.Members { // gossip forgets that a worker left; the replicated state does not
-		if m.Role == identity.Worker.String() && m.ApiAddress == "" && m.Liveness != string(gossip.Alive) {
+		if m.Role == identity.Worker.String() && m.ApiAddress == "" && m.Fault == "" && m.Liveness != string(gossip.Alive) {
 			m.Liveness = string(gossip.Left)
 		}
 	}
@@ -190,6 +191,9 @@ func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 // settleHealth sets a member's health to the level that it announced last. The reasons spread more slowly, by some
 // seconds, so they are dropped if they belong to a different level.
 func settleHealth(m *rppv1.Member, level health.Level) {
+	if level != health.Unhealthy { // The fault belongs to an earlier run of the node.
+		m.Fault = ""
+	}
 	if m.Health == level.String() {
 		return
 	}

@@ -41,6 +41,11 @@ type Members interface {
 	OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.View)
 }
 
+// Policy is the part of policy.Keeper that this package uses.
+type Policy interface {
+	Describe() []*rppv1.Setting
+}
+
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Admit(bytes int64) error

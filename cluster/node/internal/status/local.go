@@ -39,6 +39,7 @@ type Local struct {
 	Identity  Identity
 	Inventory *replica.Inventory
 	Recorder  *auditlog.Recorder
+	Removed   *RemovedVoters
 	Replica   Replica
 	View      *view.View
 
@@ -163,6 +164,7 @@ func (loc *Local) Findings() (list []health.Finding) {
 	list = append(list, loc.Identity.IssuerFindings()...)
 	list = append(list, loc.Devices.Findings()...)
 	list = append(list, loc.fileFindings()...)
+	list = append(list, loc.Removed.findings()...)
 	missing := 0
 	for _, k := range loc.View.Keys() {
 		if !loc.Keys.Holds(k) {

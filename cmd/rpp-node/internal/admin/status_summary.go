@@ -67,6 +67,8 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 		switch {
 		case m.Quarantined:
 			state = "quarantined"
+		case m.Fault != "" && !present(m):
+			state = "failed"
 		case m.Liveness == "left":
 			state = "shut down"
 		case present(m) && awaitsVote(m):

@@ -22,7 +22,7 @@ import (
 type keysRotateCmd struct {
 	remote.Flags
 	Family   string         `name:"family" help:"Circuit family whose keys to rotate, such as consensus." placeholder:"FAMILY"`
-	Grace    *time.Duration `help:"Grace period during which jobs and leases of the previous epoch stay valid; 0s ends them immediately. Default: the leader's limits.key_grace, which is 1h unless configured." placeholder:"DURATION"`
+	Grace    *time.Duration `help:"Grace period during which jobs and leases of the previous epoch stay valid; 0s ends them immediately. Default: the cluster's limits.key_grace, which is 1h unless configured." placeholder:"DURATION"`
 	Epoch    uint64         `help:"Number of the epoch to start. If the family is already in this epoch, nothing changes, so you can repeat the command safely. Default: the next epoch." placeholder:"N"`
 	Position string         `arg:"" optional:"" name:"family" help:"Circuit family whose keys to rotate, as an alternative to --family."`
 }

@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,7 +13,9 @@ import (
 	"syscall"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -40,12 +43,14 @@ func (f *nodeFlags) load() (config.Config, error) {
 	if err != nil {
 		return c, err
 	}
-	if f.Data != "" {
-		c.Node.Data = f.Data
-	}
-	if c.Node.Data, err = cli.ExpandHome(c.Node.Data); err != nil {
+	data, err := cli.ExpandHome(cmp.Or(f.Data, c.Node.Data))
+	if err != nil {
 		return c, exit.UsageError(fmt.Errorf("node.data: %w", err))
 	}
+	if c, err = f.withInherited(c, data); err != nil {
+		return c, err
+	}
+	c.Node.Data = data
 	if err := applyOverrides(&c); err != nil {
 		return c, err
 	}
@@ -74,15 +79,38 @@ func (f *nodeFlags) load() (config.Config, error) {
 	return c, c.Check()
 }
 
+// withInherited reads the configuration again, if the node has inherited cluster settings for the keys that its file lacks.
+func (f *nodeFlags) withInherited(c config.Config, data string) (config.Config, error) {
+	file := datadir.Dir(data).InheritedFile()
+	text, _, err := identity.OS.Read(file, config.MaxBytes)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return c, nil
+	}
+	base := config.Default()
+	if err == nil {
+		err = config.Decode(text, &base, "delete the line")
+	}
+	if err != nil {
+		return c, fmt.Errorf("%s: %w", file, err)
+	}
+	if inheriting, err := f.readOver(base); err == nil && inheriting.Check() == nil {
+		return inheriting, nil
+	}
+	return c, nil // An inherited value conflicts with a value in the file. The cluster reports the difference.
+}
+
 // read reads the configuration file.
-func (f *nodeFlags) read() (config.Config, error) {
+func (f *nodeFlags) read() (config.Config, error) { return f.readOver(config.Default()) }
+
+// readOver takes the keys that the configuration file lacks from base.
+func (f *nodeFlags) readOver(base config.Config) (config.Config, error) {
 	file := f.Config
 	if file == "" {
 		file = f.ownFile()
 	}
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) && f.Config == "" {
-		return config.Default(), nil
+		return base, nil
 	}
 	if errors.Is(err, syscall.ENOTDIR) && f.Config == "" {
 		return config.Config{}, remote.NotDirectoryError(filepath.Dir(file))
@@ -91,7 +119,7 @@ func (f *nodeFlags) read() (config.Config, error) {
 		return config.Config{}, exit.UsageError(fmt.Errorf("--config: %w", err))
 	}
 	defer r.Close()
-	c, err := config.Read(r)
+	c, err := config.ReadOver(base, r)
 	if err != nil {
 		return c, fmt.Errorf("%s: %w", file, err)
 	}

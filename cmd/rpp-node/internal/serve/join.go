@@ -110,7 +110,7 @@ func (c *JoinCmd) Run(e *cli.Env) error {
 			return err
 		}
 		data = k.Node.Data
-		if m, err = c.joinNode(ctx, t, k, peers); err != nil {
+		if m, err = c.joinNode(ctx, t, c.load, peers); err != nil {
 			return err
 		}
 		next = c.runCommand(commandOf(t.Role), data)
@@ -144,13 +144,20 @@ func commandOf(r identity.Role) string {
 	return "start"
 }
 
-// joinNode spends a token for a node and keeps its configuration.
-func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config, peers []string) (*datadir.Membership, error) {
+// joinNode spends a token for a node and keeps its configuration, including the settings that a voter inherits.
+func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, load func() (config.Config, error), peers []string) (*datadir.Membership, error) {
+	k, err := load()
+	if err != nil {
+		return nil, err
+	}
 	m, err := join(ctx, t, bootstrap.Joining{
 		Data: k.Node.Data, Name: k.Node.Name, Peers: peers,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
 	if err != nil {
+		return nil, err
+	}
+	if k, err = load(); err != nil {
 		return nil, err
 	}
 	_, err = f.keep(k, identity.OS)

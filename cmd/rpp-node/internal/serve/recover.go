@@ -26,8 +26,8 @@ type RecoverCmd struct {
 	nodeFlags
 	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup', or - for standard input." required:"" placeholder:"FILE" type:"path"`
 	Root    string   `help:"The cluster's sealed root: the root.sealed file from 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
-	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only if no job in the backup contains the chain ID." placeholder:"N"`
-	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Use the same value as for 'rpp-node init'. Default: 100." placeholder:"100"`
+	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only for an older backup without jobs." placeholder:"N"`
+	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Default: the value in the backup, or 100 if the cluster had not finalised version 0.7.0." placeholder:"100"`
 
 	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
 
@@ -112,7 +112,13 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	got, err := bootstrap.Recover(bootstrap.Recovery{
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
 		Root:     root, Backup: f.File, Check: f.Options, KeepOperators: c.KeepOperator, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
-		Keep: func(k config.Config) (err error) {
+		SecurityFloor: c.Floor,
+		Keep: func(recovered config.Config) error {
+			k, err := c.load() // It now has the inherited settings.
+			if err != nil {
+				return err
+			}
+			k.Cluster = recovered.Cluster
 			r.Config, err = c.keep(k, identity.OS)
 			return err
 		},

@@ -72,10 +72,11 @@ type runFlags struct {
 	JSON    bool          `help:"Print the node's addresses as JSON."`
 }
 
-func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
+// configuration reads the configuration, and puts the flags for the devices over it.
+func (f *runFlags) configuration(e *cli.Env, deviceCount *int) (config.Config, error) {
 	k, err := f.load()
 	if err != nil {
-		return err
+		return k, err
 	}
 	if deviceCount != nil {
 		k.Devices.Count = *deviceCount
@@ -87,12 +88,19 @@ func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
 		k.Devices.Memory = config.Bytes(f.Memory)
 	}
 	if err := k.Check(); err != nil {
+		return k, err
+	}
+	err = devices.ChooseGPUs(&k.Devices, e.Device)
+	return k, err
+}
+
+func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
+	load := func() (config.Config, error) { return f.configuration(e, deviceCount) }
+	if err := f.belong(e, role, load); err != nil {
 		return err
 	}
-	if err := devices.ChooseGPUs(&k.Devices, e.Device); err != nil {
-		return err
-	}
-	if err := f.belong(e, role, k); err != nil {
+	k, err := load() // A voter that has just joined has inherited settings.
+	if err != nil {
 		return err
 	}
 	if lacks := f.lacks(k); lacks != "" {
@@ -138,7 +146,11 @@ func (f *runFlags) rejoin(k config.Config) error {
 
 // belong makes sure that the data directory is that of a node of the role, joining if it is
 // nobody's yet.
-func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error {
+func (f *runFlags) belong(e *cli.Env, role identity.Role, load func() (config.Config, error)) error {
+	k, err := load()
+	if err != nil {
+		return err
+	}
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	switch {
 	case errors.Is(err, datadir.ErrNotMember) && f.Join != "":
@@ -155,7 +167,7 @@ func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error
 		}
 		ctx, stop := cli.SignalContext()
 		defer stop()
-		_, err = f.joinNode(ctx, t, k, peers)
+		_, err = f.joinNode(ctx, t, load, peers)
 		return err
 	case errors.Is(err, datadir.ErrNotMember) && interrupted(k.Node.Data):
 		return fmt.Errorf("%s: 'rpp-node init' or 'join' was interrupted: run it again: %w", k.Node.Data, err)

@@ -581,7 +581,9 @@ type JoinResponse struct {
 	// For a voter: the Ed25519 seed of the cluster's issuer. If it is set, issuer_chain is for this key.
 	IssuerKey []byte `protobuf:"bytes,11,opt,name=issuer_key,json=issuerKey,proto3" json:"issuer_key,omitempty"`
 	// For a node: its first trust record.
-	Trust         *TrustRecord `protobuf:"bytes,12,opt,name=trust,proto3" json:"trust,omitempty"`
+	Trust *TrustRecord `protobuf:"bytes,12,opt,name=trust,proto3" json:"trust,omitempty"`
+	// For a voter: the cluster settings that apply, as in SettingsProposal. Empty from an older leader.
+	Settings      map[string]uint64 `protobuf:"bytes,13,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -696,6 +698,13 @@ func (x *JoinResponse) GetIssuerKey() []byte {
 func (x *JoinResponse) GetTrust() *TrustRecord {
 	if x != nil {
 		return x.Trust
+	}
+	return nil
+}
+
+func (x *JoinResponse) GetSettings() map[string]uint64 {
+	if x != nil {
+		return x.Settings
 	}
 	return nil
 }
@@ -2466,7 +2475,9 @@ type ReportRequest struct {
 	// The digest of the node's trust record. Absent from an older node.
 	TrustDigest []byte `protobuf:"bytes,25,opt,name=trust_digest,json=trustDigest,proto3" json:"trust_digest,omitempty"`
 	// For a voter: the ID of the operator in its data directory, or 32 zero bytes. Empty if that is unknown.
-	Operator      []byte `protobuf:"bytes,26,opt,name=operator,proto3" json:"operator,omitempty"`
+	Operator []byte `protobuf:"bytes,26,opt,name=operator,proto3" json:"operator,omitempty"`
+	// Absent from a worker, and from an older voter.
+	Settings      *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2641,6 +2652,68 @@ func (x *ReportRequest) GetOperator() []byte {
 	return nil
 }
 
+func (x *ReportRequest) GetSettings() *SettingsProposal {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
+// SettingsProposal has the cluster settings in a voter's configuration.
+type SettingsProposal struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// By key: a count, a duration in nanoseconds, or the bits of a float.
+	Values map[string]uint64 `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
+	Edited        []string `protobuf:"bytes,2,rep,name=edited,proto3" json:"edited,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SettingsProposal) Reset() {
+	*x = SettingsProposal{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettingsProposal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettingsProposal) ProtoMessage() {}
+
+func (x *SettingsProposal) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SettingsProposal.ProtoReflect.Descriptor instead.
+func (*SettingsProposal) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *SettingsProposal) GetValues() map[string]uint64 {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
+func (x *SettingsProposal) GetEdited() []string {
+	if x != nil {
+		return x.Edited
+	}
+	return nil
+}
+
 // DevicesReport describes the devices of a node.
 type DevicesReport struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2656,7 +2729,7 @@ type DevicesReport struct {
 
 func (x *DevicesReport) Reset() {
 	*x = DevicesReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2668,7 +2741,7 @@ func (x *DevicesReport) String() string {
 func (*DevicesReport) ProtoMessage() {}
 
 func (x *DevicesReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2681,7 +2754,7 @@ func (x *DevicesReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DevicesReport.ProtoReflect.Descriptor instead.
 func (*DevicesReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *DevicesReport) GetPreloadedMs() int64 {
@@ -2716,7 +2789,7 @@ type KeyInDevices struct {
 
 func (x *KeyInDevices) Reset() {
 	*x = KeyInDevices{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2728,7 +2801,7 @@ func (x *KeyInDevices) String() string {
 func (*KeyInDevices) ProtoMessage() {}
 
 func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2741,7 +2814,7 @@ func (x *KeyInDevices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyInDevices.ProtoReflect.Descriptor instead.
 func (*KeyInDevices) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *KeyInDevices) GetFingerprint() []byte {
@@ -2794,14 +2867,16 @@ type ReportResponse struct {
 	// Each entry is a digest of one user's ID, role and tenant.
 	Users [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
 	// For a worker that named the digest of its trust record. The lists of workers, users and removed members are then empty.
-	Trust         *ReadTrustResponse `protobuf:"bytes,28,opt,name=trust,proto3" json:"trust,omitempty"`
+	Trust *ReadTrustResponse `protobuf:"bytes,28,opt,name=trust,proto3" json:"trust,omitempty"`
+	// For a voter: the cluster settings that apply, as in SettingsProposal. Empty from an older leader.
+	Settings      map[string]uint64 `protobuf:"bytes,40,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +2888,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +2901,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ReportResponse) GetKeys() []*WantedKey {
@@ -2955,6 +3030,13 @@ func (x *ReportResponse) GetTrust() *ReadTrustResponse {
 	return nil
 }
 
+func (x *ReportResponse) GetSettings() map[string]uint64 {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
 type Assessment struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Findings      []*v1.HealthFinding    `protobuf:"bytes,1,rep,name=findings,proto3" json:"findings,omitempty"`
@@ -2964,7 +3046,7 @@ type Assessment struct {
 
 func (x *Assessment) Reset() {
 	*x = Assessment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2976,7 +3058,7 @@ func (x *Assessment) String() string {
 func (*Assessment) ProtoMessage() {}
 
 func (x *Assessment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2989,7 +3071,7 @@ func (x *Assessment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assessment.ProtoReflect.Descriptor instead.
 func (*Assessment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Assessment) GetFindings() []*v1.HealthFinding {
@@ -3009,7 +3091,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3021,7 +3103,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3034,7 +3116,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -3069,7 +3151,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3081,7 +3163,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3094,7 +3176,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -3179,7 +3261,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3191,7 +3273,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3204,7 +3286,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Peer) GetId() []byte {
@@ -3246,7 +3328,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3258,7 +3340,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3271,7 +3353,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -3305,7 +3387,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3317,7 +3399,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3330,7 +3412,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -3447,7 +3529,7 @@ type Fragment struct {
 
 func (x *Fragment) Reset() {
 	*x = Fragment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3459,7 +3541,7 @@ func (x *Fragment) String() string {
 func (*Fragment) ProtoMessage() {}
 
 func (x *Fragment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3472,7 +3554,7 @@ func (x *Fragment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
 func (*Fragment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Fragment) GetData() []byte {
@@ -3498,7 +3580,7 @@ type FragmentAck struct {
 
 func (x *FragmentAck) Reset() {
 	*x = FragmentAck{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3510,7 +3592,7 @@ func (x *FragmentAck) String() string {
 func (*FragmentAck) ProtoMessage() {}
 
 func (x *FragmentAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3523,7 +3605,7 @@ func (x *FragmentAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
 func (*FragmentAck) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
 }
 
 // Hello opens a session.
@@ -3563,7 +3645,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3575,7 +3657,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3588,7 +3670,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Hello) GetVersion() string {
@@ -3723,7 +3805,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3735,7 +3817,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3748,7 +3830,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -3863,7 +3945,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3875,7 +3957,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3888,7 +3970,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -3967,7 +4049,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3979,7 +4061,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3992,7 +4074,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -4055,7 +4137,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4067,7 +4149,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4080,7 +4162,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DeviceState) GetName() string {
@@ -4195,7 +4277,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4207,7 +4289,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4220,7 +4302,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Work) GetDone() uint32 {
@@ -4275,7 +4357,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4287,7 +4369,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4300,7 +4382,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -4447,7 +4529,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4459,7 +4541,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4472,7 +4554,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -4540,7 +4622,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4552,7 +4634,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4565,7 +4647,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -4657,7 +4739,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4669,7 +4751,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4682,7 +4764,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -4718,7 +4800,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4730,7 +4812,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4743,7 +4825,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -4893,7 +4975,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4905,7 +4987,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4918,7 +5000,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -4975,7 +5057,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4987,7 +5069,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5000,7 +5082,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -5074,7 +5156,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5086,7 +5168,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5099,7 +5181,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -5294,7 +5376,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5306,7 +5388,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5319,7 +5401,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5389,7 +5471,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5401,7 +5483,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5414,7 +5496,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5448,7 +5530,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5460,7 +5542,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5473,7 +5555,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Seat) GetDevice() string {
@@ -5532,7 +5614,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5544,7 +5626,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5557,7 +5639,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -5600,7 +5682,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5612,7 +5694,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5625,7 +5707,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -5659,7 +5741,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5671,7 +5753,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5684,7 +5766,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -5727,7 +5809,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"issuer_csr\x18\a \x01(\fR\tissuerCsr\x12\x1a\n" +
 	"\bstanding\x18\n" +
 	" \x01(\bR\bstanding\x12(\n" +
-	"\x10takes_issuer_key\x18\v \x01(\bR\x0etakesIssuerKey\"\x8c\x03\n" +
+	"\x10takes_issuer_key\x18\v \x01(\bR\x0etakesIssuerKey\"\x92\x04\n" +
 	"\fJoinResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x18\n" +
@@ -5743,7 +5825,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x01(\x01R\rsecurityFloor\x12\"\n" +
 	"\n" +
 	"issuer_key\x18\v \x01(\fB\x03\x80\x01\x01R\tissuerKey\x122\n" +
-	"\x05trust\x18\f \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x05trust\" \n" +
+	"\x05trust\x18\f \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x05trust\x12G\n" +
+	"\bsettings\x18\r \x03(\v2+.rpp.internal.v1.JoinResponse.SettingsEntryR\bsettings\x1a;\n" +
+	"\rSettingsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\" \n" +
 	"\fRenewRequest\x12\x10\n" +
 	"\x03csr\x18\x01 \x01(\fR\x03csr\";\n" +
 	"\rRenewResponse\x12\x14\n" +
@@ -5847,7 +5933,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xb3\x05\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xf2\x05\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -5872,14 +5958,21 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\x12!\n" +
 	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\x12!\n" +
 	"\ftrust_digest\x18\x19 \x01(\fR\vtrustDigest\x12\x1a\n" +
-	"\boperator\x18\x1a \x01(\fR\boperator\"\x93\x01\n" +
+	"\boperator\x18\x1a \x01(\fR\boperator\x12=\n" +
+	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\"\xac\x01\n" +
+	"\x10SettingsProposal\x12E\n" +
+	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12\x16\n" +
+	"\x06edited\x18\x02 \x03(\tR\x06edited\x1a9\n" +
+	"\vValuesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\x93\x01\n" +
 	"\rDevicesReport\x12!\n" +
 	"\fpreloaded_ms\x18\x01 \x01(\x03R\vpreloadedMs\x121\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1d.rpp.internal.v1.KeyInDevicesR\x04keys\x12,\n" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xe9\x06\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xf1\a\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -5903,10 +5996,14 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x12!\n" +
 	"\fusers_digest\x18\x1a \x01(\fR\vusersDigest\x12\x14\n" +
 	"\x05users\x18\x1b \x03(\fR\x05users\x128\n" +
-	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x1aF\n" +
+	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x12I\n" +
+	"\bsettings\x18( \x03(\v2-.rpp.internal.v1.ReportResponse.SettingsEntryR\bsettings\x1aF\n" +
 	"\x18PreloadedFamiliesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"?\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a;\n" +
+	"\rSettingsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
 	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +
@@ -6217,7 +6314,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 77)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6260,160 +6357,168 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*ReadIndexRequest)(nil),      // 38: rpp.internal.v1.ReadIndexRequest
 	(*ReadIndexResponse)(nil),     // 39: rpp.internal.v1.ReadIndexResponse
 	(*ReportRequest)(nil),         // 40: rpp.internal.v1.ReportRequest
-	(*DevicesReport)(nil),         // 41: rpp.internal.v1.DevicesReport
-	(*KeyInDevices)(nil),          // 42: rpp.internal.v1.KeyInDevices
-	(*ReportResponse)(nil),        // 43: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 44: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 45: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 46: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 47: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 48: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 49: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 50: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 51: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 52: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 53: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 54: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 55: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 56: rpp.internal.v1.DeviceState
-	(*Work)(nil),                  // 57: rpp.internal.v1.Work
-	(*PartReport)(nil),            // 58: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 59: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 60: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 61: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 62: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 63: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 64: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 65: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 66: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 67: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 68: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 69: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 70: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 71: rpp.internal.v1.Taken
-	nil,                           // 72: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 73: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 74: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 75: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 76: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 77: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 78: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 79: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 80: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 81: rpp.v1.ProfileResponse
+	(*SettingsProposal)(nil),      // 41: rpp.internal.v1.SettingsProposal
+	(*DevicesReport)(nil),         // 42: rpp.internal.v1.DevicesReport
+	(*KeyInDevices)(nil),          // 43: rpp.internal.v1.KeyInDevices
+	(*ReportResponse)(nil),        // 44: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 45: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 46: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 47: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 48: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 49: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 50: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 51: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 52: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 53: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 54: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 55: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 56: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 57: rpp.internal.v1.DeviceState
+	(*Work)(nil),                  // 58: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 59: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 60: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 61: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 62: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 63: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 64: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 65: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 66: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 67: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 68: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 69: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 70: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 71: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 72: rpp.internal.v1.Taken
+	nil,                           // 73: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 74: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 75: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 76: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 77: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 78: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 79: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 80: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 81: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 82: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 83: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 84: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 85: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	48, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
 	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
 	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	17, // 4: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
-	48, // 5: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	76, // 6: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	41, // 7: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	42, // 8: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	77, // 9: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	78, // 10: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	46, // 11: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	47, // 12: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	45, // 13: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	44, // 14: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	72, // 15: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	19, // 16: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	76, // 17: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	52, // 18: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	55, // 19: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	58, // 20: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	61, // 21: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	50, // 22: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	51, // 23: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	53, // 24: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	54, // 25: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	54, // 26: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	73, // 27: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	74, // 28: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	48, // 29: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	66, // 30: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	56, // 31: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	48, // 32: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	48, // 33: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	48, // 34: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	57, // 35: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	48, // 36: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 37: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	75, // 38: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	59, // 39: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	79, // 40: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	60, // 41: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	48, // 42: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	63, // 43: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	65, // 44: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	69, // 45: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	70, // 46: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	71, // 47: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	50, // 48: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	51, // 49: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	67, // 50: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	64, // 51: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	48, // 52: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 53: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	48, // 54: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	48, // 55: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	66, // 56: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	68, // 57: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	48, // 58: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	68, // 59: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	48, // 60: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	48, // 61: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	48, // 62: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	48, // 63: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 64: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 65: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 66: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 67: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 68: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 69: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 70: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 71: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 72: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 73: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 74: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 75: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 76: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 77: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 78: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 79: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 80: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 81: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	80, // 82: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	49, // 83: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 84: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 85: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 86: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 87: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 88: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 89: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 90: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 91: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 92: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 93: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 94: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 95: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 96: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 97: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 98: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 99: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 100: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	43, // 101: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 102: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	81, // 103: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	62, // 104: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 105: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	85, // [85:106] is the sub-list for method output_type
-	64, // [64:85] is the sub-list for method input_type
-	64, // [64:64] is the sub-list for extension type_name
-	64, // [64:64] is the sub-list for extension extendee
-	0,  // [0:64] is the sub-list for field type_name
+	73, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
+	49, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	80, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
+	74, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	43, // 11: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	81, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	82, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	47, // 14: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	48, // 15: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	46, // 16: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	75, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	76, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	80, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	53, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	56, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	59, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	62, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	51, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	54, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	55, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	55, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	77, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	78, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	49, // 33: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	67, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	57, // 35: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	49, // 36: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	49, // 37: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	49, // 38: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	58, // 39: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	49, // 40: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 41: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	79, // 42: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	60, // 43: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	83, // 44: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	61, // 45: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49, // 46: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	64, // 47: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	66, // 48: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	70, // 49: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	71, // 50: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	72, // 51: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51, // 52: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 53: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	68, // 54: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	65, // 55: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49, // 56: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 57: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49, // 58: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49, // 59: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	67, // 60: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	69, // 61: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49, // 62: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	69, // 63: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49, // 64: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49, // 65: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49, // 66: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49, // 67: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 68: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 69: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 70: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 71: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 72: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 73: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 74: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 75: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 76: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 77: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 78: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 79: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 80: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 81: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 82: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 83: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 84: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 85: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	84, // 86: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50, // 87: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 88: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 89: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 90: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 91: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 92: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 93: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 94: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 95: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 96: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 97: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 98: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 99: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 100: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 101: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 102: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 103: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 104: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44, // 105: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 106: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	85, // 107: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	63, // 108: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 109: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	89, // [89:110] is the sub-list for method output_type
+	68, // [68:89] is the sub-list for method input_type
+	68, // [68:68] is the sub-list for extension type_name
+	68, // [68:68] is the sub-list for extension extendee
+	0,  // [0:68] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6421,7 +6526,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[46].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[47].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
@@ -6429,7 +6534,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[59].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[60].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -6445,7 +6550,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   73,
+			NumMessages:   77,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

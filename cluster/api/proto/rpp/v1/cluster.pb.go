@@ -112,7 +112,9 @@ type StatusResponse struct {
 	// responded, and in the response of an older version.
 	Unknown map[string]string `protobuf:"bytes,26,rep,name=unknown,proto3" json:"unknown,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Absent in the response of an older version, and if the node does not know the voters.
-	Quorum        *Quorum `protobuf:"bytes,27,opt,name=quorum,proto3" json:"quorum,omitempty"`
+	Quorum *Quorum `protobuf:"bytes,27,opt,name=quorum,proto3" json:"quorum,omitempty"`
+	// Empty while no leader responds, and if the leader's version does not report them.
+	Settings      []*Setting `protobuf:"bytes,28,rep,name=settings,proto3" json:"settings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -336,6 +338,176 @@ func (x *StatusResponse) GetQuorum() *Quorum {
 	return nil
 }
 
+func (x *StatusResponse) GetSettings() []*Setting {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
+// Setting is a configuration key of which one value applies to the whole cluster. Values are written as in the
+// configuration file, without quotation marks.
+type Setting struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For example, store.keep_proofs.
+	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// The value that applies.
+	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	// The voters whose configuration has another value, by name, each with that value.
+	Differing map[string]string `protobuf:"bytes,3,rep,name=differing,proto3" json:"differing,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The voters that have not reported their value, because they are down or run an older version.
+	Unreported []string `protobuf:"bytes,4,rep,name=unreported,proto3" json:"unreported,omitempty"`
+	// Set if every voter has this value, but the cluster keeps another value until ApplySettings is called.
+	Proposed      string `protobuf:"bytes,5,opt,name=proposed,proto3" json:"proposed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Setting) Reset() {
+	*x = Setting{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Setting) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Setting) ProtoMessage() {}
+
+func (x *Setting) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Setting.ProtoReflect.Descriptor instead.
+func (*Setting) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Setting) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Setting) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+func (x *Setting) GetDiffering() map[string]string {
+	if x != nil {
+		return x.Differing
+	}
+	return nil
+}
+
+func (x *Setting) GetUnreported() []string {
+	if x != nil {
+		return x.Unreported
+	}
+	return nil
+}
+
+func (x *Setting) GetProposed() string {
+	if x != nil {
+		return x.Proposed
+	}
+	return ""
+}
+
+type ApplySettingsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ApplySettingsRequest) Reset() {
+	*x = ApplySettingsRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ApplySettingsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ApplySettingsRequest) ProtoMessage() {}
+
+func (x *ApplySettingsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ApplySettingsRequest.ProtoReflect.Descriptor instead.
+func (*ApplySettingsRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+}
+
+type ApplySettingsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Settings      []*Setting             `protobuf:"bytes,1,rep,name=settings,proto3" json:"settings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ApplySettingsResponse) Reset() {
+	*x = ApplySettingsResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ApplySettingsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ApplySettingsResponse) ProtoMessage() {}
+
+func (x *ApplySettingsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ApplySettingsResponse.ProtoReflect.Descriptor instead.
+func (*ApplySettingsResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ApplySettingsResponse) GetSettings() []*Setting {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
 // Quorum counts the voters that have a vote.
 type Quorum struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -350,7 +522,7 @@ type Quorum struct {
 
 func (x *Quorum) Reset() {
 	*x = Quorum{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -362,7 +534,7 @@ func (x *Quorum) String() string {
 func (*Quorum) ProtoMessage() {}
 
 func (x *Quorum) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -375,7 +547,7 @@ func (x *Quorum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quorum.ProtoReflect.Descriptor instead.
 func (*Quorum) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{2}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Quorum) GetVoters() uint32 {
@@ -418,7 +590,7 @@ type HealthFinding struct {
 
 func (x *HealthFinding) Reset() {
 	*x = HealthFinding{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -430,7 +602,7 @@ func (x *HealthFinding) String() string {
 func (*HealthFinding) ProtoMessage() {}
 
 func (x *HealthFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -443,7 +615,7 @@ func (x *HealthFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthFinding.ProtoReflect.Descriptor instead.
 func (*HealthFinding) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *HealthFinding) GetLevel() string {
@@ -503,7 +675,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -515,7 +687,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -528,7 +700,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Admission) GetFamilies() []string {
@@ -568,7 +740,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -580,7 +752,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -593,7 +765,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Refusal) GetCode() string {
@@ -639,7 +811,7 @@ type RequestIssuerRequest struct {
 
 func (x *RequestIssuerRequest) Reset() {
 	*x = RequestIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +823,7 @@ func (x *RequestIssuerRequest) String() string {
 func (*RequestIssuerRequest) ProtoMessage() {}
 
 func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +836,7 @@ func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerRequest.ProtoReflect.Descriptor instead.
 func (*RequestIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 type RequestIssuerResponse struct {
@@ -680,7 +852,7 @@ type RequestIssuerResponse struct {
 
 func (x *RequestIssuerResponse) Reset() {
 	*x = RequestIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -692,7 +864,7 @@ func (x *RequestIssuerResponse) String() string {
 func (*RequestIssuerResponse) ProtoMessage() {}
 
 func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -705,7 +877,7 @@ func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerResponse.ProtoReflect.Descriptor instead.
 func (*RequestIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RequestIssuerResponse) GetNode() string {
@@ -741,7 +913,7 @@ type TakeIssuerRequest struct {
 
 func (x *TakeIssuerRequest) Reset() {
 	*x = TakeIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -753,7 +925,7 @@ func (x *TakeIssuerRequest) String() string {
 func (*TakeIssuerRequest) ProtoMessage() {}
 
 func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -766,7 +938,7 @@ func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerRequest.ProtoReflect.Descriptor instead.
 func (*TakeIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TakeIssuerRequest) GetChain() [][]byte {
@@ -798,7 +970,7 @@ type TakeIssuerResponse struct {
 
 func (x *TakeIssuerResponse) Reset() {
 	*x = TakeIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +982,7 @@ func (x *TakeIssuerResponse) String() string {
 func (*TakeIssuerResponse) ProtoMessage() {}
 
 func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +995,7 @@ func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerResponse.ProtoReflect.Descriptor instead.
 func (*TakeIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *TakeIssuerResponse) GetNode() string {
@@ -864,7 +1036,7 @@ type SetMinVersionRequest struct {
 
 func (x *SetMinVersionRequest) Reset() {
 	*x = SetMinVersionRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +1048,7 @@ func (x *SetMinVersionRequest) String() string {
 func (*SetMinVersionRequest) ProtoMessage() {}
 
 func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +1061,7 @@ func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionRequest.ProtoReflect.Descriptor instead.
 func (*SetMinVersionRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetMinVersionRequest) GetVersion() uint32 {
@@ -909,7 +1081,7 @@ type SetMinVersionResponse struct {
 
 func (x *SetMinVersionResponse) Reset() {
 	*x = SetMinVersionResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -921,7 +1093,7 @@ func (x *SetMinVersionResponse) String() string {
 func (*SetMinVersionResponse) ProtoMessage() {}
 
 func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -934,7 +1106,7 @@ func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionResponse.ProtoReflect.Descriptor instead.
 func (*SetMinVersionResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetMinVersionResponse) GetVersion() uint32 {
@@ -962,7 +1134,7 @@ type FinaliseRequest struct {
 
 func (x *FinaliseRequest) Reset() {
 	*x = FinaliseRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -974,7 +1146,7 @@ func (x *FinaliseRequest) String() string {
 func (*FinaliseRequest) ProtoMessage() {}
 
 func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -987,7 +1159,7 @@ func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseRequest.ProtoReflect.Descriptor instead.
 func (*FinaliseRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *FinaliseRequest) GetForce() bool {
@@ -1008,7 +1180,7 @@ type FinaliseResponse struct {
 
 func (x *FinaliseResponse) Reset() {
 	*x = FinaliseResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1020,7 +1192,7 @@ func (x *FinaliseResponse) String() string {
 func (*FinaliseResponse) ProtoMessage() {}
 
 func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1033,7 +1205,7 @@ func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseResponse.ProtoReflect.Descriptor instead.
 func (*FinaliseResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FinaliseResponse) GetLogVersion() uint32 {
@@ -1077,7 +1249,7 @@ type Queue struct {
 
 func (x *Queue) Reset() {
 	*x = Queue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1089,7 +1261,7 @@ func (x *Queue) String() string {
 func (*Queue) ProtoMessage() {}
 
 func (x *Queue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1102,7 +1274,7 @@ func (x *Queue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queue.ProtoReflect.Descriptor instead.
 func (*Queue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Queue) GetWaiting() uint32 {
@@ -1209,7 +1381,7 @@ type ClassQueue struct {
 
 func (x *ClassQueue) Reset() {
 	*x = ClassQueue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1221,7 +1393,7 @@ func (x *ClassQueue) String() string {
 func (*ClassQueue) ProtoMessage() {}
 
 func (x *ClassQueue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1234,7 +1406,7 @@ func (x *ClassQueue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassQueue.ProtoReflect.Descriptor instead.
 func (*ClassQueue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ClassQueue) GetClass() string {
@@ -1289,7 +1461,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1301,7 +1473,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1314,7 +1486,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Decision) GetAtMs() int64 {
@@ -1415,13 +1587,17 @@ type Member struct {
 	Prover *ProverReport `protobuf:"bytes,33,opt,name=prover,proto3" json:"prover,omitempty"`
 	// The workers to which this worker has recently failed to connect as the coordinator of a split proof.
 	UnreachableWorkers []string `protobuf:"bytes,34,rep,name=unreachable_workers,json=unreachableWorkers,proto3" json:"unreachable_workers,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The fault on which the node has stopped, if it could still tell another node.
+	Fault string `protobuf:"bytes,35,opt,name=fault,proto3" json:"fault,omitempty"`
+	// Why a voter does not get its vote, if the leader knows an obstacle.
+	NoVote        string `protobuf:"bytes,36,opt,name=no_vote,json=noVote,proto3" json:"no_vote,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1433,7 +1609,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1446,7 +1622,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Member) GetId() string {
@@ -1638,6 +1814,20 @@ func (x *Member) GetUnreachableWorkers() []string {
 	return nil
 }
 
+func (x *Member) GetFault() string {
+	if x != nil {
+		return x.Fault
+	}
+	return ""
+}
+
+func (x *Member) GetNoVote() string {
+	if x != nil {
+		return x.NoVote
+	}
+	return ""
+}
+
 // ProverReport describes the work of a node's devices since the node started.
 type ProverReport struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1664,7 +1854,7 @@ type ProverReport struct {
 
 func (x *ProverReport) Reset() {
 	*x = ProverReport{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1676,7 +1866,7 @@ func (x *ProverReport) String() string {
 func (*ProverReport) ProtoMessage() {}
 
 func (x *ProverReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1689,7 +1879,7 @@ func (x *ProverReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProverReport.ProtoReflect.Descriptor instead.
 func (*ProverReport) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ProverReport) GetAtMs() int64 {
@@ -1791,7 +1981,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1803,7 +1993,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1816,7 +2006,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Device) GetName() string {
@@ -1918,7 +2108,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1930,7 +2120,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1943,7 +2133,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 type MembersResponse struct {
@@ -1957,7 +2147,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1969,7 +2159,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1982,7 +2172,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MembersResponse) GetMembers() []*Member {
@@ -2018,7 +2208,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2030,7 +2220,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2043,7 +2233,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CreateTokenRequest) GetRole() string {
@@ -2095,7 +2285,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2107,7 +2297,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2120,7 +2310,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -2159,7 +2349,7 @@ type ListTokensRequest struct {
 
 func (x *ListTokensRequest) Reset() {
 	*x = ListTokensRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2171,7 +2361,7 @@ func (x *ListTokensRequest) String() string {
 func (*ListTokensRequest) ProtoMessage() {}
 
 func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2184,7 +2374,7 @@ func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensRequest.ProtoReflect.Descriptor instead.
 func (*ListTokensRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 type ListTokensResponse struct {
@@ -2196,7 +2386,7 @@ type ListTokensResponse struct {
 
 func (x *ListTokensResponse) Reset() {
 	*x = ListTokensResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2208,7 +2398,7 @@ func (x *ListTokensResponse) String() string {
 func (*ListTokensResponse) ProtoMessage() {}
 
 func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2221,7 +2411,7 @@ func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensResponse.ProtoReflect.Descriptor instead.
 func (*ListTokensResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListTokensResponse) GetTokens() []*Token {
@@ -2249,7 +2439,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2261,7 +2451,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2274,7 +2464,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Token) GetId() string {
@@ -2349,7 +2539,7 @@ type RevokeTokenRequest struct {
 
 func (x *RevokeTokenRequest) Reset() {
 	*x = RevokeTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2361,7 +2551,7 @@ func (x *RevokeTokenRequest) String() string {
 func (*RevokeTokenRequest) ProtoMessage() {}
 
 func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2374,7 +2564,7 @@ func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenRequest.ProtoReflect.Descriptor instead.
 func (*RevokeTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RevokeTokenRequest) GetId() string {
@@ -2392,7 +2582,7 @@ type RevokeTokenResponse struct {
 
 func (x *RevokeTokenResponse) Reset() {
 	*x = RevokeTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2404,7 +2594,7 @@ func (x *RevokeTokenResponse) String() string {
 func (*RevokeTokenResponse) ProtoMessage() {}
 
 func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2417,7 +2607,7 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 type DrainRequest struct {
@@ -2430,7 +2620,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2442,7 +2632,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2455,7 +2645,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2484,7 +2674,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2496,7 +2686,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2509,7 +2699,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DrainResponse) GetRunning() uint32 {
@@ -2549,7 +2739,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2561,7 +2751,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2574,7 +2764,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemoveRequest) GetNode() string {
@@ -2621,7 +2811,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2633,7 +2823,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2646,7 +2836,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RemoveResponse) GetRevokedTokens() []string {
@@ -2687,7 +2877,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2699,7 +2889,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2712,7 +2902,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TransferLeadershipRequest) GetNode() string {
@@ -2731,7 +2921,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2933,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2946,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TransferLeadershipResponse) GetLeader() string {
@@ -2774,7 +2964,7 @@ type SnapshotRequest struct {
 
 func (x *SnapshotRequest) Reset() {
 	*x = SnapshotRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2786,7 +2976,7 @@ func (x *SnapshotRequest) String() string {
 func (*SnapshotRequest) ProtoMessage() {}
 
 func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2799,7 +2989,7 @@ func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotRequest.ProtoReflect.Descriptor instead.
 func (*SnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 type SnapshotResponse struct {
@@ -2813,7 +3003,7 @@ type SnapshotResponse struct {
 
 func (x *SnapshotResponse) Reset() {
 	*x = SnapshotResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2825,7 +3015,7 @@ func (x *SnapshotResponse) String() string {
 func (*SnapshotResponse) ProtoMessage() {}
 
 func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2838,7 +3028,7 @@ func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResponse.ProtoReflect.Descriptor instead.
 func (*SnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SnapshotResponse) GetNode() string {
@@ -2866,14 +3056,17 @@ type BackupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// If set, the stream does not carry the state, but the body or the preprocessed values of a registered
 	// circuit, with this BLAKE3-256 digest.
-	CircuitBlob   []byte `protobuf:"bytes,1,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
+	CircuitBlob []byte `protobuf:"bytes,1,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
+	// The files that the caller will append to the state, for the field "contents" of the backup's header: 1 for the
+	// circuits and the needed proofs, if there are any, and 2 for the circuits and all proofs. Releases up to 0.6.0 ignore it.
+	Contents      uint32 `protobuf:"varint,2,opt,name=contents,proto3" json:"contents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2885,7 +3078,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2898,7 +3091,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *BackupRequest) GetCircuitBlob() []byte {
@@ -2906,6 +3099,13 @@ func (x *BackupRequest) GetCircuitBlob() []byte {
 		return x.CircuitBlob
 	}
 	return nil
+}
+
+func (x *BackupRequest) GetContents() uint32 {
+	if x != nil {
+		return x.Contents
+	}
+	return 0
 }
 
 type BackupResponse struct {
@@ -2919,7 +3119,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2931,7 +3131,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2944,7 +3144,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *BackupResponse) GetData() []byte {
@@ -2973,7 +3173,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2985,7 +3185,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2998,7 +3198,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -3034,7 +3234,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3046,7 +3246,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3059,7 +3259,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -3097,7 +3297,7 @@ type RestoreProofRequest struct {
 
 func (x *RestoreProofRequest) Reset() {
 	*x = RestoreProofRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3109,7 +3309,7 @@ func (x *RestoreProofRequest) String() string {
 func (*RestoreProofRequest) ProtoMessage() {}
 
 func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3122,7 +3322,7 @@ func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
 func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RestoreProofRequest) GetDigest() []byte {
@@ -3155,7 +3355,7 @@ type RestoreProofResponse struct {
 
 func (x *RestoreProofResponse) Reset() {
 	*x = RestoreProofResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3167,7 +3367,7 @@ func (x *RestoreProofResponse) String() string {
 func (*RestoreProofResponse) ProtoMessage() {}
 
 func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3180,7 +3380,7 @@ func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
 func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RestoreProofResponse) GetStored() bool {
@@ -3198,7 +3398,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3210,7 +3410,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3223,7 +3423,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 type RotateGossipKeyResponse struct {
@@ -3236,7 +3436,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3248,7 +3448,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3261,7 +3461,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -3286,7 +3486,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3298,7 +3498,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3311,7 +3511,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 type ListQuarantineResponse struct {
@@ -3323,7 +3523,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3335,7 +3535,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3348,7 +3548,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -3374,7 +3574,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3386,7 +3586,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3399,7 +3599,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -3462,7 +3662,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3474,7 +3674,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3487,7 +3687,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -3519,7 +3719,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3531,7 +3731,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3544,7 +3744,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 type PreloadRequest struct {
@@ -3559,7 +3759,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3571,7 +3771,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3584,7 +3784,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -3614,7 +3814,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3626,7 +3826,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3639,7 +3839,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -3678,7 +3878,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3690,7 +3890,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3703,7 +3903,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 type CoverageResponse struct {
@@ -3718,7 +3918,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3730,7 +3930,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3743,7 +3943,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -3780,7 +3980,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3792,7 +3992,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3805,7 +4005,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -3855,7 +4055,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3867,7 +4067,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3880,7 +4080,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -3990,7 +4190,7 @@ type KeyLoad struct {
 
 func (x *KeyLoad) Reset() {
 	*x = KeyLoad{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4002,7 +4202,7 @@ func (x *KeyLoad) String() string {
 func (*KeyLoad) ProtoMessage() {}
 
 func (x *KeyLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4015,7 +4215,7 @@ func (x *KeyLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLoad.ProtoReflect.Descriptor instead.
 func (*KeyLoad) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *KeyLoad) GetNode() string {
@@ -4060,7 +4260,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4072,7 +4272,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4085,7 +4285,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -4120,7 +4320,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4132,7 +4332,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4145,7 +4345,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -4187,7 +4387,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4199,7 +4399,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4212,7 +4412,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -4260,7 +4460,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4272,7 +4472,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4285,7 +4485,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -4312,7 +4512,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4324,7 +4524,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4337,7 +4537,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -4362,7 +4562,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4374,7 +4574,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4387,7 +4587,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 type ListValidatorsRequest struct {
@@ -4400,7 +4600,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4412,7 +4612,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4425,7 +4625,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -4444,7 +4644,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4456,7 +4656,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4469,7 +4669,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -4498,7 +4698,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4510,7 +4710,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4523,7 +4723,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -4603,7 +4803,7 @@ type ProfileRequest struct {
 
 func (x *ProfileRequest) Reset() {
 	*x = ProfileRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4615,7 +4815,7 @@ func (x *ProfileRequest) String() string {
 func (*ProfileRequest) ProtoMessage() {}
 
 func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4628,7 +4828,7 @@ func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileRequest.ProtoReflect.Descriptor instead.
 func (*ProfileRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ProfileRequest) GetTarget() string {
@@ -4662,7 +4862,7 @@ type ProfileResponse struct {
 
 func (x *ProfileResponse) Reset() {
 	*x = ProfileResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4674,7 +4874,7 @@ func (x *ProfileResponse) String() string {
 func (*ProfileResponse) ProtoMessage() {}
 
 func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4687,7 +4887,7 @@ func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileResponse.ProtoReflect.Descriptor instead.
 func (*ProfileResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ProfileResponse) GetProfile() []byte {
@@ -4703,7 +4903,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"?\n" +
 	"\rStatusRequest\x12.\n" +
-	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\x8e\n" +
+	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xbb\n" +
 	"\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
@@ -4734,7 +4934,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x13min_circuit_version\x18\x18 \x01(\rR\x11minCircuitVersion\x12W\n" +
 	"\x11expiring_pools_ms\x18\x19 \x03(\v2+.rpp.v1.StatusResponse.ExpiringPoolsMsEntryR\x0fexpiringPoolsMs\x12=\n" +
 	"\aunknown\x18\x1a \x03(\v2#.rpp.v1.StatusResponse.UnknownEntryR\aunknown\x12&\n" +
-	"\x06quorum\x18\x1b \x01(\v2\x0e.rpp.v1.QuorumR\x06quorum\x1a@\n" +
+	"\x06quorum\x18\x1b \x01(\v2\x0e.rpp.v1.QuorumR\x06quorum\x12+\n" +
+	"\bsettings\x18\x1c \x03(\v2\x0f.rpp.v1.SettingR\bsettings\x1a@\n" +
 	"\x12FrozenSinceMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aB\n" +
@@ -4743,7 +4944,21 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a:\n" +
 	"\fUnknownEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"`\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe9\x01\n" +
+	"\aSetting\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\x12<\n" +
+	"\tdiffering\x18\x03 \x03(\v2\x1e.rpp.v1.Setting.DifferingEntryR\tdiffering\x12\x1e\n" +
+	"\n" +
+	"unreported\x18\x04 \x03(\tR\n" +
+	"unreported\x12\x1a\n" +
+	"\bproposed\x18\x05 \x01(\tR\bproposed\x1a<\n" +
+	"\x0eDifferingEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x16\n" +
+	"\x14ApplySettingsRequest\"D\n" +
+	"\x15ApplySettingsResponse\x12+\n" +
+	"\bsettings\x18\x01 \x03(\v2\x0f.rpp.v1.SettingR\bsettings\"`\n" +
 	"\x06Quorum\x12\x16\n" +
 	"\x06voters\x18\x01 \x01(\rR\x06voters\x12\x1c\n" +
 	"\treachable\x18\x02 \x01(\rR\treachable\x12 \n" +
@@ -4821,7 +5036,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xed\x06\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\x9c\a\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -4855,7 +5070,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\asession\x18\x1f \x01(\bR\asession\x12#\n" +
 	"\routbound_only\x18  \x01(\bR\foutboundOnly\x12,\n" +
 	"\x06prover\x18! \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\x12/\n" +
-	"\x13unreachable_workers\x18\" \x03(\tR\x12unreachableWorkers\"\xd2\x02\n" +
+	"\x13unreachable_workers\x18\" \x03(\tR\x12unreachableWorkers\x12\x14\n" +
+	"\x05fault\x18# \x01(\tR\x05fault\x12\x17\n" +
+	"\ano_vote\x18$ \x01(\tR\x06noVote\"\xd2\x02\n" +
 	"\fProverReport\x12\x13\n" +
 	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x12\x19\n" +
 	"\bkey_hits\x18\x02 \x01(\x04R\akeyHits\x12\x1d\n" +
@@ -4952,9 +5169,10 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10SnapshotResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x14\n" +
-	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"2\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"N\n" +
 	"\rBackupRequest\x12!\n" +
-	"\fcircuit_blob\x18\x01 \x01(\fR\vcircuitBlob\"<\n" +
+	"\fcircuit_blob\x18\x01 \x01(\fR\vcircuitBlob\x12\x1a\n" +
+	"\bcontents\x18\x02 \x01(\rR\bcontents\"<\n" +
 	"\x0eBackupResponse\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\"P\n" +
@@ -5089,7 +5307,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vduration_ms\x18\x03 \x01(\x03R\n" +
 	"durationMs\"+\n" +
 	"\x0fProfileResponse\x12\x18\n" +
-	"\aprofile\x18\x01 \x01(\fR\aprofile2\x94\v\n" +
+	"\aprofile\x18\x01 \x01(\fR\aprofile2\xe2\v\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
 	"\aMembers\x12\x16.rpp.v1.MembersRequest\x1a\x17.rpp.v1.MembersResponse\"\x03\x90\x02\x01\x12F\n" +
@@ -5108,7 +5326,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0eListQuarantine\x12\x1d.rpp.v1.ListQuarantineRequest\x1a\x1e.rpp.v1.ListQuarantineResponse\"\x03\x90\x02\x01\x12O\n" +
 	"\x0eLiftQuarantine\x12\x1d.rpp.v1.LiftQuarantineRequest\x1a\x1e.rpp.v1.LiftQuarantineResponse\x12=\n" +
 	"\bFinalise\x12\x17.rpp.v1.FinaliseRequest\x1a\x18.rpp.v1.FinaliseResponse\x12L\n" +
-	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12Q\n" +
+	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12L\n" +
+	"\rApplySettings\x12\x1c.rpp.v1.ApplySettingsRequest\x1a\x1d.rpp.v1.ApplySettingsResponse\x12Q\n" +
 	"\rRequestIssuer\x12\x1c.rpp.v1.RequestIssuerRequest\x1a\x1d.rpp.v1.RequestIssuerResponse\"\x03\x90\x02\x01\x12C\n" +
 	"\n" +
 	"TakeIssuer\x12\x19.rpp.v1.TakeIssuerRequest\x1a\x1a.rpp.v1.TakeIssuerResponse\x12:\n" +
@@ -5134,179 +5353,188 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 75)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
-	(*Quorum)(nil),                     // 2: rpp.v1.Quorum
-	(*HealthFinding)(nil),              // 3: rpp.v1.HealthFinding
-	(*Admission)(nil),                  // 4: rpp.v1.Admission
-	(*Refusal)(nil),                    // 5: rpp.v1.Refusal
-	(*RequestIssuerRequest)(nil),       // 6: rpp.v1.RequestIssuerRequest
-	(*RequestIssuerResponse)(nil),      // 7: rpp.v1.RequestIssuerResponse
-	(*TakeIssuerRequest)(nil),          // 8: rpp.v1.TakeIssuerRequest
-	(*TakeIssuerResponse)(nil),         // 9: rpp.v1.TakeIssuerResponse
-	(*SetMinVersionRequest)(nil),       // 10: rpp.v1.SetMinVersionRequest
-	(*SetMinVersionResponse)(nil),      // 11: rpp.v1.SetMinVersionResponse
-	(*FinaliseRequest)(nil),            // 12: rpp.v1.FinaliseRequest
-	(*FinaliseResponse)(nil),           // 13: rpp.v1.FinaliseResponse
-	(*Queue)(nil),                      // 14: rpp.v1.Queue
-	(*ClassQueue)(nil),                 // 15: rpp.v1.ClassQueue
-	(*Decision)(nil),                   // 16: rpp.v1.Decision
-	(*Member)(nil),                     // 17: rpp.v1.Member
-	(*ProverReport)(nil),               // 18: rpp.v1.ProverReport
-	(*Device)(nil),                     // 19: rpp.v1.Device
-	(*MembersRequest)(nil),             // 20: rpp.v1.MembersRequest
-	(*MembersResponse)(nil),            // 21: rpp.v1.MembersResponse
-	(*CreateTokenRequest)(nil),         // 22: rpp.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 23: rpp.v1.CreateTokenResponse
-	(*ListTokensRequest)(nil),          // 24: rpp.v1.ListTokensRequest
-	(*ListTokensResponse)(nil),         // 25: rpp.v1.ListTokensResponse
-	(*Token)(nil),                      // 26: rpp.v1.Token
-	(*RevokeTokenRequest)(nil),         // 27: rpp.v1.RevokeTokenRequest
-	(*RevokeTokenResponse)(nil),        // 28: rpp.v1.RevokeTokenResponse
-	(*DrainRequest)(nil),               // 29: rpp.v1.DrainRequest
-	(*DrainResponse)(nil),              // 30: rpp.v1.DrainResponse
-	(*RemoveRequest)(nil),              // 31: rpp.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 32: rpp.v1.RemoveResponse
-	(*TransferLeadershipRequest)(nil),  // 33: rpp.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 34: rpp.v1.TransferLeadershipResponse
-	(*SnapshotRequest)(nil),            // 35: rpp.v1.SnapshotRequest
-	(*SnapshotResponse)(nil),           // 36: rpp.v1.SnapshotResponse
-	(*BackupRequest)(nil),              // 37: rpp.v1.BackupRequest
-	(*BackupResponse)(nil),             // 38: rpp.v1.BackupResponse
-	(*RestoreRequest)(nil),             // 39: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 40: rpp.v1.RestoreResponse
-	(*RestoreProofRequest)(nil),        // 41: rpp.v1.RestoreProofRequest
-	(*RestoreProofResponse)(nil),       // 42: rpp.v1.RestoreProofResponse
-	(*RotateGossipKeyRequest)(nil),     // 43: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 44: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 45: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 46: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 47: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 48: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 49: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 50: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 51: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 52: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 53: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 54: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 55: rpp.v1.KeyCoverage
-	(*KeyLoad)(nil),                    // 56: rpp.v1.KeyLoad
-	(*RotateRequest)(nil),              // 57: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 58: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 59: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 60: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 61: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 62: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 63: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 64: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 65: rpp.v1.ValidatorKeys
-	(*ProfileRequest)(nil),             // 66: rpp.v1.ProfileRequest
-	(*ProfileResponse)(nil),            // 67: rpp.v1.ProfileResponse
-	nil,                                // 68: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 69: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	nil,                                // 70: rpp.v1.StatusResponse.UnknownEntry
-	nil,                                // 71: rpp.v1.Device.RatesEntry
-	nil,                                // 72: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 73: rpp.v1.CoverageResponse.PreloadedMsEntry
-	nil,                                // 74: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 75: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 76: rpp.v1.Capacity
-	(*History)(nil),                    // 77: rpp.v1.History
-	(*Machine)(nil),                    // 78: rpp.v1.Machine
+	(*Setting)(nil),                    // 2: rpp.v1.Setting
+	(*ApplySettingsRequest)(nil),       // 3: rpp.v1.ApplySettingsRequest
+	(*ApplySettingsResponse)(nil),      // 4: rpp.v1.ApplySettingsResponse
+	(*Quorum)(nil),                     // 5: rpp.v1.Quorum
+	(*HealthFinding)(nil),              // 6: rpp.v1.HealthFinding
+	(*Admission)(nil),                  // 7: rpp.v1.Admission
+	(*Refusal)(nil),                    // 8: rpp.v1.Refusal
+	(*RequestIssuerRequest)(nil),       // 9: rpp.v1.RequestIssuerRequest
+	(*RequestIssuerResponse)(nil),      // 10: rpp.v1.RequestIssuerResponse
+	(*TakeIssuerRequest)(nil),          // 11: rpp.v1.TakeIssuerRequest
+	(*TakeIssuerResponse)(nil),         // 12: rpp.v1.TakeIssuerResponse
+	(*SetMinVersionRequest)(nil),       // 13: rpp.v1.SetMinVersionRequest
+	(*SetMinVersionResponse)(nil),      // 14: rpp.v1.SetMinVersionResponse
+	(*FinaliseRequest)(nil),            // 15: rpp.v1.FinaliseRequest
+	(*FinaliseResponse)(nil),           // 16: rpp.v1.FinaliseResponse
+	(*Queue)(nil),                      // 17: rpp.v1.Queue
+	(*ClassQueue)(nil),                 // 18: rpp.v1.ClassQueue
+	(*Decision)(nil),                   // 19: rpp.v1.Decision
+	(*Member)(nil),                     // 20: rpp.v1.Member
+	(*ProverReport)(nil),               // 21: rpp.v1.ProverReport
+	(*Device)(nil),                     // 22: rpp.v1.Device
+	(*MembersRequest)(nil),             // 23: rpp.v1.MembersRequest
+	(*MembersResponse)(nil),            // 24: rpp.v1.MembersResponse
+	(*CreateTokenRequest)(nil),         // 25: rpp.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 26: rpp.v1.CreateTokenResponse
+	(*ListTokensRequest)(nil),          // 27: rpp.v1.ListTokensRequest
+	(*ListTokensResponse)(nil),         // 28: rpp.v1.ListTokensResponse
+	(*Token)(nil),                      // 29: rpp.v1.Token
+	(*RevokeTokenRequest)(nil),         // 30: rpp.v1.RevokeTokenRequest
+	(*RevokeTokenResponse)(nil),        // 31: rpp.v1.RevokeTokenResponse
+	(*DrainRequest)(nil),               // 32: rpp.v1.DrainRequest
+	(*DrainResponse)(nil),              // 33: rpp.v1.DrainResponse
+	(*RemoveRequest)(nil),              // 34: rpp.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 35: rpp.v1.RemoveResponse
+	(*TransferLeadershipRequest)(nil),  // 36: rpp.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 37: rpp.v1.TransferLeadershipResponse
+	(*SnapshotRequest)(nil),            // 38: rpp.v1.SnapshotRequest
+	(*SnapshotResponse)(nil),           // 39: rpp.v1.SnapshotResponse
+	(*BackupRequest)(nil),              // 40: rpp.v1.BackupRequest
+	(*BackupResponse)(nil),             // 41: rpp.v1.BackupResponse
+	(*RestoreRequest)(nil),             // 42: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 43: rpp.v1.RestoreResponse
+	(*RestoreProofRequest)(nil),        // 44: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 45: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 46: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 47: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 48: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 49: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 50: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 51: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 52: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 53: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 54: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 55: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 56: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 57: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 58: rpp.v1.KeyCoverage
+	(*KeyLoad)(nil),                    // 59: rpp.v1.KeyLoad
+	(*RotateRequest)(nil),              // 60: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 61: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 62: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 63: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 64: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 65: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 66: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 67: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 68: rpp.v1.ValidatorKeys
+	(*ProfileRequest)(nil),             // 69: rpp.v1.ProfileRequest
+	(*ProfileResponse)(nil),            // 70: rpp.v1.ProfileResponse
+	nil,                                // 71: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 72: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	nil,                                // 73: rpp.v1.StatusResponse.UnknownEntry
+	nil,                                // 74: rpp.v1.Setting.DifferingEntry
+	nil,                                // 75: rpp.v1.Device.RatesEntry
+	nil,                                // 76: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 77: rpp.v1.CoverageResponse.PreloadedMsEntry
+	nil,                                // 78: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 79: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 80: rpp.v1.Capacity
+	(*History)(nil),                    // 81: rpp.v1.History
+	(*Machine)(nil),                    // 82: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	75, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
-	17, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	14, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	16, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	55, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	76, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
-	3,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	68, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
-	4,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	77, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
-	69, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	70, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
-	2,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
-	5,  // 13: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
-	5,  // 14: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	15, // 15: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	19, // 16: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	78, // 17: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	3,  // 18: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	18, // 19: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
-	71, // 20: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	72, // 21: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	17, // 22: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	26, // 23: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	47, // 24: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	55, // 25: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	55, // 26: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	54, // 27: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	73, // 28: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
-	74, // 29: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	56, // 30: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
-	65, // 31: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	65, // 32: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 33: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	20, // 34: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	22, // 35: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	24, // 36: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	27, // 37: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	29, // 38: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	31, // 39: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	33, // 40: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	35, // 41: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	37, // 42: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	39, // 43: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	41, // 44: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
-	43, // 45: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	45, // 46: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	48, // 47: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	12, // 48: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	10, // 49: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	6,  // 50: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	8,  // 51: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	66, // 52: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
-	50, // 53: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	52, // 54: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	57, // 55: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	59, // 56: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	61, // 57: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	63, // 58: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 59: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	21, // 60: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	23, // 61: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	25, // 62: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	28, // 63: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	30, // 64: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	32, // 65: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	34, // 66: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	36, // 67: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	38, // 68: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	40, // 69: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	42, // 70: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
-	44, // 71: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	46, // 72: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	49, // 73: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	13, // 74: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	11, // 75: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	7,  // 76: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	9,  // 77: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	67, // 78: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
-	51, // 79: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	53, // 80: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	58, // 81: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	60, // 82: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	62, // 83: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	64, // 84: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	59, // [59:85] is the sub-list for method output_type
-	33, // [33:59] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	33, // [33:33] is the sub-list for extension extendee
-	0,  // [0:33] is the sub-list for field type_name
+	79, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	20, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	17, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	19, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	58, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	80, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	6,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
+	71, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	7,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
+	81, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	72, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	73, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
+	5,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
+	2,  // 13: rpp.v1.StatusResponse.settings:type_name -> rpp.v1.Setting
+	74, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
+	2,  // 15: rpp.v1.ApplySettingsResponse.settings:type_name -> rpp.v1.Setting
+	8,  // 16: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	8,  // 17: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	18, // 18: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	22, // 19: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	82, // 20: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	6,  // 21: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	21, // 22: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
+	75, // 23: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	76, // 24: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	20, // 25: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	29, // 26: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	50, // 27: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	58, // 28: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	58, // 29: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	57, // 30: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	77, // 31: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
+	78, // 32: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	59, // 33: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
+	68, // 34: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	68, // 35: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 36: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	23, // 37: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	25, // 38: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	27, // 39: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	30, // 40: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	32, // 41: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	34, // 42: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	36, // 43: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	38, // 44: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	40, // 45: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	42, // 46: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	44, // 47: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	46, // 48: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	48, // 49: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	51, // 50: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	15, // 51: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	13, // 52: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	3,  // 53: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
+	9,  // 54: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	11, // 55: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	69, // 56: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
+	53, // 57: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	55, // 58: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	60, // 59: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	62, // 60: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	64, // 61: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	66, // 62: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 63: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	24, // 64: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	26, // 65: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	28, // 66: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	31, // 67: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	33, // 68: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	35, // 69: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	37, // 70: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	39, // 71: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	41, // 72: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	43, // 73: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	45, // 74: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	47, // 75: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	49, // 76: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	52, // 77: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	16, // 78: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	14, // 79: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	4,  // 80: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
+	10, // 81: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	12, // 82: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	70, // 83: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
+	54, // 84: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	56, // 85: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	61, // 86: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	63, // 87: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	65, // 88: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	67, // 89: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	63, // [63:90] is the sub-list for method output_type
+	36, // [36:63] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -5315,14 +5543,14 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[57].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[60].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   75,
+			NumMessages:   79,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -78,6 +78,9 @@ const (
 	// ClusterServiceSetMinVersionProcedure is the fully-qualified name of the ClusterService's
 	// SetMinVersion RPC.
 	ClusterServiceSetMinVersionProcedure = "/rpp.v1.ClusterService/SetMinVersion"
+	// ClusterServiceApplySettingsProcedure is the fully-qualified name of the ClusterService's
+	// ApplySettings RPC.
+	ClusterServiceApplySettingsProcedure = "/rpp.v1.ClusterService/ApplySettings"
 	// ClusterServiceRequestIssuerProcedure is the fully-qualified name of the ClusterService's
 	// RequestIssuer RPC.
 	ClusterServiceRequestIssuerProcedure = "/rpp.v1.ClusterService/RequestIssuer"
@@ -130,6 +133,9 @@ type ClusterServiceClient interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
+	// ApplySettings applies each cluster setting for which every voter has the same value. This is needed only for a
+	// value that no operator has edited, such as the retention with which the voters joined.
+	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -256,6 +262,12 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
 			connect.WithClientOptions(opts...),
 		),
+		applySettings: connect.NewClient[v1.ApplySettingsRequest, v1.ApplySettingsResponse](
+			httpClient,
+			baseURL+ClusterServiceApplySettingsProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("ApplySettings")),
+			connect.WithClientOptions(opts...),
+		),
 		requestIssuer: connect.NewClient[v1.RequestIssuerRequest, v1.RequestIssuerResponse](
 			httpClient,
 			baseURL+ClusterServiceRequestIssuerProcedure,
@@ -297,6 +309,7 @@ type clusterServiceClient struct {
 	liftQuarantine     *connect.Client[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse]
 	finalise           *connect.Client[v1.FinaliseRequest, v1.FinaliseResponse]
 	setMinVersion      *connect.Client[v1.SetMinVersionRequest, v1.SetMinVersionResponse]
+	applySettings      *connect.Client[v1.ApplySettingsRequest, v1.ApplySettingsResponse]
 	requestIssuer      *connect.Client[v1.RequestIssuerRequest, v1.RequestIssuerResponse]
 	takeIssuer         *connect.Client[v1.TakeIssuerRequest, v1.TakeIssuerResponse]
 	profile            *connect.Client[v1.ProfileRequest, v1.ProfileResponse]
@@ -387,6 +400,11 @@ func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *connect.R
 	return c.setMinVersion.CallUnary(ctx, req)
 }
 
+// ApplySettings calls rpp.v1.ClusterService.ApplySettings.
+func (c *clusterServiceClient) ApplySettings(ctx context.Context, req *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {
+	return c.applySettings.CallUnary(ctx, req)
+}
+
 // RequestIssuer calls rpp.v1.ClusterService.RequestIssuer.
 func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
 	return c.requestIssuer.CallUnary(ctx, req)
@@ -430,6 +448,9 @@ type ClusterServiceHandler interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
+	// ApplySettings applies each cluster setting for which every voter has the same value. This is needed only for a
+	// value that no operator has edited, such as the retention with which the voters joined.
+	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -552,6 +573,12 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterServiceApplySettingsHandler := connect.NewUnaryHandler(
+		ClusterServiceApplySettingsProcedure,
+		svc.ApplySettings,
+		connect.WithSchema(clusterServiceMethods.ByName("ApplySettings")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterServiceRequestIssuerHandler := connect.NewUnaryHandler(
 		ClusterServiceRequestIssuerProcedure,
 		svc.RequestIssuer,
@@ -607,6 +634,8 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceFinaliseHandler.ServeHTTP(w, r)
 		case ClusterServiceSetMinVersionProcedure:
 			clusterServiceSetMinVersionHandler.ServeHTTP(w, r)
+		case ClusterServiceApplySettingsProcedure:
+			clusterServiceApplySettingsHandler.ServeHTTP(w, r)
 		case ClusterServiceRequestIssuerProcedure:
 			clusterServiceRequestIssuerHandler.ServeHTTP(w, r)
 		case ClusterServiceTakeIssuerProcedure:
@@ -688,6 +717,10 @@ func (UnimplementedClusterServiceHandler) Finalise(context.Context, *connect.Req
 
 func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetMinVersion is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ApplySettings is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {

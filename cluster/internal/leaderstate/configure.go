@@ -1,0 +1,27 @@
+package leaderstate
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"rpp-node/scheduler"
+)
+
+// errNewHeartbeat ends a session, because a worker learns the interval of its heartbeats only when a session begins.
+var errNewHeartbeat = errors.New("the interval between heartbeats has changed")
+
+// Configure replaces the term's settings. The scheduler's configuration must be valid.
+func (t *Term) Configure(c scheduler.Config, heartbeat time.Duration) {
+	if c != t.cfg.Scheduler {
+		t.cfg.Scheduler = c
+		t.step(scheduler.Configured{Config: c})
+	}
+	if heartbeat != t.cfg.Heartbeat {
+		t.cfg.Heartbeat = heartbeat
+		for _, worker := range slices.Sorted(maps.Keys(t.sessions)) {
+			t.do(Close{t.sessions[worker], errNewHeartbeat})
+		}
+	}
+}

@@ -1,0 +1,11 @@
+// Package settings defines the cluster settings: the configuration keys of which one value applies to the whole cluster.
+//
+// Every voter has these keys in its configuration file, and reports its values to the leader as a Proposal. Decide
+// computes the cluster's values from the present values and the proposals. It is a pure function with these rules:
+//
+//   - A safer value applies as soon as one voter has it. A value is safer if it deletes, fails and refuses less.
+//   - Any other value applies only when every voter has it, and an operator has edited it on at least one voter.
+//
+// An election, a join, a removal or a recovery therefore never makes a setting less safe. A Record on each voter's
+// disk tells which values were edited. docs/configuration.md describes the rules for operators.
+package settings

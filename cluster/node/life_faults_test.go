@@ -1,0 +1,98 @@
+package node
+
+import (
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fsm"
+)
+
+const keptFor = 365 * day
+
+// differentSettings gives the founder a year's retention. Every other voter has a shorter retention and its own limit
+// on jobs, as if its operator had forgotten the cluster's values.
+func differentSettings(seed uint64) func(*config.Config) {
+	return func(c *config.Config) {
+		if c.Node.Name == "voter-1" {
+			c.Store.KeepProofs = config.Duration(keptFor)
+			return
+		}
+		random := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.Name)))))
+		retentions := []config.Duration{c.Store.KeepProofs, config.Duration(time.Hour), config.Duration(time.Minute)}
+		c.Store.KeepProofs = retentions[random.IntN(len(retentions))]
+		var number int
+		_, _ = fmt.Sscanf(c.Node.Name, "voter-%d", &number)
+		c.Limits.TenantJobs = 1 + number
+	}
+}
+
+// checkSettings expects the founder's settings, because no story edits a configuration.
+func (s *story) checkSettings() {
+	var got fsm.Configuration
+	s.node(s.awaitLeader()).machine.View(func(state *fsm.State) { got = state.Configuration() })
+	if got.RetentionMS != keptFor.Milliseconds() || int(got.JobsPerTenantMax) != config.Default().Limits.TenantJobs {
+		s.fail("retention: the cluster's settings have become %+v", got)
+	}
+}
+
+// lateMajority has a voter miss a replacement, and return only when the third voter has died. It must vote for the
+// newcomer, although its log has never named that voter.
+func (s *story) lateMajority() {
+	absent := pick(s, s.voters())
+	s.kill(absent)
+	s.replaceVoter()
+	s.setTenant()
+	third := s.running()[1]
+	s.kill(third)
+	s.start(absent)
+	s.until("election: two intact voters of three have a leader", func() error {
+		if s.leading() == nil {
+			return fmt.Errorf("%v elect no leader", s.running())
+		}
+		return nil
+	})
+	s.job()
+	s.start(third)
+}
+
+// diskFails destroys the Raft store of a voter that was shut down. The cluster must name the fault, and the operator then
+// replaces the voter.
+func (s *story) diskFails() {
+	broken := pick(s, s.voters())
+	s.stop(broken)
+	files, err := filepath.Glob(filepath.Join(s.data(broken), "raft", "MANIFEST-*"))
+	check(s.t, err)
+	for _, file := range files {
+		check(s.t, os.WriteFile(file, []byte("not a manifest"), 0o600))
+	}
+	if s.tryOpen(broken) == nil {
+		s.fatal(fmt.Errorf("%s has started with a damaged Raft store", broken))
+	}
+	s.until("health names the fault", func() error {
+		status, err := s.node(s.awaitLeader()).ClusterStatus(s.ctx)
+		if reasons := strings.Join(status.GetReasons(), "; "); err == nil && !strings.Contains(reasons, broken+" has stopped on a fault") {
+			err = fmt.Errorf("the cluster is %s: %s", status.Health, reasons)
+		}
+		return err
+	})
+	s.addVoter()
+	s.removeVoter(broken)
+}
+
+// fileDamaged flips a bit in a small file that a voter can do without.
+func (s *story) fileDamaged() {
+	name := pick(s, s.voters())
+	s.kill(name)
+	file := filepath.Join(s.data(name), pick(s, []string{"identity/trust.bin", "settings.json"}))
+	content, err := os.ReadFile(file)
+	check(s.t, err)
+	content[s.random.IntN(len(content))] ^= 1 << s.random.IntN(8)
+	check(s.t, os.WriteFile(file, content, 0o600))
+	s.start(name)
+}
