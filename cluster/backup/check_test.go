@@ -66,7 +66,7 @@ func newSample(t testing.TB, released bool, blobs [][]byte, lost ...[]byte) *sam
 		out.blobs[fsm.DigestOf(blob)] = blob
 	}
 	d := &Draft{state: wrap(t, snapshot.Bytes())}
-	d.plan(s, true)
+	d.plan(s, raft.AllFiles)
 	written, err := d.write(&file, nil, func(item *Item) ([]byte, error) {
 		out.starts[item.Digest] = file.Len() + recordHeadBytes
 		return out.blobs[item.Digest], nil
@@ -258,7 +258,7 @@ func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 	s, err := decodeState(snapshot)
 	must(t, err)
 	d := &Draft{state: wrap(t, snapshot)}
-	d.plan(s, false)
+	d.plan(s, raft.NeededFiles)
 	written, err := d.write(io.Discard, nil, func(*Item) ([]byte, error) { return nil, nil })
 	must(t, err)
 	var jobs []fsm.JobID
@@ -275,7 +275,7 @@ func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 	if !slices.Equal(heads, []string{"größe"}) {
 		t.Errorf("it lacks the heads of %q", heads)
 	}
-	if d.plan(s, true); CountProofs(d.items) != 3 {
+	if d.plan(s, raft.AllFiles); CountProofs(d.items) != 3 {
 		t.Errorf("a backup with all proofs has %d proofs, want 3", CountProofs(d.items))
 	}
 }

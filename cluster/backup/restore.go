@@ -26,6 +26,12 @@ type Restored struct {
 // Restore sends a cluster the intact files that it lacks, and then replaces its state. It changes nothing if the check
 // that made the report has refused the backup.
 func (c Client) Restore(ctx context.Context, r *Report) (*Restored, error) {
+	if r.refusal != nil {
+		return nil, r.refusal
+	}
+	if theirs, ours := r.State.Cluster(), c.Operator.Identity.Cluster; theirs != ours { // The leader checks this only after the uploads.
+		return nil, fault.New(fault.CodeBackup, "the backup belongs to cluster %q, but this is cluster %q", theirs, ours)
+	}
 	out := &Restored{}
 	err := r.EachIntact(func(item *Item) error {
 		sent, err := c.supply(ctx, r, item)

@@ -50,7 +50,11 @@ type Written struct {
 // Begin downloads the state. With allProofs, the backup gets all released proofs, and not only those that histories
 // and unfinished aggregations need.
 func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
-	b, err := c.download(ctx, &rppv1.BackupRequest{})
+	contents := raft.NeededFiles
+	if allProofs {
+		contents = raft.AllFiles
+	}
+	b, err := c.download(ctx, &rppv1.BackupRequest{Contents: uint32(contents)})
 	if err != nil {
 		return nil, err
 	}
@@ -61,24 +65,24 @@ func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
 	s, err := decodeState(d.state.State)
 	if errors.Is(err, ErrNewer) && !allProofs {
 		d.Unreadable, d.Secret = err, true
+		d.state.Announce(raft.Unannounced)
 		return d, nil
 	} else if err != nil {
 		return nil, err
 	}
 	d.Secret = len(s.Circuits("")) > 0
-	d.plan(s, allProofs)
+	d.plan(s, contents)
 	return d, nil
 }
 
-// plan chooses the files that follow the state, and announces them.
-func (d *Draft) plan(s *fsm.State, allProofs bool) {
-	contents := raft.NeededFiles
-	if allProofs {
-		contents = raft.AllFiles
+// plan chooses the files that follow the state, and announces them. The leader has normally written the same
+// announcement, so that its audit record has the digest of the file. A leader of an earlier release has not.
+func (d *Draft) plan(s *fsm.State, contents raft.Contents) {
+	d.items = inventoryOf(s).wanted(contents)
+	if contents == raft.NeededFiles && len(d.items) == 0 {
+		contents = raft.Unannounced
 	}
-	if d.items = inventoryOf(s).wanted(contents); allProofs || len(d.items) > 0 {
-		d.state.Announce(contents)
-	}
+	d.state.Announce(contents)
 }
 
 // Write downloads the other files, and writes the backup. If it fails, no check accepts what it has written to w.

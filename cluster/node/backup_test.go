@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,6 +28,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
+	"rpp-node/store/audit"
 )
 
 // backedUp returns a cluster of one voter with three proofs, and its backup.
@@ -65,23 +68,63 @@ func (b *savedBackup) damages() (list []damage) {
 	return list
 }
 
-// wantProofs checks that a cluster serves every proof that the damage has spared, and reports the others as lost.
-func (b *savedBackup) wantProofs(ctx context.Context, t *testing.T, c *caller.Caller, d damage) {
+// wantProofs checks that a voter has every proof that the damage has spared, and reports the others as lost. A voter
+// verifies each proof that it serves, which is slow, so the proofs are downloaded only for damage at a boundary.
+func (b *savedBackup) wantProofs(ctx context.Context, t *testing.T, n *Node, c *caller.Caller, d damage) {
 	t.Helper()
 	for i, p := range b.proofs {
-		if d.spares(p) {
-			got, err := c.FetchFile(ctx, p.job[:], nil)
-			if err != nil || !bytes.Equal(got, b.file[p.start:p.end]) {
-				t.Fatalf("damage %+v: proof %d has not come back: %v", d, i, err)
+		resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: p.job[:]}))
+		check(t, err)
+		job := resp.Msg.Job
+		if !d.spares(p) {
+			if job.Code != string(fault.CodeLost) {
+				t.Fatalf("damage %+v: job %d has the code %q, want %s", d, i, job.Code, fault.CodeLost)
 			}
 			continue
 		}
-		resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: p.job[:]}))
-		check(t, err)
-		if code := resp.Msg.Job.Code; code != string(fault.CodeLost) {
-			t.Fatalf("damage %+v: job %d has the code %q, want %s", d, i, code, fault.CodeLost)
+		got, err := n.stores.Artifacts.Get(b.digestOf(p))
+		if err == nil && slices.Contains(b.boundaries(), d.at) {
+			got, err = c.FetchFile(ctx, p.job[:], nil)
+		}
+		if err != nil || job.State != rppv1.JobState_JOB_STATE_RELEASED || !bytes.Equal(got, b.file[p.start:p.end]) {
+			t.Fatalf("damage %+v: proof %d has not come back, and its job is %s: %v", d, i, job.State, err)
 		}
 	}
+}
+
+func TestAuditRecordHasThePrintedDigest(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		l, saved := backedUp(t)
+		time.Sleep(time.Second)
+		log := l.node("voter-1").Audit()
+		records, err := log.Scan(1, int(log.Head().Sequence))
+		check(t, err)
+		if !slices.ContainsFunc(records, func(r audit.Record) bool {
+			return r.Action == "cluster.backup" && strings.Contains(fmt.Sprint(r), saved.digest)
+		}) {
+			t.Errorf("no record of the backup has the digest %s", saved.digest)
+		}
+	})
+}
+
+// A backup says which proof it lacks, and its digest is accepted nevertheless.
+func TestBackupOfALostProof(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		l, whole := backedUp(t)
+		lost := whole.proofs[0]
+		l.eraseFiles("voter-1", whole.digestOf(lost))
+		saved, err := saveBackup(l.ctx, l.op)
+		check(t, err)
+		f, err := backup.Open(bytes.NewReader(saved.file))
+		check(t, err)
+		report, err := f.Check(backup.Options{Digest: saved.digest})
+		check(t, err)
+		if len(report.Intact) != 2 || len(report.Missing) != 1 || report.Missing[0].Jobs[0] != lost.job {
+			t.Errorf("the backup has %d proofs, and lacks %v", len(report.Intact), report.Missing)
+		}
+	})
 }
 
 func TestRestoreOfADamagedBackup(t *testing.T) {
@@ -110,7 +153,7 @@ func TestRestoreOfADamagedBackup(t *testing.T) {
 			}
 			if d.at >= saved.stateEnd {
 				check(t, restoreFile(l.ctx, l.op, bad, backup.Options{Digest: saved.digest, SkipDamaged: true}))
-				saved.wantProofs(l.ctx, t, acme, d)
+				saved.wantProofs(l.ctx, t, n, acme, d)
 			}
 		}
 	})
@@ -152,8 +195,7 @@ func TestRecoveryFromADamagedBackup(t *testing.T) {
 			}
 			check(t, l.recoverFrom(name, bad, bootstrap.Recovery{Check: backup.Options{Digest: saved.digest, SkipDamaged: true}}))
 			acme := l.caller(l.data("acme"), true, l.open(name).APIAddress())
-			l.leader()
-			saved.wantProofs(l.ctx, t, acme, d)
+			saved.wantProofs(l.ctx, t, l.leader(), acme, d)
 			acme.Close()
 			l.kill(name)
 			check(t, os.RemoveAll(l.data(name)))

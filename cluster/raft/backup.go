@@ -82,6 +82,11 @@ func (n *Node) newest() (*hraft.SnapshotMeta, io.ReadCloser, error) {
 
 // Backup writes the state as a file that Restore reads: docs/formats/raft-backup.md.
 func (n *Node) Backup(ctx context.Context, w io.Writer) (index uint64, err error) {
+	return n.BackupAnnouncing(ctx, w, Unannounced)
+}
+
+// BackupAnnouncing is Backup for a caller that appends files to the state.
+func (n *Node) BackupAnnouncing(ctx context.Context, w io.Writer, contents Contents) (index uint64, err error) {
 	meta, r, err := n.snapshot(ctx)
 	if err != nil {
 		return 0, err
@@ -91,7 +96,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) (index uint64, err error
 	head = binary.LittleEndian.AppendUint32(head, backupVersion)
 	head = binary.LittleEndian.AppendUint64(head, meta.Index)
 	head = binary.LittleEndian.AppendUint32(head, uint32(meta.Term))
-	head = binary.LittleEndian.AppendUint32(head, uint32(Unannounced))
+	head = binary.LittleEndian.AppendUint32(head, uint32(contents))
 	head = binary.LittleEndian.AppendUint64(head, uint64(meta.Size))
 	h := blake3.New()
 	both := io.MultiWriter(w, h)
@@ -238,7 +243,7 @@ func copyState(w io.Writer, r io.Reader, head []byte, size int64) error {
 	case found != size+blake3Bytes:
 		return fmt.Errorf("%w: state: expected %d bytes and a digest, but found %d bytes", ErrBackup, size, found)
 	case !bytes.Equal(h.Sum(nil), digest.Bytes()):
-		return fmt.Errorf("%w: digest: the file is damaged", ErrBackup)
+		return fmt.Errorf("%w: digest: the state is damaged", ErrBackup)
 	}
 	return nil
 }

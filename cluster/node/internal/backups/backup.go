@@ -51,17 +51,24 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.Bac
 	if len(req.CircuitBlob) != 0 {
 		return bs.backupCircuitBlob(ctx, caller, req.CircuitBlob, send)
 	}
+	contents := raft.Contents(req.Contents)
+	if contents > raft.AllFiles {
+		return fault.New(fault.CodeField, "contents: is %d, but must be at most %d", contents, raft.AllFiles)
+	}
 	// A leader that was deposed and does not know it yet lacks the jobs that its successor has accepted.
 	if err := bs.Commit.Linearize(ctx); err != nil {
 		return err
 	}
 	bs.Authority.RecordRoots(ctx)
+	if contents == raft.NeededFiles && !bs.needsFiles() {
+		contents = raft.Unannounced
+	}
 	sum := blake3.New()
 	w := &sender{send: func(b []byte) error {
 		sum.Write(b)
 		return send(&rppv1.BackupResponse{Data: b})
 	}}
-	index, err := bs.Raft.Backup(ctx, w)
+	index, err := bs.Raft.BackupAnnouncing(ctx, w, contents)
 	if err == nil {
 		err = w.flush()
 	}
@@ -70,6 +77,12 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.Bac
 	}
 	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(index), "digest", hex.EncodeToString(sum.Sum(nil)))
 	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil)})
+}
+
+// needsFiles reports whether files follow the state even in a backup without all proofs.
+func (bs *Service) needsFiles() (needs bool) {
+	bs.Machine.View(func(s *fsm.State) { needs = len(s.Circuits("")) > 0 || len(s.NeededProofs()) > 0 })
+	return needs
 }
 
 func (bs *Service) backupCircuitBlob(ctx context.Context, caller api.Caller, digest []byte, send func(*rppv1.BackupResponse) error) error {
