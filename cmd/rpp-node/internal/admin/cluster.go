@@ -10,6 +10,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/rpp-node/internal/backups"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -30,9 +31,9 @@ type ClusterCmd struct {
 	Settings   clusterSettingsCmd   `cmd:"" help:"Show the settings that apply to the whole cluster, and the voters that have other values."`
 	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
-	Backup     backupCmd            `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
-	Verify     verifyBackupCmd      `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
-	Restore    restoreCmd           `cmd:"" help:"Replace the cluster's replicated state with a backup."`
+	Backup     backups.BackupCmd    `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
+	Verify     backups.VerifyCmd    `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
+	Restore    backups.RestoreCmd   `cmd:"" help:"Replace the cluster's replicated state with a backup."`
 	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that encrypts gossip, the membership messages between nodes."`
 	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`
 	Control    controlCmd           `cmd:"" name:"dual-control" help:"Require two users to approve dangerous commands, and approve or reject requests."`

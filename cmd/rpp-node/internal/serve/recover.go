@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
+	"rpp-node/cmd/rpp-node/internal/backups"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
@@ -31,7 +32,7 @@ type RecoverCmd struct {
 
 	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
 
-	admin.BackupFlags
+	backups.CheckFlags
 	admin.PassphraseFlag
 	JSON bool `help:"Print the result as JSON."`
 }
@@ -69,7 +70,7 @@ type recoverResult struct {
 	OperatorsRemoved []string `json:"operators_removed"`
 	OperatorsKept    []string `json:"operators_kept"`
 
-	admin.BackupFindings
+	backups.Findings
 }
 
 // lostJob is a job that has to be submitted again.
@@ -99,7 +100,7 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return fmt.Errorf("--root: %w", err)
 	}
-	f, err := c.OpenBackup(e, c.Backup)
+	f, err := c.Open(e, c.Backup)
 	if err != nil {
 		return fmt.Errorf("--backup: %w", err)
 	}
@@ -127,7 +128,7 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r.BackupFindings = admin.FindingsOf(got.Backup)
+	r.Findings = backups.FindingsOf(got.Backup)
 	r.Warn(e.Err)
 	c.warnOfOperators(e.Err, got)
 	if !got.RootChecked {

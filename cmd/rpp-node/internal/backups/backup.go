@@ -1,4 +1,4 @@
-package admin
+package backups
 
 import (
 	"context"
@@ -10,20 +10,19 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// backupCmd writes the replicated state to a file.
-type backupCmd struct {
+// BackupCmd writes the replicated state to a file.
+type BackupCmd struct {
 	remote.Flags
 	Out    string `short:"o" help:"File to write the backup to." required:"" type:"output"`
 	Proofs bool   `help:"Include the released proofs, so that 'cluster restore' and 'rpp-node recover' can restore them too."`
 }
 
-func (c *backupCmd) Help() string {
+func (c *BackupCmd) Help() string {
 	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
 		"proofs. It contains the tenants' registered circuits, unencrypted. It contains the heads of histories, and " +
 		"the proofs that unfinished aggregations need. With --proofs, it also contains all other " +
@@ -45,14 +44,14 @@ type backupResult struct {
 	Lacks    *int   `json:"proofs_missing,omitempty"`
 	Returned int    `json:"proofs_restored,omitempty"` // that the cluster no longer had
 	Lost     uint32 `json:"jobs_lost,omitempty"`
-	BackupFindings
+	Findings
 }
 
 func backupClient(f *remote.Flags, operator *caller.Caller) backup.Client {
 	return backup.Client{Operator: operator, Timeout: max(f.Timeout, remote.LongTimeout)}
 }
 
-func (c *backupCmd) Run(e *cli.Env) error {
+func (c *BackupCmd) Run(e *cli.Env) error {
 	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
 		written, err := c.write(ctx, e, backupClient(&c.Flags, to))
 		if err != nil {
@@ -79,7 +78,7 @@ func (c *backupCmd) Run(e *cli.Env) error {
 	})
 }
 
-func (c *backupCmd) write(ctx context.Context, e *cli.Env, client backup.Client) (written *backup.Written, _ error) {
+func (c *BackupCmd) write(ctx context.Context, e *cli.Env, client backup.Client) (written *backup.Written, _ error) {
 	draft, err := client.Begin(ctx, c.Proofs)
 	if err != nil {
 		return nil, err
@@ -99,60 +98,4 @@ func (c *backupCmd) write(ctx context.Context, e *cli.Env, client backup.Client)
 		return err
 	})
 	return written, err
-}
-
-// restoreCmd is 'rpp-node cluster restore', which replaces the replicated state with a backup.
-type restoreCmd struct {
-	remote.Flags
-	File string `arg:"" help:"Backup file, written by 'cluster backup', or - for standard input." type:"path"`
-	BackupFlags
-	Yes bool `help:"Confirm that everything that happened after the backup will be discarded. The command does nothing without this flag."`
-}
-
-func (c *restoreCmd) Help() string {
-	return "The command first checks the whole backup, as 'cluster verify-backup' does, and changes nothing if it is damaged.\n\n" +
-		"Proofs that the cluster has deleted are restored if the backup was made with --proofs. A job whose proof " +
-		"or witness no longer exists fails with C410-lost, and can be submitted again. The restore does not change" +
-		" members, quarantines or voting keys.\n\nExamples:\n  rpp-node cluster restore cluster.backup --yes " +
-		"--data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
-}
-
-func (c *restoreCmd) Run(e *cli.Env) error {
-	if !c.Yes {
-		return exit.UsageError(fmt.Errorf("a restore discards everything that happened after the backup: add --yes to confirm"))
-	}
-	f, err := c.OpenBackup(e, c.File)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	report, err := f.check()
-	if err != nil {
-		return err
-	}
-	r := backupResult{File: c.File, Bytes: int64(len(f.Restorable)), Digest: report.Digest.String(), BackupFindings: FindingsOf(report)}
-	r.Warn(e.Err)
-	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
-		got, err := backupClient(&c.Flags, to).Restore(ctx, report)
-		f.Notes.Clear()
-		if err != nil {
-			return err
-		}
-		if got.StateOnly {
-			fmt.Fprintln(e.Err, "warning: the cluster runs an older version that cannot restore proofs. Restore again after the upgrade.")
-		}
-		r.Index, r.Jobs, r.Lost, r.Returned = got.Index, got.Jobs, got.Lost, got.Proofs
-		if r.Lost > 0 {
-			fmt.Fprintf(e.Err, "warning: %s failed with %s, because the proof or the witness is lost. Submit each such job again; "+
-				"'rpp-node jobs list --state failed' lists them.\n", output.Count(r.Lost, "job"), fault.CodeLost)
-		}
-		if c.JSON {
-			return output.WriteJSON(e.Out, &r)
-		}
-		if r.Returned > 0 {
-			fmt.Fprintf(e.Out, "%s %s restored from the backup\n", output.Count(r.Returned, "proof"), output.Agree(r.Returned, "was", "were"))
-		}
-		_, err = fmt.Fprintf(e.Out, "restored %s: %s, applied up to index %d\n", r.File, output.Count(r.Jobs, "job"), r.Index)
-		return err
-	})
 }

@@ -1,0 +1,83 @@
+package backups
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"time"
+
+	"rpp-node/cluster/backup"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// VerifyCmd is 'rpp-node cluster verify-backup', which checks a backup without a cluster.
+type VerifyCmd struct {
+	File string `arg:"" help:"Backup file, written by 'cluster backup', or - for standard input." type:"path"`
+	requirements
+	JSON bool `help:"Print the result as JSON."`
+}
+
+func (c *VerifyCmd) Help() string {
+	return "The command needs no cluster and no identity. It checks the state and its invariants, compares every proof and " +
+		"circuit with its digest in the state, and lists the files that are damaged or missing. It exits with 2 if the backup " +
+		"is damaged. 'cluster restore' and 'rpp-node recover' run the same check.\n\nA backup from a pipe is first copied to a " +
+		"temporary file in $TMPDIR.\n\nExamples:\n  rpp-node cluster verify-backup cluster.backup\n" +
+		"  rpp-node cluster verify-backup cluster.backup --proofs --digest 5a1e... --json"
+}
+
+// verifyResult is what the command prints if the state is intact.
+type verifyResult struct {
+	File         string    `json:"file"`
+	OK           bool      `json:"ok"`
+	Bytes        int64     `json:"bytes"`
+	Digest       string    `json:"digest"`
+	Cluster      string    `json:"cluster"`
+	Taken        time.Time `json:"backup_of"` // by the cluster's clock
+	Jobs         int       `json:"jobs"`
+	Proofs       int       `json:"proofs"`
+	LeftOut      int       `json:"proofs_left_out"`
+	CircuitFiles int       `json:"circuit_files"`
+	Findings
+}
+
+func (c *VerifyCmd) Run(e *cli.Env) error {
+	f, err := c.open(e, c.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	report, refusal := f.check()
+	if report == nil {
+		return refusal
+	}
+	jobs := report.State.Counters()
+	r := verifyResult{
+		File: c.File, OK: refusal == nil, Bytes: report.Bytes, Digest: report.Digest.String(),
+		Cluster: report.State.Cluster(), Taken: time.UnixMilli(report.State.NowMS()).UTC(), Jobs: jobs.Live + jobs.Finished,
+		Proofs: backup.CountProofs(report.Intact), LeftOut: report.LeftOut, Findings: FindingsOf(report),
+	}
+	for _, item := range report.Intact {
+		if len(item.Circuits) > 0 {
+			r.CircuitFiles++
+		}
+	}
+	r.Warn(e.Err)
+	if c.JSON {
+		return cmp.Or(refusal, output.WriteJSON(e.Out, &r))
+	}
+	return cmp.Or(refusal, r.print(e.Out))
+}
+
+func (r *verifyResult) print(w io.Writer) error {
+	_ = output.Line(w, 0, "backup of cluster %s as of %s: %s, %s, %s", r.Cluster, r.Taken.Format(time.RFC3339),
+		output.Count(r.Jobs, "job"), output.Count(r.Proofs, "intact proof"), output.Count(r.CircuitFiles, "intact circuit file"))
+	if r.LeftOut > 0 {
+		fmt.Fprintf(w, "it leaves out %s, as a backup without --proofs does\n", output.Count(r.LeftOut, "released proof"))
+	}
+	if !r.OK {
+		return nil
+	}
+	_, err := fmt.Fprintf(w, "%s is undamaged: %d bytes, digest %s\n", r.File, r.Bytes, r.Digest)
+	return err
+}
