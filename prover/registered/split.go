@@ -11,9 +11,13 @@ import (
 	"rpp-node/prover/engine"
 )
 
-// Split computes a commitment only within so much memory, and so many nanoseconds of driver.KeyCost. A leader runs it for a
-// tenant's request, which may cost half a CPU second in all.
-const maxCommitBytes, maxCommitCost = 64 << 20, 100e6
+// A leader runs Split for a tenant's request, which may cost half a CPU second in all.
+const (
+	// maxCommitBytes bounds the memory that Split spends on a commitment.
+	maxCommitBytes = 64 << 20
+	// maxCommitCost bounds driver.KeyCost together with bodyByteCost for each byte of the body, in nanoseconds.
+	maxCommitCost, bodyByteCost = 250e6, 12
+)
 
 func tooLargeToCommit() error {
 	return fmt.Errorf("%w: the definition lacks the commitment to its preprocessed columns, which are too large for a voter "+
@@ -52,7 +56,7 @@ func withCommitment(body, values []byte) ([]byte, error) {
 	if err := checkLimits(s); err != nil {
 		return nil, err
 	}
-	if driver.KeyCost(s) > maxCommitCost {
+	if driver.KeyCost(s)+bodyByteCost*float64(len(body)) > maxCommitCost {
 		return nil, tooLargeToCommit()
 	}
 	if err = definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err == nil {

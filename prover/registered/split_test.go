@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 )
 
 func TestSplitTakesADefinitionFileAsItIs(t *testing.T) {
@@ -30,5 +31,16 @@ func TestSplitTakesADefinitionFileAsItIs(t *testing.T) {
 				t.Errorf("%s: too many values: %v", name, err)
 			}
 		}
+	}
+}
+
+func TestSplitRefusesACostlyCommitment(t *testing.T) {
+	s := newScene(20).system()
+	s.PrepCap = nil
+	if engine.KeyBytes(s) > maxCommitBytes {
+		t.Fatal("the limit on memory would refuse the definition too")
+	}
+	if _, _, err := Split(definition.Encode(s)); !errors.Is(err, ErrLimit) {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }
