@@ -16,13 +16,14 @@ type room struct {
 	bytes     int64 // of bodies
 }
 
-// rooms has a row for every class. largeBytes bounds the bodies of clients.
+// rooms has a row for every class. largeBytes bounds the bodies of clients. The leader passes those on to the other
+// voters, so the peers get as much. One tenant could otherwise fill their room with its half.
 func rooms(largeBytes int64) [classCount]room {
 	return [classCount]room{
 		small:   {smallSlots, smallSlotsPerCaller, smallBodyBytes},
 		joining: {joinSlots, 0, joinSlots * smallBodyMax},
 		large:   {largeSlots, largeSlotsPerCaller, largeBytes},
-		peer:    {peerSlots, peerSlotsPerCaller, peerBodyBytes},
+		peer:    {peerSlots, peerSlotsPerCaller, max(peerBodyBytes, largeBytes)},
 		stream:  {streamSlots, streamSlotsPerCaller, smallBodyBytes},
 		report:  {reportSlots, reportSlotsPerCaller, smallBodyBytes},
 		page:    {pageSlots, pageSlotsPerCaller, 0},

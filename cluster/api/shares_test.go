@@ -82,6 +82,24 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	}
 }
 
+func TestOneTenantLeavesRoomForTheLargestRequest(t *testing.T) {
+	leader, follower := newAdmission(256<<20), newAdmission(256<<20)
+	passedOn := takeSlots(follower, peer, identity.Voter, "")
+	for _, ticket := range takeSlots(leader, large, identity.Validator, "hog") {
+		for ticket.arrived < DefinitionBytesMax && ticket.arrive(1<<20) == nil {
+			if err := passedOn[0].arrive(1 << 20); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if err := takeSlots(leader, large, identity.Validator, "other")[0].arrive(circuitBodyMax); err != nil {
+		t.Errorf("on the leader: %v", err)
+	}
+	if err := passedOn[1].arrive(circuitBodyMax); err != nil {
+		t.Errorf("on a follower: %v", err)
+	}
+}
+
 func TestLargestRequestsFitTheSmallestRoom(t *testing.T) {
 	for size, room := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
 		ticket := takeSlots(newAdmission(room), large, identity.Validator, "one")[0]

@@ -24,6 +24,11 @@ func (js *Service) publicValues(ctx context.Context, job *fsm.Job, s *rppv1.Spec
 	if err != nil {
 		return nil, fault.New(fault.CodeCorrupt, "the proof of job %s: %w", job.ID, err)
 	}
+	done, err := js.CircuitSlots.Acquire(ctx, job.Owner()) // The circuit may have to be decoded.
+	if err != nil {
+		return nil, err
+	}
+	defer done()
 	sys, err := js.Circuits.System(ctx, fsm.Digest(s.KeyFingerprint))
 	if err != nil {
 		return nil, err

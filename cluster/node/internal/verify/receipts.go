@@ -12,7 +12,7 @@ import (
 
 const (
 	// registeredAsks is how many proofs of registered circuits the leader has at one voter at a time. That leaves most
-	// of the voter's slots, and a third of its memory for request bodies, to witnesses and to built-in families.
+	// of the voter's slots, and at least a third of its memory for request bodies, to witnesses and built-in families.
 	registeredAsks = 4
 	// turnTimeout limits the wait for a turn, so that a voter that hangs does not keep proof files in the leader's
 	// memory. The leader asks again if it still needs the receipt.
