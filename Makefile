@@ -272,8 +272,9 @@ gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a kill
 gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
 
-gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; simulate a day of 200 workers and 20 tenants, and three hours of work stealing; stop all voters during a proof
+gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; time the admission of 1,000 extreme definitions; simulate a day of 200 workers and 20 tenants, and three hours of work stealing; stop all voters during a proof
 	@.ci/gate $@ tenants ./cluster/local TestTenantsGate \
+		admission ./cluster/node TestAdmissionGate \
 		mixed-day ./cluster/test/sim TestMixedDayGate \
 		stealing-day ./cluster/test/sim TestStealingHoursGate \
 		outage ./cluster/test/process TestOutageGate

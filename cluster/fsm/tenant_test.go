@@ -140,6 +140,16 @@ func TestTenantsDivideASharedJob(t *testing.T) {
 	}
 }
 
+func TestProofThatNoTenantWantsStillCounts(t *testing.T) {
+	l := newLab()
+	l.leaves(t, "a", 1)
+	l.accept(t, submit(0, "a", "k"), submit(0, "b", "k"), cancel("b", "k"), releaseOf(job(0)), &DeleteJobs{Tenant: "a", Jobs: []JobID{job(0)}})
+	l.sound(t)
+	if got := l.s.SpaceOf("b", l.nowMS, time.Hour); got != (Space{Witnesses: 1000, Proofs: 70_000}) {
+		t.Errorf("space %+v", got)
+	}
+}
+
 func TestTenantCannotDisplaceOtherTenantsProofs(t *testing.T) {
 	l := newLab()
 	l.accept(t, &Configure{Configuration: Configuration{100, 100, 10, 3_600_000}})

@@ -17,9 +17,7 @@ type Case struct {
 	Body, Statement []byte
 	// ValuesBytes is the size of the preprocessed values, which may all be zero.
 	ValuesBytes int64
-	// Committed is false if the body lacks the commitment to its values, so that a voter must compute it.
-	Committed bool
-	Shape     string // for messages
+	Shape       string // for messages
 }
 
 // File returns the whole definition file, with zeros as values.
@@ -58,12 +56,12 @@ func Random(seed uint64) Case {
 	d := dice{rand.New(rand.NewPCG(seed, 0))}
 	s := randomScheme(d)
 	tables := randomTables(d, s)
-	return assemble(d, s, tables, true, true)
+	return assemble(d, s, tables, !d.oneIn(3))
 }
 
-// assemble encodes a case.
-func assemble(d dice, s scheme, tables []table, committed bool, random ...bool) Case {
-	c := Case{Body: words(s.encode(d), len(tables)), Committed: true}
+// assemble encodes a case. The body has the commitment to its values if committed is set, or if they do not fit a request.
+func assemble(d dice, s scheme, tables []table, committed bool) Case {
+	c := Case{Body: words(s.encode(d), len(tables))}
 	var total table
 	for _, t := range tables {
 		c.Body = t.encode(c.Body, d)
@@ -75,14 +73,15 @@ func assemble(d dice, s scheme, tables []table, committed bool, random ...bool) 
 		total.messages += t.lookups * t.messages
 	}
 	var commitment []byte
-	if c.Committed = c.ValuesBytes == 0 || c.ValuesBytes > registered.MaxWitnessBytes || committed && (random == nil || !d.oneIn(3)); c.Committed && c.ValuesBytes > 0 {
+	committed = committed || c.ValuesBytes == 0 || c.ValuesBytes > registered.MaxWitnessBytes
+	if committed && c.ValuesBytes > 0 {
 		commitment = s.commitment()
 	}
 	c.Body = append(words(c.Body, len(commitment)), commitment...)
 	c.Statement = statementOf(d, s, tables)
 	c.Shape = fmt.Sprintf("%+v, %d tables of up to 2^%d chunks, %d columns, %d nodes, %d constraints, %d lookups with %d messages, "+
 		"%d bytes of body, %d of values (committed: %v) and %d of statement", s, len(tables), tables[0].logChunks, total.width,
-		total.nodes, total.constraints, total.lookups, total.messages, len(c.Body), c.ValuesBytes, c.Committed, len(c.Statement))
+		total.nodes, total.constraints, total.lookups, total.messages, len(c.Body), c.ValuesBytes, committed, len(c.Statement))
 	return c
 }
 

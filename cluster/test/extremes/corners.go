@@ -69,10 +69,18 @@ func corners() []corner {
 	messages := table{width: 1, nodes: 1, constraints: 1, lookups: 21, messages: 1 << 16} // beyond the limit on operations
 	cases := []corner{{slow, []table{graph}, true}, {hiding, chunky(share), true}, {plain, []table{messages}, true}}
 	// A voter computes the missing commitment of the smaller of these definitions, and refuses the larger definitions.
-	for _, s := range []scheme{plain, slow, hiding} {
+	blake := plain
+	blake.hash, blake.logBlowup = merkle.BLAKE3, registered.MaxLogBlowup
+	for _, s := range []scheme{plain, blake, slow, hiding} {
 		for logExtension := 14; logExtension <= 23; logExtension++ {
-			graph.prepWidth, graph.logRows, graph.logChunks = 1, logExtension-s.logBlowup-s.logMasking(), 1
-			cases = append(cases, corner{s, []table{graph}, false})
+			narrow := table{width: 1, prepWidth: 1, logRows: logExtension - s.logBlowup - s.logMasking(), logChunks: 1, nodes: 1, constraints: 1}
+			wide, large := narrow, graph
+			wide.prepWidth, wide.logRows = 32, narrow.logRows-5
+			large.prepWidth, large.logRows, large.logChunks = 1, narrow.logRows, 1
+			cases = append(cases, corner{s, []table{narrow}, false}, corner{s, slices.Repeat([]table{wide}, 4), false})
+			if logExtension < 20 && s.logBlowup == 1 {
+				cases = append(cases, corner{s, []table{large}, false})
+			}
 		}
 	}
 	return cases

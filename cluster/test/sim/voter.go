@@ -160,7 +160,7 @@ func (v *voter) receipt(ask release.Ask, reply func(fsm.Receipt, error)) {
 	})
 }
 
-// heal fetches what the state refers to and the disk has not, as every voter does hourly.
+// heal fetches what the state refers to and the disk has not, as every voter does.
 func (v *voter) heal() {
 	v.state.References(func(_ fsm.ArtifactKind, d fsm.Digest) {
 		if _, err := v.disk.read(d); err == nil {

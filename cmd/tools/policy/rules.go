@@ -173,7 +173,7 @@ var timeImporters = []exception{
 // product.
 var testOnly = []string{
 	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
-	"cmd/tools/testreport",
+	"cluster/test/extremes", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest",
 	"prover/verifier/verifiertest",
