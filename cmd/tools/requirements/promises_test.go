@@ -158,6 +158,8 @@ var promises = map[string][]string{
 		"cluster/node/internal/verify.TestTurnsGoRound",
 		"cluster/local.TestTenantHoldsAllItCan",
 		"cluster/internal/replica.TestGreedyTenantsLeaveSpaceForOthers",
+		"cluster/node.TestUnfinishedUploadCountsAfterAnElectionAndARestart",
+		"cluster/node/internal/verify.TestOneTenantCannotTakeTheSpareSlot",
 		"scheduler.TestKillsStarveNoJob",
 		"scheduler.TestKillIsPaidByTheTenantThatPreempts",
 	},
