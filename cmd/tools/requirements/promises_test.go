@@ -7,6 +7,9 @@ var promises = map[string][]string{
 		"make gate-sim",
 		"make gate-bubble",
 		"make gate-process",
+		"cluster/node.TestLife",
+		"cluster/node.TestRetentionShortensOnlyWhenEveryVoterIsEdited",
+		"cluster/node.TestRemovalOfAVoterShortensNothing",
 	},
 	"A job has one result": {"cluster/fsm", "make gate-bubble"},
 	"An unverified proof is never served": {
@@ -204,7 +207,11 @@ var promises = map[string][]string{
 	"An operator under dual control":             {"cluster/fsm.TestDualControl", "cluster/fsm.TestDualControlOutlivesBackups"},
 	"A removed member":                           {"cluster/fsm.TestWhatOutlivesARestore", "cluster/local.TestBackupAndRestore"},
 	"An attacker who can write to a node's disk": {"cluster/node.TestAuditLogIsRewritten"},
-	"An attacker who can write to a backup":      {"cmd/rpp-node.TestScripts"},
+	"An attacker who can write to a backup": {
+		"cmd/rpp-node.TestScripts",
+		"cluster/backup.TestDigestCoversTheFilesBehindTheState",
+		"cluster/node.TestRestoreOfADamagedBackup",
+	},
 	"Another local user, or a web site": {
 		"cluster/console.TestEveryPathChecksTheHost",
 		"cluster/console.TestSession",

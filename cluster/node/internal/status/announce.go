@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -72,11 +73,13 @@ func AnnounceFault(ctx context.Context, s *self.Self, g *gossip.Gossip, fault er
 	if err := errors.Join(g.SetMeta(BaseMeta(s, health.Unhealthy)), g.SetStatus(description)); err != nil {
 		return err
 	}
-	if len(g.Members()) <= 1 {
-		joining, cancel := context.WithTimeout(ctx, statusTimeout)
-		defer cancel()
-		_ = g.Join(joining, s.Membership().Seeds) // Some seeds may have answered in time.
+	joining, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	var joins sync.WaitGroup
+	for _, seed := range s.Membership().Seeds { // All at once, so that a seed that is down does not use up the time.
+		joins.Go(func() { _ = g.Join(joining, []string{seed}) })
 	}
+	joins.Wait()
 	return g.Fail(ctx)
 }
 
