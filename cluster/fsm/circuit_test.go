@@ -321,8 +321,15 @@ func TestBackupsKeepStoredCircuits(t *testing.T) {
 	if err := l.s.Succeed(stopped.s); err != nil || l.s.CircuitsEnabled() == nil {
 		t.Fatalf("a restore enables what an operator has disabled: %v", err)
 	}
-	lost := l.s.FailLost("test", func(_ ArtifactKind, d Digest) bool { return d != putCircuit("a", 1).ValuesDigest })
-	if len(lost.Circuits) != 1 || len(lost.UnderWay) != 1 || len(lost.Unproved) != 1 || l.has("a", 1) || !l.has("a", 2) {
+	values := putCircuit("a", 1).ValuesDigest
+	lost := l.s.FailLost("test", func(_ ArtifactKind, d Digest) bool { return d != values })
+	if len(lost.Circuits) != 0 || len(lost.UnderWay) != 1 || len(lost.Unproved) != 0 || !l.has("a", 1) {
+		t.Errorf("a circuit that lacks its values, but has a proof, has lost %+v", lost)
+	}
+	is(3, Released)(t, l, Result{})
+	l.sound(t)
+	lost = l.s.FailLost("test", func(kind ArtifactKind, d Digest) bool { return d != values && kind != ProofArtifact })
+	if len(lost.Circuits) != 1 || len(lost.UnderWay) != 0 || len(lost.Unproved) != 1 || l.has("a", 1) || !l.has("a", 2) {
 		t.Errorf("lost %+v", lost)
 	}
 	is(1, Accepted)(t, l, Result{})

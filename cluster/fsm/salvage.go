@@ -91,28 +91,31 @@ func (s *State) votersAndTheirOperators() (voters, operators []*Member) {
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.
 type Lost struct {
 	UnderWay []*Job    // that had been accepted: their witnesses are gone
-	Unproved []*Job    // that had been released: their proofs or their circuits are gone
-	Circuits []Circuit // that were removed: their blobs are gone
+	Unproved []*Job    // that had been released: their proofs are gone
+	Circuits []Circuit // that were removed: their blobs and all their proofs are gone
 }
 
 // FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
-// a job again proves it again. It also removes the registered circuits whose blobs are not stored any
-// more, and ends their jobs. An aggregation fails with a job that it needs.
+// a job again proves it again. It also ends the unfinished jobs of a registered circuit whose blobs
+// are not stored any more. An aggregation fails with a job that it needs.
 // FailLost must not be called on a state that is in use.
 func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lost Lost) {
+	incomplete := map[circuitKey]bool{}
 	for _, c := range s.Circuits("") {
-		for d := range c.Blobs() {
-			if !stored(CircuitArtifact, d) {
-				delete(s.circuits, c.key())
-				lost.Circuits = append(lost.Circuits, c)
-				break
-			}
+		if !slices.ContainsFunc(c.Files(), func(f File) bool { return !stored(CircuitArtifact, f.Digest) }) {
+			continue
+		}
+		incomplete[c.key()] = true
+		// A released job needs its registration. The tenant restores the blobs by registering the circuit again.
+		if !s.hasStoredProof(c, stored) {
+			delete(s.circuits, c.key())
+			lost.Circuits = append(lost.Circuits, c)
 		}
 	}
 	for _, j := range s.liveRecords() {
 		gone := "witness"
 		if !j.HasWitness() || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
-			if !s.lacksCircuit(j) {
+			if key, _ := j.circuitKey(); !incomplete[key] && !s.lacksCircuit(j) {
 				continue
 			}
 			gone = "circuit"
@@ -131,9 +134,6 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 		next := *old
 		next.State, next.Release, next.Fetched = Failed, nil, false
 		next.Code, next.Reason = fault.CodeLost, why+", and the proof is gone"
-		if s.lacksCircuit(old) {
-			next.Reason = why + ", and the circuit is gone"
-		}
 		s.replace(old, &next)
 		s.totals.Released--
 		s.totals.Failed++
@@ -144,6 +144,16 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 	}
 	s.failLostAggregations(why)
 	return lost
+}
+
+// hasStoredProof reports whether the proof of any released job of a circuit is still stored.
+func (s *State) hasStoredProof(c Circuit, stored func(ArtifactKind, Digest) bool) bool {
+	for id := range s.ofCircuit[c.key()].finished { // a search: any order
+		if j := s.jobs[id]; j.State == Released && stored(ProofArtifact, j.Release.ProofDigest) {
+			return true
+		}
+	}
+	return false
 }
 
 // failLostAggregations fails the released aggregations whose root has lost its proof, so that they

@@ -148,8 +148,22 @@ func (rep *Replica) CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte,
 		return nil, fault.New(fault.CodeNoCircuit, "no registered circuit has the blob %s", digest)
 	}
 	b, err := rep.Witness(ctx, digest)
-	if err != nil {
+	if fault.Is(err, fault.CodeFileLost) {
+		lost := fault.New(fault.CodeFileLost, "no voter has the file %s of the registered circuit", digest)
+		lost.Remedy = "register the circuit again with 'rpp-node circuits register', which keeps its jobs and their proofs"
+		return nil, lost
+	} else if err != nil {
 		return nil, fmt.Errorf("registered circuit: %w", err)
 	}
 	return b, nil
+}
+
+// HasLost reports whether the repair has found that no voter has one of a circuit's blobs.
+func (rep *Replica) HasLost(blobs fsm.CircuitBlobs) bool {
+	for d := range blobs.Blobs() {
+		if rep.Inventory.isAbsent(d) && !rep.Has(d) {
+			return true
+		}
+	}
+	return false
 }

@@ -114,6 +114,14 @@ func (inv *Inventory) LostJobs(kind artifact.Kind) (jobs []fsm.JobID) {
 	return jobs
 }
 
+// isAbsent reports whether no voter had a key or the blob of a circuit at the latest attempt to fetch it.
+func (inv *Inventory) isAbsent(shared fsm.Digest) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	g := inv.gaps[owner{shared: shared}]
+	return g != nil && g.outlook == absent
+}
+
 func (o owner) isShared() bool { return o.shared != fsm.Digest{} }
 
 // setAll replaces all gaps.

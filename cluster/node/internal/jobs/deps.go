@@ -27,6 +27,7 @@ type KeyService interface {
 type Replica interface {
 	Admit(bytes int64) error
 	DiskError(err error) error
+	HasLost(blobs fsm.CircuitBlobs) bool
 	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
 	StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant string, job fsm.JobID, digest fsm.Digest, b []byte) error
 }

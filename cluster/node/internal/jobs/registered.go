@@ -84,11 +84,18 @@ func prepareRegistered(sys custom.Circuit, req *rppv1.SubmitRequest, witness []b
 
 // mayUse returns the settings, and an error unless the tenant may submit jobs for the circuit.
 func (js *Service) mayUse(tenant string, fingerprint fsm.Digest) (policy fsm.CircuitPolicy, refusal *fault.Error) {
+	var circuit fsm.Circuit
+	var known bool
 	js.Machine.View(func(s *fsm.State) {
 		policy, refusal = s.CircuitPolicy(), s.CircuitsEnabled()
-		if _, ok := s.Circuit(tenant, fingerprint); !ok && refusal == nil {
-			refusal = fsm.NoCircuit(tenant, fingerprint)
-		}
+		circuit, known = s.Circuit(tenant, fingerprint)
 	})
+	switch {
+	case refusal != nil:
+	case !known:
+		refusal = fsm.NoCircuit(tenant, fingerprint)
+	case js.Replica.HasLost(circuit.CircuitBlobs): // After this code, a client registers the circuit, which restores the files.
+		refusal = fault.New(fault.CodeNoCircuit, "the cluster has lost a file of circuit %s of tenant %s", fingerprint, tenant)
+	}
 	return policy, refusal
 }

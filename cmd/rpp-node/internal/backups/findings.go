@@ -67,7 +67,7 @@ func (f *Findings) Warn(w io.Writer) {
 			fmt.Fprintf(w, "warning: the proof of job %s %s\n", strings.Join(m.Jobs, ", "), why)
 		}
 		for _, circuit := range m.Circuits {
-			fmt.Fprintf(w, "warning: a file of circuit %q %s\n", circuit, why)
+			fmt.Fprintf(w, "warning: a file of circuit %q %s; its tenant can register the circuit again\n", circuit, why)
 		}
 		for _, history := range m.Histories {
 			fmt.Fprintf(w, "warning: the head of history %q %s, so this backup cannot restore that history\n", history, why)
