@@ -37,5 +37,5 @@ func (r *Recovery) inheritSettings(dir datadir.Dir, cluster settings.Values) err
 	if err := inherit(r.Disk, dir, cluster); err != nil {
 		return err
 	}
-	return settings.FirstRecord(settings.Of(r.Config), true).Save(r.Disk, dir)
+	return settings.FirstRecord(settings.Of(r.Config)).Save(r.Disk, dir)
 }

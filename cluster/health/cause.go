@@ -81,7 +81,7 @@ var remedies = map[Cause]string{
 		"leader sets the cluster's clock back",
 	KeysMissing:  "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
 	FilesMissing: "keep all voters running while NAME copies the files; if the number does not fall, check the disk and the network of NAME",
-	FilesLost:    "delete the affected jobs and submit them again, or restore a backup (see \"Files are lost\" in the runbook)",
+	FilesLost:    "register a lost circuit again; for a lost proof, delete the job and submit it again, or restore a backup (see \"Files are lost\" in the runbook)",
 	GPUMissing:   "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
 	GPUFailing: "check with 'nvidia-smi' and the kernel log of NAME whether another program holds the GPU's memory or the GPU has " +
 		"a fault; the node tests the GPU again by itself",

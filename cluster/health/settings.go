@@ -7,6 +7,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/internal/settings"
 )
 
@@ -15,6 +16,10 @@ import (
 // degrades the cluster, because the operator may rely on either value.
 func (a *assessment) settings(now time.Time) {
 	for _, s := range a.status.Settings {
+		if s.Key == settings.KeepProofs && len(s.Older) > 0 && s.Value != config.Default().Store.KeepProofs.String() {
+			a.add(Healthy, SettingsDiffer, s.Older[0], "a voter of an earlier release applies its own %s when it leads: %s", s.Key, abridged(s.Older)).
+				Remedy = fmt.Sprintf("upgrade these voters, or check that their configuration has %s", s.Value)
+		}
 		if len(s.Differing) == 0 {
 			continue
 		}
@@ -23,7 +28,7 @@ func (a *assessment) settings(now time.Time) {
 			level = Degraded
 		}
 		if s.Proposed != "" {
-			a.add(level, SettingsDiffer, s.Key, "every voter has %s = %s, but the cluster keeps %s, because no voter was edited", s.Key, s.Proposed, s.Value).
+			a.add(level, SettingsDiffer, s.Key, "every voter has %s = %s, but the cluster keeps %s, because no edit has caused that agreement", s.Key, s.Proposed, s.Value).
 				Remedy = fmt.Sprintf("to use %s, run 'rpp-node cluster settings --apply'; otherwise set %s to %s on every voter", s.Proposed, s.Key, s.Value)
 			continue
 		}

@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
 func (w *world) awaitHealthy() {
@@ -27,6 +28,7 @@ func (w *world) awaitHealthy() {
 }
 
 func TestFaultIsAFindingWithItsCause(t *testing.T) {
+	testenv.Long(t)
 	for _, name := range []string{"voter-1", "voter-3", "worker-2"} { // voter-1 leads
 		synctest.Test(t, func(t *testing.T) {
 			ctx, w := start(t, 3, 2)
@@ -80,6 +82,7 @@ func TestVoterWithoutAVoteIsAFinding(t *testing.T) {
 }
 
 func TestRemovedVoterThatCallsIsAFinding(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
 		_, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-3"}))
@@ -101,6 +104,7 @@ func TestRemovedVoterThatCallsIsAFinding(t *testing.T) {
 
 // The lost voters return after a recovery, and elect their own leader.
 func TestSecondClusterIsAFinding(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 0)
 		file, err := backup.Open(l.backup())

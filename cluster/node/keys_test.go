@@ -32,7 +32,7 @@ func TestCommittedRotationSucceeds(t *testing.T) {
 			t.Fatal(err)
 		}
 		service := &keyservice.Service{
-			Self: n.self, Machine: n.machine, Keys: n.keys, Reports: n.services.reports,
+			Self: n.self, Policy: n.policy, Machine: n.machine, Keys: n.keys, Reports: n.services.reports,
 			Access: n.services.access, Commit: lastCommit{n.commit, n}, Manager: n.services.members, Recorder: n.recorder, View: n.view,
 		}
 		resp, err := service.Rotate(t.Context(), api.Caller{}, &rppv1.RotateRequest{Family: family})

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/prover/testenv"
 )
 
 // files stands for the configuration files of a test's voters, by name.
@@ -108,14 +109,11 @@ func TestRetentionShortensOnlyWhenEveryVoterIsEdited(t *testing.T) {
 }
 
 func TestRemovalOfAVoterShortensNothing(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		var f files
-		f.Store("voter-1", keepProofs(time.Minute))
-		f.Store("voter-2", keepProofs(time.Minute))
-		f.Store("voter-3", keepProofs(time.Minute))
 		ctx, w := start(t, 3, 1, f.read)
-		time.Sleep(5 * time.Second)
-		f.edit(w, keepProofs(time.Hour), "voter-3")
+		f.edit(w, keepProofs(time.Minute), "voter-1", "voter-2")
 		kept := w.keptProof(ctx)
 		w.lead(ctx, "voter-1")
 		_, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-3"}))

@@ -12,6 +12,15 @@ type Proposal struct {
 	Values Values
 	// Edited lists the keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
 	Edited []string
+	// Older says that the voter runs a release that applies its own values when it leads.
+	Older bool
+}
+
+// WithoutRetentionEdit returns the proposal of a voter whose edit of the retention is older than the latest removal of a
+// member. That member may have been the voter that held the edit back, and its removal must not delete proofs.
+func (p Proposal) WithoutRetentionEdit() Proposal {
+	p.Edited = slices.DeleteFunc(slices.Clone(p.Edited), func(key string) bool { return key == KeepProofs })
+	return p
 }
 
 // Decide returns the cluster's next values. present has every key. proposals has every voter, and begins with the leader.

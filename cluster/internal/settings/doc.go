@@ -6,6 +6,6 @@
 //   - A safer value applies as soon as one voter has it. A value is safer if it deletes, fails and refuses less.
 //   - Any other value applies only when every voter has it, and an operator has edited it on at least one voter.
 //
-// An election, a join, a removal or a recovery therefore never makes a setting less safe. A Record on each voter's
+// An election, a join, a removal or a recovery therefore makes no setting less safe by itself. A Record on each voter's
 // disk tells which values were edited. docs/configuration.md describes the rules for operators.
 package settings

@@ -21,27 +21,31 @@ type Record struct {
 	Format     string   `json:"format"`
 	Configured Values   `json:"configured"` // at the latest start
 	Edited     []string `json:"edited"`     // as in Proposal
+	// RetentionEditedMS is the time of the start at which the retention last changed, or 0.
+	RetentionEditedMS int64 `json:"retention_edited_ms"`
 	// Digest covers the other fields, because a damaged value would look like an edit.
 	Digest string `json:"digest"`
 }
 
 // FirstRecord returns the record of a voter that has none. A value that is not the default counts as edited, except for
-// the retention of a newcomer: a voter that joins or recovers a cluster must not delete the cluster's proofs.
-func FirstRecord(configured Values, newcomer bool) Record {
-	r := Record{Configured: Of(config.Default())}.Restarted(configured)
-	if newcomer {
-		r.Edited = slices.DeleteFunc(r.Edited, func(key string) bool { return key == KeepProofs })
-	}
-	return r
+// the retention: a voter that joins, recovers or is upgraded must not delete the cluster's proofs.
+func FirstRecord(configured Values) Record {
+	former := Of(config.Default())
+	former[KeepProofs] = configured[KeepProofs]
+	return Record{Configured: former}.Restarted(configured, 0)
 }
 
 // Restarted returns the record after a start with these values.
-func (r Record) Restarted(configured Values) Record {
-	next := Record{Format: recordFormat, Configured: configured, Edited: []string{}}
+func (r Record) Restarted(configured Values, nowMS int64) Record {
+	next := Record{Format: recordFormat, Configured: configured, Edited: []string{}, RetentionEditedMS: r.RetentionEditedMS}
 	for _, s := range All {
 		former, known := r.Configured[s.Key]
-		if !s.fixed && (known && former != configured[s.Key] || slices.Contains(r.Edited, s.Key)) {
+		changed := known && former != configured[s.Key]
+		if !s.fixed && (changed || slices.Contains(r.Edited, s.Key)) {
 			next.Edited = append(next.Edited, s.Key)
+		}
+		if changed && s.Key == KeepProofs {
+			next.RetentionEditedMS = nowMS
 		}
 	}
 	return next

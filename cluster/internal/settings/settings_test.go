@@ -120,18 +120,21 @@ func TestRecordKeepsAnEditUntilItApplies(t *testing.T) {
 			t.Errorf("the edited keys are %v, want %v", r.Edited, keys)
 		}
 	}
-	wantEdited(FirstRecord(Of(c), false), KeepProofs, tenantJobs)
-	joined := FirstRecord(Of(c), true)
-	wantEdited(joined.Restarted(Of(c)), tenantJobs)
+	joined := FirstRecord(Of(c))
+	wantEdited(joined.Restarted(Of(c), 7), tenantJobs)
 	wantEdited(joined.Settled(Of(config.Default())), tenantJobs)
 	wantEdited(joined.Settled(Of(c)))
-	wantEdited(joined.Settled(Of(c)).Restarted(Of(config.Default())), KeepProofs, tenantJobs)
+	reverted := joined.Settled(Of(c)).Restarted(Of(config.Default()), 7).Restarted(Of(config.Default()), 8)
+	wantEdited(reverted, KeepProofs, tenantJobs)
+	if reverted.RetentionEditedMS != 7 {
+		t.Errorf("the retention was edited at %d, want 7", reverted.RetentionEditedMS)
+	}
 }
 
 func TestRecordFile(t *testing.T) {
 	dir, c := datadir.Dir(t.TempDir()), config.Default()
 	c.Limits.TenantJobs = 5
-	want := FirstRecord(Of(c), true)
+	want := FirstRecord(Of(c))
 	if err := want.Save(identity.OS, dir); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +149,7 @@ func TestRecordFile(t *testing.T) {
 	if err := os.WriteFile(dir.SettingsFile(), bytes.Replace(file, []byte("2592"), []byte("2593"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if damaged, err := LoadRecord(identity.OS, dir); err == nil || len(damaged.Restarted(Of(c)).Edited) > 0 {
+	if damaged, err := LoadRecord(identity.OS, dir); err == nil || len(damaged.Restarted(Of(c), 1).Edited) > 0 {
 		t.Errorf("a damaged value counts as an edit: %v", err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -107,6 +108,11 @@ func (bs *Service) noteRestore(s *fsm.State) {
 	count := s.Counters()
 	r.answer = &rppv1.RestoreResponse{Jobs: uint32(count.Live + count.Finished), Lost: uint32(s.LostJobs())}
 	note := fsm.NewNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(r.answer.Lost))
+	bs.Machine.View(func(present *fsm.State) {
+		if ms := s.Configuration().RetentionMS; ms != present.Configuration().RetentionMS {
+			note = note.With("keep_proofs", (time.Duration(ms) * time.Millisecond).String())
+		}
+	})
 	s.NoteRestore(bs.Commit.FinalCall(r.caller, nil, note, r.answer), bs.Raft.AppliedIndex())
 }
 

@@ -26,8 +26,9 @@ type Census interface {
 	MayLeave(ctx context.Context, voter *fsm.Member) error
 }
 
-// Policy is the part of policy.Keeper that Admission uses.
+// Policy is the part of policy.Keeper that this package uses.
 type Policy interface {
+	self.Policy
 	Agree(ctx context.Context) error
 	Values() settings.Values
 }

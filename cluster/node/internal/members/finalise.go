@@ -33,6 +33,10 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 		if _, err := mgr.Commit.Finish(ctx, caller, &fsm.Finalise{Version: next}, note, nil); err != nil {
 			return nil, err
 		}
+		// The new version may store more settings, and a backup that follows at once must have them.
+		if err := mgr.Policy.Agree(ctx); err != nil {
+			mgr.Self.Log.Debug("the cluster settings will be committed later", "error", err)
+		}
 	}
 	return &rppv1.FinaliseResponse{LogVersion: next, Former: former}, nil
 }

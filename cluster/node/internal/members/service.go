@@ -38,7 +38,7 @@ type Manager struct {
 	Access   Access
 	Census   Census
 	Commit   self.Committer
-	Policy   self.Policy
+	Policy   Policy
 	Recorder self.Recorder
 	View     *view.View
 

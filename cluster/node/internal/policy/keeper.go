@@ -3,8 +3,10 @@ package policy
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/settings"
@@ -41,18 +43,47 @@ func (k *Keeper) Config() config.Config {
 
 // proposals lists this voter first, and then every other voter that is a member, with or without a vote.
 func (k *Keeper) proposals() []settings.Proposal {
-	own := k.Own.Proposal()
-	list := []settings.Proposal{{Voter: k.Self.Name, Values: own.Values, Edited: own.Edited}}
-	reports := k.Reports.Fresh(k.Self.Now())
 	var members []*fsm.Member
 	k.Machine.View(func(s *fsm.State) { members = s.Members() })
+	list := []settings.Proposal{k.proposalOf(k.Self.Name, k.Own.Proposal())}
+	reports := k.Reports.Fresh(k.Self.Now())
 	for _, m := range members {
 		if m.Role == fsm.RoleVoter && m.ID != k.Self.ID {
-			said := reports[m.ID].Settings
-			list = append(list, settings.Proposal{Voter: m.Name, Values: said.GetValues(), Edited: said.GetEdited()})
+			p := k.proposalOf(m.Name, reports[m.ID].Settings)
+			p.Older = m.CommandVersion != 0 && m.CommandVersion < fsm.SettingsVersion
+			list = append(list, p)
 		}
 	}
+	if len(list) == 1 && k.founding() { // A new cluster takes all its values from its founder.
+		list[0].Edited = slices.Collect(maps.Keys(list[0].Values))
+	}
 	return list
+}
+
+func (k *Keeper) proposalOf(voter string, said *internalv1.SettingsProposal) settings.Proposal {
+	p := settings.Proposal{Voter: voter, Values: said.GetValues(), Edited: said.GetEdited()}
+	if slices.Contains(p.Edited, settings.KeepProofs) && k.removedSince(said.GetRetentionEditedMs()) {
+		return p.WithoutRetentionEdit()
+	}
+	return p
+}
+
+func (k *Keeper) removedSince(ms int64) (removed bool) {
+	k.Machine.View(func(s *fsm.State) {
+		for _, r := range s.Revocations() {
+			removed = removed || r.AtMS > ms
+		}
+	})
+	return removed
+}
+
+// founding reports whether the cluster has neither stored its first settings nor any job.
+func (k *Keeper) founding() (isNew bool) {
+	k.Machine.View(func(s *fsm.State) {
+		jobs := s.Counters()
+		isNew = s.CommandVersion() >= fsm.SettingsVersion && len(s.Settings()) == 0 && jobs.Live+jobs.Finished == 0
+	})
+	return isNew
 }
 
 // Agree commits and applies the values that follow from the voters' proposals. Only the leader may call it.
@@ -82,11 +113,8 @@ func (k *Keeper) change(ctx context.Context, who string, s settings.Setting, val
 	values := k.Values()
 	details := []string{"value", s.Text(value), "former", s.Text(values[s.Key]), "voters", votersWith(proposals, s.Key, value)}
 	var command fsm.Command
-	var founding bool
-	k.Machine.View(func(state *fsm.State) {
-		command = settings.Command(state, s.Key, value)
-		founding = len(proposals) == 1 && isNew(state)
-	})
+	k.Machine.View(func(state *fsm.State) { command = settings.Command(state, s.Key, value) })
+	founding := len(proposals) == 1 && k.founding()
 	switch {
 	case command == nil:
 		k.Recorder.RecordAs(who, "settings.change", s.Key, details...)
@@ -104,12 +132,6 @@ func (k *Keeper) change(ctx context.Context, who string, s settings.Setting, val
 	values[s.Key] = value
 	k.Own.Learn(values)
 	return nil
-}
-
-// isNew reports whether a cluster has neither stored its first settings nor any job.
-func isNew(s *fsm.State) bool {
-	jobs := s.Counters()
-	return s.CommandVersion() >= fsm.SettingsVersion && len(s.Settings()) == 0 && jobs.Live+jobs.Finished == 0
 }
 
 // storeMissing commits the values that apply but are not in the state yet, as after the founding or an upgrade.

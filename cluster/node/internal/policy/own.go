@@ -26,14 +26,14 @@ func OpenOwn(s *self.Self) *Own {
 	c.Cluster.ChainID, c.Cluster.SecurityFloor = s.ChainID, s.SecurityFloor
 	configured := settings.Of(c)
 	record, err := settings.LoadRecord(s.Disk, s.Dir)
-	switch m := s.Membership(); {
+	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		record = settings.FirstRecord(configured, !m.Founder && !m.Logged)
+		record = settings.FirstRecord(configured)
 	case err != nil:
 		s.Log.Warn("cannot tell which cluster settings were edited, so none counts as edited", "error", err)
 	}
 	own := &Own{self: s, applied: configured}
-	own.store(record.Restarted(configured))
+	own.store(record.Restarted(configured, s.Now().UnixMilli()))
 	return own
 }
 
@@ -49,7 +49,7 @@ func (own *Own) store(r settings.Record) {
 func (own *Own) Proposal() *internalv1.SettingsProposal {
 	own.mu.Lock()
 	defer own.mu.Unlock()
-	return &internalv1.SettingsProposal{Values: own.record.Configured, Edited: own.record.Edited}
+	return &internalv1.SettingsProposal{Values: own.record.Configured, Edited: own.record.Edited, RetentionEditedMs: own.record.RetentionEditedMS}
 }
 
 // Applied returns the values that this voter last knew to apply. The caller must not modify them.

@@ -17,6 +17,9 @@ func (k *Keeper) Describe() (list []*rppv1.Setting) {
 	for _, s := range settings.All {
 		described := &rppv1.Setting{Key: s.Key, Value: s.Text(values[s.Key]), Differing: map[string]string{}}
 		for _, p := range proposals {
+			if p.Older {
+				described.Older = append(described.Older, p.Voter)
+			}
 			if value, known := p.Values[s.Key]; !known {
 				described.Unreported = append(described.Unreported, p.Voter)
 			} else if value != values[s.Key] {

@@ -28,7 +28,7 @@ type RecoverCmd struct {
 	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup', or - for standard input." required:"" placeholder:"FILE" type:"path"`
 	Root    string   `help:"The cluster's sealed root: the root.sealed file from 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
 	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only for an older backup without jobs." placeholder:"N"`
-	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Default: the value in the backup, or 100 if the cluster had not finalised version 0.7.0." placeholder:"100"`
+	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Default: the value in the backup, or 100 if an older backup has none." placeholder:"100"`
 
 	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
 

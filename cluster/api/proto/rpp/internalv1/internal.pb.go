@@ -2665,9 +2665,11 @@ type SettingsProposal struct {
 	// By key: a count, a duration in nanoseconds, or the bits of a float.
 	Values map[string]uint64 `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
-	Edited        []string `protobuf:"bytes,2,rep,name=edited,proto3" json:"edited,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Edited []string `protobuf:"bytes,2,rep,name=edited,proto3" json:"edited,omitempty"`
+	// When the voter first ran with its present store.keep_proofs after an edit; 0 if there was no edit.
+	RetentionEditedMs int64 `protobuf:"varint,3,opt,name=retention_edited_ms,json=retentionEditedMs,proto3" json:"retention_edited_ms,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *SettingsProposal) Reset() {
@@ -2712,6 +2714,13 @@ func (x *SettingsProposal) GetEdited() []string {
 		return x.Edited
 	}
 	return nil
+}
+
+func (x *SettingsProposal) GetRetentionEditedMs() int64 {
+	if x != nil {
+		return x.RetentionEditedMs
+	}
+	return 0
 }
 
 // DevicesReport describes the devices of a node.
@@ -5959,10 +5968,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\x12!\n" +
 	"\ftrust_digest\x18\x19 \x01(\fR\vtrustDigest\x12\x1a\n" +
 	"\boperator\x18\x1a \x01(\fR\boperator\x12=\n" +
-	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\"\xac\x01\n" +
+	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\"\xdc\x01\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12\x16\n" +
-	"\x06edited\x18\x02 \x03(\tR\x06edited\x1a9\n" +
+	"\x06edited\x18\x02 \x03(\tR\x06edited\x12.\n" +
+	"\x13retention_edited_ms\x18\x03 \x01(\x03R\x11retentionEditedMs\x1a9\n" +
 	"\vValuesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\x93\x01\n" +

@@ -358,7 +358,9 @@ type Setting struct {
 	// The voters that have not reported their value, because they are down or run an older version.
 	Unreported []string `protobuf:"bytes,4,rep,name=unreported,proto3" json:"unreported,omitempty"`
 	// Set if every voter has this value, but the cluster keeps another value until ApplySettings is called.
-	Proposed      string `protobuf:"bytes,5,opt,name=proposed,proto3" json:"proposed,omitempty"`
+	Proposed string `protobuf:"bytes,5,opt,name=proposed,proto3" json:"proposed,omitempty"`
+	// The unreported voters that run an older version. Such a voter applies its own value when it leads.
+	Older         []string `protobuf:"bytes,6,rep,name=older,proto3" json:"older,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -426,6 +428,13 @@ func (x *Setting) GetProposed() string {
 		return x.Proposed
 	}
 	return ""
+}
+
+func (x *Setting) GetOlder() []string {
+	if x != nil {
+		return x.Older
+	}
+	return nil
 }
 
 type ApplySettingsRequest struct {
@@ -4944,7 +4953,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a:\n" +
 	"\fUnknownEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe9\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xff\x01\n" +
 	"\aSetting\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12<\n" +
@@ -4952,7 +4961,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"unreported\x18\x04 \x03(\tR\n" +
 	"unreported\x12\x1a\n" +
-	"\bproposed\x18\x05 \x01(\tR\bproposed\x1a<\n" +
+	"\bproposed\x18\x05 \x01(\tR\bproposed\x12\x14\n" +
+	"\x05older\x18\x06 \x03(\tR\x05older\x1a<\n" +
 	"\x0eDifferingEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x16\n" +
