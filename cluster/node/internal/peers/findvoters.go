@@ -143,6 +143,9 @@ func (fd *Finder) storeVoterAddresses() {
 			return
 		}
 		fd.Machine.View(func(s *fsm.State) {
+			if _, listed := s.Member(fd.Self.ID); !listed { // Another voter can join before the founder has registered itself.
+				return
+			}
 			for _, m := range s.Members() {
 				if m.Role == fsm.RoleVoter && m.APIAddress != "" {
 					voters = append(voters, m.APIAddress)
