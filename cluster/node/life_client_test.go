@@ -98,10 +98,13 @@ func (l *life) records(voter string) map[string]int {
 	return counts
 }
 
+// auditCopyTime is how long the voters may take to copy each other's audit records.
+const auditCopyTime = 6 * time.Second
+
 // wantRecords checks the audit log of every voter, after the voters have had time to copy each other's records.
 func (l *life) wantRecords(want map[string]int) {
 	l.t.Helper()
-	time.Sleep(6 * time.Second)
+	time.Sleep(auditCopyTime)
 	for _, voter := range l.voters() {
 		got := l.records(voter)
 		for record, count := range want {

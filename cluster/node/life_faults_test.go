@@ -65,6 +65,7 @@ func (s *story) lateMajority() {
 // replaces the voter.
 func (s *story) diskFails() {
 	broken := pick(s, s.voters())
+	time.Sleep(auditCopyTime) // A record that is not a log entry has only one copy until then.
 	s.stop(broken)
 	files, err := filepath.Glob(filepath.Join(s.data(broken), "raft", "MANIFEST-*"))
 	check(s.t, err)
