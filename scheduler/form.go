@@ -115,6 +115,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 // earliestOf chooses a group among candidates, of which so many at the front are empty.
 func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
+	spread(nil, candidates[:empty])
 	if group := p.firstWithRoom(&j.Job, candidates[:empty], min(limit, j.owner.spareDevices())); group != nil {
 		return group
 	}

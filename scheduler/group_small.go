@@ -16,6 +16,7 @@ func (p *groups) mayUseSmall(j *job) bool {
 // smallGroup returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
 func (p *groups) smallGroup(j *job, candidates []*device, most int) *group {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
+	spread(nil, candidates)
 	devices := p.firstWithRoom(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
 	p.chooseCoordinator(j, devices)
 	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {

@@ -102,10 +102,30 @@ func (p *groups) withCandidates(j *job, devices, candidates []*device) []*device
 			devices = append(devices, d)
 		}
 	}
+	spread(devices[:given], devices[given:])
 	slices.SortStableFunc(devices[given:], func(a, b *device) int {
 		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.room(j), a.room(j)))
 	})
 	return devices
+}
+
+// spread orders the candidates so that each comes from the worker with the fewest busy or chosen devices. The devices of a
+// worker share its cores and its memory bandwidth, and they fail together.
+func spread(chosen, candidates []*device) {
+	inUse := map[*worker]int{}
+	neighbours := make(map[*device]int, len(candidates))
+	for _, d := range candidates {
+		if _, counted := inUse[d.worker]; !counted {
+			for _, e := range d.worker.devices {
+				if slices.Contains(chosen, e) || e.held() > 0 && !slices.Contains(candidates, e) {
+					inUse[d.worker]++
+				}
+			}
+		}
+		neighbours[d] = inUse[d.worker]
+		inUse[d.worker]++
+	}
+	slices.SortStableFunc(candidates, func(a, b *device) int { return cmp.Compare(neighbours[a], neighbours[b]) })
 }
 
 // enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
