@@ -68,7 +68,7 @@ type Device struct {
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
-	// GPU is the memory for jobs that have a Job.GPU.
+	// GPU is the memory for jobs that have a Job.GPU, and for jobs that need a feature outside Supports.
 	GPU GPUMemory
 	// Supports has the bits of Job.Needs that the device's own hardware runs.
 	Supports uint64

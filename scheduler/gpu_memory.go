@@ -12,17 +12,30 @@ type GPUMemory struct {
 	HostBytes uint64 // of a device, 0 means no limit
 }
 
+// demandOn returns what the job needs of a GPU device's two memories, and whether that is known. A job with a feature
+// that the GPU lacks never touches the card.
+func (j *Job) demandOn(d *device) (_ GPUMemory, known bool) {
+	switch {
+	case !d.gpu || d.gpuMemory.CardBytes == 0:
+		return GPUMemory{}, false
+	case j.Needs&^d.features != 0:
+		return GPUMemory{HostBytes: j.bytesOnCPU(d)}, true
+	}
+	return j.GPU, j.GPU.CardBytes > 0
+}
+
 // footprintOn returns the job's footprint in the measure of the device's memory. It reports false if the footprint is
 // unknown, or fits no slot of the GPU. The device's CPU may still be able to prove such a job.
 func (j *Job) footprintOn(d *device) (bytes uint64, ok bool) {
-	if !d.gpu || j.GPU.CardBytes == 0 || d.gpuMemory.CardBytes == 0 {
+	demand, known := j.demandOn(d)
+	if !known {
 		return 0, false
 	}
-	bytes = j.scaledFootprint(d)
+	bytes = j.scaledFootprint(demand, d)
 	for _, slot := range d.worker.devices {
 		switch {
 		case !d.sharesGPU(slot):
-		case j.scaledFootprint(slot) <= slot.memory:
+		case j.scaledFootprint(demand, slot) <= slot.memory:
 			ok = true
 		default: // The worker empties the other slots for a job that exceeds their memory.
 			bytes = max(bytes, slot.memory+1)
@@ -32,10 +45,10 @@ func (j *Job) footprintOn(d *device) (bytes uint64, ok bool) {
 }
 
 // scaledFootprint is footprintOn without regard to other slots. A worker also requires its memory to hold an attached witness.
-func (j *Job) scaledFootprint(d *device) uint64 {
-	fraction := float64(j.GPU.CardBytes) / float64(max(d.gpuMemory.CardBytes, 1))
+func (j *Job) scaledFootprint(demand GPUMemory, d *device) uint64 {
+	fraction := float64(demand.CardBytes) / float64(max(d.gpuMemory.CardBytes, 1))
 	if d.gpuMemory.HostBytes > 0 {
-		fraction = max(fraction, float64(j.GPU.HostBytes)/float64(d.gpuMemory.HostBytes))
+		fraction = max(fraction, float64(demand.HostBytes)/float64(d.gpuMemory.HostBytes))
 	}
 	return max(uint64(min(math.Ceil(fraction*float64(d.memory)), math.MaxInt64)), j.AttachedBytes)
 }
@@ -43,7 +56,8 @@ func (j *Job) scaledFootprint(d *device) uint64 {
 // hostMemory is the main memory that the device has for the job.
 func (j *Job) hostMemory(d *device) uint64 {
 	if _, ok := j.footprintOn(d); ok {
-		return max(d.gpuMemory.HostBytes, j.GPU.HostBytes)
+		demand, _ := j.demandOn(d)
+		return max(d.gpuMemory.HostBytes, demand.HostBytes)
 	}
 	return d.memory
 }

@@ -26,7 +26,15 @@ func (j *Job) bytesOn(d *device) uint64 {
 	if bytes, ok := j.footprintOn(d); ok {
 		return bytes
 	}
-	if d.threads < 1 || d.gpu {
+	if d.gpu {
+		return j.MemoryBytes
+	}
+	return j.bytesOnCPU(d)
+}
+
+// bytesOnCPU is the main memory that the whole proof needs on the device's CPU.
+func (j *Job) bytesOnCPU(d *device) uint64 {
+	if d.threads < 1 {
 		return j.MemoryBytes
 	}
 	return j.MemoryBytes - min(j.Savings[min(d.threads, threadsMax)-1], j.MemoryBytes) + j.keptOn(d)
