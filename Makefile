@@ -277,6 +277,7 @@ gate-tenants: ## prove 10,000 circuits once each within bounded space, and relea
 		admission ./cluster/node TestAdmissionGate \
 		mixed-day ./cluster/test/sim TestMixedDayGate \
 		stealing-day ./cluster/test/sim TestStealingHoursGate \
+		spot ./cluster/test/sim TestSpotGate \
 		outage ./cluster/test/process TestOutageGate
 
 gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery, and 300 seeded lives of a cluster

@@ -13,17 +13,28 @@ const (
 	hedgeSlack = time.Second
 	// If a member's part of a step takes longer than longStep, each request has only 1/requestParts of its remaining shards.
 	longStep, requestParts = 2 * time.Second, 4
+	// longCommit replaces longStep for a commitment, whose requests have whole blocks.
+	longCommit = 20 * time.Second
 )
 
-// beginStep starts a step. The results that participants have from an earlier coordinator cost nothing.
+// beginStep starts a step. The subtrees that participants have from an earlier coordinator cost nothing, and neither does
+// a commitment whose crown they have kept. The other steps are computed again.
 func (p *Proof) beginStep(step int) {
 	p.step = step
 	p.done = 0
 	for _, m := range p.members {
-		if m.Device.Answers() {
-			p.done |= m.made[step]
-		}
 		m.idle = 0
+		if !proofSteps[step].commits || !m.Device.Answers() {
+			continue
+		}
+		p.done |= m.made[step]
+		if m.NeedsConfirmation {
+			p.byGPUs[step] |= m.made[step]
+		}
+		if step < m.crowns {
+			p.done = p.Shape.everyShard()
+			p.byGPUs[step] |= m.byGPUs[step]
+		}
 	}
 	for _, m := range p.members {
 		m.trim()
@@ -54,19 +65,29 @@ func (p *Proof) unanswered(step int, asker *Member) set {
 func (p *Proof) collect() {
 	for _, m := range p.members {
 		t := m.task
-		if t.shards == 0 || !m.Device.Answers() || m.Device.Clock() < t.due {
+		if !t.busy || !m.Device.Answers() || m.Device.Clock() < t.due {
 			continue
 		}
 		m.complete()
-		if t.kind == warming {
-			if p.step < SettledStep {
-				p.host.Observe(ShardsStolen, m)
-				p.give(t.shards, m)
-			}
-		} else if first := t.shards &^ p.done; t.step == p.step && first != 0 {
+		if first := t.shards &^ p.done; t.step == p.step && first != 0 {
 			p.take(m, first, t.kind)
 		}
+		if t.kind == warming && p.step < SettledStep && knownAt(t.step) == knownAt(p.step) {
+			p.host.Observe(ShardsStolen, m)
+			p.give(t.further, m)
+		}
 	}
+}
+
+// knownAt counts the commitments whose rows a participant can extend in a step. A member that has warmed up for fewer
+// commitments must warm up again.
+func knownAt(step int) (commitments int) {
+	for _, s := range proofSteps[:step+1] {
+		if s.extension > 0 {
+			commitments++
+		}
+	}
+	return commitments
 }
 
 // take keeps the first results of some shards. A hedged shard stays with the member that has computed it.
@@ -78,6 +99,9 @@ func (p *Proof) take(m *Member, shards set, kind taskKind) {
 			}
 		}
 		p.give(shards, m)
+	}
+	if m.NeedsConfirmation {
+		p.byGPUs[p.step] |= shards
 	}
 	p.done |= shards
 	p.host.Observe(ResultUsed, m)
@@ -107,7 +131,7 @@ func (p *Proof) pending(m *Member) set {
 
 // Awaited returns the seat of a helper for which the idle coordinator waits, or 0. It prefers the helper with the oldest task.
 func (p *Proof) Awaited() (seat int) {
-	if !p.begun || p.members[0].task.shards != 0 {
+	if !p.begun || p.members[0].task.busy {
 		return 0
 	}
 	oldest := p.now
@@ -125,29 +149,38 @@ func (p *Proof) dispatch(m *Member) {
 	if !m.Device.Running() {
 		return
 	}
-	if m.task.shards == 0 {
+	if !m.task.busy {
 		if shards := p.pending(m); shards != 0 {
-			m.assign(p.nextRequest(m, shards), requested)
+			p.request(m, shards)
 		} else if shards = p.spareShards(m); shards != 0 {
-			m.assign(shards, warming)
+			m.assign(1<<shards.last(), shards, warming)
 		} else {
 			p.hedge(m)
 		}
 	}
-	if m.task.shards != 0 && m.Device.Answers() {
+	if m.task.busy && m.Device.Answers() {
 		p.host.Wake(m.task.due - m.Device.Clock())
 	}
 }
 
-// nextRequest returns the first of a member's pending shards, so that the later shards can still move.
-func (p *Proof) nextRequest(m *Member, shards set) set {
-	count := shards.count()
-	if p.step == 0 {
-		count = 1
-	} else if p.step < SettledStep && p.Open && m.cost(shards, 0, requested) > longStep {
-		count = divideUp(count, requestParts)
+// request has a member compute the first of its pending shards, so that the later shards can still move. All blocks of a
+// commitment share one interpolation, so the first request extends them all.
+func (p *Proof) request(m *Member, pending set) {
+	shards := pending
+	switch took := m.cost(pending, 0); {
+	case p.step == traceStep:
+		shards = 1 << pending.first()
+	case !p.Open || p.step >= SettledStep:
+	case p.step == evaluateStep && took > longStep:
+		shards = firstPart(pending)
+	case p.step != evaluateStep && took > longCommit:
+		shards = pending & p.Shape.shardsOf(p.Shape.blocksOf(firstPart(pending)))
 	}
-	for shards.count() > count {
+	m.assign(shards, pending&^p.promised(), requested)
+}
+
+func firstPart(shards set) set {
+	for count := divideUp(shards.count(), requestParts); shards.count() > count; {
 		shards &^= 1 << shards.last()
 	}
 	return shards
@@ -163,14 +196,14 @@ func (p *Proof) hedge(m *Member) {
 		if late == m || owed == 0 {
 			continue
 		}
-		if wait := m.idle + m.cost(late.owned|owed, 0, hedged) + hedgeSlack - p.now; wait > 0 {
+		if wait := m.idle + m.cost(late.owned|owed, 0) + hedgeSlack - p.now; wait > 0 {
 			p.host.Wake(wait)
 			continue
 		}
 		for i := range (owed &^ p.inWork(m, hedged)).all() {
 			if p.fits(m, 1<<i, overload) {
 				p.host.Observe(ShardHedged, m)
-				m.assign(1<<i, hedged)
+				m.assign(1<<i, 0, hedged)
 				return
 			}
 		}

@@ -44,6 +44,11 @@ type Member struct {
 	Room   int           // in blocks
 	Share  int           // the number of shards that it should own, at least 1
 	Serial Serial
+	// NeedsConfirmation is for a GPU in a hiding proof. If it leaves, other members build its whole subtrees again.
+	NeedsConfirmation bool
+
+	joins       bool // It has come after the shards were given out.
+	hasQuotient bool // from this coordinator
 
 	proof *Proof
 	owned set
@@ -59,7 +64,7 @@ func FrugalTime(normal time.Duration) time.Duration { return normal + normal*3/1
 
 // TaskLeft is how long the member's device still needs for its present task.
 func (m *Member) TaskLeft() time.Duration {
-	if m.task.shards == 0 {
+	if !m.task.busy {
 		return 0
 	}
 	return max(m.task.due-m.Device.Clock(), 0)
@@ -67,7 +72,7 @@ func (m *Member) TaskLeft() time.Duration {
 
 // EndTask adds the present task to the results of a member whose proof no longer advances.
 func (m *Member) EndTask() {
-	if m.task.shards != 0 {
+	if m.task.busy {
 		m.complete()
 	}
 }
@@ -78,13 +83,16 @@ type Proof struct {
 	Open  bool          // Members that join later may take shards over.
 	Wire  time.Duration // The quotient takes this long to reach a member.
 
-	host    Host
-	members []*Member // The coordinator is first.
-	now     time.Duration
-	begun   bool
-	step    int
-	done    set           // the shards that have a result in this step
-	short   time.Duration // since when some shard has had no owner; zero otherwise
+	host     Host
+	members  []*Member // The coordinator is first.
+	now      time.Duration
+	begun    bool
+	resumes  bool
+	allotted bool
+	step     int
+	done     set                  // the shards that have a result in this step
+	byGPUs   [len(proofSteps)]set // by step, the shards whose results come from a member with NeedsConfirmation
+	short    time.Duration        // since when some shard has had no owner; zero otherwise
 }
 
 // New returns a proof without members. The first member to join is its coordinator.
@@ -93,6 +101,7 @@ func New(h Shape, host Host) *Proof { return &Proof{Shape: h, host: host} }
 // Join adds a member.
 func (p *Proof) Join(m *Member) {
 	m.proof = p
+	m.joins = p.begun
 	p.members = append(p.members, m)
 }
 
@@ -104,11 +113,21 @@ func (p *Proof) Leave(m *Member) {
 // Members returns the present members, beginning with the coordinator. The caller must not change the list.
 func (p *Proof) Members() []*Member { return p.members }
 
-// Begin gives out the shards. If the proof resumes, each shard stays with the member that has its results.
+// Begin lets Advance give out the shards. If the proof resumes, each shard stays with the member that has its results.
 func (p *Proof) Begin(resumes bool) {
 	p.begun = true
-	p.allot(resumes)
-	p.beginStep(0)
+	p.resumes = resumes
+}
+
+// awaitsHelpers reports whether a coordinator that takes over still waits to hear which shards its helpers hold.
+func (p *Proof) awaitsHelpers() bool {
+	own := p.members[0]
+	left := 2*own.longestTask + resumeSlack - own.Device.Clock()
+	if own.longestTask == 0 || left <= 0 || !slices.ContainsFunc(p.members, func(m *Member) bool { return !m.joins && !m.Device.Running() }) {
+		return false
+	}
+	p.host.Wake(left)
+	return true
 }
 
 // Begun reports whether Begin has been called.
@@ -133,10 +152,20 @@ const (
 // An open group with too little memory waits for a newcomer for half as long as it has run, within these bounds.
 const shortageMin, shortageMax = 5 * time.Second, 20 * time.Second
 
+// resumeSlack is how long a new coordinator waits for its helpers, beyond twice its own longest task.
+const resumeSlack = 10 * time.Second
+
 // Advance is the coordinator's loop. While the coordinator's device works, the host calls it when Wake has asked for it,
 // and whenever something has happened to a member.
 func (p *Proof) Advance(now time.Duration) State {
 	p.now = now
+	if !p.allotted {
+		if p.awaitsHelpers() {
+			return Working
+		}
+		p.allot()
+		p.beginStep(traceStep)
+	}
 	p.collect()
 	for p.done == p.Shape.everyShard() {
 		if p.step == QueryStep {

@@ -29,9 +29,10 @@ func (p *Proof) give(shards set, to *Member) {
 }
 
 // allot gives each member consecutive shards. After an earlier coordinator, the shards stay where they are instead.
-func (p *Proof) allot(resumes bool) {
+func (p *Proof) allot() {
+	p.allotted = true
 	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Seat, b.Seat) })
-	if resumes {
+	if p.resumes {
 		for step := range proofSteps {
 			for _, m := range p.members {
 				p.give(m.made[step], m)
@@ -59,7 +60,7 @@ func (p *Proof) assignOrphans() bool {
 		orphans &^= m.owned
 	}
 	for i := range orphans.all() {
-		owner := cmp.Or(p.newOwner(i, 1), p.newOwner(i, overload))
+		owner := cmp.Or(p.newOwner(i, 1, false), p.newOwner(i, 1, true), p.newOwner(i, overload, false), p.newOwner(i, overload, true))
 		if owner == nil {
 			p.short = cmp.Or(p.short, p.now)
 			return false
@@ -70,9 +71,18 @@ func (p *Proof) assignOrphans() bool {
 	return true
 }
 
-// newOwner returns the member that has least to do among those that can own a shard at that load, or nil.
-func (p *Proof) newOwner(shard, load int) (best *Member) {
+// cold reports whether a member would first have to catch up with a proof that is under way.
+func (p *Proof) cold(m *Member) bool {
+	underWay := p.step > traceStep || p.resumes && p.members[0].repeated > 0
+	return p.Open && underWay && m != p.members[0] && m.owned == 0
+}
+
+// newOwner returns the member that has least to do among the cold or the other members that can own a shard at that load, or nil.
+func (p *Proof) newOwner(shard, load int, cold bool) (best *Member) {
 	for _, m := range p.members {
+		if m.joins && !m.Device.Running() || p.cold(m) != cold {
+			continue
+		}
 		if p.fits(m, 1<<shard, load) && (best == nil || (1+m.owned.count())*best.Share < (1+best.owned.count())*m.Share) {
 			best = m
 		}
@@ -86,10 +96,10 @@ func (p *Proof) spareShards(m *Member) (taking set) {
 	if !p.Open || m == p.members[0] || p.step >= SettledStep || p.now < m.regainAt {
 		return 0
 	}
-	var promised set
-	for _, other := range p.members {
-		promised |= other.wanted()
+	if m.owned != 0 && p.step >= quotientStep { // Its own shards would wait for the warm-up.
+		return 0
 	}
+	promised := p.promised()
 	for (m.owned | taking).count() < m.Share {
 		blocks := m.extended[0] | p.Shape.blocksOf(m.owned|taking)
 		best, bestScore := set(0), 0
@@ -114,6 +124,14 @@ func (p *Proof) spareShards(m *Member) (taking set) {
 		taking |= best
 	}
 	return taking
+}
+
+// promised returns the shards for which members are warming up.
+func (p *Proof) promised() (shards set) {
+	for _, m := range p.members {
+		shards |= m.wanted()
+	}
+	return shards
 }
 
 // wasLate keeps a member from taking shards for a while, because another member has had to compute one of its shards.

@@ -16,23 +16,36 @@ type proofStep struct {
 	commits                     bool // It builds Merkle subtrees, which the queries need.
 }
 
+// The steps, in their order.
+const (
+	traceStep = iota
+	keyStep
+	lookupStep
+	evaluateStep
+	quotientStep // The quotient travels before it.
+	// SettledStep computes the openings. It is the first step in which shards no longer move to newcomers.
+	SettledStep
+	foldStep
+	// QueryStep is the last step.
+	QueryStep
+)
+
+// proofSteps has the CPU times of shape H in prover/shapetest, on participants that have not seen its key before.
+// The rows of the key are extended with those of the traces.
 var proofSteps = [...]proofStep{
-	{0.60, 0.65, 0.35, true}, // the traces
-	{0.20, 0.15, 0.10, true}, // the lookup columns
-	{0.05, 0, 0.25, false},   // the quotient's values
-	{0.10, 0.20, 0.10, true}, // the quotient
-	{0.05, 0, 0.15, false},   // the openings
-	{0, 0, 0.05, true},       // FRI
-	{},                       // the queries
+	traceStep:    {0.60, 0.53, 0.24, true},
+	keyStep:      {0, 0, 0.16, true},
+	lookupStep:   {0.20, 0.10, 0.08, true},
+	evaluateStep: {0.05, 0, 0.02, false},
+	quotientStep: {0.10, 0.37, 0.44, true},
+	SettledStep:  {0.05, 0, 0.025, false},
+	foldStep:     {0, 0, 0.035, true},
+	QueryStep:    {},
 }
 
 const (
-	// wireStep is the step before which the quotient travels.
-	wireStep = 3
-	// SettledStep is the first step in which shards no longer move to newcomers.
-	SettledStep = 4
-	// QueryStep is the last step.
-	QueryStep = len(proofSteps) - 1
+	// queriedPart is the most of a subtree that its heir hashes for the queries, including the check of its rows.
+	queriedPart = 0.1
 
 	shardsMost = 32
 )
@@ -94,10 +107,13 @@ func divideUp(a, b int) int { return (a + b - 1) / b }
 
 // Results are what a participant has computed. They outlast a coordinator.
 type Results struct {
-	Shape    Shape
-	repeated int                  // the number of steps whose repeated work is done
-	extended [len(proofSteps)]set // by step, the blocks
-	made     [len(proofSteps)]set // by step, the shards
+	Shape       Shape
+	longestTask time.Duration
+	repeated    int                  // the number of steps whose repeated work is done
+	crowns      int                  // the number of steps whose crowns it has got with later requests
+	byGPUs      [len(proofSteps)]set // by step, the shards of those crowns that come from a member with NeedsConfirmation
+	extended    [len(proofSteps)]set // by step, the blocks
+	made        [len(proofSteps)]set // by step, the shards
 }
 
 // taskKind is why a participant works on some shards.
@@ -106,17 +122,18 @@ type taskKind uint8
 const (
 	requested taskKind = iota
 	hedged             // Another participant is late with them.
-	warming            // It extends their blocks, and then owns them. The step does not wait for it.
+	warming            // It then owns the further shards of its task. The step does not wait for it.
 )
 
 // task is what a participant works on.
 type task struct {
-	shards set // empty if there is no task
-	blocks set // that it extends
-	kind   taskKind
-	step   int
-	since  time.Duration // by the proof's clock
-	due    time.Duration // by the participant's clock
+	busy    bool // false if there is no task
+	shards  set
+	further set // the shards whose blocks it also extends
+	kind    taskKind
+	step    int
+	since   time.Duration // by the proof's clock
+	due     time.Duration // by the participant's clock
 }
 
 // wanted returns the shards for which the participant is warming up.
@@ -124,32 +141,45 @@ func (m *Member) wanted() set {
 	if m.task.kind != warming {
 		return 0
 	}
-	return m.task.shards
+	return m.task.further
 }
 
 // cost is how long the member needs for the shards in the present step, and to extend the blocks of further shards.
-// To warm up, it computes only one of the shards.
-func (m *Member) cost(shards, further set, kind taskKind) time.Duration {
-	p, share := m.proof, 0.0
+func (m *Member) cost(shards, further set) time.Duration {
+	p := m.proof
 	if p.step == QueryStep {
-		for k := range proofSteps {
-			if missing := shards & p.unanswered(k, m); missing != 0 {
-				share += m.part(proofSteps[k], k >= m.repeated, (p.Shape.blocksOf(missing) &^ m.extended[k]).count(), missing.count())
-			}
-		}
-		return m.time(share)
+		return m.time(m.queryShare(shards))
 	}
-	blocks := p.Shape.blocksOf(shards | further)
+	blocks, share := p.Shape.blocksOf(shards|further), 0.0
 	for k := range p.step + 1 {
-		count := 0
-		if k == p.step && kind == warming {
-			count = 1
-		} else if k == p.step {
-			count = shards.count()
+		var computed set
+		if k == p.step {
+			computed = shards
+		} else if k == SettledStep { // FRI begins with the codeword of that step.
+			computed = shards &^ m.made[k]
 		}
-		share += m.part(proofSteps[k], k >= m.repeated, (blocks &^ m.extended[k]).count(), count)
+		share += m.part(proofSteps[k], k >= m.repeated, (blocks &^ m.extended[k]).count(), computed.count())
 	}
 	return m.time(share)
+}
+
+// queryShare is the fraction of the whole proof's time in which the member answers the queries for the subtrees that it
+// has inherited. It needs their rows, but hashes only below the queried nodes, unless it must confirm a subtree.
+func (m *Member) queryShare(shards set) (share float64) {
+	p := m.proof
+	for k, step := range proofSteps {
+		missing := shards & p.unanswered(k, m)
+		if missing == 0 {
+			continue
+		}
+		if k == foldStep {
+			share += m.part(proofSteps[SettledStep], SettledStep >= m.repeated, 0, (missing &^ m.made[SettledStep]).count())
+		}
+		confirmed := missing & p.byGPUs[k]
+		share += m.part(step, k >= m.repeated, (p.Shape.blocksOf(missing) &^ m.extended[k]).count(), confirmed.count())
+		share += queriedPart * m.part(step, false, 0, (missing&^confirmed).count())
+	}
+	return share
 }
 
 // Serial is the time for which a member's further threads wait for its first thread, as a fraction of Member.Whole.
@@ -168,18 +198,18 @@ func (m *Member) time(share float64) time.Duration {
 	return time.Duration(float64(m.Whole) * m.Device.Slowdown() * share)
 }
 
-// assign gives the member a task.
-func (m *Member) assign(shards set, kind taskKind) {
+// assign has the member compute some shards, and extend the blocks of further shards.
+func (m *Member) assign(shards, further set, kind taskKind) {
 	p := m.proof
-	extends := shards
-	if p.step == 0 && kind == requested { // All blocks of a participant share one interpolation.
-		extends |= p.pending(m)
-	}
-	took := m.cost(shards, extends, kind)
-	if p.step >= wireStep && m.repeated <= wireStep && len(p.members) > 1 {
+	took := m.cost(shards, further)
+	if p.step >= quotientStep && !m.hasQuotient && len(p.members) > 1 {
 		took += p.Wire
 	}
-	m.task = task{shards, p.Shape.blocksOf(extends), kind, p.step, p.now, m.Device.Clock() + took}
+	m.hasQuotient = m.hasQuotient || p.step >= quotientStep
+	m.crowns = max(m.crowns, p.step)
+	m.byGPUs = p.byGPUs
+	m.longestTask = max(m.longestTask, took)
+	m.task = task{busy: true, shards: shards, further: further, kind: kind, step: p.step, since: p.now, due: m.Device.Clock() + took}
 	if kind != hedged {
 		m.idle = 0
 	}
@@ -191,11 +221,9 @@ func (m *Member) complete() {
 	m.task = task{}
 	m.repeated = max(m.repeated, t.step+1)
 	for k := range t.step + 1 {
-		m.extended[k] |= t.blocks
+		m.extended[k] |= m.Shape.blocksOf(t.shards | t.further)
 	}
-	if t.kind != warming {
-		m.made[t.step] |= t.shards
-	}
+	m.made[t.step] |= t.shards
 	m.proof.host.Observe(TaskDone, m)
 }
 
