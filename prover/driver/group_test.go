@@ -51,7 +51,8 @@ type team struct {
 	plan   shard.Plan
 
 	shape   *Shape
-	device  device.Device // of the coordinator of an open proof
+	device  device.Device     // of the coordinator of an open proof
+	begin   func(stark.Stage) // of the coordinator of a closed group; may be nil
 	relayed bool
 	members []member // the coordinator first
 }
@@ -63,7 +64,9 @@ type member struct {
 	startsIn time.Duration // before the first write, which answers the invitation
 	lostAt   int           // the write at which its stream breaks, from 1
 	expanded func([]matrix.Matrix)
-	key      *stark.Key // if it is set, it replaces the key of the team
+	key      *stark.Key    // if it is set, it replaces the key of the team
+	device   device.Device // nil for a CPU
+	gpu      shard.Accelerator
 }
 
 func newTeam(t *testing.T, d shapetest.Design, members int) *team {
@@ -95,6 +98,10 @@ func (m *team) job(of *member) *Job {
 		}
 	}
 	return j
+}
+
+func (m *team) options(of *member) stark.Options {
+	return stark.Options{Device: cmp.Or[device.Device](of.device, device.NewCPU(1)), Plan: m.plan, Accelerator: of.gpu}
 }
 
 func (m *team) whole(t *testing.T) []byte {
@@ -168,10 +175,13 @@ func (m *team) split(t *testing.T, first int, stop func() error) (proof []byte, 
 			helping.Go(func() {
 				helper := m.job(&m.members[i])
 				helper.Group.Relay = &split.Link{Stream: &broadcastCopy{broadcast: relay}}
-				_ = helper.Help(&faulty{Conn: there, member: &m.members[i]}, stark.Options{Device: device.NewCPU(1), Plan: m.plan})
+				_ = helper.Help(&faulty{Conn: there, member: &m.members[i]}, m.options(&m.members[i]))
 			})
 		}
-		proof, err = job.Prove(stark.Options{Device: device.NewCPU(1 + first), Plan: m.plan, Stop: stop})
+		o := m.options(&m.members[first])
+		o.Device = cmp.Or[device.Device](m.members[first].device, device.NewCPU(1+first))
+		o.Stop, o.Begin = stop, m.begin
+		proof, err = job.Prove(o)
 	})
 	return proof, err
 }

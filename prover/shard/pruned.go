@@ -54,7 +54,7 @@ func (p *participant[T]) reserveForQueries() {
 }
 
 // planPruning lists the rows that a Query step reads in blocks that are not held. It returns nil if a shard lacks its
-// subtree, which needs all rows.
+// subtree, because its answer then needs long ranges of rows, and its checksum needs all rows.
 func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedMatrix) {
 	j, k := p.job, s.Tree.Round
 	if slices.ContainsFunc(shards, func(shard int) bool { return p.trees[treeKey{s.Tree, shard}] == nil }) {

@@ -12,11 +12,51 @@ import (
 	"rpp-node/prover/system"
 )
 
+// reply is a member's answer for one shard.
+type reply struct {
+	result any    // a shard.ResultOf
+	digest Digest // identifies the result in journals
+	// checksum covers the inputs of a Merkle subtree of a hiding proof. It is zero for other results, and for those of a GPU.
+	checksum Digest
+}
+
 // answer is the result of a step for one shard. Its encoding has no lengths, because the coordinator knows
 // them all and decodes into a blank result.
 type answer[T field.Element] struct {
-	job    *shard.Job
-	result *shard.ResultOf[T]
+	job      *shard.Job
+	result   *shard.ResultOf[T]
+	checksum *Digest // nil if the step has none
+}
+
+// answerOf returns the answer to a step that reads or writes the given values.
+func answerOf[T field.Element](j *shard.Job, s *shard.StepOf[T], result *shard.ResultOf[T], checksum *Digest) answer[T] {
+	if !j.Sys.Hides() || s.Kind != shard.Commit && s.Kind != shard.CommitFold && s.Kind != shard.Query {
+		checksum = nil
+	}
+	return answer[T]{j, result, checksum}
+}
+
+// name is the digest of the answer without its checksum, so that the results of a CPU and a GPU can be compared.
+func (m answer[T]) name() Digest {
+	m.checksum = nil
+	return frameOf(m.visit).digest()
+}
+
+// reply returns the contents of the answer, whose frame has the given digest.
+func (m answer[T]) reply(frame Digest) reply {
+	if m.checksum == nil {
+		return reply{result: *m.result, digest: frame}
+	}
+	return reply{result: *m.result, digest: m.name(), checksum: *m.checksum}
+}
+
+// validDigests reports whether the job's hash function could have made the digests.
+func validDigests(j *shard.Job, digests []merkle.Digest) bool {
+	return !j.Sys.Hash.Algebraic() || !slices.ContainsFunc(digests, func(d merkle.Digest) bool {
+		var elements [digestBytes / field.WordBytes]field.Elem
+		copy(field.Words(elements[:]), d[:])
+		return !j.Sys.Ext.Base.Reduced(elements[:])
+	})
 }
 
 func (m answer[T]) visit(c *coder) {
@@ -24,12 +64,8 @@ func (m answer[T]) visit(c *coder) {
 	r := m.result
 	for k := range r.Digests {
 		c.words(r.Digests[k][:], math.MaxUint32)
-		if c.mode == reading && m.job.Sys.Hash.Algebraic() {
-			var elements [digestBytes / field.WordBytes]field.Elem
-			copy(field.Words(elements[:]), r.Digests[k][:])
-			c.want(x.Base.Reduced(elements[:]), "a word is out of range")
-		}
 	}
+	c.want(c.mode != reading || validDigests(m.job, r.Digests), "a word is out of range")
 	for _, k := range slices.Sorted(maps.Keys(r.Values)) {
 		exts(c, x, r.Values[k])
 	}
@@ -42,6 +78,9 @@ func (m answer[T]) visit(c *coder) {
 		c.elems(x, row)
 	}
 	number(c, &r.Nonce, uint32(min(x.Base.Modulus(), math.MaxUint32)))
+	if m.checksum != nil {
+		c.bytes(m.checksum[:])
+	}
 }
 
 // blank returns a result of the shape that a step has for a shard.

@@ -11,13 +11,12 @@ import (
 const Overload = footprint.Overload
 
 // AssignShards gives each shard an owner. shares, unless it is nil, has each participant's number of shards, starting
-// with the coordinator. Shards that participants hold from an earlier coordinator keep their owners.
+// with the coordinator. After an earlier coordinator, a shard stays with the participant that has computed it last.
 func (c *Coordinator) AssignShards(s *Seat, shares []int) {
 	own := c.members[0]
 	c.seat = s
-	own.held = s.Part.Holds()
-	own.capacity = s.capacity
-	if own.held != nil || !c.clock.hasTimeouts() {
+	own.ready = s.ready()
+	if own.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		// A helper first ends its last request from the earlier coordinator, which is about as long as those of this seat.
 		c.awaitCalls(c.clock.after(2*s.longestRequest + resumeSlack))
 	}
@@ -25,16 +24,32 @@ func (c *Coordinator) AssignShards(s *Seat, shares []int) {
 	c.moved = make([]Move, s.Job.Shards())
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
+	latest := make([]int, len(c.owners))
 	for _, m := range c.members {
-		for _, i := range m.held {
-			c.owners[i] = cmp.Or(c.owners[i], m)
+		for k, i := range m.held {
+			if m.recency[k] > latest[i] {
+				latest[i] = m.recency[k]
+				c.owners[i] = m
+				c.resumed = true
+			}
 		}
 	}
-	if len(c.shardsOf(nil)) == len(c.owners) && c.complete() && (shares != nil || s.Job.Plan.Even) {
+	if !c.resumed && c.complete() && (shares != nil || s.Job.Plan.Even) {
 		assignRanges(c.members, c.owners)
 	}
 	// Without an even plan, the first shards have the quotient's rows, so the shards are assigned round-robin.
 	c.adoptOrphans()
+}
+
+// helperHoldsShards reports whether an answer that has already arrived shows work under an earlier coordinator. A successor
+// that had only just joined learns of the takeover in this way. The answers stay in their channel.
+func (c *Coordinator) helperHoldsShards() (holds bool) {
+	for range len(c.finished) {
+		r := <-c.finished
+		holds = holds || len(r.ready.held) > 0
+		c.finished <- r // The channel has room for one call of each helper.
+	}
+	return holds
 }
 
 // complete reports whether no helper has been lost.
@@ -54,11 +69,14 @@ func assignRanges(members, byShard []*member) {
 	}
 }
 
-// reassign gives a shard to the least loaded member, and prefers members that have the capacity for its rows. If the
-// shard fits no member, an open group waits for a joiner, and any other group fails.
+// reassign gives a shard to the least loaded member, and prefers members that have the capacity for its rows. A cold
+// member is the last choice at each load. If the shard fits no member, an open group waits for a joiner, and any other group fails.
 func (c *Coordinator) reassign(shard int) {
 	for _, load := range [...]int{1, Overload} {
 		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return m.joining || !c.fits(m, shard, load) })
+		if warm := slices.DeleteFunc(slices.Clone(candidates), c.isCold); len(warm) > 0 {
+			candidates = warm
+		}
 		if len(candidates) > 0 {
 			c.owners[shard] = slices.MinFunc(candidates, func(a, b *member) int {
 				return cmp.Compare((1+len(c.shardsOf(a)))*b.share, (1+len(c.shardsOf(b)))*a.share)
@@ -71,6 +89,12 @@ func (c *Coordinator) reassign(shard int) {
 		c.owners[shard] = c.members[0]
 		c.err = cmp.Or(c.err, ErrTooFew)
 	}
+}
+
+// isCold reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
+// Such a member owns no shard, so it would inherit all shards of a lost member, and the others would wait for its rows.
+func (c *Coordinator) isCold(m *member) bool {
+	return c.open() && (c.resumed || len(c.steps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
 }
 
 // shedExcess reassigns the shards for which a member has no memory. This is needed because shards are assigned

@@ -104,10 +104,3 @@ func chunksName(frames []Digest) Digest {
 	}
 	return blake3.Sum256(all)
 }
-
-func digestsOf(frames []frame) (digests []Digest) {
-	for _, f := range frames {
-		digests = append(digests, f.digest())
-	}
-	return digests
-}

@@ -1,11 +1,8 @@
 package split
 
 import (
-	"fmt"
 	"slices"
 	"time"
-
-	"rpp-node/prover/stark"
 )
 
 // compareSlack is how long a member may take for a repeated step, beyond twice the time of the whole proof.
@@ -45,66 +42,12 @@ func (c *Coordinator) Compare() (differ bool) {
 // Unaided reports whether the group is open, and no result of a helper has been used. An invalid proof then has the
 // same possible causes as a whole proof.
 func (c *Coordinator) Unaided() bool {
-	byHelper := func(m *member) bool { return m.link != nil }
+	byHelper := func(m *member) bool { return m != c.members[0] }
 	return c.open() && !slices.ContainsFunc(c.steps, func(s *step) bool { return slices.ContainsFunc(s.by, byHelper) })
 }
 
 func (c *Coordinator) repeatTimeout() time.Duration {
 	return 2*c.clock.now().Sub(c.began) + compareSlack
-}
-
-// confirmTrees has another member build each Merkle subtree again whose maker has not answered the queries. A GPU that left
-// early may not have checked its masks, and no query may read its subtree. Such a hiding proof is valid, but it must not exist.
-func (c *Coordinator) confirmTrees() error {
-	repeatTimeout := c.repeatTimeout()
-	for _, query := range c.steps {
-		for commit := c.commitOf(query); commit != nil; {
-			unconfirmed := func(m *member) (shards []int) {
-				for i, maker := range commit.by {
-					if query.by[i] != maker && c.confirmer(i, maker, query.by[i]) == m {
-						shards = append(shards, i)
-					}
-				}
-				return shards
-			}
-			differs, complete := c.repeatStep(commit, repeatTimeout, unconfirmed)
-			if differs >= 0 {
-				return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, differs)
-			}
-			if complete {
-				break
-			}
-			c.dropLate(unconfirmed)
-			if c.err != nil {
-				return c.err
-			}
-		}
-	}
-	return nil
-}
-
-// confirmer chooses the member that checks a subtree. The member that has answered the queries has already built it.
-func (c *Coordinator) confirmer(shard int, maker, answerer *member) *member {
-	for _, m := range [...]*member{answerer, c.owners[shard]} {
-		if c.isMember(m) && m != maker {
-			return m
-		}
-	}
-	return c.members[0]
-}
-
-// dropLate closes the links of the busy helpers that have shards to compute, and reassigns their shards.
-func (c *Coordinator) dropLate(shardsOf func(*member) []int) {
-	var late []*member
-	for _, m := range c.members[1:] {
-		if m.inFlight != nil && shardsOf(m) != nil {
-			late = append(late, m)
-			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
-		}
-	}
-	for slices.ContainsFunc(late, func(m *member) bool { return m.inFlight != nil }) {
-		c.finishCall(<-c.finished)
-	}
 }
 
 // successor returns the next remaining member by position. The coordinator follows the last helper.
@@ -137,10 +80,10 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 				continue
 			}
 			pending--
-			missing -= len(r.digests)
-			for k := range r.digests {
+			missing -= len(r.replies)
+			for k, answered := range r.replies {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; r.digests[k] != s.digests[i] && (differs < 0 || i < differs) {
+				if i := r.shards[k]; answered.digest != s.digests[i] && (differs < 0 || i < differs) {
 					differs = i
 				}
 			}

@@ -200,7 +200,7 @@ func TestGolden(t *testing.T) {
 	h := &helper{}
 	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1, Even: true}, h)
 	for name, tap := range map[string]tap{"conductor": h.down, "helper": h.up} {
-		name, got := fmt.Sprintf("testdata/%s_v4.bin", name), bytes.Join(tap.frames, nil)
+		name, got := fmt.Sprintf("testdata/%s_v5.bin", name), bytes.Join(tap.frames, nil)
 		if *update {
 			if err := os.WriteFile(name, got, 0o644); err != nil {
 				t.Fatal(err)
@@ -297,7 +297,7 @@ func FuzzRequest(f *testing.F) {
 		r.step.Seen.Chunks = chunks
 		_, frames, _ := p.do(r)
 		for k, got := range frames {
-			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer[field.E]{j, &want}.visit)) {
+			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer[field.E]{job: j, result: &want}.visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])
 			}
 		}

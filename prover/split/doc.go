@@ -7,7 +7,8 @@
 // and a participant's capacity is the number of blocks whose rows fit in its memory.
 //
 // A helper is dropped if its stream fails, or if it sends a result with the wrong shape for the
-// job. The remaining participants then compute its shards. If a Clock is set, idle participants
+// job. The remaining participants then compute its shards, but do not build its Merkle subtrees again. The helpers
+// keep the results of each commitment, so that a helper can take over without repeating it. If a Clock is set, idle participants
 // steal shards from late participants. A group with a Listener admits further helpers while it proves, and moves shards
 // to them. This package does not check whether a well-formed result is
 // correct. Each seat keeps a journal, and after an invalid proof Coordinator.Compare has the members repeat each

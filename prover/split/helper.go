@@ -7,21 +7,20 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// Accept waits for an invitation, and answers with the shards that the seat already holds. capacity, which may be nil,
+// Accept waits for an invitation, and answers with what the seat already holds. capacity, which may be nil,
 // returns the seat's shard.Part.Blocks under a plan. Accept returns io.EOF if the coordinator has closed the stream.
 func (s *Seat) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(sizeOf(in.visit)+maxWitnessBytes, in.visit); err != nil {
 		return nil, err
 	}
-	m := &ready{plan: in.Plan}
+	var m ready
 	if s.Job != nil && s.Job.Plan == in.Plan {
-		m.held = s.Part.Holds()
-		m.capacity = s.capacity
+		m = s.ready()
 	} else if capacity != nil {
 		m.capacity = capacity(in.Plan)
 	}
-	return in, l.send(frameOf(m.visit))
+	return in, l.send(frameOf(m.message(in.Plan)))
 }
 
 // Serve answers the coordinator until it ends the job. relay is nil if the group has none.
@@ -37,8 +36,12 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 	)
 	for limit := maxRequest(s.Job); ; {
 		r := &request[T]{job: s.Job}
-		if err := l.receive(limit, r.visit); err != nil || len(r.shards) == 0 {
+		if err := l.receive(limit, r.visit); err != nil || len(r.shards)+len(r.crowns) == 0 {
 			return err
+		}
+		s.crowns.add(r.crowns...)
+		if len(r.shards) == 0 {
+			continue
 		}
 		if r.delivery != alreadySent {
 			var err error
@@ -55,7 +58,7 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 		}
 		name := nameOf(s.Job, &r.step, r.chunks)
 		began := clock.now()
-		_, frames, err := p.do(r)
+		replies, frames, err := p.do(r)
 		took := clock.now().Sub(began)
 		s.longestRequest = max(s.longestRequest, took)
 		s.perShard += took / time.Duration(len(r.shards))
@@ -63,10 +66,11 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 			s.record(Entry{Name: "refused"})
 			return l.fail(err)
 		}
-		for k, f := range frames {
+		s.noteWork(r.step.Kind, r.shards)
+		for k, answered := range replies {
 			cpu := clock.cpu() - used
 			used += cpu
-			s.record(Entry{Name: label(r.step.Kind, r.step.Tree), Shard: r.shards[k], Step: name, Result: f.digest(), CPU: cpu})
+			s.record(Entry{Name: label(r.step.Kind, r.step.Tree), Shard: r.shards[k], Step: name, Result: answered.digest, CPU: cpu})
 		}
 		if err := l.send(frames...); err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 )
 
 // magic begins an invitation; its last byte is the version of the format.
-var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 4}
+var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
 
 // maxLog exceeds the base-2 logarithm of every height.
 const maxLog = 32
@@ -28,7 +28,7 @@ func (m *Invitation) visit(c *coder) {
 	begins := magic
 	chain := binary.LittleEndian.AppendUint64(nil, m.ChainID)
 	c.bytes(begins[:])
-	c.want(begins == magic, "the message is not an invitation of protocol version 4")
+	c.want(begins == magic, "the message is not an invitation of protocol version 5, so the coordinator probably runs another release")
 	c.bytes(m.Fingerprint[:])
 	c.bytes(chain)
 	if c.mode == reading {
@@ -51,21 +51,10 @@ func visitShards(c *coder, shards *[]int, of int) {
 	}
 }
 
-// ready answers an invitation with the shards that the helper has from an earlier coordinator, and its shard.Part.Blocks.
-type ready struct {
-	plan     shard.Plan
-	held     []int
-	capacity int
-}
-
-func (m *ready) visit(c *coder) {
-	visitShards(c, &m.held, 1<<m.plan.LogShards)
-	number(c, &m.capacity, 1<<m.plan.LogShards)
-}
-
-// request asks for the results of a step for some shards. A request without shards ends the job.
+// request brings crowns, and asks for the results of a step for some shards. A request with neither ends the job.
 type request[T field.Element] struct {
 	job      *shard.Job
+	crowns   crowns
 	shards   []int
 	expected []int  // see shard.Participant.Expect
 	chunks   Digest // identifies the chunks of the quotient; zero before they exist
@@ -73,10 +62,19 @@ type request[T field.Element] struct {
 	step     shard.StepOf[T]
 }
 
-// dismissal is the request for no shards.
-func dismissal(c *coder) { number(c, new(int), 0) }
+// notice is the request for no shards, which has no answer.
+func notice(list crowns) func(*coder) {
+	return func(c *coder) {
+		list.visit(c)
+		number(c, new(int), 0)
+	}
+}
+
+// dismissal is the notice without crowns.
+func dismissal(c *coder) { notice(nil)(c) }
 
 func (m *request[T]) visit(c *coder) {
+	m.crowns.visit(c)
 	visitShards(c, &m.shards, m.job.Shards())
 	if len(m.shards) == 0 {
 		return
@@ -152,5 +150,5 @@ func maxRequest(j *shard.Job) int {
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	return 4 * (numbers + 2*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + field.ElemWords*j.Sys.Ext.D*elements)
+	return maxCrownBytes + 4*(numbers+2*j.Shards()+j.Sys.FRI.NumQueries*(1+2*maxLog)+maxPuzzle(j)+field.ElemWords*j.Sys.Ext.D*elements)
 }

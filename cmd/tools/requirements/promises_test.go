@@ -194,6 +194,10 @@ var promises = map[string][]string{
 		"cluster/internal/leaderstate.TestJournalsOutvoteTheLiar",
 		"cluster/internal/workerstate.TestOnlyItsConductorFindsASeat",
 	},
+	"A participant that leaves a hiding proof": {
+		"prover/driver.TestHidingProofChecksAParticipantThatHasLeft",
+		"prover/driver.TestOnlyTheSubtreeOfALostGPUIsBuiltAgain",
+	},
 	"The holder of a pool token": {"cluster/node.TestPoolOfWorkers", "cluster/fsm.TestPool"},
 	"The holder of a gossip key": {"cluster/gossip.TestEvilMember"},
 	"A voter":                    {"cluster/api.TestNobodySpeaksForANode", "cluster/identity.TestIssuerIsNoSuccessor"},

@@ -5,9 +5,7 @@ package shard
 import (
 	"slices"
 
-	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
-	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/shard/divided"
 	"rpp-node/prover/goldilocks/system"
 )
@@ -91,30 +89,4 @@ func (p *participant[T]) keyTop(shard int) []merkle.Digest {
 		p.made.LeavesHashed += int64(t.Width())
 	}
 	return slices.Clone(p.keyTops[shard])
-}
-
-// keyDigests returns nodes of a shard's part of the key's tree. It hashes the rows below their ancestors in the crown.
-func (p *participant[T]) keyDigests(rows []matrix.Matrix, shard int, nodes []tree.Node) []merkle.Digest {
-	j := p.job
-	width := 1 << (j.logCrown - j.Plan.LogShards)
-	below := map[int][]int{} // the places in nodes, by ancestor
-	for k, n := range nodes {
-		ancestor := n.Index / (n.Width / width)
-		below[ancestor] = append(below[ancestor], k)
-	}
-	digests := make([]merkle.Digest, len(nodes))
-	for ancestor, places := range below {
-		part := make([]matrix.Matrix, len(rows))
-		for i, m := range rows {
-			height := m.Height() / width
-			part[i] = m.Rows(ancestor*height, (ancestor+1)*height)
-		}
-		t := j.tree(p.dev, keyTree, nil, part, shard*width+ancestor, 2)
-		for _, k := range places {
-			level := nodes[k].Width / width
-			digests[k] = t.At(level, nodes[k].Index%level)
-		}
-		t.Release()
-	}
-	return digests
 }

@@ -37,6 +37,7 @@ type participant[T field.Element] struct {
 	// These lie in the Go heap, and are made again where they are missing.
 	terminals  []*T                    // of the lookup columns, by table
 	keyTops    map[int][]merkle.Digest // by shard
+	checksums  map[treeKey][32]byte    // zero unless the proof needs them
 	reusedTop  bool                    // a shard of the key has come from its cache
 	reduced    map[wordKey][]T
 	words      map[wordKey][]T    // as committed to
@@ -96,6 +97,7 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		arities:    slices.Clone(j.Arities),
 		topsAway:   map[treeKey][]merkle.Digest{},
 		keyTops:    map[int][]merkle.Digest{},
+		checksums:  map[treeKey][32]byte{},
 		trueClaims: map[int]bool{},
 		reduced:    map[wordKey][]T{},
 		words:      map[wordKey][]T{},
@@ -277,7 +279,9 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	case Gather:
 		r = p.gather(seen, shard)
 	case Query:
-		r, err = p.query(s, shard), p.confirmTop(s, shard)
+		if err = p.confirmTop(s, shard); err == nil {
+			r = p.query(s, shard)
+		}
 	case Grind:
 		from, to := j.NoncesOf(s.Bits, s.Batch, shard)
 		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, cmp.Or(s.Bits, j.Sys.FRI.QueryPoWBits), from, to, p.dev.Workers())

@@ -37,14 +37,21 @@ func (c *Coordinator) newBarrier(s *step) *barrier {
 	return &barrier{Coordinator: c, step: s, began: c.clock.now(), out: make([]any, shards), done: make([]bool, shards), assigned: make([]*member, shards)}
 }
 
-// run returns the results of a step, by shard.
-func (c *Coordinator) run(s *step) ([]any, error) {
+// beginStep makes a step the current step.
+func (c *Coordinator) beginStep(s *step) *barrier {
 	b := c.newBarrier(s)
-	own := c.members[0]
 	s.by = make([]*member, len(b.out))
 	s.digests = make([]Digest, len(b.out))
+	s.checksums = make([]Digest, len(b.out))
 	c.pinned = c.pinned || s.pins
 	c.known = s.known
+	return b
+}
+
+// run returns the results of a step, by shard.
+func (c *Coordinator) run(s *step) ([]any, error) {
+	b := c.beginStep(s)
+	own := c.members[0]
 	b.assign()
 	for slices.Contains(b.done, false) && c.err == nil || own.inFlight != nil {
 		again := b.dispatch()
@@ -135,20 +142,26 @@ func (b *barrier) acceptResults(r *call) {
 			b.moved[i] = ""
 		}
 		b.recordResult(b.label, r, k, moved)
-		b.out[i] = r.results[k]
-		b.done[i] = true
-		b.by[i] = r.from
-		b.digests[i] = r.digests[k]
+		b.accept(i, r.replies[k], r.from)
 	}
 	if b.open() && b.listener.Step != nil {
 		b.listener.Step()
 	}
 }
 
+// accept uses a member's result for a shard.
+func (b *barrier) accept(shard int, r reply, by *member) {
+	b.out[shard] = r.result
+	b.done[shard] = true
+	b.by[shard] = by
+	b.digests[shard] = r.digest
+	b.checksums[shard] = r.checksum
+}
+
 // recordResult enters one result of a call in the journal. The first entry has the call's bytes and CPU time.
 func (b *barrier) recordResult(name string, r *call, k int, moved Move) {
 	b.seat.record(Entry{
-		Name: name, Shard: r.shards[k], Step: b.name, Result: r.digests[k], CPU: r.cpu, Conducted: true,
+		Name: name, Shard: r.shards[k], Step: b.name, Result: r.replies[k].digest, CPU: r.cpu, Conducted: true,
 		By: r.from.index, Moved: moved, From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
 	})
 	r.sent, r.received, r.cpu = 0, 0, 0
@@ -250,18 +263,17 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 			b.relayChunks()
 		}
 	}
-	frames := []frame{b.task.request(r.shards, expected, chunks)}
+	frames := []frame{b.task.request(r.shards, expected, chunks, b.crownsFor(m))}
 	if chunks == following {
 		frames = append(frames, b.chunks...)
 	}
 	return b.exchange(r, frames, func() error {
 		for _, i := range r.shards {
-			result, digest, err := b.task.receive(m.link, i)
+			answered, err := b.task.receive(m.link, i)
 			if err != nil {
 				return err
 			}
-			r.results = append(r.results, result)
-			r.digests = append(r.digests, digest)
+			r.replies = append(r.replies, answered)
 		}
 		return nil
 	})
@@ -277,7 +289,7 @@ func (b *barrier) startLocal(r *call, expected []int) {
 	}
 	b.worked = true
 	go func() {
-		r.results, r.digests, r.err = b.task.compute(r.shards, expected)
+		r.replies, r.err = b.task.compute(r.shards, expected)
 		r.cpu = b.clock.cpu() - before
 		b.finished <- r
 	}()

@@ -39,6 +39,7 @@ type Coordinator struct {
 	steps         []*step     // the finished steps
 	known         knownValues // of the latest step
 	worked        bool        // the coordinator has begun a shard
+	resumed       bool        // a member has held shards from an earlier coordinator
 	pinned        bool        // moving a shard to a joiner would now cost more than it saves
 	err           error       // why the proof cannot go on
 }
@@ -48,8 +49,7 @@ type member struct {
 	index     int   // its position in the group
 	link      *Link // nil for the coordinator
 	inFlight  *call // its unanswered call; nil while it is idle
-	held      []int // the shards that it holds from an earlier coordinator
-	capacity  int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
+	ready           // its answer to the invitation; the list of crowns grows with those that it is sent
 	share     int   // its weight when shards are assigned
 	hasChunks bool
 	idleIn    *barrier // the step to which idleFrom refers
@@ -69,7 +69,8 @@ type member struct {
 // until it sends the call to Coordinator.finished.
 type call struct {
 	from    *member
-	barrier *barrier // nil for the answer to the invitation
+	barrier *barrier // nil for the answer to the invitation, and for a notice
+	notice  bool     // it has no answer
 	shards  []int
 	partOf  int // if the step is requested in parts, the number of shards in all of them
 	began   time.Time
@@ -77,8 +78,7 @@ type call struct {
 	warms   bool // the member prepares to own more shards, and the step does not wait for it
 
 	ready          ready
-	results        []any
-	digests        []Digest // of the results
+	replies        []reply
 	sent, received int64
 	cpu            time.Duration // of the coordinator's own work
 	err            error
@@ -107,9 +107,15 @@ func (c *Coordinator) invite(m *member) <-chan struct{} {
 	if c.invitationFrame == nil {
 		c.invitationFrame = frameOf(c.invitation.visit)
 	}
-	r := &call{from: m, ready: ready{plan: c.invitation.Plan}}
-	limit := 8 + 4<<c.invitation.Plan.LogShards
-	return c.exchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(limit, r.ready.visit) })
+	r, plan := &call{from: m}, c.invitation.Plan
+	return c.exchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReady(plan), r.ready.message(plan)) })
+}
+
+// notify sends an idle helper a message that has no answer.
+func (c *Coordinator) notify(m *member, message func(*coder)) *call {
+	r := &call{from: m, notice: true}
+	c.exchange(r, []frame{frameOf(message)}, func() error { return nil })
+	return r
 }
 
 func (c *Coordinator) isMember(m *member) bool { return m != nil && !m.lost }
@@ -151,7 +157,12 @@ func (c *Coordinator) flush(written []<-chan struct{}) {
 
 // awaitCalls waits until no call is in flight, or until late fires.
 func (c *Coordinator) awaitCalls(late <-chan time.Time) {
-	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil }) {
+	c.awaitSome(func(*call) bool { return true }, late)
+}
+
+// awaitSome is awaitCalls for the selected calls.
+func (c *Coordinator) awaitSome(selected func(*call) bool, late <-chan time.Time) {
+	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && selected(m.inFlight) }) {
 		select {
 		case r := <-c.finished:
 			c.finishCall(r)
@@ -166,9 +177,9 @@ func (c *Coordinator) finishCall(r *call) {
 	m := r.from
 	m.inFlight = nil
 	switch took := c.clock.now().Sub(r.began); {
+	case r.notice:
 	case r.barrier == nil:
-		m.held = r.ready.held
-		m.capacity = r.ready.capacity
+		m.ready = r.ready
 		if r.err == nil && m.joining {
 			m.joining = false
 			m.requested = slices.Clone(m.held)
@@ -187,6 +198,7 @@ func (c *Coordinator) finishCall(r *call) {
 	}
 	if m.link == nil {
 		c.err = cmp.Or(c.err, r.err)
+		c.seat.noteWork(r.barrier.kind, r.shards)
 	}
 	if r.err == nil || m.link == nil {
 		return
@@ -208,7 +220,7 @@ func (c *Coordinator) Dismiss() {
 	c.awaitCalls(c.clock.after(dismissTimeout))
 	for _, m := range c.members[1:] {
 		if m.inFlight == nil {
-			c.exchange(&call{from: m}, []frame{frameOf(dismissal)}, func() error { return nil })
+			c.notify(m, dismissal)
 		} else {
 			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
 		}

@@ -70,6 +70,9 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 		}
 		return nil
 	}
+	if b.hasChunks && slices.Contains(b.owners, m) { // Its own shards would wait for the warm-up, and little work is left to share.
+		return nil
+	}
 	for len(b.shardsOf(m))+len(expected) < m.share {
 		i := b.spareShard(m, expected)
 		if i < 0 {

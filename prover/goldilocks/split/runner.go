@@ -36,6 +36,7 @@ type runner[T field.Element] struct {
 func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	j := r.seat.Job
 	st := &step{
+		kind:      s.Kind,
 		label:     label(s.Kind, s.Tree),
 		first:     s.Kind == shard.Commit && s.Tree.Round == system.Main,
 		commits:   s.Kind == shard.Commit && s.Tree.Round != system.Preprocessed || s.Kind == shard.CommitFold,
@@ -58,12 +59,26 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	}
 	st.name = nameOf(j, s, chunks)
 	st.task = &task[T]{request[T]{job: j, chunks: chunks, step: *s}, r.own}
-	untyped, err := r.run(st)
+	untyped := r.resume(st)
+	if untyped == nil {
+		var err error
+		if untyped, err = r.run(st); err != nil {
+			return nil, err
+		}
+	}
 	results := make([]shard.ResultOf[T], len(untyped))
 	for i := range results {
 		results[i] = untyped[i].(shard.ResultOf[T])
 	}
-	return results, err
+	if st.first {
+		r.keepCachedKey()
+	}
+	// A short proof would lose more time by sending the crowns of all FRI rounds than a takeover could save.
+	if st.extends || st.commits && r.open() {
+		r.keepCrown(st, results)
+		r.shareCrowns()
+	}
+	return results, nil
 }
 
 // exceedsBlowup reports whether the shards evaluate a quotient whose domain is larger than its table's committed domain.
@@ -81,6 +96,7 @@ type knownValues struct{ lookups, quotient bool }
 
 // step describes a shard.StepOf independently of its element type, and records its results.
 type step struct {
+	kind      shard.Kind
 	label     string
 	name      Digest
 	first     bool // it extends the traces; shards are requested one at a time, so that the remaining shards can move
@@ -96,16 +112,18 @@ type step struct {
 	known     knownValues
 	task      interface {
 		// request encodes the step for a helper.
-		request(shards, expected []int, chunks delivery) frame
+		request(shards, expected []int, chunks delivery, lacking crowns) frame
 		// receive reads a helper's result for one shard.
-		receive(l *Link, shard int) (result any, digest Digest, err error)
+		receive(l *Link, shard int) (reply, error)
 		// compute does the step on the coordinator's seat.
-		compute(shards, expected []int) (results []any, digests []Digest, err error)
+		compute(shards, expected []int) ([]reply, error)
+		// restore returns the results in a crown, or nil if the crown is malformed.
+		restore(k *crown) []reply
 	}
 
-	// These fields have, by shard, the source and the digest of the result that was used.
-	by      []*member
-	digests []Digest
+	// These fields have, by shard, the source, the digest and the checksum of the result that was used.
+	by                 []*member
+	digests, checksums []Digest
 }
 
 type task[T field.Element] struct {
@@ -113,28 +131,27 @@ type task[T field.Element] struct {
 	own      *participant[T]
 }
 
-func (t *task[T]) request(shards, expected []int, chunks delivery) frame {
+func (t *task[T]) request(shards, expected []int, chunks delivery, lacking crowns) frame {
 	r := t.template
+	r.crowns = lacking
 	r.shards = shards
 	r.expected = expected
 	r.delivery = chunks
 	return frameOf(r.visit)
 }
 
-func (t *task[T]) receive(l *Link, shard int) (any, Digest, error) {
-	result := blank(t.template.job, &t.template.step, shard)
-	visit := answer[T]{t.template.job, &result}.visit
-	digest, err := l.receiveFrame(sizeOf(visit), visit)
-	return result, digest, err
+func (t *task[T]) receive(l *Link, shard int) (reply, error) {
+	j, s := t.template.job, &t.template.step
+	result := blank(j, s, shard)
+	m := answerOf(j, s, &result, new(Digest))
+	digest, err := l.receiveFrame(sizeOf(m.visit), m.visit)
+	return m.reply(digest), err
 }
 
-func (t *task[T]) compute(shards, expected []int) (results []any, digests []Digest, err error) {
+func (t *task[T]) compute(shards, expected []int) ([]reply, error) {
 	r := t.template
 	r.shards = shards
 	r.expected = expected
-	typed, frames, err := t.own.do(&r)
-	for _, result := range typed {
-		results = append(results, result)
-	}
-	return results, digestsOf(frames), err
+	replies, _, err := t.own.do(&r)
+	return replies, err
 }

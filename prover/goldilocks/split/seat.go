@@ -12,10 +12,11 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/internal/hidden"
 )
 
 // Seat holds one participant's data for a proof. It survives the loss of the coordinator: the next coordinator
-// requests the same steps, which reuse the rows and Merkle subtrees.
+// skips the commitments whose crowns a seat has kept, and its other steps reuse the rows and Merkle subtrees.
 type Seat struct {
 	Job     *shard.Job
 	Part    Participant
@@ -26,11 +27,14 @@ type Seat struct {
 	perShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
 	// longestRequest is the longest time that it has taken as a helper for one request.
 	longestRequest time.Duration
+
+	crowns crowns
+	// recency has, by shard, a number that grows with the proof's progress at the seat's last work on it, or 0 if there was none.
+	recency []int
 }
 
 // Participant is a shard.ParticipantOf with any element type.
 type Participant interface {
-	Holds() (shards []int)
 	Made() shard.Work
 	Release()
 
@@ -43,6 +47,8 @@ func (s *Seat) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, par
 	s.Job = j
 	s.capacity = part.Blocks
 	s.frugal = part.Frugal
+	s.crowns = nil
+	s.recency = make([]int, j.Shards())
 	if j.Sys.Ext.Wide() {
 		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part), dev: dev}
 	} else {
@@ -61,18 +67,29 @@ type participant[T field.Element] struct {
 
 var errContradicts = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
 
+// checksummer is the hidden part of a shard.ParticipantOf.
+type checksummer interface {
+	Checksum(id shard.TreeID, shard int) Digest
+}
+
 // do computes what is requested.
-func (p *participant[T]) do(r *request[T]) (results []shard.ResultOf[T], frames []frame, err error) {
+func (p *participant[T]) do(r *request[T]) ([]reply, []frame, error) {
 	if !p.agrees(&r.step.Seen, r.chunks) {
 		return nil, nil, errContradicts
 	}
 	p.Expect(r.expected)
-	if results, err = p.Do(&r.step, r.shards...); err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
+	results, err := p.Do(&r.step, r.shards...)
+	if err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
 		p.Expect(r.expected) // The step has brought the values of later commitments.
 	}
-	frames = make([]frame, len(results))
-	device.Each(p.dev, len(results), func(k int) { frames[k] = frameOf(answer[T]{r.job, &results[k]}.visit) })
-	return results, frames, err
+	replies, frames := make([]reply, len(results)), make([]frame, len(results))
+	device.Each(p.dev, len(results), func(k int) {
+		checksum := hidden.Of(p.ParticipantOf).(checksummer).Checksum(r.step.Tree, r.shards[k])
+		m := answerOf(r.job, &r.step, &results[k], &checksum)
+		frames[k] = frameOf(m.visit)
+		replies[k] = m.reply(frames[k].digest())
+	})
+	return replies, frames, err
 }
 
 // agrees records the decisions of a step, and reports whether none of them differs from an earlier decision.

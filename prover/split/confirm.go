@@ -1,0 +1,83 @@
+package split
+
+import (
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/stark"
+)
+
+// confirmTrees checks each Merkle subtree of a hiding proof whose maker has not answered the queries. No query may read a
+// wrong part of it. Such a proof is valid, but it must not exist, because it can reveal the witness.
+func (c *Coordinator) confirmTrees() error {
+	for _, query := range c.steps {
+		commit := c.commitOf(query)
+		if commit == nil {
+			continue
+		}
+		for i := range commit.by {
+			if hasChecksums(commit, query, i) && commit.checksums[i] != query.checksums[i] {
+				return fmt.Errorf("%w: two participants have different rows or hashes for shard %d", stark.ErrResult, i)
+			}
+		}
+		if err := c.rebuildTrees(commit, query); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasChecksums reports whether both the maker of a subtree and the member that has answered its queries have used a CPU.
+func hasChecksums(commit, query *step, shard int) bool {
+	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
+}
+
+// rebuildTrees has another member build those inherited subtrees again for which a checksum is missing. A GPU gives
+// no checksum, and if it has left early, it has not checked its masks either.
+func (c *Coordinator) rebuildTrees(commit, query *step) error {
+	unconfirmed := func(m *member) (shards []int) {
+		for i, maker := range commit.by {
+			if query.by[i] != maker && !hasChecksums(commit, query, i) && c.confirmer(i, maker, query.by[i]) == m {
+				shards = append(shards, i)
+			}
+		}
+		return shards
+	}
+	for repeatTimeout := c.repeatTimeout(); ; {
+		differs, complete := c.repeatStep(commit, repeatTimeout, unconfirmed)
+		if differs >= 0 {
+			return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, differs)
+		}
+		if complete {
+			return nil
+		}
+		c.dropLate(unconfirmed)
+		if c.err != nil {
+			return c.err
+		}
+	}
+}
+
+// confirmer chooses the member that checks a subtree. The member that has answered the queries already has its rows.
+func (c *Coordinator) confirmer(shard int, maker, answerer *member) *member {
+	for _, m := range [...]*member{answerer, c.owners[shard]} {
+		if c.isMember(m) && m != maker {
+			return m
+		}
+	}
+	return c.members[0]
+}
+
+// dropLate closes the links of the busy helpers that have shards to compute, and reassigns their shards.
+func (c *Coordinator) dropLate(shardsOf func(*member) []int) {
+	var late []*member
+	for _, m := range c.members[1:] {
+		if m.inFlight != nil && shardsOf(m) != nil {
+			late = append(late, m)
+			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
+		}
+	}
+	for slices.ContainsFunc(late, func(m *member) bool { return m.inFlight != nil }) {
+		c.finishCall(<-c.finished)
+	}
+}

@@ -1,0 +1,162 @@
+package split
+
+import (
+	"math"
+	"slices"
+
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/system"
+)
+
+// When a commitment is complete, the coordinator sends its results to the helpers. A helper that takes over then has the
+// results of the lost participants too, so it does not run that step again.
+
+// These bound the crowns that a seat keeps. A crown usually has 128 KiB, and a proof has one for each Merkle tree.
+const (
+	maxCrowns     = 2 * maxLog
+	maxCrownBytes = 16 << 20 // of all crowns together
+)
+
+// crown holds the results of a step that has built Merkle subtrees.
+type crown struct {
+	step      Digest
+	nodes     []merkle.Digest // of all shards
+	checksums []Digest        // by shard; see reply
+}
+
+func (k *crown) visit(c *coder) {
+	c.bytes(k.step[:])
+	for i := range counted(c, &k.nodes, len(c.b)/digestBytes) {
+		c.words(k.nodes[i][:], math.MaxUint32)
+	}
+	for i := range counted(c, &k.checksums, 1<<shard.MaxLogShards) {
+		c.bytes(k.checksums[i][:])
+	}
+}
+
+// crowns is a list with at most one crown for each step.
+type crowns []crown
+
+func (list *crowns) visit(c *coder) {
+	for i := range counted(c, list, maxCrowns) {
+		(*list)[i].visit(c)
+	}
+}
+
+// find returns the crown of a step, or nil.
+func (list crowns) find(step Digest) *crown {
+	if at := slices.IndexFunc(list, func(k crown) bool { return k.step == step }); at >= 0 {
+		return &list[at]
+	}
+	return nil
+}
+
+// add keeps the crowns that are new and fit within the limits.
+func (list *crowns) add(more ...crown) {
+	for _, k := range more {
+		if list.find(k.step) == nil && len(*list) < maxCrowns && sizeOf(list.visit)+sizeOf(k.visit) <= maxCrownBytes {
+			*list = append(*list, k)
+		}
+	}
+}
+
+// crownsFor returns the crowns that a helper lacks. The caller sends them.
+func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
+	for _, k := range c.seat.crowns {
+		if m.crowns.find(k.step) == nil {
+			lacking = append(lacking, k)
+		}
+	}
+	m.crowns = append(m.crowns, lacking...)
+	return lacking
+}
+
+// shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
+func (c *Coordinator) shareCrowns() {
+	var calls []*call
+	for _, m := range c.members[1:] {
+		if m.inFlight != nil || !m.loaded {
+			continue
+		}
+		if lacking := c.crownsFor(m); lacking != nil {
+			calls = append(calls, c.notify(m, notice(lacking)))
+		}
+	}
+	c.awaitSome(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
+}
+
+// keepCrown records the results of a step that has just ended.
+func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
+	k := crown{step: s.name, checksums: s.checksums}
+	for _, result := range results {
+		k.nodes = append(k.nodes, result.Digests...)
+	}
+	r.seat.crowns.add(k)
+}
+
+// keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
+// but its successor has cached only the digests of its own shards.
+func (r runner[T]) keepCachedKey() {
+	j := r.seat.Job
+	if j.Prep == nil || divided.Of(j.Prep) == nil {
+		return
+	}
+	width := 1 << j.CrownLog()
+	if nodes := divided.Of(j.Prep).Digests(width, 0, width); nodes != nil {
+		s := &shard.StepOf[T]{Kind: shard.Commit, Tree: shard.TreeID{Round: system.Preprocessed}}
+		r.seat.crowns.add(crown{step: nameOf(j, s, Digest{}), nodes: nodes, checksums: make([]Digest, j.Shards())})
+	}
+}
+
+func (t *task[T]) restore(k *crown) []reply {
+	j := t.template.job
+	width := len(blank(j, &t.template.step, 0).Digests)
+	if len(k.nodes) != width*j.Shards() || len(k.checksums) != j.Shards() || !validDigests(j, k.nodes) {
+		return nil
+	}
+	replies := make([]reply, j.Shards())
+	for i := range replies {
+		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
+		replies[i] = reply{result: result, digest: answer[T]{job: j, result: &result}.name(), checksum: k.checksums[i]}
+	}
+	return replies
+}
+
+// departed stands for the maker of a subtree that has left before this coordinator began.
+var departed = &member{lost: true}
+
+// resume returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
+func (c *Coordinator) resume(s *step) []any {
+	for _, m := range c.members {
+		k := m.crowns.find(s.name)
+		if k == nil || !s.extends && !s.commits {
+			continue
+		}
+		replies := s.task.restore(k)
+		if replies == nil {
+			continue
+		}
+		b := c.beginStep(s)
+		for i, r := range replies {
+			b.accept(i, r, c.makerOf(subtree{s.name, i, r.digest}))
+		}
+		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
+		c.seat.record(Entry{Name: "resumed"})
+		for _, m := range c.members { // No request measures the skipped work.
+			m.perShard = max(m.perShard, c.seat.perShard)
+		}
+		c.steps = append(c.steps, s)
+		return b.out
+	}
+	return nil
+}
+
+// makerOf returns a member that has built a subtree under an earlier coordinator.
+func (c *Coordinator) makerOf(t subtree) *member {
+	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.built, t) }); at >= 0 {
+		return c.members[at]
+	}
+	return departed
+}

@@ -1,0 +1,79 @@
+package split
+
+import (
+	"math"
+	"strings"
+
+	"rpp-node/prover/shard"
+)
+
+// ready answers an invitation with what the helper has from an earlier coordinator, and with its shard.Part.Blocks.
+type ready struct {
+	held     []int // the shards that it has computed
+	recency  []int // for each of them, see Seat.recency
+	capacity int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
+	crowns   crowns
+	built    []subtree
+}
+
+// subtree names a Merkle subtree by its step, its shard and the digest of its result.
+type subtree struct {
+	step   Digest
+	shard  int
+	result Digest
+}
+
+// message returns the encoding of the answer under a plan.
+func (m *ready) message(plan shard.Plan) func(*coder) {
+	shards := 1 << plan.LogShards
+	return func(c *coder) {
+		visitShards(c, &m.held, shards)
+		for i := range sized(c, &m.recency, len(m.held)) {
+			number(c, &m.recency[i], math.MaxInt32)
+		}
+		number(c, &m.capacity, shards)
+		m.crowns.visit(c)
+		for i := range counted(c, &m.built, MaxEntries) {
+			c.bytes(m.built[i].step[:])
+			number(c, &m.built[i].shard, shards-1)
+			c.bytes(m.built[i].result[:])
+		}
+	}
+}
+
+// maxReady bounds the bytes of the answer.
+func maxReady(plan shard.Plan) int {
+	return 4*(3+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
+}
+
+// ready describes a loaded seat.
+func (s *Seat) ready() ready {
+	m := ready{capacity: s.capacity, crowns: s.crowns[:len(s.crowns):len(s.crowns)]}
+	for i, recency := range s.recency {
+		if recency > 0 {
+			m.held = append(m.held, i)
+			m.recency = append(m.recency, recency)
+		}
+	}
+	for _, e := range s.Journal {
+		if e.By == 0 && strings.HasPrefix(e.Name, shard.Commit.String()) {
+			m.built = append(m.built, subtree{e.Step, e.Shard, e.Result})
+		}
+	}
+	return m
+}
+
+// noteWork records that the seat has computed a step for some shards. Queries and proofs of work do not count, because
+// they do not go to a shard's owner.
+func (s *Seat) noteWork(k shard.Kind, shards []int) {
+	if k == shard.Query || k == shard.Grind {
+		return
+	}
+	progress := 2*len(s.crowns) + 1
+	if k == shard.Commit || k == shard.CommitFold { // It is the last step before the next crown.
+		progress++
+	}
+	for _, i := range shards {
+		s.recency[i] = progress
+	}
+}
