@@ -152,6 +152,8 @@ func (p *Proof) dispatch(m *Member) {
 	if !m.task.busy {
 		if shards := p.pending(m); shards != 0 {
 			p.request(m, shards)
+		} else if shards = p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
+			m.assign(0, shards, requested)
 		} else if shards = p.spareShards(m); shards != 0 {
 			m.assign(1<<shards.last(), shards, warming)
 		} else {

@@ -48,6 +48,7 @@ type Member struct {
 	NeedsConfirmation bool
 
 	joins       bool // It has come after the shards were given out.
+	answered    bool // It has told a new coordinator which results it has.
 	hasQuotient bool // from this coordinator
 
 	proof *Proof
@@ -87,12 +88,12 @@ type Proof struct {
 	members  []*Member // The coordinator is first.
 	now      time.Duration
 	begun    bool
-	resumes  bool
-	allotted bool
+	allotted bool // The shards have been given out.
 	step     int
 	done     set                  // the shards that have a result in this step
 	byGPUs   [len(proofSteps)]set // by step, the shards whose results come from a member with NeedsConfirmation
 	short    time.Duration        // since when some shard has had no owner; zero otherwise
+	takeover
 }
 
 // New returns a proof without members. The first member to join is its coordinator.
@@ -119,17 +120,6 @@ func (p *Proof) Begin(resumes bool) {
 	p.resumes = resumes
 }
 
-// awaitsHelpers reports whether a coordinator that takes over still waits to hear which shards its helpers hold.
-func (p *Proof) awaitsHelpers() bool {
-	own := p.members[0]
-	left := 2*own.longestTask + resumeSlack - own.Device.Clock()
-	if own.longestTask == 0 || left <= 0 || !slices.ContainsFunc(p.members, func(m *Member) bool { return !m.joins && !m.Device.Running() }) {
-		return false
-	}
-	p.host.Wake(left)
-	return true
-}
-
 // Begun reports whether Begin has been called.
 func (p *Proof) Begun() bool { return p.begun }
 
@@ -152,22 +142,20 @@ const (
 // An open group with too little memory waits for a newcomer for half as long as it has run, within these bounds.
 const shortageMin, shortageMax = 5 * time.Second, 20 * time.Second
 
-// resumeSlack is how long a new coordinator waits for its helpers, beyond twice its own longest task.
-const resumeSlack = 10 * time.Second
-
 // Advance is the coordinator's loop. While the coordinator's device works, the host calls it when Wake has asked for it,
 // and whenever something has happened to a member.
 func (p *Proof) Advance(now time.Duration) State {
 	p.now = now
+	p.collect()
+	p.noteHolders()
 	if !p.allotted {
-		if p.awaitsHelpers() {
+		if p.awaitsHolders() {
 			return Working
 		}
 		p.allot()
 		p.beginStep(traceStep)
 	}
-	p.collect()
-	for p.done == p.Shape.everyShard() {
+	for p.done == p.Shape.everyShard() && !p.members[0].task.busy {
 		if p.step == QueryStep {
 			return Finished
 		}

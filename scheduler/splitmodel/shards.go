@@ -28,11 +28,14 @@ func (p *Proof) give(shards set, to *Member) {
 	to.owned |= shards
 }
 
-// allot gives each member consecutive shards. After an earlier coordinator, the shards stay where they are instead.
+// allot gives each member consecutive shards. After an earlier coordinator, each shard stays with the member that has computed it last.
 func (p *Proof) allot() {
 	p.allotted = true
 	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Seat, b.Seat) })
 	if p.resumes {
+		for _, m := range p.members {
+			m.owned &= m.task.shards | m.task.further
+		}
 		for step := range proofSteps {
 			for _, m := range p.members {
 				p.give(m.made[step], m)
@@ -73,7 +76,7 @@ func (p *Proof) assignOrphans() bool {
 
 // cold reports whether a member would first have to catch up with a proof that is under way.
 func (p *Proof) cold(m *Member) bool {
-	underWay := p.step > traceStep || p.resumes && p.members[0].repeated > 0
+	underWay := p.step > traceStep || p.resumed
 	return p.Open && underWay && m != p.members[0] && m.owned == 0
 }
 
@@ -88,6 +91,15 @@ func (p *Proof) newOwner(shard, load int, cold bool) (best *Member) {
 		}
 	}
 	return best
+}
+
+// inheritedShards returns the shards of a member whose rows it lacks, if it has room for them and is to keep them.
+func (p *Proof) inheritedShards(m *Member) set {
+	lacking := m.owned &^ p.Shape.shardsOf(m.extended[traceStep])
+	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, 1) {
+		return 0
+	}
+	return lacking &^ p.promised()
 }
 
 // spareShards chooses the shards that a helper below its share is to take. It prefers the blocks that the helper has, and

@@ -44,8 +44,8 @@ var proofSteps = [...]proofStep{
 }
 
 const (
-	// queriedPart is the most of a subtree that its heir hashes for the queries, including the check of its rows.
-	queriedPart = 0.1
+	// queriedPart is how much of a subtree its heir hashes for the queries. With 128 queries and hiding, it is 4.1 %.
+	queriedPart = 0.05
 
 	shardsMost = 32
 )
@@ -128,8 +128,8 @@ const (
 // task is what a participant works on.
 type task struct {
 	busy    bool // false if there is no task
-	shards  set
-	further set // the shards whose blocks it also extends
+	shards  set  // that it computes, if any
+	further set  // the shards whose blocks it also extends
 	kind    taskKind
 	step    int
 	since   time.Duration // by the proof's clock
