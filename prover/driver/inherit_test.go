@@ -60,7 +60,9 @@ func (m *team) leaves(first int) (sum int64) {
 
 // The successor skips the divided key too, even if its predecessor had that crown from an earlier proof.
 func TestTakeoverRepeatsNoCommitment(t *testing.T) {
-	for _, c := range []struct{ hides, cachedKey, coldSuccessor bool }{{}, {hides: true}, {cachedKey: true}, {hides: true, coldSuccessor: true}} {
+	for _, c := range []struct{ hides, cachedKey, coldSuccessor, busyHelpers bool }{
+		{}, {hides: true}, {cachedKey: true}, {hides: true, coldSuccessor: true}, {hides: true, coldSuccessor: true, busyHelpers: true},
+	} {
 		m := newTeam(t, sparseDesign(c.hides), 4)
 		m.plan = wideCrown
 		m.divideKey(t)
@@ -77,12 +79,18 @@ func TestTakeoverRepeatsNoCommitment(t *testing.T) {
 			m.members[1].Release()
 			m.members[1].expanded = func([]matrix.Matrix) { synctest.Wait() } // The helpers answer while it loads its traces.
 		}
+		if c.busyHelpers { // The successor begins the first step by itself, and the answers arrive one by one.
+			m.members[2].startsIn, m.members[3].startsIn = 500*time.Millisecond, 5*time.Second
+		}
 		successor := &m.members[1]
 		before := len(successor.Journal)
 		if got, err := m.split(t, 1, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
 			t.Fatalf("%+v: the proof differs from the whole proof (%v)", c, err)
 		}
 		for _, e := range successor.Journal[before:] {
+			if c.busyHelpers && e.Name == "commit-trace" && e.By == 0 && e.Shard < 2 {
+				continue
+			}
 			if strings.HasPrefix(e.Name, "commit-") && e.Name != shard.CommitFold.String() {
 				t.Fatalf("%+v: the successor has repeated %s for shard %d", c, e.Name, e.Shard)
 			}
@@ -110,6 +118,22 @@ func TestHeirKeepsItsShardAtATakeover(t *testing.T) {
 	}
 	if !slices.ContainsFunc(successor.Journal, opened) {
 		t.Error("the shard has left its heir")
+	}
+}
+
+// A helper has answered the step and is then lost, while another helper is slow. The heirs are idle meanwhile.
+func TestIdleHeirsExtendTheirRowsBeforeTheNextStep(t *testing.T) {
+	rows := func(lostAt int) (sum int64) {
+		m := newTeam(t, sparseDesign(false), 4)
+		m.plan = wideCrown
+		m.members[2].delay = 300 * time.Millisecond
+		m.members[3].lostAt = lostAt
+		m.loseCoordinator(t, stark.StageLookup)
+		return m.members[0].Made().RowsExtended + m.members[1].Made().RowsExtended
+	}
+	const shardRows = 128
+	if more := rows(3) - rows(0); more < 2*shardRows {
+		t.Errorf("the heirs have extended %d further rows, want those of two shards", more)
 	}
 }
 

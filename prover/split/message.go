@@ -51,7 +51,7 @@ func visitShards(c *coder, shards *[]int, of int) {
 	}
 }
 
-// request brings crowns, and asks for the results of a step for some shards. A request with neither ends the job.
+// request brings crowns, and asks for the results of a step for some shards, or only for the rows of the expected shards.
 type request[T field.Element] struct {
 	job      *shard.Job
 	crowns   crowns
@@ -62,24 +62,30 @@ type request[T field.Element] struct {
 	step     shard.StepOf[T]
 }
 
-// notice is the request for no shards, which has no answer.
+// notice is the request for neither results nor rows. It has no answer.
 func notice(list crowns) func(*coder) {
 	return func(c *coder) {
 		list.visit(c)
-		number(c, new(int), 0)
+		visitShards(c, new([]int), 0)
+		visitShards(c, new([]int), 0)
 	}
 }
 
-// dismissal is the notice without crowns.
+// dismissal is the notice without crowns, which ends the job.
 func dismissal(c *coder) { notice(nil)(c) }
+
+// acknowledgement is the empty answer to a request that is only for rows.
+func acknowledgement(*coder) {}
+
+func (m *request[T]) isNotice() bool { return len(m.shards)+len(m.expected) == 0 }
 
 func (m *request[T]) visit(c *coder) {
 	m.crowns.visit(c)
 	visitShards(c, &m.shards, m.job.Shards())
-	if len(m.shards) == 0 {
+	visitShards(c, &m.expected, m.job.Shards())
+	if m.isNotice() {
 		return
 	}
-	visitShards(c, &m.expected, m.job.Shards())
 	c.bytes(m.chunks[:])
 	number(c, &m.delivery, relayed)
 	visitStep(c, m.job, &m.step)

@@ -19,39 +19,18 @@ func (c *Coordinator) AssignShards(s *Seat, shares []int) {
 	c.seat = s
 	own.ready = s.ready()
 	if own.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
-		// A helper first ends its last request from the earlier coordinator, which is about as long as those of this seat.
-		c.awaitCalls(c.clock.after(2*s.longestRequest + resumeSlack))
+		c.awaitHolders()
 	}
 	c.owners = make([]*member, s.Job.Shards())
 	c.moved = make([]Move, s.Job.Shards())
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
-	latest := make([]int, len(c.owners))
-	for _, m := range c.members {
-		for k, i := range m.held {
-			if m.recency[k] > latest[i] {
-				latest[i] = m.recency[k]
-				c.owners[i] = m
-				c.resumed = true
-			}
-		}
-	}
+	c.followHolders()
 	if !c.resumed && c.complete() && (shares != nil || s.Job.Plan.Even) {
 		assignRanges(c.members, c.owners)
 	}
 	// Without an even plan, the first shards have the quotient's rows, so the shards are assigned round-robin.
 	c.adoptOrphans()
-}
-
-// helperHoldsShards reports whether an answer that has already arrived shows work under an earlier coordinator. A successor
-// that had only just joined learns of the takeover in this way. The answers stay in their channel.
-func (c *Coordinator) helperHoldsShards() (holds bool) {
-	for range len(c.finished) {
-		r := <-c.finished
-		holds = holds || len(r.ready.held) > 0
-		c.finished <- r // The channel has room for one call of each helper.
-	}
-	return holds
 }
 
 // complete reports whether no helper has been lost.

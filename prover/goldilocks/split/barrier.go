@@ -50,6 +50,9 @@ func (c *Coordinator) beginStep(s *step) *barrier {
 
 // run returns the results of a step, by shard.
 func (c *Coordinator) run(s *step) ([]any, error) {
+	if kept := c.resume(s); kept != nil {
+		return kept, c.err
+	}
 	b := c.beginStep(s)
 	own := c.members[0]
 	b.assign()
@@ -68,6 +71,10 @@ func (c *Coordinator) run(s *step) ([]any, error) {
 			c.finishCall(r)
 			if r.err == nil && r.barrier == b {
 				b.acceptResults(r)
+			}
+			if b.revealsTakeover(r) {
+				c.reassignAfterTakeover()
+				return c.run(s)
 			}
 		}
 	}
@@ -178,6 +185,10 @@ func (b *barrier) dispatch() <-chan time.Time {
 		r := &call{from: m, barrier: b}
 		expected := b.nextRequest(r)
 		if len(r.shards) == 0 {
+			if expected = b.lackingRows(m); expected != nil {
+				written = b.begin(r, expected, written)
+				continue
+			}
 			expected = b.warmUp(r)
 		}
 		if len(r.shards) == 0 {
@@ -218,6 +229,20 @@ func (b *barrier) nextRequest(r *call) (expected []int) {
 		b.assigned[i] = m
 	}
 	return expected
+}
+
+// lackingRows returns the shards that an idle member has inherited after they were done in this step. The member extends
+// their rows now, so that the next step does not wait for that. A request for them has no shards.
+func (b *barrier) lackingRows(m *member) (shards []int) {
+	if b.grinds || b.queries {
+		return nil
+	}
+	for _, i := range b.shardsOf(m) {
+		if !slices.Contains(m.requested, i) && !slices.Contains(m.held, i) && b.nextOwners[i] == nil && b.fits(m, i, 1) {
+			shards = append(shards, i)
+		}
+	}
+	return shards
 }
 
 // firstPart returns the shards for one of several requests.
@@ -268,6 +293,9 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 		frames = append(frames, b.chunks...)
 	}
 	return b.exchange(r, frames, func() error {
+		if len(r.shards) == 0 {
+			return m.link.receive(0, acknowledgement)
+		}
 		for _, i := range r.shards {
 			answered, err := b.task.receive(m.link, i)
 			if err != nil {

@@ -186,7 +186,7 @@ func (c *Coordinator) finishCall(r *call) {
 			c.adoptOrphans()
 		}
 		c.shedExcess(m)
-	case r.barrier.grinds && c.open(): // It says nothing about the cost of a shard.
+	case r.barrier.grinds && c.open(), len(r.shards) == 0: // It says nothing about the cost of a shard.
 	case r.barrier.first, r.hedge, r.warms: // These calls do all the work so far for one shard.
 		m.perShard = max(m.perShard, took)
 	default:

@@ -38,11 +38,11 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 	)
 	for limit := maxRequest(s.Job); ; {
 		r := &request[T]{job: s.Job}
-		if err := l.receive(limit, r.visit); err != nil || len(r.shards)+len(r.crowns) == 0 {
+		if err := l.receive(limit, r.visit); err != nil || r.isNotice() && len(r.crowns) == 0 {
 			return err
 		}
 		s.crowns.add(r.crowns...)
-		if len(r.shards) == 0 {
+		if r.isNotice() {
 			continue
 		}
 		if r.delivery != alreadySent {
@@ -63,12 +63,17 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 		replies, frames, err := p.do(r)
 		took := clock.now().Sub(began)
 		s.longestRequest = max(s.longestRequest, took)
-		s.perShard += took / time.Duration(len(r.shards))
 		if err != nil { // The failed step may have changed the seat, so the journal gets an entry that matches no step.
 			s.record(Entry{Name: "refused"})
 			return l.fail(err)
 		}
-		s.noteWork(r.step.Kind, r.shards)
+		if len(r.shards) == 0 {
+			s.noteWork(r.step.Kind, r.expected)
+			frames = []frame{frameOf(acknowledgement)}
+		} else {
+			s.noteWork(r.step.Kind, r.shards)
+			s.perShard += took / time.Duration(len(r.shards))
+		}
 		for k, answered := range replies {
 			cpu := clock.cpu() - used
 			used += cpu

@@ -4,7 +4,9 @@ package split
 
 import (
 	"math"
+	"slices"
 	"strings"
+	"time"
 
 	"rpp-node/prover/goldilocks/shard"
 )
@@ -16,6 +18,8 @@ type ready struct {
 	capacity int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
 	crowns   crowns
 	built    []subtree
+	// These are Seat.longestRequest and Seat.perShard.
+	longestRequest, earlierPerShard time.Duration
 }
 
 // subtree names a Merkle subtree by its step, its shard and the digest of its result.
@@ -34,6 +38,8 @@ func (m *ready) message(plan shard.Plan) func(*coder) {
 			number(c, &m.recency[i], math.MaxInt32)
 		}
 		number(c, &m.capacity, shards)
+		milliseconds(c, &m.longestRequest)
+		milliseconds(c, &m.earlierPerShard)
 		m.crowns.visit(c)
 		for i := range counted(c, &m.built, MaxEntries) {
 			c.bytes(m.built[i].step[:])
@@ -43,14 +49,22 @@ func (m *ready) message(plan shard.Plan) func(*coder) {
 	}
 }
 
+// milliseconds visits a duration.
+func milliseconds(c *coder, d *time.Duration) {
+	n := int(min(d.Milliseconds(), math.MaxInt32))
+	if number(c, &n, math.MaxInt32); c.mode == reading {
+		*d = time.Duration(n) * time.Millisecond
+	}
+}
+
 // maxReady bounds the bytes of the answer.
 func maxReady(plan shard.Plan) int {
-	return 4*(3+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
+	return 4*(5+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
 }
 
 // ready describes a loaded seat.
 func (s *Seat) ready() ready {
-	m := ready{capacity: s.capacity, crowns: s.crowns[:len(s.crowns):len(s.crowns)]}
+	m := ready{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierPerShard: s.perShard}
 	for i, recency := range s.recency {
 		if recency > 0 {
 			m.held = append(m.held, i)

@@ -59,12 +59,9 @@ func (r runner[T]) RunStep(s *shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	}
 	st.name = nameOf(j, s, chunks)
 	st.task = &task[T]{request[T]{job: j, chunks: chunks, step: *s}, r.own}
-	untyped := r.resume(st)
-	if untyped == nil {
-		var err error
-		if untyped, err = r.run(st); err != nil {
-			return nil, err
-		}
+	untyped, err := r.run(st)
+	if err != nil {
+		return nil, err
 	}
 	results := make([]shard.ResultOf[T], len(untyped))
 	for i := range results {

@@ -1,0 +1,106 @@
+package split
+
+import "slices"
+
+// A new coordinator learns from the answers to its invitation which shards and crowns its helpers have kept.
+
+// helperHoldsShards reports whether an answer that has already arrived shows work under an earlier coordinator. A successor
+// that had only just joined learns of the takeover in this way. The answers stay in their channel.
+func (c *Coordinator) helperHoldsShards() (holds bool) {
+	for range len(c.finished) {
+		r := <-c.finished
+		holds = holds || len(r.ready.held) > 0
+		c.finished <- r // The channel has room for one call of each helper.
+	}
+	return holds
+}
+
+// awaitHolders waits for the remaining answers to the invitation. A helper first ends its last request from the earlier
+// coordinator, which is about as long as the requests of the members that have answered.
+func (c *Coordinator) awaitHolders() {
+	began := c.clock.now()
+	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }) {
+		deadline := began
+		for _, m := range c.members {
+			if due := began.Add(2*m.longestRequest + resumeSlack); due.After(deadline) {
+				deadline = due
+			}
+		}
+		select {
+		case r := <-c.finished:
+			c.finishCall(r)
+		case <-c.clock.after(deadline.Sub(c.clock.now())):
+			return
+		}
+	}
+}
+
+// followHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
+func (c *Coordinator) followHolders() {
+	latest := make([]int, len(c.owners))
+	for _, m := range c.members {
+		for k, i := range m.held {
+			if m.recency[k] > latest[i] {
+				latest[i] = m.recency[k]
+				c.owners[i] = m
+				c.resumed = true
+			}
+		}
+	}
+}
+
+// revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
+// results itself, and has begun the first step while all other helpers were in a long request.
+func (b *barrier) revealsTakeover(r *call) bool {
+	return b.first && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.from.index < b.invited
+}
+
+// reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
+func (c *Coordinator) reassignAfterTakeover() {
+	c.awaitHolders()
+	c.awaitSome(func(r *call) bool { return r.from.link == nil }, nil)
+	for i, m := range c.owners {
+		if m != nil && !slices.Contains(m.requested, i) {
+			c.owners[i] = nil
+		}
+	}
+	c.followHolders()
+	c.adoptOrphans()
+}
+
+// departed stands for the maker of a subtree that has left before this coordinator began.
+var departed = &member{lost: true}
+
+// resume returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
+func (c *Coordinator) resume(s *step) []any {
+	for _, m := range c.members {
+		k := m.crowns.find(s.name)
+		if k == nil || !s.extends && !s.commits {
+			continue
+		}
+		replies := s.task.restore(k)
+		if replies == nil {
+			continue
+		}
+		b := c.beginStep(s)
+		for i, r := range replies {
+			b.accept(i, r, c.makerOf(subtree{s.name, i, r.digest}))
+		}
+		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
+		c.seat.record(Entry{Name: "resumed"})
+		for _, other := range c.members { // No request measures the skipped work.
+			other.perShard = max(other.perShard, m.earlierPerShard)
+		}
+		c.steps = append(c.steps, s)
+		return b.out
+	}
+	return nil
+}
+
+// makerOf returns a member that has built a subtree under an earlier coordinator.
+func (c *Coordinator) makerOf(t subtree) *member {
+	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.built, t) }); at >= 0 {
+		return c.members[at]
+	}
+	return departed
+}
