@@ -5,22 +5,21 @@ package shard
 import (
 	"encoding/binary"
 	"hash/crc32"
-	"slices"
+	"sync/atomic"
 
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/goldilocks/merkle/tree"
+	"rpp-node/prover/internal/parallel"
 )
 
 // A checksum lets the coordinator of a hiding proof compare the inputs of two participants for one Merkle subtree, although
 // only one of them has built it (docs/operate/security.md). It covers every cell, which finds a wrong trace, a lost mask
 // and a single wrong cell. It also covers the subtree's first node in the crown, which finds wrong salts and a wrong
 // hash function. It detects faults, but not an attack. It depends on secrets, and must not appear in an error.
-
-// checksumPieceBytes is the length of the pieces that have a CRC each. Hashing the cells would cost as much as the subtree.
-const checksumPieceBytes = 1 << 18
 
 // Checksum returns the checksum of a subtree that the CPU has built or answered a query for. It is zero for any other
 // subtree, and unless the proof is hiding and split. Package split calls it.
@@ -33,21 +32,52 @@ func (p *participant[T]) needsChecksum(id TreeID) bool {
 	return p.job.Sys.Hides() && !p.alone && !p.frugal && id != keyTree
 }
 
-// checksum computes the checksum of a shard's rows, whose subtree has the given first node in the crown.
-func (p *participant[T]) checksum(rows []matrix.Matrix, first merkle.Digest) [32]byte {
-	var pieces [][]byte
-	for _, m := range rows {
-		pieces = slices.AppendSeq(pieces, slices.Chunk(field.Bytes(m.Values), checksumPieceBytes))
+// pieceRows rows have one CRC. Hashing the cells instead would cost as much as the subtree.
+const pieceRows = 16
+
+// rowSum adds up the pieces of a shard's rows in any order. The maker of a subtree can therefore add each piece right
+// after it has hashed it, while the piece is in the cache.
+type rowSum struct {
+	rows  []matrix.Matrix
+	table *crc32.Table
+	total atomic.Uint64
+}
+
+func newRowSum(rows []matrix.Matrix) *rowSum {
+	return &rowSum{rows: rows, table: crc32.MakeTable(crc32.Castagnoli)}
+}
+
+// add adds the pieces of a matrix that begin in the rows [from, to). It is safe for concurrent use.
+func (s *rowSum) add(mat, from, to int) {
+	m := s.rows[mat]
+	var sum uint64
+	for first := (from + pieceRows - 1) &^ (pieceRows - 1); first < to; first += pieceRows {
+		crc := crc32.Checksum(field.Bytes(m.Rows(first, min(first+pieceRows, m.Height())).Values), s.table)
+		sum += scramble(scramble(uint64(mat)<<32|uint64(first)) + uint64(crc))
 	}
-	sums := make([]byte, crc32.Size*len(pieces))
-	table := crc32.MakeTable(crc32.Castagnoli)
-	p.dev.For(len(pieces), func(from, to int) {
-		for i := from; i < to; i++ {
-			binary.LittleEndian.PutUint32(sums[crc32.Size*i:], crc32.Checksum(pieces[i], table))
-		}
-	})
+	s.total.Add(sum)
+}
+
+// addAll adds all pieces.
+func (s *rowSum) addAll(each tree.For) {
+	const taskRows = 16 * pieceRows
+	for mat, m := range s.rows {
+		parallel.Blocks(each, m.Height(), taskRows, func(from, to int) { s.add(mat, from, to) })
+	}
+}
+
+// checksum completes the sum with the first node that the subtree has in the crown.
+func (s *rowSum) checksum(first merkle.Digest) [32]byte {
+	b := binary.LittleEndian.AppendUint64(nil, s.total.Load())
 	for _, word := range first {
-		sums = binary.LittleEndian.AppendUint32(sums, word)
+		b = binary.LittleEndian.AppendUint32(b, word)
 	}
-	return blake3.Sum256(sums)
+	return blake3.Sum256(b)
+}
+
+// scramble is the output function of SplitMix64. It is a bijection, and keeps equal errors in several pieces from cancelling.
+func scramble(x uint64) uint64 {
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
 }

@@ -64,5 +64,8 @@ func (p *participant[T]) recordChecksum(id TreeID, rows []matrix.Matrix, shard i
 	}
 	first := p.branch(id, rows, shard, 0, 1)
 	defer first.Release()
-	p.checksums[treeKey{id, shard}] = p.checksum(rows, first.Top()[0])
+	mats, _ := present(rows)
+	sum := newRowSum(mats)
+	sum.addAll(p.dev.For)
+	p.checksums[treeKey{id, shard}] = sum.checksum(first.Top()[0])
 }

@@ -35,20 +35,40 @@ func (j *Job) Crown(dev device.Device, id TreeID, base []merkle.Digest, rows []m
 // tree builds a part of a tree over a shard's rows of each matrix, up to the level of width stop. Empty
 // matrices are left out.
 func (j *Job) tree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stop int) *tree.Tree {
-	var mats []matrix.Matrix
-	var places []int
+	mats, places := present(rows)
+	if salter := j.salter(id, rows, places, shard); salter != nil {
+		return tree.BuildSalted(j.Trees(id).Suite, dev.For, base, mats, salter, stop)
+	}
+	return dev.Tree(j.Trees(id).Suite, base, mats, stop)
+}
+
+// checkedSubtree builds a shard's subtree, and returns it with its checksum.
+func (j *Job) checkedSubtree(dev device.Device, id TreeID, rows []matrix.Matrix, shard int) (*tree.Tree, [32]byte) {
+	mats, places := present(rows)
+	sum := newRowSum(mats)
+	t := tree.BuildObserved(j.Trees(id).Suite, dev.For, mats, j.salter(id, rows, places, shard), j.topWidth(rows), sum.add)
+	return t, sum.checksum(t.Top()[0])
+}
+
+// present returns the matrices that are not empty, and their places in the list.
+func present(rows []matrix.Matrix) (mats []matrix.Matrix, places []int) {
 	for i, m := range rows {
 		if m.Width > 0 {
 			mats, places = append(mats, m), append(places, i)
 		}
 	}
-	trees := j.Trees(id)
-	if trees.Salt == 0 {
-		return dev.Tree(trees.Suite, base, mats, stop)
+	return mats, places
+}
+
+// salter gives the salts of a shard's rows of the matrices at some places. It is nil if the tree has no salts.
+func (j *Job) salter(id TreeID, rows []matrix.Matrix, places []int, shard int) tree.Salter {
+	if j.Trees(id).Salt == 0 {
+		return nil
 	}
-	return tree.BuildSalted(trees.Suite, dev.For, base, mats, func(i int) tree.SaltReader {
-		return j.saltReader(id, places[i], shard*mats[i].Height(), mats[i].Height())
-	}, stop)
+	return func(i int) tree.SaltReader {
+		height := rows[places[i]].Height()
+		return j.saltReader(id, places[i], shard*height, height)
+	}
 }
 
 // Salts returns the salts that a proof reveals with the given leaves of a tree, by leaf and matrix.

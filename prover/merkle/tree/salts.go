@@ -17,7 +17,7 @@ func (t *Tree) private() *Tree {
 	if t.salter == nil {
 		return t
 	}
-	c := &Tree{suite: t.suite, base: t.base, mats: t.mats, width: t.width}
+	c := &Tree{suite: t.suite, base: t.base, mats: t.mats, hashed: t.hashed, width: t.width}
 	for i := range t.mats {
 		c.salts = append(c.salts, t.salter(i))
 	}

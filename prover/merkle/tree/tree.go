@@ -30,6 +30,7 @@ type Tree struct {
 	mats   []matrix.Matrix
 	salter Salter            // nil without salts
 	salts  []SaltReader      // by matrix; only in the copy that one goroutine uses
+	hashed Observer          // nil except during BuildObserved
 	width  int               // of the widest level
 	layers [][]merkle.Digest // those kept, widest first: without the first `dropped`
 	buffer []uint32          // what they lie in
@@ -62,6 +63,18 @@ func Build(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.Matrix,
 func BuildSalted(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.Matrix, salter Salter, stop int) *Tree {
 	t := newTree(s, base, mats, salter)
 	t.build(loop, t.toDrop(stop), stop)
+	return t
+}
+
+// An Observer is told that the rows [from, to) of a matrix have just been hashed. It may be called concurrently.
+type Observer func(mat, from, to int)
+
+// BuildObserved is BuildSalted without a base. It reports every row to hashed exactly once.
+func BuildObserved(s merkle.Suite, loop For, mats []matrix.Matrix, salter Salter, stop int, hashed Observer) *Tree {
+	t := newTree(s, nil, mats, salter)
+	t.hashed = hashed
+	t.build(loop, t.toDrop(stop), stop)
+	t.hashed = nil
 	return t
 }
 
@@ -236,7 +249,7 @@ func (t *Tree) fromRows(dst []merkle.Digest, below, from int) {
 // widest sets dst to the nodes from `from` on of the widest level.
 func (t *Tree) widest(dst []merkle.Digest, from int) {
 	if t.base == nil {
-		t.suite.HashRows(dst, t.at(t.width, from, len(dst))...)
+		t.hashRows(dst, t.width, from)
 		return
 	}
 	copy(dst, t.base[from:])
@@ -272,12 +285,25 @@ func (t *Tree) inject(nodes []merkle.Digest, width, from int) {
 	var pairs [2 * narrow]merkle.Digest
 	for len(nodes) > 0 {
 		n := min(narrow, len(nodes))
-		t.suite.HashRows(leaves[:n], t.at(width, from, n)...)
+		t.hashRows(leaves[:n], width, from)
 		for i := range n {
 			pairs[2*i], pairs[2*i+1] = nodes[i], leaves[i]
 		}
 		t.suite.CompressPairs(nodes[:n], pairs[:2*n])
 		nodes, from = nodes[n:], from+n
+	}
+}
+
+// hashRows sets dst to the digests of the rows of all matrices of the given height, from `from` on.
+func (t *Tree) hashRows(dst []merkle.Digest, height, from int) {
+	t.suite.HashRows(dst, t.at(height, from, len(dst))...)
+	if t.hashed == nil {
+		return
+	}
+	for i, m := range t.mats {
+		if m.Height() == height {
+			t.hashed(i, from, from+len(dst))
+		}
 	}
 }
 
