@@ -184,14 +184,25 @@ func (s *sharing) work(id []byte) (rows, leaves, kept uint64) {
 	return rows, leaves, kept
 }
 
+// stopAt lets a coordinator wait when it begins a stage.
+func (s *sharing) stopAt(stage stark.Stage) {
+	s.must(os.WriteFile(filepath.Join(s.notes, string(stage)), nil, 0o600))
+}
+
+// awaitStop returns when a coordinator waits at a stage, with the function that lets it continue.
+func (s *sharing) awaitStop(stage stark.Stage) (resume func()) {
+	waits := filepath.Join(s.notes, "waits")
+	s.must(s.await("a conductor at "+string(stage), time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }))
+	return func() { s.must(os.Remove(waits)) }
+}
+
 // killAt kills the node of a role when a proof over so many workers has come to a stage.
 func (s *sharing) killAt(role string, stage stark.Stage, workers int) {
 	s.only(workers)
-	s.must(os.WriteFile(filepath.Join(s.notes, string(stage)), nil, 0o600))
+	s.stopAt(stage)
 	var victim *process
 	id := s.prove("consensus", func(id []byte) {
-		waits := filepath.Join(s.notes, "waits")
-		s.must(s.await("a conductor at "+string(stage), time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }))
+		resume := s.awaitStop(stage)
 		if victim = s.leader(); role != "leader" {
 			victim = s.node(path.Dir(s.first(id, role).Device))
 		}
@@ -199,7 +210,7 @@ func (s *sharing) killAt(role string, stage stark.Stage, workers int) {
 		if role == "leader" { // or the next one would hear of some reports only
 			s.must(s.await("the crew under a new leader", time.Minute, func() bool { l := s.leases(id); return len(l["conduct"])+len(l["help"]) == workers }))
 		}
-		s.must(os.Remove(waits))
+		resume()
 	})
 	s.n.kills[role]++
 	rows, leaves, kept := s.work(id)
@@ -213,6 +224,44 @@ func (s *sharing) killAt(role string, stage stark.Stage, workers int) {
 	}
 	s.t.Logf("%s of %d killed at %s: those left have made %d rows of %d and %d leaves of %d, %d rows before", role, workers, stage, rows, s.rows, leaves, s.leaves, kept)
 	s.restart(victim)
+}
+
+// loseLate kills a helper after the quotient, and then the coordinator of the same proof. The successor must not
+// repeat a commitment, although half of the subtrees are lost.
+func (s *sharing) loseLate() {
+	s.only(4)
+	s.stopAt(stark.StageOpen)
+	var victims []*process
+	id := s.prove("consensus", func(id []byte) {
+		kill := func(role string) {
+			victim := s.node(path.Dir(s.first(id, role).Device))
+			victim.kill()
+			victims = append(victims, victim)
+			s.n.kills[role]++
+		}
+		resume := s.awaitStop(stark.StageOpen)
+		kill("help")
+		s.stopAt(stark.StageFold)
+		resume()
+		resume = s.awaitStop(stark.StageFold)
+		kill("conduct")
+		resume()
+	})
+	if leases := s.leases(id); len(leases["conduct"]) != 2 || len(leases["prove"]) > 0 {
+		s.t.Errorf("after two late losses, no helper has taken over: %v", leases)
+	}
+	resp, err := s.access("acme").Jobs.Get(s.t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	s.must(err)
+	steps := map[string]int{} // the shards in the successor's journal; the killed coordinator has reported none
+	for _, span := range resp.Msg.Timeline.GetSpans() {
+		steps[span.Name] += len(span.Shards)
+	}
+	if steps["query"] == 0 || steps["commit-trace"]+steps["commit-lookup"]+steps["commit-quotient"] > 0 {
+		s.t.Errorf("the successor has repeated a commitment, or has not reported its steps: %v", steps)
+	}
+	for _, victim := range victims {
+		s.restart(victim)
+	}
 }
 
 func (s *sharing) quarantined() []*rppv1.QuarantineEntry {
@@ -273,6 +322,7 @@ func TestShardsGate(t *testing.T) {
 				}
 			}
 		}
+		s.loseLate()
 		s.lie()
 		s.apart()
 		n.honest = len(s.quarantined())
