@@ -179,6 +179,7 @@ func (c *Coordinator) finishCall(r *call) {
 	switch took := c.clock.now().Sub(r.began); {
 	case r.notice:
 	case r.barrier == nil:
+		c.dropCopies(r.ready.crowns)
 		m.ready = r.ready
 		if r.err == nil && m.joining {
 			m.joining = false
@@ -186,7 +187,7 @@ func (c *Coordinator) finishCall(r *call) {
 			c.adoptOrphans()
 		}
 		c.shedExcess(m)
-	case r.barrier.grinds && c.open(), len(r.shards) == 0: // It says nothing about the cost of a shard.
+	case r.barrier.grinds && c.open(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
 	case r.barrier.first, r.hedge, r.warms: // These calls do all the work so far for one shard.
 		m.perShard = max(m.perShard, took)
 	default:

@@ -64,6 +64,18 @@ func (list *crowns) add(more ...crown) {
 	}
 }
 
+// dropCopies replaces a helper's crowns by those that another member has brought, so that each takes memory only once.
+func (c *Coordinator) dropCopies(list crowns) {
+	for i := range list {
+		for _, m := range c.members {
+			if k := m.crowns.find(list[i].step); k != nil {
+				list[i] = *k
+				break
+			}
+		}
+	}
+}
+
 // crownsFor returns the crowns that a helper lacks. The caller sends them.
 func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
 	for _, k := range c.seat.crowns {
