@@ -36,6 +36,9 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 	return &memoryFile{File: f, size: size}, nil
 }
 
+// newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
+func newGrowingFile(int64) (*memoryFile, error) { return newMemoryFile(0) }
+
 // access has use read or write the contents.
 func (f *memoryFile) access(use func(contents []byte)) (err error) {
 	f.mu.Lock()

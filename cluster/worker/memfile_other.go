@@ -46,6 +46,10 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 	return f, nil
 }
 
+// newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
+// Its pages are allocated as they are written.
+func newGrowingFile(most int64) (*memoryFile, error) { return newMemoryFile(most) }
+
 // createSharedMemory returns two descriptors of a new, empty object that has no name.
 func createSharedMemory() (writable, readable *os.File, err error) {
 	name := "/rpp-" + rand.Text()[:24] // macOS allows 31 bytes.

@@ -26,13 +26,14 @@ func (w *Worker) relayQuotient(p *part, size int64) Link {
 	if len(p.Crew.GetSeats()) < relaySeats && !p.Crew.GetOpen() || p.Crew.LogShards == 0 {
 		return nil
 	}
-	s := newHeapSpool()
+	most := device.MaxUnreadBytes(size)
+	s := newGrowingSpool(most)
 	context.AfterFunc(p.ctx, s.Close)
 	w.update(func() { p.quotient = s })
 	r := &quotientRelay{spool: s, helps: p.Helps()}
 	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
 		w.tasks.Go(func() {
-			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, device.MaxUnreadBytes(size), s) == nil {
+			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, most, s) == nil {
 				s.end()
 			} else {
 				r.cancel()

@@ -35,8 +35,10 @@ func newFileSpool(size int64) (*spool, error) {
 	return &spool{store: file, file: file, changed: make(chan struct{})}, nil
 }
 
-// newHeapSpool returns an empty spool of unknown size.
-func newHeapSpool() *spool { return &spool{store: new(heapStore), changed: make(chan struct{})} }
+// newGrowingSpool returns an empty spool for at most so many bytes. It takes memory only for the bytes that are written.
+func newGrowingSpool(most int64) *spool {
+	return &spool{store: &growingStore{most: most}, changed: make(chan struct{})}
+}
 
 // Write appends bytes.
 func (s *spool) Write(b []byte) (int, error) {
@@ -120,24 +122,48 @@ func (s *spool) Close() {
 	go s.store.Close()
 }
 
-// heapStore is a spool's store in the Go heap. It is safe for concurrent use.
-type heapStore struct {
-	mu    sync.RWMutex
-	bytes []byte
+// growingStore is a spool's store in a memory file, which the first Write creates. A slice in the Go heap would take
+// several times its size while it grows. It is safe for concurrent use.
+type growingStore struct {
+	most int64
+
+	mu     sync.RWMutex
+	file   *memoryFile // guarded by mu
+	closed bool        // guarded by mu
 }
 
-func (h *heapStore) Write(b []byte) (int, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.bytes = append(h.bytes, b...)
-	return len(b), nil
+func (g *growingStore) Write(b []byte) (_ int, err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.closed {
+		return 0, os.ErrClosed
+	}
+	if g.file == nil {
+		if g.file, err = newGrowingFile(g.most); err != nil {
+			return 0, fmt.Errorf("memory file: %w%s", err, rusage.NoteFor(err))
+		}
+	}
+	return g.file.Write(b)
 }
 
-func (h *heapStore) ReadAt(b []byte, offset int64) (int, error) {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	return copy(b, h.bytes[offset:]), nil
+// ReadAt reads bytes that have been written.
+func (g *growingStore) ReadAt(b []byte, offset int64) (int, error) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	if g.file == nil {
+		return 0, os.ErrClosed
+	}
+	return g.file.ReadAt(b, offset)
 }
 
-// Close leaves the bytes to the garbage collector.
-func (*heapStore) Close() error { return nil }
+func (g *growingStore) Close() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	file := g.file
+	g.file = nil
+	g.closed = true
+	if file == nil {
+		return nil
+	}
+	return file.Close()
+}

@@ -123,7 +123,7 @@ func (s Shape) SeatSize(logShards int) SeatSize {
 		z.Traces = 0
 	}
 	z.Mapped += s.panelBytes()
-	z.Traces += max(0, s.loadingBytes()-z.Bytes(1))
+	z.Traces += max(0, s.loadingBytes()+z.Relayed-z.Bytes(1))
 	return z
 }
 

@@ -50,7 +50,9 @@ func (p Proof) Seat(logShards int) SeatSize {
 	z.Trees += laterTrees + blockConstants
 	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
 	z.Mapped += l.seatScratch()
-	heap += l.quotient() + l.packed(l.quotient()) + max(0, passingCopies*l.quotient()-words) // The codewords are made later.
+	passing := max(0, passingCopies*l.quotient()-words) // The codewords are made later.
+	heap += l.quotient() + l.packed(l.quotient()) + passing
+	z.Relayed = max(0, l.quotient()-WithGarbage(passing)) // The worker's copy is made after the passing copies have served.
 	z.Other = SeatProcessBytes + WithGarbage(heap+constants) + int64(l.Workers)*l.thread()
 	return z
 }

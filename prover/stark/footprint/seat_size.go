@@ -19,13 +19,16 @@ type SeatSize struct {
 	Other  int64 // the process, the key, the crown and the quotient's values
 	Rows   int64 // of one block
 	Trees  int64 // the Merkle trees, the FRI codewords and the constants of one block, which lie mostly in the Go heap
+	// Relayed is for the copy of the quotient that the participant's worker keeps outside this process, as far as Other
+	// does not leave room for that copy.
+	Relayed int64
 	// Frugal says that the participant has the trees of all blocks, however few rows it holds.
 	Frugal bool
 }
 
 // Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
 func (z SeatSize) Bytes(blocks int) int64 {
-	return z.mappedBytes(blocks) + z.Other + z.treesBytes(blocks)
+	return z.mappedBytes(blocks) + z.Other + z.treesBytes(blocks) + z.Relayed
 }
 
 // mappedBytes is the part of Bytes that lies outside the Go heap.
@@ -66,7 +69,7 @@ func (z SeatSize) Footprint(blocks int) Footprint {
 	for _, stage := range []Stage{StagePrepare, StageFold} {
 		f.Mapped[stage] = mapped
 	}
-	f.Heap = f.Peak - mapped
+	f.Heap = f.Peak - mapped - z.Relayed
 	return f
 }
 
