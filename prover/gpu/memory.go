@@ -45,14 +45,20 @@ func Room(i Info) int64 {
 	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
 }
 
-// SlotRoom is the memory that each of so many processes may take when all of them use the card.
+// SlotRoom is the largest footprint with which any job fits each of so many processes when all of them use the card.
+// It is at most one of the driver's buffers, because one commitment can be nearly the whole footprint.
 func SlotRoom(i Info, slots int) int64 {
+	return min(SlotShare(i, slots), cmp.Or(i.BufferBytes, i.MemoryBytes))
+}
+
+// SlotShare is the memory that each of so many processes may take when all of them use the card.
+func SlotShare(i Info, slots int) int64 {
 	n := int64(slots)
 	return max(Room(i)-(n-1)*contextBytes, 0) / n
 }
 
 // share is the most that the pool keeps between jobs.
-func (d *Device) share() int64 { return SlotRoom(d.Info, d.slots) }
+func (d *Device) share() int64 { return SlotShare(d.Info, d.slots) }
 
 // available returns an upper bound on the bytes that the driver can still give. For an integrated GPU, CUDA
 // counts cached files as used, although the operating system drops them on demand.

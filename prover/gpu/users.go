@@ -30,6 +30,9 @@ func (d *Device) declines(j *shard.Job) error {
 	if need, limit := gpusize.Footprint(j), d.userLimit(j); need > limit {
 		return fmt.Errorf("the proof needs %d MiB, but may take only %d MiB of %s", need>>20+1, limit>>20, d.Name)
 	}
+	if need := gpusize.LargestBuffer(j); d.BufferBytes > 0 && need > d.BufferBytes {
+		return fmt.Errorf("the proof needs a buffer of %d MiB, but the driver of %s allows only %d MiB", need>>20+1, d.Name, d.BufferBytes>>20)
+	}
 	return nil
 }
 
@@ -45,9 +48,6 @@ func (d *Device) userLimit(j *shard.Job) int64 {
 	if free, err := d.available(); err == nil { // plan reports the error
 		free = min(free, d.MemoryBytes) // a driver that does not know gives the largest number
 		limit = min(limit, max(d.liveBytes+d.idleBytes+free-spareBytes, leastBytes))
-	}
-	if d.BufferBytes > 0 { // one buffer may be most of the job
-		limit = min(limit, d.BufferBytes)
 	}
 	return limit
 }

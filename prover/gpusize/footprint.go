@@ -62,6 +62,24 @@ func Footprint(j *shard.Job) int64 {
 	return 4 * int64(kept+userWords(j)+max(max(traces, quotient)+passing, max(parts, words)+2*s.Ext.D<<top))
 }
 
+// LargestBuffer bounds the bytes of each single buffer of a job. The matrices of a commitment share a buffer if they have
+// the same height.
+func LargestBuffer(j *shard.Job) int64 {
+	s := j.Sys
+	most := max(treeWords, s.Ext.D+max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
+	for _, r := range j.Rounds {
+		columns := map[int]int{} // by the logarithm of their height
+		for _, m := range r.Mats {
+			if log := j.LDELog(&m); j.Sharded(&m) {
+				columns[log] += m.Width + SaltOf(j, r.Kind)
+				most = max(most, columns[log]<<log)
+			}
+		}
+	}
+	// All other buffers are parts of these sums.
+	return 4 * int64(max(most, smallWords+scratchWords+passingUserWords(j)))
+}
+
 // passingWords bounds the buffers that live only while a matrix is made, or while its table is evaluated.
 func passingWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
 	values := m.Width << m.LogHeight
@@ -88,12 +106,28 @@ func userWords(j *shard.Job) int {
 	if s.Custom == nil {
 		return 0
 	}
-	salts, widest, passing := 0, s.Ext.D<<s.FRI.MaxLogArity+max(system.MaxSalt, s.Hiding().FoldSalt), 0
+	salts := 0
+	for _, r := range j.Rounds {
+		for _, m := range r.Mats {
+			if j.Sharded(&m) {
+				salts += SaltOf(j, r.Kind) << j.LDELog(&m)
+			}
+		}
+	}
+	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
+	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
+	return salts + passingUserWords(j) + rows + checkWords(j)
+}
+
+// passingUserWords bounds the buffers of the interpreter, and those of the rows that queries pick.
+func passingUserWords(j *shard.Job) int {
+	s := j.Sys
+	widest, passing := s.Ext.D<<s.FRI.MaxLogArity+max(system.MaxSalt, s.Hiding().FoldSalt), 0
 	for _, r := range j.Rounds {
 		columns := 0
 		for _, m := range r.Mats {
 			if j.Sharded(&m) {
-				salts, columns = salts+SaltOf(j, r.Kind)<<j.LDELog(&m), columns+m.Width+SaltOf(j, r.Kind)
+				columns += m.Width + SaltOf(j, r.Kind)
 			}
 		}
 		widest = max(widest, columns)
@@ -106,9 +140,7 @@ func userWords(j *shard.Job) int {
 	// The outbox holds the picked rows while other buffers are in use. The parts of a short matrix's opening are
 	// no larger than those rows.
 	picked := max(s.FRI.NumQueries, AuditPaths) * widest
-	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
-	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
-	return salts + max(passing, picked) + picked + rows + checkWords(j)
+	return max(passing, picked) + picked
 }
 
 // checkWords bounds the buffers that the checks of a hiding proof add to the Footprint: a second tree, or two copies of a band.

@@ -82,7 +82,7 @@ func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured in
 
 // admits returns the predicted memory of the largest job that each of so many slots of a GPU can prove at the same time.
 func (s Share) admits(i gpu.Info, slots int) int64 {
-	return gpu.Admits(gpu.SlotRoom(i, slots), s.Memory/int64(slots))
+	return gpu.Admits(gpu.SlotShare(i, slots), s.Memory/int64(slots))
 }
 
 // Count returns the number of devices.
