@@ -36,6 +36,7 @@ spec:
             - {name: RPP_API, value: "rpp-voter-0.rpp-voter:7400,rpp-voter-1.rpp-voter:7400,rpp-voter-2.rpp-voter:7400"}
           resources: &resources
             requests: {cpu: "2", memory: 4Gi}
+            # The kubelet kills the whole worker at this limit, unless it has singleProcessOOMKill; see docs/operate/kubernetes.md.
             limits: {memory: 4Gi} # the device uses up to three quarters of this limit
           securityContext: &security
             allowPrivilegeEscalation: false
