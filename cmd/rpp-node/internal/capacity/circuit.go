@@ -21,9 +21,6 @@ import (
 // feedShare is the part of a link's speed that a feed is assumed to reach.
 const feedShare = 0.8
 
-// feedBitsMax bounds the bits per second of one feed on any link, because one core encrypts a connection.
-const feedBitsMax = 8e9
-
 // Circuit describes the jobs of a user's own circuit.
 type Circuit struct {
 	Label       string `json:"-"`   // as in load.Job
@@ -110,7 +107,7 @@ func (c *Circuit) completeAll(d *demand) {
 
 func (c *Circuit) settleFeed() {
 	if c.Attached && c.Link > 0 {
-		c.Feed = 1000 * c.traceBits() / min(feedShare*c.Link, feedBitsMax)
+		c.Feed = 1000 * c.traceBits() / min(feedShare*c.Link, connectionBitsMax)
 	}
 }
 
@@ -134,8 +131,8 @@ func (c *Circuit) slow(m *model, shapes []shape) error {
 func (c *Circuit) note() string {
 	traffic := c.traceBits() * c.JobsPerSecond
 	text := strings.TrimSpace(fmt.Sprintf("The callers together send %.3g Mbit/s of traces on average. %s", traffic/1e6, c.omission()))
-	if c.Attached && feedShare*c.Link > feedBitsMax {
-		text += fmt.Sprintf(" One core encrypts a feed, so each feed is assumed to reach only %.0f Gbit/s.", feedBitsMax/1e9)
+	if c.Attached && feedShare*c.Link > connectionBitsMax {
+		text += fmt.Sprintf(" One core encrypts a feed, so each feed is assumed to reach only %.0f Gbit/s.", connectionBitsMax/1e9)
 	}
 	if c.Link > 0 && traffic > feedShare*c.Link {
 		text += " One link cannot carry that much, so the result holds only if the jobs come from several machines."

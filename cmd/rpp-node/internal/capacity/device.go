@@ -13,7 +13,7 @@ import (
 // device is a worker with one device, which does its parts in the order of their grants. A part whose traces are
 // still on their way lets the others pass.
 type device struct {
-	*model
+	stint
 	run       *run
 	id        scheduler.DeviceID
 	worker    scheduler.WorkerID
@@ -23,6 +23,11 @@ type device struct {
 	queue     []*part
 	reporting []*part       // done, and their reports on the way
 	mail      time.Duration // when the last message to it arrives: none overtakes another
+
+	stepEnds  time.Duration // when the former part has ended its last request
+	reclaimAt time.Time     // when it will be taken away; zero without a notice
+	losses    uint64        // how often it has been taken away
+	absent    bool          // until its replacement is ready
 }
 
 type part struct {
@@ -43,23 +48,31 @@ func (p *part) helps() bool { return len(p.Crew) > 0 && p.Crew[0].Fence != p.Fen
 // way is what the grant takes, and the report.
 func (p *part) way() time.Duration { return min(p.job.transit.Duration(), patience/4) / 2 }
 
-func (r *run) hire(s stint) {
+func (r *run) hire(s stint) *device {
 	name := fmt.Sprintf("%06d", len(r.devices))
-	d := &device{model: s.model, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
+	d := &device{stint: s, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
 	r.devices, r.named[d.id] = append(r.devices, d), d
 	r.changes = max(r.changes, s.from+patience/4)
-	r.at(s.from, func() {
-		r.step(scheduler.WorkerJoined{Worker: d.worker, NoSplits: !d.splits, Devices: []scheduler.Device{d.offer(d.id, r.shapes)}})
-	})
+	r.at(s.from, d.join)
 	if s.until > 0 {
 		r.at(s.until, func() { r.step(scheduler.Drain{Worker: d.worker, On: true}) })
 		r.at(s.until+patience, func() { r.step(scheduler.WorkerLost{Worker: d.worker, Dead: true}) })
 	}
+	return d
+}
+
+func (d *device) join() {
+	d.run.step(scheduler.WorkerJoined{Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Devices: []scheduler.Device{d.offer(d.id, d.run.shapes)}})
 }
 
 func (d *device) post(after time.Duration, do func()) {
 	d.mail = max(d.mail, d.run.now+after)
-	d.run.at(d.mail, do)
+	losses := d.losses
+	d.run.at(d.mail, func() {
+		if d.losses == losses {
+			do()
+		}
+	})
 }
 
 func (d *device) granted(g scheduler.Grant) {
@@ -73,7 +86,7 @@ func (d *device) granted(g scheduler.Grant) {
 	if len(g.Crew) <= 1 && !g.Resumes && d.memory < p.job.job.Frugal.BelowBytes {
 		p.whole = splitmodel.FrugalTime(p.whole)
 	}
-	feed := t.feedTo(len(g.Crew), &p.job.job, r.limits.SplitBytes)
+	feed := t.feedTo(len(g.Crew), &p.job.job, r.bandwidth())
 	if g.Crew != nil {
 		r.seat(p)
 		feed = p.witnessSeconds(feed)
@@ -109,7 +122,9 @@ func (d *device) await(p *part) {
 	})
 }
 
-func (d *device) occupied() bool { return d.running != nil || len(d.queue)+len(d.reporting) > 0 }
+func (d *device) occupied() bool {
+	return d.absent || d.running != nil || len(d.queue)+len(d.reporting) > 0
+}
 
 // revoking is what a Revoke and its answer take. Were it nothing, a part that goes to and fro would stop the clock.
 const revoking = time.Millisecond
@@ -120,12 +135,21 @@ func (d *device) revoked(a scheduler.Revoke) {
 		started := p != nil && p.Running() || slices.ContainsFunc(d.reporting, func(p *part) bool { return p.Fence == a.Fence })
 		if p != nil && !(started && a.IfUnstarted) {
 			if p.helps() && p.fed {
-				d.former = p
+				d.keep(p)
 			}
 			d.remove(p)
 		}
 		d.run.step(scheduler.Dropped{Worker: d.worker, Fence: a.Fence, Started: started})
 	})
+}
+
+// keep keeps the results of a helper for a takeover. If its coordinator is gone, it first ends its request.
+func (d *device) keep(p *part) {
+	d.former = p
+	if d.run.groups[p.Crew[0].Fence] == nil && p.Answers() {
+		d.stepEnds = d.run.now + p.member.TaskLeft()
+		p.member.EndTask()
+	}
 }
 
 // find returns the unfinished part with that fence, or nil.
@@ -212,6 +236,9 @@ func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
 	d.reporting = append(d.reporting, p)
 	d.remove(p)
 	r.after(p.way(), func() {
+		if !slices.Contains(d.reporting, p) { // The worker is lost.
+			return
+		}
 		d.reporting = slices.DeleteFunc(d.reporting, func(q *part) bool { return q == p })
 		r.step(e)
 		r.rollCall()
@@ -230,6 +257,9 @@ func (d *device) pulse(p *part) {
 }
 
 func (d *device) beat() {
+	if d.absent {
+		return
+	}
 	s := scheduler.DeviceState{Device: d.id}
 	if p := cmp.Or(d.paused, d.running); p != nil {
 		s.Running = p.Fence
@@ -246,5 +276,5 @@ func (d *device) beat() {
 			s.Fed = append(s.Fed, p.Fence)
 		}
 	}
-	d.run.step(scheduler.Heartbeat{Worker: d.worker, Devices: []scheduler.DeviceState{s}})
+	d.run.step(scheduler.Heartbeat{Worker: d.worker, Devices: []scheduler.DeviceState{s}, Draining: !d.reclaimAt.IsZero(), ReclaimAt: d.reclaimAt})
 }

@@ -5,7 +5,8 @@
 // A simulation runs the cluster's own scheduler, including admission control, on a virtual clock.
 // Only the devices and the delays around them are modelled, with times sampled from a recording.
 //
-// Size needs no simulation. It asks the scheduler how it would split one job among idle workers.
+// Size needs no simulation. It asks the scheduler how it would split one job among idle workers. SizeWithLosses adds the
+// simulated delays by spot machines.
 //
 // The package does no I/O. Simulations run in parallel, each with its own seed, and equal inputs
 // give equal results. Every result that depends on a time that was not measured marks that time as

@@ -30,18 +30,21 @@ type Fleet struct {
 
 // Kind is devices that are alike.
 type Kind struct {
-	Name       string           `toml:"name"`
-	Count      int              `toml:"count"`
-	Min        int              `toml:"min"`
-	Max        *int             `toml:"max"`
-	Price      float64          `toml:"price"` // of one, for an hour
-	Memory     DeviceMemory     `toml:"memory"`
-	Threads    *int             `toml:"threads"` // for the memory of a participant
-	Splits     *bool            `toml:"splits"`  // whether it takes part in them
-	ReadyAfter config.Duration  `toml:"ready_after"`
-	Like       string           `toml:"like"`   // whose times it has; without it Name's
-	Factor     *float64         `toml:"factor"` // so many times as fast
-	Time       map[string]Typed `toml:"time"`   // by family
+	Name       string          `toml:"name"`
+	Count      int             `toml:"count"`
+	Min        int             `toml:"min"`
+	Max        *int            `toml:"max"`
+	Price      float64         `toml:"price"` // of one, for an hour
+	Memory     DeviceMemory    `toml:"memory"`
+	Threads    *int            `toml:"threads"` // for the memory of a participant
+	Splits     *bool           `toml:"splits"`  // whether it takes part in them
+	ReadyAfter config.Duration `toml:"ready_after"`
+	// LossRate is the share of its devices that are taken away in an hour. A replacement is ready after ReplaceAfter.
+	LossRate     *float64         `toml:"losses_per_hour"`
+	ReplaceAfter *config.Duration `toml:"replace_after"`
+	Like         string           `toml:"like"`   // whose times it has; without it Name's
+	Factor       *float64         `toml:"factor"` // so many times as fast
+	Time         map[string]Typed `toml:"time"`   // by family
 }
 
 // DeviceMemory is the size of a device's memory.
@@ -127,6 +130,8 @@ func (k *Kind) check(at string) error {
 		{"price", k.Price, 0, 1e9},
 		{"factor", given(k.Factor, 1), 0.001, 1e6},
 		{"ready_after in seconds", seconds(k.ReadyAfter), 0, load.MaxSpan.Seconds()},
+		{"losses_per_hour", given(k.LossRate, 0), 0, 1},
+		{"replace_after in seconds", seconds(given(k.ReplaceAfter, 0)), 0, proofMax.Seconds()},
 	}
 	times := map[string]Typed{}
 	for _, name := range slices.Sorted(maps.Keys(k.Time)) {

@@ -42,6 +42,8 @@ func (r *run) seat(p *part) {
 		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
 		Seat:   slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
+
+		NeedsConfirmation: p.job.job.Hides && scheduler.IsGPU(d.kernels),
 	}
 	if len(p.Crew) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
 		p.member.Room = h.Blocks
@@ -61,7 +63,7 @@ func (r *run) seat(p *part) {
 }
 
 // bandwidth is the bytes a second between two workers.
-func (r *run) bandwidth() float64 { return cmp.Or(r.linkRate, r.limits.SplitBytes) }
+func (r *run) bandwidth() float64 { return connectionBytes(cmp.Or(r.linkRate, r.limits.SplitBytes)) }
 
 func (p *part) takesOver() bool { return p.Resumes && !p.Joins }
 
@@ -70,7 +72,7 @@ func (p *part) witnessSeconds(feed float64) float64 {
 	j, r := &p.job.job, p.device.run
 	switch {
 	case p.takesOver():
-		return 0
+		return max(p.device.stepEnds-r.now, 0).Seconds()
 	case p.Joins:
 		return float64(j.AttachedBytes+j.InputBytes) / r.bandwidth()
 	}

@@ -21,6 +21,7 @@ func className(c int) string {
 type tally struct {
 	classes       [all]counts
 	busy, present float64 // seconds of devices
+	lost          int     // devices that were taken away
 	waiting, most int     // jobs that no device has begun
 }
 
@@ -53,6 +54,7 @@ func (c counts) served(class int) Served {
 type outcome struct {
 	classes              [all + 1]Served
 	busy, queue, perHour float64
+	lost                 int
 }
 
 func (t *tally) outcome(span time.Duration) (o outcome) {
@@ -63,6 +65,7 @@ func (t *tally) outcome(span time.Duration) (o outcome) {
 	}
 	o.classes[all] = sum.served(all)
 	o.busy, o.queue, o.perHour = ratio(t.busy, t.present), float64(t.most), ratio(float64(len(sum.latencies)), span.Hours())
+	o.lost = t.lost
 	return o
 }
 

@@ -28,6 +28,7 @@ type setup struct {
 type stint struct {
 	*model
 	from, until time.Duration
+	spot
 }
 
 // luck says what a run leaves to chance. The rest is as recorded, or at its mean.
@@ -39,7 +40,7 @@ var (
 	ofBoth     = luck{true, true}
 )
 
-// patience replaces the scheduler's time-outs: no worker is lost here, and so idle ones need not
+// patience replaces the scheduler's time-outs: no worker falls silent here, and so idle ones need not
 // beat every second.
 const patience = time.Hour
 
@@ -83,8 +84,8 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{}, groups: map[scheduler.Fence]*group{},
 	}
-	for _, st := range s.stints {
-		r.hire(st)
+	for i, st := range s.stints {
+		r.hire(st).planLoss(rand.New(rand.NewPCG(seed+uint64(1+i)<<32, number)))
 	}
 	arrivals := s.arrivals
 	if l.arrivals {
@@ -92,13 +93,13 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	}
 	r.open = len(arrivals)
 	r.expect(arrivals)
-	for r.open > 0 && ctx.Err() == nil && r.advance() {
+	for r.open > 0 && ctx.Err() == nil && r.now < r.horizon() && r.advance() {
 	}
 	end := max(r.now, s.span)
 	for _, st := range s.stints {
 		r.tally.present += max(cmp.Or(st.until, end)-st.from, 0).Seconds()
 	}
-	for _, j := range r.jobs { // its devices have left
+	for _, j := range r.jobs { // Its devices have left, or are always lost too soon.
 		r.tally.classes[j.job.Class].refused++
 	}
 	return r.tally.outcome(end)

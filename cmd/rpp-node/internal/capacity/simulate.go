@@ -23,6 +23,7 @@ type Simulation struct {
 	Model   *Backtest `json:"model"` // nil without a past
 	Notes   []string  `json:"notes"`
 	Circuit *Circuit  `json:"circuit,omitempty"`
+	Losses  *Losses   `json:"losses,omitempty"` // nil if the fleet's devices stay
 }
 
 // Time is what one kind takes for one proof.
@@ -63,6 +64,7 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 // simulation has the curves of a class.
 func (s *study) simulation(counts []int, class int) *Simulation {
 	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load), Circuit: s.Circuit}
+	out.Losses = s.losses(counts)
 	out.Notes = append(out.Notes, s.caveats(s.demand.shapes)...)
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
 	for i, k := range s.Fleet.Kinds {
@@ -78,6 +80,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 			note("%s", text)
 		}
 	}
+	out.Notes = append(out.Notes, s.linkNotes()...)
 	if len(s.measured.delays) == 0 {
 		note(noDelays)
 	}

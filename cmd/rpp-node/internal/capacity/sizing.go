@@ -20,6 +20,8 @@ type Sizing struct {
 	Times      []Time       `json:"times"`
 	Notes      []string     `json:"notes"`
 	Circuit    *Circuit     `json:"circuit"`
+	// Seeds is the number of runs from which the delays by losses come, or 0 if no kind has losses.
+	Seeds int `json:"seeds,omitempty"`
 }
 
 // KindSizing is the answer for a cluster whose workers each have one device of a kind.
@@ -34,6 +36,8 @@ type KindSizing struct {
 	// Needed is the least number of workers that have the memory for the job. If it is 0, Lack says why.
 	Needed int    `json:"needed_workers"`
 	Lack   string `json:"lack,omitempty"`
+	// Losses is nil if the kind's workers stay.
+	Losses *KindLosses `json:"losses,omitempty"`
 }
 
 // OneProof is what an idle cluster of so many workers does with the job.
@@ -50,6 +54,8 @@ type OneProof struct {
 	Latency float64 `json:"latency_ms"`
 	Network float64 `json:"network_ms"`
 	Meets   bool    `json:"meets"`
+	// Losses is nil if the workers stay, or if the job does not fit. Otherwise its P95 decides Meets.
+	Losses *ProofLosses `json:"losses,omitempty"`
 }
 
 // Obstacle is the reason why no number of workers of a kind meets the target.
@@ -58,6 +64,7 @@ type Obstacle string
 // The obstacles, in the order in which they are looked for. A job that no group holds has Memory in any case.
 const (
 	KindMax      Obstacle = "max"           // more workers than the kind's max would meet the target
+	LostWorkers  Obstacle = "losses"        // workers that stay would meet the target
 	NoSplits     Obstacle = "no_splits"     // the kind takes no part in splits
 	StaysWhole   Obstacle = "stays_whole"   // the job has no shape, or too few cells
 	SplitMax     Obstacle = "split_max"     // a group above the cluster's limit would meet the target
@@ -80,8 +87,16 @@ type idleCluster struct {
 // Size answers for one proof of q.Circuit, without a load. Of several kinds that meet the target it chooses the cheapest,
 // and then the one with the fewest workers.
 func Size(q Question, targetMS float64) (*Sizing, error) {
+	s := &study{Question: q}
+	return s.size(targetMS, func(int, *OneProof, float64) {})
+}
+
+// size lets revise change each computed answer before the answers are compared.
+func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, targetMS float64)) (*Sizing, error) {
+	q := &s.Question
 	q.Circuit.settleFeed()
-	s, job := &study{Question: q, measured: measure(q.Rates)}, q.Circuit.Job()
+	s.measured = measure(q.Rates)
+	job := q.Circuit.Job()
 	if err := s.settleKinds([]shape{shapeOf(job)}); err != nil {
 		return nil, err
 	}
@@ -93,7 +108,12 @@ func Size(q Question, targetMS float64) (*Sizing, error) {
 		c := idleCluster{model: m, time: m.times[0], job: schedulerJob(job), limits: limits, delay: s.measured.meanDelay(), target: targetMS}
 		q.Circuit.complete(&c.job)
 		q.Circuit.fitMemory(&c.job, m.need(limits, c.job))
-		answer := c.size(&k)
+		points := c.points()
+		for n := range points {
+			revise(i, &points[n], targetMS)
+		}
+		answer := c.size(&k, points)
+		answer.Losses = s.lossesOf(&k)
 		if answer.Least > 0 && (chosen == nil || cmp.Or(cmp.Compare(answer.CostPerHour, chosen.CostPerHour), answer.Least-chosen.Least) < 0) {
 			chosen, out.Wanted = &answer, Devices{k.Name: answer.Least}
 		}
@@ -107,6 +127,7 @@ func (s *study) sizingNotes(job shape) []string {
 	if s.WorkerLink == 0 {
 		notes = append(notes, "The speed between workers is assumed: state it with --worker-link.")
 	}
+	notes = append(notes, s.linkNotes()...)
 	if text := s.Circuit.omission(); text != "" {
 		notes = append(notes, text)
 	}
@@ -134,10 +155,12 @@ func (m *measured) meanDelay() float64 {
 	return ratio(float64(sum), float64(len(m.delays)))
 }
 
-func (c idleCluster) size(k *Kind) KindSizing {
+func (c idleCluster) size(k *Kind, points []OneProof) KindSizing {
 	need := c.model.need(c.limits, c.job)
-	out := KindSizing{Kind: k.Name, Assumed: c.time.assumed(), Points: c.points(), Needed: need.Workers, Lack: need.Reason}
+	out := KindSizing{Kind: k.Name, Assumed: c.time.assumed(), Points: points, Needed: need.Workers, Lack: need.Reason}
 	switch least := leastOf(out.Points); {
+	case least == 0 && leastOf(c.points()) > 0:
+		out.Obstacle = LostWorkers
 	case least == 0:
 		out.Obstacle = c.obstacle(need)
 	case least > k.most():

@@ -57,6 +57,8 @@ type Question struct {
 	Circuit *Circuit
 	// WorkerLink is the speed of the links between workers in bits a second, or 0 for the speed that the scheduler assumed.
 	WorkerLink float64
+	// LossRate is the share of the devices that are taken away in an hour, for the kinds that state no rate.
+	LossRate float64
 	Chance
 	Trying func(fleet string) // is told of each
 }
@@ -85,7 +87,10 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	if q.Circuit != nil {
 		q.Circuit.completeAll(s.demand)
 	}
-	return s, s.settleKinds(s.demand.shapes)
+	if err := s.settleKinds(s.demand.shapes); err != nil {
+		return nil, err
+	}
+	return s, s.checkLosses()
 }
 
 // settleKinds finds the fleet's kinds, and the times and labels of the shapes.
@@ -113,8 +118,15 @@ func (s *study) settleKinds(shapes []shape) error {
 	return nil
 }
 
-// limits are the scheduler's, as recorded unless the question changes them.
+// limits is statedLimits, with the speed that one connection can reach.
 func (s *study) limits() load.Limits {
+	l := s.statedLimits()
+	l.SplitBytes = connectionBytes(l.SplitBytes)
+	return l
+}
+
+// statedLimits are the scheduler's, as recorded unless the question changes them.
+func (s *study) statedLimits() load.Limits {
 	l := s.Fleet.over(s.measured.last.Limits)
 	l.SplitBytes = cmp.Or(s.WorkerLink/8, l.SplitBytes)
 	return l
@@ -152,13 +164,18 @@ func (s *study) runs(counts []int, l luck, count int) []outcome {
 			s.fleets = append(s.fleets, slices.Clone(counts))
 		}
 		s.Trying(s.devices(counts).String())
-		set := &setup{demand: s.demand, delays: s.measured.delays, limits: s.limits(), linkRate: s.WorkerLink / 8}
-		for i, k := range s.Fleet.Kinds {
-			for range counts[i] {
-				set.stints = append(set.stints, stint{model: s.models[i], from: time.Duration(k.ReadyAfter)})
-			}
-		}
-		s.played[key] = s.extend(s.ctx, s.played[key], count, set, l)
+		s.played[key] = s.extend(s.ctx, s.played[key], count, s.setup(s.demand, counts), l)
 	}
 	return s.played[key][:count]
+}
+
+// setup is a fleet with a load.
+func (s *study) setup(d *demand, counts []int) *setup {
+	set := &setup{demand: d, delays: s.measured.delays, limits: s.limits(), linkRate: connectionBytes(s.WorkerLink / 8)}
+	for i, k := range s.Fleet.Kinds {
+		for range counts[i] {
+			set.stints = append(set.stints, stint{model: s.models[i], from: time.Duration(k.ReadyAfter), spot: s.spotOf(&k)})
+		}
+	}
+	return set
 }

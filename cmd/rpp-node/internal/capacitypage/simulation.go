@@ -17,7 +17,7 @@ func OfSimulation(s *capacity.Simulation) *Page {
 	for _, c := range s.Curves {
 		curves = append(curves, curve(c, s.Fleet.Devices[c.Kind]))
 	}
-	return p.add(Section{Text: append(briefTimes(s.Times), s.Notes...)}).details(s, curves...)
+	return p.add(Section{Text: slices.Concat(fleetLosses(s), briefTimes(s.Times), s.Notes)}).details(s, curves...)
 }
 
 // OfPlan says which fleet to have.
@@ -38,7 +38,7 @@ func OfPlan(plan *capacity.Plan) *Page {
 		text = append(text, "The cheapest fleet that meets the target is "+summary(plan.Fleet), "The next cheaper fleet is "+summary(plan.Cheaper)+misses(plan.Misses))
 	}
 	p.Headline += unmeasured(plan.Times)
-	return p.add(Section{Text: slices.Concat(text, briefTimes(plan.Times), plan.Notes)}).details(plan.Simulation, fleets(plan))
+	return p.add(Section{Text: slices.Concat(text, fleetLosses(plan.Simulation), briefTimes(plan.Times), plan.Notes)}).details(plan.Simulation, fleets(plan))
 }
 
 // unmeasured qualifies a headline if a time is extrapolated. That holds for kinds that the answer does not use too,

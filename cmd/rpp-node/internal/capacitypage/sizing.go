@@ -18,6 +18,7 @@ const barWidth = 24
 
 var obstacles = map[capacity.Obstacle]string{
 	capacity.KindMax:      "The target needs more workers than the kind's max allows.",
+	capacity.LostWorkers:  "Lost workers delay the proof too much: workers that stay would meet the target.",
 	capacity.NoSplits:     "This kind takes no part in splits. If its workers can, set splits = true for it in a file for --prices.",
 	capacity.StaysWhole:   "The job is never split, because it has fewer cells than limits.split_cells, or its quotient is too large.",
 	capacity.SplitMax:     "The target needs a larger group than limits.split_max allows.",
@@ -31,12 +32,19 @@ var obstacles = map[capacity.Obstacle]string{
 func OfSizing(s *capacity.Sizing) *Page {
 	p := &Page{Title: "Workers for one proof", Headline: fmt.Sprintf("No number of workers makes one proof within %s.", millis(s.Target))}
 	text := []string{fmt.Sprintf("All figures are computed by the scheduler's model, for one proof on an idle cluster with %s Mbit/s between workers.", number(s.WorkerLink/1e6))}
+	if s.Seeds > 0 {
+		text[0] += " The delays by losses are simulated."
+	}
 	var tables []Section
 	for _, k := range s.Kinds {
 		if s.Wanted[k.Kind] > 0 {
 			p.Headline = fmt.Sprintf("Use %s: one proof takes a computed %s, and the target is %s.", s.Wanted, millis(k.Points[k.Least-1].Latency), millis(s.Target))
+			if l := k.Points[k.Least-1].Losses; l != nil {
+				p.Headline = fmt.Sprintf("Use %s: despite losses, 95 %% of the proofs take at most %s, and the target is %s.", s.Wanted, long(l.P95), long(s.Target))
+			}
 		}
 		table := workers(k, s.Target)
+		text = append(text, costOfLosses(k)...)
 		if len(s.Kinds) > 1 { // The conclusion moves to the first section, which the terminal always shows.
 			text, table.Text = append(text, k.Kind+": "+table.Text[0]), table.Text[1:]
 		}
@@ -47,6 +55,9 @@ func OfSizing(s *capacity.Sizing) *Page {
 		tables[0].Text = tables[0].Text[1:]
 	}
 	p.Headline += unmeasured(s.Times)
+	for _, k := range s.Kinds {
+		tables = append(tables, workersWithLosses(k, s))
+	}
 	return p.add(Section{Text: append(text, s.Notes...)}).add(tables...).add(ownCircuit(s.Circuit), times(s.Times))
 }
 
@@ -54,6 +65,9 @@ func OfSizing(s *capacity.Sizing) *Page {
 func whyMissed(k capacity.KindSizing) string {
 	possible := slices.DeleteFunc(slices.Clone(k.Points), func(p capacity.OneProof) bool { return p.Used == 0 })
 	if len(possible) == 0 {
+		return obstacles[k.Obstacle]
+	}
+	if k.Obstacle == capacity.LostWorkers {
 		return obstacles[k.Obstacle]
 	}
 	best := slices.MinFunc(possible, func(a, b capacity.OneProof) int { return cmp.Compare(a.Latency, b.Latency) })
@@ -87,6 +101,9 @@ func workers(k capacity.KindSizing, target float64) Section {
 	}
 	if slices.ContainsFunc(k.Points, func(p capacity.OneProof) bool { return p.Frugal }) {
 		s.Text = append(s.Text, "One worker has the memory only for frugal mode, which takes longer. Workers that are too few for a normal split may join it.")
+	}
+	if k.Losses != nil {
+		s.Text = append(s.Text, "These latencies are without losses, but the target is compared with the latencies with losses.")
 	}
 	if k.Lack != "" {
 		s.Text = append(s.Text, "A cluster of this kind would refuse the job: "+k.Lack+".")

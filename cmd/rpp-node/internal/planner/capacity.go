@@ -65,14 +65,15 @@ type questionFlags struct {
 	Load       string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
 	For        time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
 	Rates      string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
-	WorkerLink linkSpeed     `help:"Speed at which a worker sends to other workers during a split, such as 10Gbit/s. Default: the recorded limits.split_network_mbit, or else 1Gbit/s." placeholder:"SPEED"`
+	WorkerLink linkSpeed     `help:"Speed of one connection between two workers during a split, such as 5Gbit/s. The planner assumes at most 8Gbit/s. Default: the recorded limits.split_network_mbit, or else 1Gbit/s." placeholder:"SPEED"`
+	Losses     percentage    `help:"Percentage of the devices that are taken away in an hour, as spot machines are, such as 10%. It applies to the kinds without losses_per_hour. Default: 0%." default:"0%"`
 	circuitFlags
 	answerFlags
 }
 
 // ask reads what the flags name and has it answered.
 func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
-	q := capacity.Question{Chance: f.chance(), WorkerLink: f.WorkerLink.bitsPerSecond}
+	q := capacity.Question{Chance: f.chance(), WorkerLink: f.WorkerLink.bitsPerSecond, LossRate: f.Losses.share}
 	if q.Fleet, err = readFleet(fleet); err != nil {
 		return nil, err
 	}
@@ -123,6 +124,7 @@ const fleetHelp = `A TOML file describes the kinds of devices (docs/operate/capa
   min = 0             # 'plan' chooses from min to max devices
   max = 64
   price = 0.40        # per device and hour
+  losses_per_hour = 0 # 0.1 for spot machines, of which a tenth is lost in an hour
 
 `
 
@@ -162,6 +164,7 @@ func (c *capacityPlanCmd) Help() string {
 	return "For your own circuit without --rate, the command computes the latency of one proof on 1 to 16 idle workers. " +
 		"The exit code is 1 if no fleet meets the target. " + fleetHelp + "Examples:\n" +
 		"  rpp-node capacity plan mine --rates rates.jsonl --p95 20s\n" +
+		"  rpp-node capacity plan mine --rates rates.jsonl --p95 6h --losses 10%\n" +
 		"  rpp-node capacity plan --data a --prices prices.toml --p95 5s\n" +
 		"  rpp-node capacity plan --load week.jsonl --prices prices.toml --p95 2s --class consensus --refused 0% --json\n" +
 		"  rpp-node capacity plan mine --rate 40/m --rates live --data a --prices prices.toml --p95 30s\n" +
@@ -198,10 +201,16 @@ func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 // planOneProof finds the number of workers for one proof of the circuit on an idle cluster.
 func (c *capacityPlanCmd) planOneProof(e *cli.Env, line *kong.Context) error {
 	const why = "this flag needs --rate, because without it the plan is for one proof on an idle cluster"
-	if err := cli.RefuseFlags(line, why, "load", "for", "class", "refused", "seeds", "seed"); err != nil {
+	if err := cli.RefuseFlags(line, why, "load", "for", "class", "refused"); err != nil {
 		return err
 	}
-	s, err := ask(e, line, &c.questionFlags, c.Prices, func(_ context.Context, q capacity.Question) (*capacity.Sizing, error) {
+	s, err := ask(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Sizing, error) {
+		if q.HasLosses() {
+			return capacity.SizeWithLosses(ctx, q, float64(load.Millis(c.P95)))
+		}
+		if err := cli.RefuseFlags(line, "this flag needs --rate or --losses, because otherwise nothing is simulated", "seeds", "seed"); err != nil {
+			return nil, err
+		}
 		return capacity.Size(q, float64(load.Millis(c.P95)))
 	})
 	if err != nil {
@@ -221,6 +230,9 @@ func (c *capacityPlanCmd) planOneProof(e *cli.Env, line *kong.Context) error {
 	}
 	if slices.ContainsFunc(s.Kinds, func(k capacity.KindSizing) bool { return k.Obstacle == capacity.Network }) {
 		remedy = "plan for faster links with --worker-link, " + remedy
+	}
+	if slices.ContainsFunc(s.Kinds, func(k capacity.KindSizing) bool { return k.Obstacle == capacity.LostWorkers }) {
+		remedy = "use machines that are lost less often, " + remedy
 	}
 	return fmt.Errorf("%w: %s, or relax the target with a longer --p95", exit.ErrTargetMissed, remedy)
 }

@@ -29,7 +29,7 @@ type circuitFlags struct {
 	Rate      string    `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Default: 'plan' answers for one proof on an idle cluster; 'simulate' requires a rate." placeholder:"RATE"`
 	Statement string    `help:"With --circuit: a statement file, which gives the heights of the tables." placeholder:"FILE" type:"path" xor:"heights"`
 	LogRows   []int     `name:"log-rows" help:"With --circuit, instead of --statement: base-2 logarithm of the number of rows, either for each table, or one number for all tables without preprocessed columns." placeholder:"N" xor:"heights"`
-	Link      linkSpeed `help:"With --circuit: speed of the connection from a caller to a worker, such as 1Gbit/s. Default: attached traces take no time to send." placeholder:"SPEED"`
+	Link      linkSpeed `help:"With --circuit: speed of one connection from a caller to a worker, such as 1Gbit/s. Default: attached traces take no time to send." placeholder:"SPEED"`
 	Attach    bool      `help:"With --circuit: treat the traces as attached. Default: only traces above 64 MiB and those of hiding circuits are attached."`
 }
 
