@@ -234,6 +234,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		join ./cluster/test/process TestJoinGate \
 		large-key ./cluster/test/process TestLargeKeyGate \
 		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
+		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console

@@ -3,6 +3,8 @@ package driver
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +21,7 @@ import (
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // wideCrown gives each of eight shards 32 nodes of the crown, so that a query reads a small part of a subtree.
@@ -99,6 +102,53 @@ func TestTakeoverRepeatsNoCommitment(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Each seed loses up to three coordinators in turn, at random steps. Helpers are slow, lost, or replaced by empty seats.
+func TestRandomTakeoversGiveTheWholeProof(t *testing.T) {
+	seeds := 15
+	if testenv.InGate() { // gate-shards
+		seeds = 300
+	}
+	var resumed int
+	for seed := range seeds {
+		random := rand.New(rand.NewPCG(uint64(seed), 3))
+		m := newTeam(t, smallDesign(random), 4+random.IntN(5))
+		m.plan = shard.Plan{LogShards: 3 + random.IntN(2), LogCrown: random.IntN(8), LogGather: random.IntN(8), Even: random.IntN(4) > 0}
+		if seed%2 == 0 {
+			m.divideKey(t)
+		}
+		var got []byte
+		err := errCoordinatorLost
+		for first := 0; err == errCoordinatorLost; first++ {
+			for i := first; i < len(m.members); i++ {
+				of := &m.members[i]
+				of.delay = time.Duration(random.IntN(2)*random.IntN(1000)) * time.Millisecond
+				of.startsIn = time.Duration(random.IntN(2)*random.IntN(5000)) * time.Millisecond
+				of.lostAt = random.IntN(3) / 2 * random.IntN(20)
+				if random.IntN(6) == 0 {
+					of.Release()
+				}
+			}
+			steps := random.IntN(12 * (first + 1))
+			got, err = m.split(t, first, func() error {
+				if steps--; steps < 0 && first < 3 {
+					return errCoordinatorLost
+				}
+				return nil
+			})
+			if slices.ContainsFunc(m.members[first].Journal, func(e split.Entry) bool { return e.Name == "resumed" }) {
+				resumed++
+			}
+		}
+		if err != nil || !bytes.Equal(got, m.whole(t)) {
+			t.Fatalf("seed %d: %v with %+v: the proof differs from the whole proof (%v)", seed, m.design, m.plan, err)
+		}
+	}
+	if resumed < seeds {
+		t.Errorf("only %d successors have used a crown", resumed)
+	}
+	fmt.Printf("random-takeovers seeds=%d resumed=%d\n", seeds, resumed)
 }
 
 // The heir of a lost helper has the rows of a shard, but not its first subtree.
