@@ -219,8 +219,9 @@ gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicte
 		node-memory ./cluster/worker/child TestNodeMemoryGate \
 		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate
 
-gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, work must progress, and voters must agree
-	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group)Seeds'
+gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, voters must agree, few seeds may waste time, and bursts must not undo a long proof
+	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group)Seeds' \
+		bursts ./cluster/test/sim TestBurstsGate
 
 gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time
 	@.ci/gate $@ bubble ./cluster/test/bubble 'TestBubble(|Gate)'

@@ -21,13 +21,17 @@ type jobBlame struct {
 	avoided []DeviceID
 	// failedOn has at most suspectMax workers on which the job crashed or ran out of time, each once.
 	failedOn []WorkerID
-	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects.
+	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects or
+	// the job gets beyond furthest. That is the largest fraction of the proof that any attempt has reported as done.
 	lostWorkers []workerProcess
+	furthest    float64
 	// vanishedOpen says that a worker has vanished while it proved the job in the form that others can join. The job is
 	// then proved whole, for as long as it is suspected of killing workers.
 	vanishedOpen bool
 	// outgrown is the memory of the largest device on which the job ran out of memory.
 	outgrown uint64
+	// vanishedOn is the memory of the largest device whose worker has vanished while it ran the job.
+	vanishedOn uint64
 
 	timedOut bool // an attempt has reached its time limit; never reset
 	alone    bool // the job is suspected, so nothing runs beside it; never reset

@@ -15,7 +15,7 @@
 //   - A Lease is the right to run a Part until a deadline.
 //   - A Fence identifies a lease. It is a pair (term, sequence) that increases with every grant.
 //   - An Attempt is the lease of a whole proof or of a coordinator, from its grant to its report.
-//   - A guest is a part for which a device pauses its running part: a consensus part, or a short part beside a helper.
+//   - A guest is a part for which a device pauses its running part: a consensus part, or a part that costs a helper less than a recall.
 //   - The witness of an attached job is not in the cluster. The job's caller feeds it to the worker
 //     that holds the lease, and the lease is unfed until the worker has checked it.
 //
@@ -29,7 +29,7 @@
 // The Scheduler itself keeps the jobs, the queue, the devices and the leases, and places and steals whole jobs. Each
 // other decision belongs to a policy:
 //
-//   - groups splits proofs, holds devices for them, and lets idle devices join them.
+//   - groups splits proofs, holds devices for them, and lets idle devices join them. price.go says what a helper is worth.
 //   - checks compares proofs, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
 //   - quarantine keeps work away from quarantined devices, workers and specs.

@@ -272,7 +272,7 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 // more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
 // at last only the very devices.
 func (s *Scheduler) worseRetry(j *job, d *device) bool {
-	small := func(e *device) bool { return j.blame.outgrown > 0 && e.memory <= j.blame.outgrown }
+	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memory <= j.exhaustedBytes() }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
 	forged := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
 	hasBetter := func(worse func(*device) bool) bool {

@@ -135,9 +135,6 @@ func (p *groups) needed(j *job) bool { return len(j.leases)+len(j.checks.round) 
 
 // place grants an oversized job to a group, or else holds devices for it if no other group is forming.
 func (p *groups) place(j *job) bool {
-	if j == p.forming && p.justBackfilled() {
-		return false
-	}
 	devices := p.earliest(j)
 	switch {
 	case devices == nil:

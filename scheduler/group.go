@@ -39,8 +39,6 @@ type groups struct {
 	gathering []*job
 	// reviewAt is when the idle devices are next offered to the open groups.
 	reviewAt time.Time
-	// joinsAt has the devices that stay free for other jobs, and until when they join no running proof.
-	joinsAt map[DeviceID]time.Time
 }
 
 // jobGroup is a job's state in the policy groups.
@@ -52,8 +50,6 @@ type jobGroup struct {
 	last *roster
 	// deserted is last if all helpers have lost its coordinator, which has no lease.
 	deserted *roster
-	// abandoned is the latest roster whose coordinator did not reconnect in time, or nil. That coordinator may still be proving.
-	abandoned *roster
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than SeatsMax.
 	heirs []DeviceID
@@ -113,8 +109,9 @@ type role struct {
 	function    function
 	roster      *roster
 	position    int
-	warmAt      time.Time // for a helper that has joined: when it should own its shards
-	firstShards int       // with which it began; 0 if that is unknown
+	warmAt      time.Time     // for a helper that has joined: when it should own its shards
+	debtBefore  time.Duration // for a helper that has joined: the debt of its group at that time
+	firstShards int           // with which it began; 0 if that is unknown
 	// share is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
 	// if the group has changed.
 	share       float64
@@ -230,8 +227,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
 		if l.roster == l.job.group.last && (l.roster.seats[0].missing.IsZero() || l.job.need() <= 0) {
-			l.roster.coordinatorLoss = "the coordinator is gone: " + reason
-			p.disband(l.job, l.roster.coordinatorLoss)
+			p.disband(l.job, "the coordinator is gone: "+reason)
 		}
 	}
 }
@@ -240,6 +236,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 func (p *groups) helperLost(l *lease) {
 	at := &l.roster.seats[l.position]
 	l.roster.disturbed, at.Left = true, at.missing.IsZero()
+	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.attached() && !l.fed() { // It has nothing to take over with.
 		l.job.group.disinherit(l.device.id)
 	}
@@ -253,7 +250,7 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	p.excuseStall(c, l)
-	p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.rework(c, l))
+	p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.priceOf(l).repeated)
 	if at.Left {
 		p.regroup(c)
 	}
@@ -277,16 +274,6 @@ func (p *groups) disband(j *job, reason string) {
 func (p *groups) exclude(id DeviceID) {
 	if d := p.s.byID[id]; d != nil {
 		d.excludedUntil = p.s.now.Add(excludedFor)
-	}
-}
-
-// readmit ends the exclusion of the members that have finished a proof together. A job that needed a group has given them that
-// chance, and their earlier failure may have been the fault of another member.
-func (p *groups) readmit(members []*lease) {
-	for _, l := range members {
-		if !l.device.excludedUntil.After(l.granted.Add(excludedFor)) { // It has not been excluded again since its grant.
-			l.device.excludedUntil = time.Time{}
-		}
 	}
 }
 

@@ -61,56 +61,10 @@ func (j *job) hasConnectedAttempt() bool {
 	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker.connected })
 }
 
-// prepareAdoption makes room for the group of a running part that needs that group, if the job has no attempt with a lease.
-func (p *groups) prepareAdoption(j *job, d *device, r Resident) {
-	if len(j.leases) > 0 || !r.grouped() || j.rosterOf(r) != nil || !j.owner.mayUse(d) {
-		return
-	}
-	if r.Finished || !r.hasProgress(j) || !r.Helps && r.finishesAlone(j, d) {
-		return
-	}
-	if old := j.group.abandoned; old != nil && r.Helps && old.awaits(r) && old.seats[0].Fence == r.Crew[0].Fence {
-		p.reviveAbandoned(j)
-	} else if p.s.fromEarlierTerm(j, d, r) {
-		p.forgetStaleGroup(j, r)
-	}
-}
-
 // awaits reports whether the roster keeps a seat for the resident part.
 func (r *roster) awaits(part Resident) bool {
 	return part.Position < len(r.seats) && r.seats[part.Position].Device == part.Device && !r.seats[part.Position].missing.IsZero()
 }
-
-// reviveAbandoned waits for an abandoned coordinator again, if nothing is left of the group that has replaced it.
-func (p *groups) reviveAbandoned(j *job) {
-	old := j.group.abandoned
-	if len(j.group.heirs) > 0 || j.hasOtherGroup(old) {
-		return
-	}
-	old.seats[0].missing = p.s.now
-	j.group.last = old
-	j.group.abandoned = nil
-}
-
-// forgetStaleGroup is for a new leader that has first heard of another group of the job, from helpers alone. That group has
-// probably ended if it is older than the part's group, or if all its helpers have finished. A group whose coordinator has
-// reconnected is forgotten only if nothing is left of it.
-func (p *groups) forgetStaleGroup(j *job, r Resident) {
-	last := j.group.last
-	if last == nil || j.group.spoiled {
-		return
-	}
-	if last.confirmed && (len(j.group.heirs) > 0 || j.hasHelpers(last) || !last.seats[0].missing.IsZero()) {
-		return
-	}
-	if len(j.group.heirs) == 0 || last.seats[0].Fence.Less(r.Crew[0].Fence) {
-		p.disband(j, "the job has another group")
-		j.group.last = nil
-		j.group.heirs = nil
-	}
-}
-
-const reasonSeatGone = "the helper's seat is no longer kept"
 
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
@@ -131,9 +85,9 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 		return "the helper's group has ended"
 	case known == nil:
 	case known.seats[0].missing.IsZero() && j.coordinator(known) == nil:
-		return cmp.Or(known.coordinatorLoss, reasonSeatGone)
+		return "the coordinator is gone"
 	case !awaited && (known.confirmed || r.Position < len(known.seats)):
-		return reasonSeatGone
+		return "the helper's seat is no longer kept"
 	}
 	return ""
 }

@@ -220,22 +220,18 @@ func TestCancelledJobWithoutItsCallerIsNotTakenOver(t *testing.T) {
 	}
 }
 
-// The attempt with the helper cannot use the idle workers, because they run the build of the other attempt.
-func TestHelpersGoToTheAttemptThatGainsMore(t *testing.T) {
-	l := newLive(t, 3)
+// An idle newcomer notices the loss of its coordinator first, because the other helpers must end their steps.
+func TestNewcomerDoesNotTakeOver(t *testing.T) {
+	l := newLive(t, 2)
 	l.step(lengthy(1, "t"))
 	l.pass(time.Minute)
-	l.workers["a"].mute = true
-	l.pass(30 * time.Second)
-	l.rejoin("a")
-	for _, id := range []WorkerID{"b", "c"} {
-		l.byID[DeviceID(id+"/0")].build = "older"
-	}
-	for i := range 12 {
-		l.join(WorkerID(rune('d'+i)), 2<<30)
-	}
-	l.pass(20 * time.Second)
-	if v, _ := l.Job(JobID{1}); len(v.Devices) != 2 || len(v.Helpers) < 3 || slices.Contains(v.Helpers, "c/0") {
+	l.join("c", 2<<30)
+	l.pass(2 * time.Second)
+	l.wantMembers(1, 3)
+	l.report("c", 1, Orphaned)
+	l.report("b", 1, Orphaned)
+	l.report("a", 1, Crashed)
+	if v := l.wantMembers(1, 2); v.Devices[0] != "b/0" {
 		t.Errorf("%+v", v)
 	}
 }

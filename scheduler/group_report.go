@@ -20,9 +20,6 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 			p.unreached(l, position)
 		}
 	}
-	if r.Outcome == Proved {
-		p.readmit(l.members())
-	}
 	lostHelper := p.lostHelper(l)
 	for _, h := range l.members()[1:] {
 		// Their reports are on the way, with their journals.

@@ -300,28 +300,6 @@ func TestHelperIsRecalledToHedgeAJoinableProof(t *testing.T) {
 	}
 }
 
-// A draining worker finishes its parts, so its group counts like any other group.
-func TestRunningGroupReplacesAStaleGroupAfterAnElection(t *testing.T) {
-	for _, draining := range []bool{false, true} {
-		l := newLive(t, 4)
-		e := lengthy(1, "t")
-		l.step(e)
-		l.pass(time.Minute)
-		l.workers["a"].mute = true
-		l.workers["d"].mute = true
-		l.pass(time.Minute)
-		l.wantMembers(1, 2)
-		l.elect(e)
-		l.workers["c"].hello.Draining = draining
-		for _, id := range []WorkerID{"d", "c", "b"} {
-			l.rejoin(id)
-		}
-		if parts := l.workers["c"].parts; len(parts) != 1 || !parts[0].began.Before(l.at) {
-			t.Errorf("draining=%v: the helper has lost its part", draining)
-		}
-	}
-}
-
 func TestSuccessorMayEndALongStep(t *testing.T) {
 	for name, c := range map[string]struct {
 		workers int

@@ -3,7 +3,6 @@ package scheduler
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 )
@@ -29,8 +28,6 @@ const (
 	joinGain = 0.15
 	// overloadCost is how many times longer a group takes if its members own more blocks than they can hold.
 	overloadCost = 1.5
-	// traceShare is the part of a proof's extension that is assumed to be for the traces.
-	traceShare = 0.6
 	// stuckShare is the share of a group that lacks the memory to continue.
 	stuckShare = 100.0
 )
@@ -48,10 +45,8 @@ func (p *groups) grow() {
 		return
 	}
 	p.reviewAt = p.s.now.Add(reviewEvery)
-	maps.DeleteFunc(p.joinsAt, func(_ DeviceID, at time.Time) bool { return !p.s.now.Before(at) })
 	running, idle := p.survey()
 	for _, c := range running {
-		p.watchIdle(c, idle)
 		if at := p.joinableAt(c); at.After(p.s.now) && at.Before(p.reviewAt) {
 			p.reviewAt = at
 		}
@@ -69,18 +64,12 @@ func (p *groups) grow() {
 			if withinQuota {
 				size = c.quota
 			}
-			if p.isWary(c.lease) {
-				continue
-			}
 			if g := p.bestGrowth(c.lease, p.settled(c.lease, idle), size); g != nil {
 				p.add(c.lease, g)
 			}
 		}
 	}
 	p.rebalance(claims)
-	for _, c := range running {
-		p.yieldToRival(c, idle)
-	}
 }
 
 // leftBy returns the idle devices that a waiting job does not want, and records it if the job waits for a faster device.
@@ -95,37 +84,6 @@ func (p *groups) leftBy(j *job, idle []*device) []*device {
 		}
 		return true
 	})
-}
-
-// yieldToRival recalls the helpers of one attempt of a hedged job, if an older attempt would end clearly earlier with the idle
-// devices. Only one attempt can have helpers. Each attempt yields at most once, so wrong predictions cannot make them alternate.
-func (p *groups) yieldToRival(c *lease, idle []*device) {
-	j := c.job
-	if len(j.leases) < 2 || c.roster.yielded || c.room() < j.Shape.Blocks {
-		return
-	}
-	for _, rival := range j.leases {
-		if rival == c || !rival.begun() || !j.hasOtherGroup(rival.roster) || !p.couldGrow(rival) {
-			continue
-		}
-		// The end of a late part is only a guess, and a younger attempt may prove as slow as the attempt that it hedges.
-		if p.s.behind(rival.device) || rival.ran(p.s.now) < c.ran(p.s.now) {
-			continue
-		}
-		g := p.possibleGrowth(rival, p.settled(rival, idle), SeatsMax)
-		if g == nil {
-			continue
-		}
-		first := min(c.left(p.s.now), rival.left(p.s.now))
-		if gain := first - rival.left(p.s.now) + g.gain; gain < max(p.s.config.rebalanceGain(), scale(float64(first)*joinGain)) {
-			continue
-		}
-		c.roster.yielded = true
-		c.roster.growAt = p.s.now.Add(p.s.config.rebalanceGain())
-		for _, h := range c.members()[1:] {
-			p.recall(h, "another proof of the job gains more from helpers")
-		}
-	}
 }
 
 // reviewNow makes the current step offer the idle devices to the groups.
@@ -144,12 +102,9 @@ func (p *groups) survey() (running []*lease, idle []*device) {
 }
 
 // mayGrow reports whether the lease is the coordinator of an open group that can admit devices now.
-func (p *groups) mayGrow(c *lease) bool { return p.couldGrow(c) && !c.job.hasOtherGroup(c.roster) }
-
-// couldGrow is mayGrow as if no other attempt of the job had helpers.
-func (p *groups) couldGrow(c *lease) bool {
+func (p *groups) mayGrow(c *lease) bool {
 	j, r := c.job, c.roster
-	if !c.open() || c.helps() || c.finished || c.progress.overdue {
+	if !c.open() || c.helps() || c.finished || c.progress.overdue || j.hasOtherGroup(r) {
 		return false
 	}
 	if w := c.device.worker; c.unreachable || w.outbound || !w.connected || !p.s.responsive(c.device) {
@@ -181,12 +136,17 @@ func (p *groups) settled(c *lease, idle []*device) []*device {
 	if p.s.now.Before(c.roster.growAt) || !urgent && (p.s.now.Before(p.joinableAt(c)) || p.starvesOwnGroup(j)) {
 		return nil
 	}
-	return slices.DeleteFunc(p.s.filter(j, forSeat).among(idle), func(d *device) bool { return !urgent && p.s.now.Before(p.joinsAt[d.id]) })
+	return slices.DeleteFunc(p.s.filter(j, forSeat).among(idle), func(d *device) bool {
+		return !urgent && (p.s.now.Before(d.joinsAt) || p.s.now.Sub(d.freeSince) < c.roster.freeFor)
+	})
 }
 
 // leaseEnded keeps a device that has had a short job free for a while, because further short jobs are likely to follow. A
 // device that can pause a helper stays free only if such jobs take much of its time.
 func (p *groups) leaseEnded(l *lease) {
+	if !l.split() {
+		l.device.freeSince = p.s.now
+	}
 	if l.roster != nil || l.preempts() || l.predict() >= joinableFrom {
 		return
 	}
@@ -194,21 +154,16 @@ func (p *groups) leaseEnded(l *lease) {
 	if l.device.pauses {
 		wait = min(wait, settleFactor*l.used)
 	}
-	if at := p.s.now.Add(wait); at.After(p.joinsAt[l.device.id]) {
-		p.joinsAt[l.device.id] = at
+	if at := p.s.now.Add(wait); at.After(l.device.joinsAt) {
+		l.device.joinsAt = at
 	}
 }
 
 // bestGrowth returns the enlargement of a group to at most so many members that saves the most time, or nil if none pays.
-func (p *groups) bestGrowth(c *lease, candidates []*device, size int) *growth {
+func (p *groups) bestGrowth(c *lease, candidates []*device, size int) (best *growth) {
 	if c.job.hasOtherGroup(c.roster) { // The other attempt of a hedged job has just got helpers.
 		return nil
 	}
-	return p.possibleGrowth(c, candidates, size)
-}
-
-// possibleGrowth is bestGrowth as if no other attempt of the job had helpers.
-func (p *groups) possibleGrowth(c *lease, candidates []*device, size int) (best *growth) {
 	j, members := c.job, devicesOf(c.members())
 	size = min(size, p.sizeMax(j.DevicesMax), len(members)+p.spareFor(c), len(members)+SeatsMax-1-len(j.group.helpers),
 		len(members)+PositionsMax-len(c.roster.seats))
@@ -227,7 +182,7 @@ func (p *groups) possibleGrowth(c *lease, candidates []*device, size int) (best 
 		if g == nil {
 			continue
 		}
-		warmUp := p.warmUp(c, g, left, share)
+		warmUp := p.warmUp(c, g, left)
 		if share >= stuckShare {
 			left = max(left, 2*warmUp)
 		}
@@ -270,10 +225,10 @@ func (p *groups) withinLimits(j *job, r *roster, devices []*device, given int) [
 
 // warmUp predicts how long the last member of a group needs to get the witness, to do the repeated work, and to extend
 // its blocks of the commitments so far. It saves no time before the coordinator has extended its own traces either.
-func (p *groups) warmUp(c *lease, g *group, left time.Duration, share float64) time.Duration {
+func (p *groups) warmUp(c *lease, g *group, left time.Duration) time.Duration {
 	j, last := c.job, len(g.devices)-1
 	run, all := float64(c.device.run(j)), float64(int(1)<<g.cut.LogShards)
-	done := max(1-float64(left)/(run*share), traceShare)
+	done := p.extended(c, left)
 	slow := slowness(g.devices[last], c.device, j)
 	work := slow * (j.Shape.Repeated + j.Shape.Extension*done*max(float64(g.cut.Shares[last])/all, 1/float64(j.Shape.Blocks)))
 	if g.devices[last].accelerated() { // A GPU extends all blocks, and its CPU does most of the repeated work.
@@ -322,20 +277,9 @@ func (p *groups) shareOf(c *lease) float64 {
 	return c.roster.share
 }
 
-// rework predicts how long the members of a group need to extend the blocks of a lost helper again.
-func (p *groups) rework(c, lost *lease) time.Duration {
-	if !lost.begun() || p.s.now.Before(lost.warmAt) {
-		return 0
-	}
-	j, r := c.job, c.roster
-	shards := float64(r.seats[lost.position].Shards) / float64(int(1)<<r.division.LogShards)
-	extension := scale(float64(c.device.run(j)) * j.Shape.Extension * shards)
-	return min(extension, lost.ran(p.s.now)) / time.Duration(len(c.members()))
-}
-
 // repace predicts the end of a group again after its members have changed. The old pace lasts for the warm-up, and the
-// rework comes on top.
-func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
+// repeated work comes on top.
+func (p *groups) repace(c *lease, warmUp, repeated time.Duration) {
 	before := cmp.Or(c.roster.paced, c.roster.share, 1)
 	c.roster.paced = 0
 	c.share, c.roster.share = 0, 0
@@ -351,7 +295,7 @@ func (p *groups) repace(c *lease, warmUp, rework time.Duration) {
 	for _, l := range c.members() {
 		l.share = 0
 		if l.begun() {
-			l.expectEnd(p.s.now.Add(left + rework))
+			l.expectEnd(p.s.now.Add(left + repeated))
 		}
 	}
 }
@@ -369,15 +313,17 @@ func (p *groups) add(c *lease, g *growth) {
 	for i, l := range old {
 		r.seats[l.position].Shards = g.cut.Shares[i]
 	}
+	newcomer := role{function: asHelper, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp), debtBefore: r.debt}
 	var added []*lease
 	for i := len(old); i < len(g.devices); i++ {
 		r.vacateSeatsOf(g.devices[i].id)
-		added = append(added, p.seat(j, g.devices[i], role{function: asHelper, roster: r, share: g.share, warmAt: p.s.now.Add(g.warmUp)}, g.cut.Shares[i]))
+		added = append(added, p.seat(j, g.devices[i], newcomer, g.cut.Shares[i]))
 	}
-	p.repace(c, g.warmUp, 0)
+	before := c.left(p.s.now)
+	p.repace(c, g.warmUp+g.time(j)/barriers, 0) // The present step ends at its old pace.
 	left := c.left(p.s.now)
 	reason := fmt.Sprintf("%s, split over %d devices: %s joined the running proof, whose predicted remaining time fell from %s to %s",
-		kind(j.RateKey, j.Class), len(g.devices), plural(len(added), "device"), brief(left+g.gain), brief(left))
+		kind(j.RateKey, j.Class), len(g.devices), plural(len(added), "device"), brief(before), brief(left))
 	j.decision = decided(reason)
 	for _, l := range added {
 		p.s.counters.Joins++

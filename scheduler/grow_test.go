@@ -138,7 +138,7 @@ func TestRecalledHelperReturns(t *testing.T) {
 	l := newLive(t, 4)
 	l.step(lengthy(1, "t"))
 	l.pass(3 * time.Second)
-	l.step(whole(2, State, 30*time.Second))
+	l.step(whole(2, State, 5*time.Minute))
 	l.wantMembers(1, 3)
 	l.pass(30 * time.Second)
 	l.prove(2)
@@ -155,10 +155,9 @@ func TestGroupStopsGrowingAtTheLimitOnSeats(t *testing.T) {
 	l.step(job)
 	for range PositionsMax - 1 {
 		l.wantMembers(1, 2)
-		l.step(whole(2, State, 30*time.Second))
-		l.wantMembers(1, 1)
-		l.prove(2)
-		l.pass(l.config.Lease + 2*time.Second)
+		l.workers["b"].parts = nil
+		l.rejoin("b")
+		l.pass(2 * time.Second)
 	}
 	l.pass(time.Minute)
 	if v, seats := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || seats != PositionsMax {

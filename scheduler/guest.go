@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A device has at most one guest, and a helper's guest may take up to guestMax. A consensus job that would wait for such a
+// A device has at most one guest, and a helper's guest may take minutes. A consensus job that would wait for such a
 // guest therefore kills it. The helper makes way for the consensus job once the worker has dropped the guest.
 
 // guest is the part for which the device's running part is paused, or nil.

@@ -49,3 +49,17 @@ func TestGuestThatOutlastsItsHostIsKilled(t *testing.T) {
 		t.Errorf("b runs %+v", parts[0].Grant)
 	}
 }
+
+func TestGuestThatOutlastsItsHostIsNotPausedAfterAReconnection(t *testing.T) {
+	l, urgent := withLongGuest(t)
+	l.step(JobCancelled{ID: JobID{1}})
+	b := l.workers["b"]
+	hello, guest := b.hello, b.parts[0]
+	hello.Resident = []Resident{{Job: guest.Job, Fence: guest.Fence, Device: guest.Device, Started: true, Preempts: true}}
+	l.step(hello)
+	l.pass(5 * time.Second)
+	l.step(urgent)
+	if first := b.parts[0].Grant; first.Job != (JobID{3}) || first.Preempts {
+		t.Errorf("b runs %+v, want the consensus job instead of the guest", first)
+	}
+}

@@ -52,6 +52,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 			l.ranEarlier(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
 		l.followWork(state)
+		s.blame.advanced(l, state.Work)
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.blame.overran(l)
 		}

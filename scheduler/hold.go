@@ -36,38 +36,11 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 }
 
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still busy.
-// A proof that idle devices are about to join does not count, because it will end earlier than is now predicted.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.finish(d, j).Add(j.feedTime())
-	if guest := d.guest(); guest != nil { // The clock of the paused part may not have counted this pause yet.
-		end = end.Add(p.s.now.Sub(guest.granted))
-	}
 	return !end.After(p.formedAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
-		if e.hold.job != p.forming || p.s.freeAt(e).Before(end) {
-			return false
-		}
-		if l := e.head(); l != nil && l.dismissed { // Its report is on the way.
-			return false
-		}
-		return p.optionalHelper(e) == nil && !p.aboutToGrow(e)
+		return e.hold.job == p.forming && !p.s.freeAt(e).Before(end) && p.optionalHelper(e) == nil
 	})
-}
-
-// justBackfilled reports whether a device of the forming group has got a backfill at this moment. The group must then keep
-// the devices by which that backfill was measured.
-func (p *groups) justBackfilled() bool {
-	isNew := func(l *lease) bool { return l.backfills && !l.over() && l.granted.Equal(p.s.now) }
-	return slices.ContainsFunc(p.s.devices, func(d *device) bool { return d.hold.job == p.forming && slices.ContainsFunc(d.queue, isNew) })
-}
-
-// aboutToGrow reports whether it would pay for idle devices to join the proof that runs on the device.
-func (p *groups) aboutToGrow(d *device) bool {
-	l := d.head()
-	if l == nil {
-		return false
-	}
-	c := l.job.coordinator(l.roster)
-	return c != nil && p.mayGrow(c) && p.bestGrowth(c, p.s.filter(c.job, forSeat).among(p.s.devices), SeatsMax) != nil
 }
 
 // holdDevices holds the devices for the job's group, which becomes the forming group.

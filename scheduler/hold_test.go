@@ -313,25 +313,3 @@ func TestOversizedJobPassesAJobThatWaitsForOtherDevices(t *testing.T) {
 	f.step(narrow)
 	wantGrants(t, f.step(heavy(2, "t")), 4, "split over 4")
 }
-
-// A proof of 20 minutes runs on a held device. A job of 18 minutes fits before the group only if nobody can join that proof.
-func TestBackfillAllowsForAComingJoin(t *testing.T) {
-	for _, joins := range []bool{false, true} {
-		l := newLive(t, 1)
-		l.step(lengthy(1, "t"))
-		for _, id := range []WorkerID{"b", "c", "d"} {
-			l.join(id, 2<<30)
-		}
-		if joins {
-			l.join("small", 600<<20)
-		}
-		l.step(heavy(2, "u"))
-		filler := whole(3, State, 18*time.Minute)
-		filler.Job.MemoryBytes = 1 << 30
-		l.step(filler)
-		l.pass(5 * time.Second)
-		if v, _ := l.Job(JobID{3}); (v.State == JobQueued) != joins {
-			t.Errorf("joins=%t: %+v", joins, v)
-		}
-	}
-}

@@ -139,7 +139,6 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	j, d := s.jobs[r.Job], s.byID[r.Device]
 	why := s.unfit(w, r)
 	if why == "" {
-		s.groups.prepareAdoption(j, d, r)
 		why = s.unwanted(j, d, r)
 	}
 	if why != "" {
@@ -206,9 +205,11 @@ func (r Resident) rank() int {
 }
 
 // guestOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
-// of another class than consensus.
+// of another class than consensus. A guest that has outlasted its helper stays a guest, because its worker cannot pause it.
 func (r Resident) guestOn(d *device, j *job) bool {
-	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil)
+	hosts := func(l *lease) bool { return l.job != j && l.running() && !l.over() }
+	outlasted := r.Started && !slices.ContainsFunc(d.queue, hosts)
+	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
 }
 
 // unfit says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".

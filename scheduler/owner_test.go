@@ -13,7 +13,7 @@ import (
 // owners gives the types whose methods may change a field, or anything below that field.
 var owners = map[string][]string{
 	"groups": {"groups"}, "group": {"groups", "jobGroup"}, "hold": {"groups"}, "excludedUntil": {"groups"}, "link": {"groups"},
-	"joinsAt": {"groups"}, "roster": {"groups"}, "seats": {"groups", "roster"},
+	"joinsAt": {"groups"}, "freeSince": {"groups"}, "roster": {"groups"}, "seats": {"groups", "roster"},
 	"checks":     {"checks", "jobChecks"},
 	"blame":      {"blame", "jobBlame"},
 	"quarantine": {"quarantine"}, "quarantined": {"quarantine"},

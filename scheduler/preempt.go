@@ -18,8 +18,6 @@ const (
 	pauseAfter = 500 * time.Millisecond
 	// A part may be paused for as long as it has run, and for at least pausedMin.
 	pausedMin = time.Minute
-	// guestMax is the longest job of another class for which a helper is paused, because a guest can be killed but not paused.
-	guestMax = time.Minute
 	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
 	killMin = time.Second
 	// guestMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
@@ -83,46 +81,27 @@ func (l *lease) killable(now time.Time) bool {
 // mayPause reports whether the part has been paused for less than its limit.
 func (p *preemption) mayPause(l *lease) bool { return l.paused < max(pausedMin, l.ran(p.s.now)) }
 
-// mayHost reports whether a helper may be paused for the job. A pause holds the whole group up. For jobs other than
-// consensus jobs, a helper is therefore paused only while that costs less than to do without it and to repeat its work.
+// mayHost reports whether a helper may be paused for the job. For jobs other than consensus jobs, that must cost less than a
+// recall, unless all its pauses are brief.
 func (p *preemption) mayHost(helper *lease, j *job) bool {
 	d := helper.device
 	if helper != d.head() || d.held() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
 		return false
 	}
-	if d.run(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) { // No helper can join a guest.
+	forgoesHelpers := d.run(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
+	if j.Class == Consensus && !j.attached() {
+		return !forgoesHelpers && p.mayPause(helper)
+	}
+	pause := d.run(j) + j.feedTime()
+	switch {
+	case max(pause, helper.paused) <= longPart:
+		return true
+	case pause > longPart && j.killed > 0: // It could not make way for a consensus job again.
+		return false
+	case forgoesHelpers && pause > helper.ran(p.s.now): // The job has more to lose than the helper.
 		return false
 	}
-	if j.Class == Consensus && !j.attached() {
-		return p.mayPause(helper)
-	}
-	lost := helper.lostByRecall(p.s.now)
-	longest := min(max(longPart, lost), guestMax)
-	if j.killed > 0 { // It could not make way for a consensus job again.
-		longest = longPart
-	}
-	allowance := scale(float64(helper.ran(p.s.now)+lost) * helper.job.group.pausedShare())
-	return d.run(j)+j.feedTime() <= longest && helper.paused < max(longPart, allowance)
-}
-
-// pausedShare is the fraction of a group's members that are usually paused together, counting at least one member. The group
-// would lose that fraction if they were recalled instead.
-func (g *jobGroup) pausedShare() float64 {
-	var paused time.Duration
-	heldUp := longPart // Heartbeats measure a shorter time too coarsely.
-	for _, h := range g.helpers {
-		paused += h.paused
-		heldUp = max(heldUp, h.progress.heldUp, h.paused)
-	}
-	return max(float64(paused)/float64(heldUp), 1) / float64(len(g.helpers)+1)
-}
-
-// lostByRecall predicts the work that a helper would have to repeat if it were recalled, and joined again.
-func (l *lease) lostByRecall(now time.Time) time.Duration {
-	h, r := l.job.Shape, l.roster
-	blocks := max(float64(r.seats[l.position].Shards)/float64(int(1)<<r.division.LogShards), 1/float64(max(h.Blocks, 1)))
-	worked := max(l.ran(now)+l.paused-l.progress.heldUp, 0)
-	return min(scale(float64(l.device.run(l.job))*(h.Repeated+h.Extension*blocks)), worked)
+	return p.s.groups.pausePays(helper, pause)
 }
 
 // preemptible reports whether some consensus job might pre-empt the device's running part.

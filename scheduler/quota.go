@@ -74,14 +74,14 @@ func (p *groups) rebalance(claims []*claim) {
 			continue
 		}
 		moved := slices.DeleteFunc(slices.Clone(surplus), func(h *lease) bool { return !slices.Contains(g.devices, h.device) })
-		if p.costOfMove(moved, c.job) > gain {
+		if p.priceOfMove(moved, c.job) > gain {
 			continue
 		}
 		c.roster.promisedUntil = p.s.now.Add(p.s.config.rebalanceGain())
 		for _, h := range moved {
 			p.recall(h, "another proof has less than its share of the devices")
 			h.roster.growAt = c.roster.promisedUntil
-			delete(p.joinsAt, h.device.id)
+			h.device.joinsAt = time.Time{}
 		}
 		return
 	}
@@ -123,28 +123,4 @@ func (p *groups) surplus(c *claim) (helpers []*lease) {
 		}
 	}
 	return helpers
-}
-
-// costOfMove predicts by how much the move of some helpers to a job delays their groups, in all. Those groups repeat the
-// work of the helpers that own shards. They also become slower, which counts only for the job's own tenant, because no other
-// tenant has a right to the devices.
-func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
-	for i, h := range helpers {
-		c := h.job.coordinator(h.roster)
-		if c == nil {
-			continue
-		}
-		staying := slices.DeleteFunc(c.members(), func(l *lease) bool { return slices.Contains(helpers, l) })
-		warmUp := max(h.warmAt.Sub(p.s.now), 0)
-		if h.begun() && warmUp == 0 {
-			delay += h.ran(p.s.now) / time.Duration(len(staying))
-		}
-		if c.job.owner != to.owner || slices.ContainsFunc(helpers[:i], func(l *lease) bool { return l.roster == h.roster }) {
-			continue
-		}
-		if g := p.redivide(c.job, devicesOf(staying), c.roster); g != nil {
-			delay += scale(float64(c.left(p.s.now)-warmUp) * (g.share/p.shareOf(c) - 1))
-		}
-	}
-	return delay
 }

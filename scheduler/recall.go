@@ -6,7 +6,7 @@ import (
 )
 
 // A helper has its device only because no other job wanted it. It therefore makes way for a job that finds no device. It
-// is paused for a consensus job or a short job, and then continues. Otherwise it is recalled, and may join again later.
+// is paused if that costs less than its price (price.go), and then continues. Otherwise it is recalled, and may join again later.
 
 // waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most visitedMax jobs.
 func (p *groups) waitingJobs() (jobs []*job) {
@@ -73,6 +73,9 @@ func (p *groups) makeWay() {
 	}
 	for _, j := range p.waitingJobs() {
 		f := j.position.flow
+		if f.jobs.len() <= p.endingFor(j) {
+			continue
+		}
 		for j != nil && p.pauseFor(j, helpers) {
 			j = nil
 			if f.jobs.len() > 0 {
@@ -98,7 +101,24 @@ func (p *groups) makeWay() {
 	}
 }
 
-// pauseFor pauses a helper for a consensus job or a short job, and reports whether it has done so. A pause holds the whole
+// endingFor counts the devices for which a long job should wait, because they are about to become free. Short jobs pause a helper at once.
+func (p *groups) endingFor(j *job) (devices int) {
+	for _, d := range p.s.devices {
+		last := d.guest()
+		if d.held() == 1 {
+			last = d.head()
+		}
+		if last == nil || last.split() || d.run(j) <= longPart {
+			continue
+		}
+		if left := last.predict() - p.s.now.Sub(last.granted); left.Abs() <= pauseAfter && p.wants(j, d) {
+			devices++
+		}
+	}
+	return devices
+}
+
+// pauseFor pauses a helper for a job, and reports whether it has done so. A pause holds the whole
 // group up, so it prefers a group that is already held up, and then the smallest group.
 func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 	if j.blame.alone || j.checks.wanted > 1 {
@@ -150,6 +170,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 		if best.job.owner != j.owner {
 			spare--
 		}
+		p.chargeRecall(best)
 		p.recall(best, "another job is waiting for the device")
 	}
 	return freeing
@@ -183,7 +204,7 @@ func (p *groups) prefersToWait(j *job, d *device) bool {
 }
 
 // cheaper orders helpers for a recall: those of the group with the most members for its tenant's weight go first, and of
-// them the helper that has done the least.
+// them the helper with the least work to repeat.
 func (p *groups) cheaper(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
@@ -194,7 +215,10 @@ func (p *groups) cheaper(a, b *lease) bool {
 		}
 		return float64(live) / float64(l.job.owner.limits.Weight)
 	}
-	return cmp.Or(cmp.Compare(load(b), load(a)), b.granted.Compare(a.granted)) < 0
+	if load(a) != load(b) {
+		return load(a) > load(b)
+	}
+	return cmp.Or(cmp.Compare(p.priceOf(a).repeated, p.priceOf(b).repeated), b.granted.Compare(a.granted)) < 0
 }
 
 // spares reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
@@ -233,9 +257,8 @@ func (p *groups) recallForHedge(helpers []*lease) {
 // recall takes a helper out of its group.
 func (p *groups) recall(l *lease, reason string) {
 	p.s.counters.Recalls++
-	p.noteRecall(l)
 	p.s.note(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancel(l, reason)
 	l.job.group.disinherit(l.device.id)
-	p.joinsAt[l.device.id] = p.s.now.Add(settleFor)
+	l.device.joinsAt = p.s.now.Add(settleFor)
 }

@@ -54,7 +54,7 @@ func (p *groups) recallShare(j *job, first *device) bool {
 		if g == nil || !p.pays(j, g, without) {
 			continue
 		}
-		if gain := without.time(j) - g.time(j) - p.costOfMove(taken, j); gain > bar {
+		if gain := without.time(j) - g.time(j) - p.priceOfMove(taken, j); gain > bar {
 			best, bar = taken, gain
 		}
 	}
@@ -90,7 +90,7 @@ func (p *groups) cheapestOffer(j *job, offers, taken []*lease) int {
 			continue
 		}
 		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.roster != h.roster })
-		if cost := p.costOfMove(append(same, h), j) - p.costOfMove(same, j); best < 0 || cost < least {
+		if cost := p.priceOfMove(append(same, h), j) - p.priceOfMove(same, j); best < 0 || cost < least {
 			best, least = i, cost
 		}
 	}

@@ -27,11 +27,9 @@ type roster struct {
 	// setbacks counts the helpers that have ended although nobody asked them to. No seat is added before growAt.
 	setbacks int
 	growAt   time.Time
-	// vainJoins counts the successive joins whose helpers were recalled before they could own a shard, and vainAt is the time of the
-	// latest such join. idleSince is since when devices could have joined again. See wary.go.
-	vainJoins         int
-	vainAt, idleSince time.Time
-	yielded           bool // it has given its helpers up for another attempt of the job
+	// debt is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
+	// free for freeFor. See chargeRecall.
+	debt, freeFor time.Duration
 	// promisedUntil is how long the group waits for the helpers that were recalled for it.
 	promisedUntil time.Time
 	disturbed     bool // a helper was lost
@@ -39,8 +37,6 @@ type roster struct {
 	faulted       bool // a helper's device has failed, perhaps because of the job
 	// vanished is the latest helper whose worker has disappeared without notice.
 	vanished workerProcess
-	// coordinatorLoss says why the group has lost its coordinator for good. A helper that was cut off hears it when it reconnects.
-	coordinatorLoss string
 }
 
 // seat is a Seat and what the leader knows about it.
@@ -49,6 +45,7 @@ type seat struct {
 	// missing is since when the seat has had no lease although its worker may still be proving. It is zero otherwise.
 	missing   time.Time
 	leased    bool // a lease of this leader has expired in the seat
+	worked    bool // the helper had warmed up and made a step when its lease ended
 	unreached bool // the coordinator has said that it cannot connect to the worker
 }
 
@@ -89,6 +86,16 @@ func (r *roster) helpers() (devices []DeviceID) {
 // hasSeen reports whether the worker has had a seat, and so the witness.
 func (r *roster) hasSeen(w WorkerID) bool {
 	return slices.ContainsFunc(r.seats, func(at seat) bool { return at.Worker == w })
+}
+
+// hasResults reports whether the device has worked for the proof in its latest seat.
+func (r *roster) hasResults(d *device) bool {
+	for _, at := range slices.Backward(r.seats) {
+		if at.Device == d.id {
+			return at.worked
+		}
+	}
+	return false
 }
 
 // workers returns the workers that have had a seat.

@@ -91,7 +91,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		ahead:        map[[32]byte]WorkAhead{},
 	}
 	s.expiries = heap[*lease]{less: (*lease).expiresBefore, at: func(l *lease) *int { return &l.heapAt }}
-	s.groups = groups{s: s, joinsAt: map[DeviceID]time.Time{}}
+	s.groups = groups{s: s}
 	s.checks = checks{s: s, disputes: map[JobID]*dispute{}}
 	s.blame = blame{s: s}
 	s.quarantine = newQuarantine(s)

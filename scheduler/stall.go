@@ -31,8 +31,6 @@ type progress struct {
 	// excused is the part of the coordinator's stepless time for which a helper was paused or loaded large values.
 	// The coordinator's own field has the longest such time, also of helpers that have left.
 	excused time.Duration
-	// forgiven is the time that was taken off stepless, because helpers were lost during the present step.
-	forgiven time.Duration
 	// heldUp is how long any helper of the group has been paused, since this helper joined.
 	heldUp time.Duration
 	// work is the longest predicted time of the groups that have had the present step. longest is the longest time that a
@@ -95,10 +93,10 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
 	case !l.coordinates():
 	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
-		if seen.stepless+seen.forgiven-seen.excused > p.unaidedLimit(l) {
+		if seen.stepless-seen.excused > p.unaidedLimit(l) {
 			p.stepOverdue(l)
 		}
-	case seen.stepless-seen.excused > min(p.stepLimit(l), p.reworkLimit(l)-seen.forgiven):
+	case seen.stepless-seen.excused > p.stepLimit(l):
 		p.stepTimedOut(l, state.Awaited)
 	}
 }
@@ -106,8 +104,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 // stepTimedOut ends the part that holds a group up. That is the coordinator, unless it only waits for the helper at a position,
 // whose shards the other members lack the memory to compute.
 func (p *groups) stepTimedOut(c *lease, awaited int) {
-	seen := &c.progress
-	stalled := brief(seen.stepless + seen.forgiven)
+	stalled := brief(c.progress.stepless)
 	helpers := c.members()[1:]
 	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.position == awaited })
 	if at < 0 {
@@ -117,7 +114,6 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
 	c.job.group.failures++
 	c.roster.faulted = true
-	seen.forgiven = 0
 	c.limitStall(0)
 }
 
@@ -174,7 +170,6 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 	seen.work = 0
 	seen.unaidedWork = 0
 	seen.overdue = false
-	seen.forgiven = 0
 	l.limitStall(0)
 }
 
@@ -280,26 +275,10 @@ func (l *lease) limitStall(most time.Duration) {
 	}
 }
 
-// stepLimit is the longest time between two steps of a coordinator.
-func (p *groups) stepLimit(c *lease) time.Duration { return p.limitFor(c, p.stepWork(c)) }
-
-// reworkLimit is stepLimit for a step in which any number of helpers are lost. The wait for their results and the repeated work
-// together take no longer than pairTime, or than two of the longest known steps.
-func (p *groups) reworkLimit(c *lease) time.Duration {
-	if p.shareOf(c) > 1 { // An overloaded group may need more.
-		return durationMax
-	}
-	known := c.progress.longest
-	if c.progress.work > c.device.run(c.job) { // The proof is slower than predicted.
-		known = max(known, c.progress.work)
-	}
-	return p.limitFor(c, max(p.pairTime(c), p.stepWork(c), 2*known))
-}
-
-// limitFor is how long a coordinator may take for so much work. The coordinator may also wait for a lost helper.
+// stepLimit is the longest time between two steps of a coordinator, which may also wait for a lost helper.
 // The limit doubles with each failure, in case the prediction is wrong.
-func (p *groups) limitFor(c *lease, work time.Duration) time.Duration {
-	return backoff(p.s.patience(work)+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+func (p *groups) stepLimit(c *lease) time.Duration {
+	return backoff(p.s.patience(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
@@ -307,13 +286,11 @@ func (p *groups) unaidedLimit(c *lease) time.Duration {
 	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
-// excuseStall gives a coordinator the time for its work again, within reworkLimit, because the other members must repeat the work of
+// excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of
 // a lost helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
 	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
-		stalled := c.progress.stepless - c.progress.excused
 		c.limitStall(stepLeases * p.s.config.Lease)
-		c.progress.forgiven += stalled - c.progress.stepless
 	}
 }
 

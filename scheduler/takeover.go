@@ -38,31 +38,11 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 func (p *groups) disinheritWorker(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
 		for _, j := range p.s.jobs { // any order
-			p.releaseHeir(j, d)
+			j.group.disinherit(d.id)
 		}
-	}
-}
-
-// neverStarted is for a cancelled part that its worker had not begun. Such a helper has no results, so a new group is better
-// than a takeover, unless it may have attached traces or the results of a former part.
-func (p *groups) neverStarted(l *lease) {
-	if !l.helps() || l.running() {
-		return
-	}
-	useful := l.job.attached()
-	if l.roster.resumed { // The workers of a closed group run a release that kills a former part instead of waiting for its step.
-		useful = l.open() || p.s.now.Sub(l.granted) <= p.s.config.Lease
-	}
-	if !useful {
-		p.releaseHeir(l.job, l.device)
-	}
-}
-
-// releaseHeir records that the device will not take over the job.
-func (p *groups) releaseHeir(j *job, d *device) {
-	j.group.disinherit(d.id)
-	if d.hold.job == j && j != p.forming {
-		d.hold = hold{}
+		if d.hold.job != p.forming {
+			d.hold = hold{}
+		}
 	}
 }
 
@@ -99,7 +79,6 @@ func (p *groups) endIfAbandoned(j *job) {
 		return
 	}
 	r.seats[0].missing = time.Time{}
-	j.group.abandoned = r
 	if j.group.deserted == r {
 		j.orphaned = time.Time{}
 	}
@@ -165,6 +144,9 @@ func (p *groups) successors(j *job, as purpose) (devices []*device) {
 	}
 	if devices == nil {
 		return nil
+	}
+	if i := slices.IndexFunc(devices, j.group.last.hasResults); i > 0 { // A newcomer would begin the proof again.
+		devices[0], devices[i] = devices[i], devices[0]
 	}
 	all := devices
 	if allGrow(devices) {

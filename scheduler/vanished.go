@@ -29,6 +29,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if !counts {
 		return
 	}
+	j.blame.vanishedOn = max(j.blame.vanishedOn, d.memory)
 	p.countLostWorker(j, workerProcess{w.id, w.process})
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
@@ -44,6 +45,15 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers, p.counted = append(j.blame.lostWorkers, process), true
 	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
 		p.s.fail(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
+	}
+}
+
+// advanced forgets a job's lost workers if an attempt has got further than all earlier attempts. A job that kills every worker
+// at the same step never gets further.
+func (p *blame) advanced(l *lease, w Work) {
+	if b := &l.job.blame; !l.helps() && w.Done > b.furthest {
+		b.furthest = w.Done
+		b.lostWorkers = nil
 	}
 }
 
@@ -65,6 +75,15 @@ func (p *blame) workerReappeared(process workerProcess) {
 
 // killsWorkers reports whether the job is suspected of killing its workers.
 func (j *job) killsWorkers() bool { return len(j.blame.lostWorkers) >= isolateAfter }
+
+// exhaustedBytes is the memory of the largest device that may have been too small for the job. Kubernetes kills a whole
+// worker whose device exhausts the container's memory, so a job that kills workers may also lack memory.
+func (j *job) exhaustedBytes() uint64 {
+	if j.killsWorkers() {
+		return max(j.blame.outgrown, j.blame.vanishedOn)
+	}
+	return j.blame.outgrown
+}
 
 // meetsSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs
 // stay apart, so that an innocent job does not fail together with the cause.

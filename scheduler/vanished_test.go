@@ -59,6 +59,41 @@ func TestJobThatKillsWorkers(t *testing.T) {
 	}
 }
 
+// Each worker dies when the proof has reached some fraction.
+func TestOnlyNewProgressClearsLostWorkers(t *testing.T) {
+	for name, c := range map[string]struct {
+		diesAt  []float64
+		failsAt int
+	}{
+		"advancing":          {[]float64{0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8}, 0},
+		"at the same step":   {[]float64{0.4, 0.4, 0.4, 0.4, 0.4, 0.4, 0.4, 0.4}, 5},
+		"around one step":    {[]float64{0.4, 0.2, 0.3, 0.4, 0.3, 0.4, 0.3, 0.4}, 5},
+		"stuck after a gain": {[]float64{0.1, 0.1, 0.1, 0.4, 0.4, 0.4, 0.4, 0.4}, 8},
+	} {
+		s, now, failedAt := New(DefaultConfig(), 1, start), start.Add(time.Minute), 0
+		s.Step(now, JobAccepted{Job: jobNumber(0)})
+		j := s.jobs[jobNumber(0).ID]
+		for i, last := range c.diesAt {
+			w := WorkerID(fmt.Sprint("w", i))
+			s.Step(now, joinOf(w, 1))
+			l := j.leases[0]
+			for _, done := range []float64{last / 2, last} {
+				s.Step(now, Heartbeat{Worker: w, Devices: []DeviceState{{Device: l.device.id, Running: l.fence, Work: Work{Done: done}}}})
+			}
+			s.Step(now, WorkerLost{Worker: w})
+			now = now.Add(time.Minute)
+			s.Step(now, Tick{})
+			if j.state == JobEnded {
+				failedAt = i + 1
+				break
+			}
+		}
+		if failedAt != c.failsAt {
+			t.Errorf("%s: the job failed at loss %d, want %d", name, failedAt, c.failsAt)
+		}
+	}
+}
+
 func TestInnocentJobSurvivesBesideAJobThatKillsWorkers(t *testing.T) {
 	s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
 	s.Step(now, JobAccepted{Job: jobNumber(0)})

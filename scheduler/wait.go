@@ -15,8 +15,8 @@ type workKey struct {
 	rate  int
 }
 
-// predictWait is zero if a suitable device is idle, except before grants begin, when all devices are idle whatever
-// waits for them. Less urgent classes do not count.
+// predictWait is zero if a suitable device is idle or has a helper that makes way, except before grants begin, when all devices
+// are idle whatever waits for them. Less urgent classes do not count.
 func (s *Scheduler) predictWait(a Ask) time.Duration {
 	j := s.candidate(a.job())
 	t := j.owner
@@ -26,7 +26,8 @@ func (s *Scheduler) predictWait(a Ask) time.Duration {
 	for _, d := range s.devices {
 		if capable.allows(d) {
 			suitable = append(suitable, d)
-			if s.usable(d) && t.mayUse(d) && d.unused() && s.groups.heldFor(d) == nil {
+			free := d.unused() || s.groups.optionalHelper(d) != nil
+			if free && s.usable(d) && t.mayUse(d) && s.groups.heldFor(d) == nil {
 				idle++
 			}
 		}

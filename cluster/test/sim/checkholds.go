@@ -42,7 +42,7 @@ func (s *watch) checkHolds(v scheduler.View) {
 		}
 		s.heldIdle[d.ID] = since
 		if w.now-since > w.config.SilentAfter+2*w.config.Lease {
-			w.violate("%s: %s is held idle for %v, though no held device has a part", s.t.v.name, d.ID, w.now-since)
+			w.find("%s: %s is held idle for %v, though no held device has a part", s.t.v.name, d.ID, w.now-since)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func (s *watch) checkHeldGrant(g scheduler.Grant, later []scheduler.Action) {
 		}
 	}
 	if !slices.ContainsFunc(devices, func(d scheduler.DeviceView) bool { return d.ID != g.Device && !d.FreeAt.Before(end) }) {
-		w.violate("%s: job %x keeps the held device %s busy for longer than all other held devices", s.t.v.name, g.Job[:4], g.Device)
+		w.find("%s: job %x keeps the held device %s busy for longer than all other held devices", s.t.v.name, g.Job[:4], g.Device)
 	}
 }
 

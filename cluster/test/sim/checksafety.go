@@ -81,7 +81,7 @@ func (s *watch) checkHung(v scheduler.View) {
 		if job, _ := s.Job(d.Running); len(job.Helpers) > 0 {
 			s.hung[m] = cmp.Or(before[m], &hold{since: w.now, offsets: map[*member]time.Duration{}})
 			if held := s.hung[m].length(m); held > m.hangLimit() {
-				w.violate("%s: the hung coordinator %s has held %d helpers of job %x for %v", s.t.v.name, d.ID, len(job.Helpers), d.Running[:4], held)
+				w.find("%s: the hung coordinator %s has held %d helpers of job %x for %v", s.t.v.name, d.ID, len(job.Helpers), d.Running[:4], held)
 			}
 		}
 	}

@@ -110,7 +110,7 @@ func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 			since := cmp.Or(before[at.job.id], w.now)
 			s.understaffed[at.job.id] = since
 			if w.now-since > w.config.JoinGrace+w.config.Lease {
-				w.violate("%s: %d devices stay idle, though job %x on %s would end in %v with them, instead of %v",
+				w.find("%s: %d devices stay idle, though job %x on %s would end in %v with them, instead of %v",
 					s.t.v.name, more, at.job.id[:4], at.device.name, with.Round(time.Second), at.jobLeft.Round(time.Second))
 			}
 		}

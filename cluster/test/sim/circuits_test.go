@@ -23,6 +23,7 @@ func runMode(t *testing.T, n uint64, seams Seams, flag string, first, end hit) {
 		t.Errorf("seed %d: %s\n%s\nrepeat: go test ./cluster/test/sim -run '^TestSeed$' -v -args %s -sim.seed=%d",
 			seed, &o, strings.Join(o.Violations, "\n"), flag, seed)
 	}
+	s.checkFindings(t, n)
 	for h := first; h < end; h++ {
 		t.Logf("%d %s", s.total.Hits[h], h)
 		if s.total.Hits[h] == 0 {

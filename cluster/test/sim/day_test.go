@@ -80,7 +80,7 @@ func (d stealingDay) run(t *testing.T, shape dayShape, joins bool) dayResult {
 		w.client.after(20*time.Second, w.askEverySecond)
 	}
 	o := Run(*seedFlag, Seams{mixed: m}, nil)
-	for _, v := range o.Violations {
+	for _, v := range o.complaints() {
 		t.Error(v)
 	}
 	latencies := o.ledger.waits(func(s *spec) bool { return s.circuit != nil }, func(s *spec) time.Duration { return s.released })

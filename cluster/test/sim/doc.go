@@ -22,7 +22,7 @@
 // A run has two phases. The first phase injects a mix of faults that the seed selects. It never
 // destroys more replicas than the design tolerates. The second phase repairs enough nodes for the
 // cluster to work, and every accepted job must then end. An oracle checks the cluster's behaviour
-// in both phases.
+// in both phases. It distinguishes violations from findings, which only waste time.
 //
 // Only tests use the package. They call Run with a seed. Seams lets a test wrap a component, to
 // plant a bug that the oracle must detect.

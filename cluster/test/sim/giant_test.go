@@ -62,8 +62,8 @@ func TestGiantProofEndsUnderFaults(t *testing.T) {
 	for seed := range uint64(3) {
 		o := Run(seed, Seams{mixed: m}, nil)
 		t.Logf("seed %d: released after %v", seed, giant.released.Round(time.Second))
-		if len(o.Violations) > 0 || giant.released == 0 || giant.released > 2*time.Hour || o.Hits[seenTakeOver] == 0 {
-			t.Errorf("seed %d: %v", seed, o.Violations)
+		if len(o.complaints()) > 0 || giant.released == 0 || giant.released > 2*time.Hour || o.Hits[seenTakeOver] == 0 {
+			t.Errorf("seed %d: %v", seed, o.complaints())
 		}
 	}
 }

@@ -20,7 +20,8 @@ func TestGroupSeeds(t *testing.T) {
 	runMode(t, modeSeeds(t, 20), Seams{Groups: true}, "-sim.groups", seenLargeGroup, required)
 }
 
-// These runs meet rare situations, which the first seeds of their modes miss.
+// These runs meet rare situations, which the first seeds of their modes miss. They were chosen for their trouble, so they
+// may have findings.
 func TestRareSituations(t *testing.T) {
 	testenv.Long(t)
 	for name, c := range map[string]struct {

@@ -41,8 +41,8 @@ func TestModestTenantWaitsBriefly(t *testing.T) {
 				}
 			})
 		}
-		if o := Run(seed, Seams{mixed: m}, nil); len(o.Violations) > 0 {
-			t.Errorf("seed %d: %q", seed, o.Violations)
+		if o := Run(seed, Seams{mixed: m}, nil); len(o.complaints()) > 0 {
+			t.Errorf("seed %d: %q", seed, o.complaints())
 		}
 	}
 }
@@ -91,7 +91,7 @@ func TestMixedDayGate(t *testing.T) {
 	testenv.Gate(t, "gate-tenants")
 	m, elections := day(testenv.Scale(t) > 1)
 	o := Run(*seedFlag, Seams{mixed: m}, nil)
-	for _, v := range o.Violations {
+	for _, v := range o.complaints() {
 		t.Error(v)
 	}
 	l, weights, shareError := o.ledger, 0.0, 0.0

@@ -43,8 +43,8 @@ func TestLongProofSurvivesOutages(t *testing.T) {
 						w.client.after(30*time.Second, func() { outage(w, v) })
 					}
 				}}, nil)
-				if long.starts != 1 || len(o.Violations) > 0 {
-					t.Errorf("seed %d: the proof was started %d times; violations: %q", seed, long.starts, o.Violations)
+				if long.starts != 1 || len(o.complaints()) > 0 {
+					t.Errorf("seed %d: the proof was started %d times; violations: %q", seed, long.starts, o.complaints())
 				}
 			}
 		})

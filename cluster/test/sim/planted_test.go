@@ -123,7 +123,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			t.Parallel()
 			for seed := c.from; seed < c.from+plantedSeeds; seed++ {
 				if o := Run(seed, c.seams(), nil); c.seen(&o) {
-					t.Logf("caught by seed %d: %s", seed, o.Violations[0])
+					t.Logf("caught by seed %d: %s", seed, o.complaints()[0])
 					return
 				}
 			}
@@ -140,7 +140,7 @@ func diverged(o *Outcome) bool   { return o.Diverged > 0 }
 
 func says(words string) func(*Outcome) bool {
 	return func(o *Outcome) bool {
-		return slices.ContainsFunc(o.Violations, func(v string) bool { return strings.Contains(v, words) })
+		return slices.ContainsFunc(o.complaints(), func(v string) bool { return strings.Contains(v, words) })
 	}
 }
 

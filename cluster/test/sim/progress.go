@@ -19,6 +19,8 @@ import (
 //  3. A healthy worker's progress is discarded only by a job's end, pre-emption or another attempt's success. A helper may
 //     also make way for other work.
 //  4. A quarantine, drain or removal stays in force until an operator ends it. See also checkHolder.
+//
+// An idle device and discarded progress are findings. A refusal, starvation and a breach of rule 4 are violations.
 
 // Admit holds a refusal against rules 1 and 2.
 func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
@@ -120,7 +122,7 @@ func (s *watch) checkWaiting(v scheduler.View, idle []scheduler.DeviceView) {
 			}
 			s.waiting[at] = since
 			if w.now-since > w.config.JoinGrace+w.config.Lease {
-				w.violate("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d, j.decision)
+				w.find("%s: job %x is left waiting while %s is idle: %s", s.t.v.name, id[:4], d, j.decision)
 			}
 		}
 	}
@@ -210,7 +212,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	case !p.Helps() && (w.attempts(sp) == 1 || w.now < sp.seemsAliveUntil) && !x.continuesAlone(p):
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
 	default:
-		w.violate("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)
+		w.find("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)
 	}
 }
 

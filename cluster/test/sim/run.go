@@ -5,6 +5,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"time"
 )
 
@@ -17,21 +18,28 @@ type Outcome struct {
 	Lost, Duplicated, Unverified, Stuck, Diverged int
 	// Violations say in words what was wrong, the above and everything else.
 	Violations []string
-	Hits       [hitsCount]int
-	Hash       uint64 // of all that happened
-	Events     int
-	Simulated  time.Duration
+	// Findings say where time was wasted. They have a budget, whereas any violation fails a run.
+	Findings  []string
+	Hits      [hitsCount]int
+	Hash      uint64 // of all that happened
+	Events    int
+	Simulated time.Duration
 
 	ledger ledger
 }
 
-// Run runs a cluster from a seed. trace is written to, if it is not nil.
-func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
+func newWorld(seed uint64, seams *Seams, trace io.Writer) *world {
 	w := &world{
-		rng: rand.New(rand.NewPCG(seed, 0x73696d)), seams: &seams, trace: trace, leaders: map[uint64]*voter{}, hash: 0xcbf29ce484222325,
+		rng: rand.New(rand.NewPCG(seed, 0x73696d)), seams: seams, trace: trace, leaders: map[uint64]*voter{}, hash: 0xcbf29ce484222325,
 	}
 	w.varied = (seams.Groups || seams.Mixed) && !seams.unvaried && seed%variedEvery == 1
 	w.oracle = newOracle(w)
+	return w
+}
+
+// Run runs a cluster from a seed. trace is written to, if it is not nil.
+func Run(seed uint64, seams Seams, trace io.Writer) (out Outcome) {
+	w := newWorld(seed, &seams, trace)
 	defer func() {
 		if r := recover(); r != nil {
 			w.violate("panic: %v", r)
@@ -58,7 +66,7 @@ func (w *world) outcome(lost, stuck int) Outcome {
 	w.ledger.specs = w.specs
 	o := Outcome{
 		Lost: lost, Duplicated: w.oracle.duplicated, Unverified: w.oracle.unverified, Stuck: stuck, Diverged: w.oracle.diverged,
-		Violations: w.violations, Hits: w.hits, Hash: w.hash, Events: w.count, Simulated: w.now, ledger: w.ledger,
+		Violations: w.violations, Findings: w.findings, Hits: w.hits, Hash: w.hash, Events: w.count, Simulated: w.now, ledger: w.ledger,
 	}
 	for _, n := range w.hits[:faultsCount] {
 		o.Faults += n
@@ -66,9 +74,12 @@ func (w *world) outcome(lost, stuck int) Outcome {
 	return o
 }
 
+// complaints lists the violations and the findings. A scripted situation must have neither.
+func (o *Outcome) complaints() []string { return slices.Concat(o.Violations, o.Findings) }
+
 func (o *Outcome) String() string {
-	return fmt.Sprintf("faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d violations=%d",
-		o.Faults, o.Lost, o.Duplicated, o.Unverified, o.Stuck, o.Diverged, len(o.Violations))
+	return fmt.Sprintf("faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d violations=%d findings=%d",
+		o.Faults, o.Lost, o.Duplicated, o.Unverified, o.Stuck, o.Diverged, len(o.Violations), len(o.Findings))
 }
 
 // pace is how often workers send a heartbeat, and how often the oracle audits the cluster while there are faults.

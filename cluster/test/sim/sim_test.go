@@ -45,6 +45,9 @@ func TestSeed(t *testing.T) {
 	for _, v := range o.Violations {
 		t.Error(v)
 	}
+	for _, finding := range o.Findings {
+		t.Log("finding:", finding)
+	}
 }
 
 func TestSameSeedSameRun(t *testing.T) {
@@ -101,6 +104,7 @@ type sum struct {
 	mu     sync.Mutex
 	total  Outcome
 	failed map[uint64]Outcome
+	found  map[uint64]string // the first finding of each seed
 }
 
 func (s *sum) add(seed uint64, o Outcome) {
@@ -119,11 +123,29 @@ func (s *sum) add(seed uint64, o Outcome) {
 	if len(o.Violations) > 0 {
 		s.failed[seed] = o
 	}
+	if len(o.Findings) > 0 {
+		s.found[seed] = o.Findings[0]
+	}
+}
+
+// One of seedsPerFinding seeds may have findings. Small samples vary by chance, so each may have findingsLeast such seeds.
+const seedsPerFinding, findingsLeast = 300, 3
+
+// checkFindings compares the number of seeds with findings to the budget for n seeds.
+func (s *sum) checkFindings(t *testing.T, n uint64) {
+	for _, seed := range sortedKeys(s.found) {
+		t.Logf("seed %d has a finding: %s", seed, s.found[seed])
+	}
+	budget := max(int(n/seedsPerFinding), findingsLeast)
+	fmt.Printf("sim %s seeds=%d failed=%d with_findings=%d budget=%d\n", t.Name(), n, len(s.failed), len(s.found), budget)
+	if len(s.found) > budget {
+		t.Errorf("%d of %d seeds have findings, but the budget is %d", len(s.found), n, budget)
+	}
 }
 
 // runSeeds runs n seeds on all cores.
 func runSeeds(from, n uint64, seams Seams) *sum {
-	s := &sum{failed: map[uint64]Outcome{}}
+	s := &sum{failed: map[uint64]Outcome{}, found: map[uint64]string{}}
 	var wg sync.WaitGroup
 	cores := uint64(runtime.GOMAXPROCS(0))
 	for core := range cores {
@@ -171,6 +193,7 @@ func TestSeeds(t *testing.T) {
 			seed, &o, strings.Join(o.Violations, "\n"), seed)
 		keep(t, seed, o.Violations[0])
 	}
+	s.checkFindings(t, n)
 	for h, times := range s.total.Hits[:seenRegistration] {
 		if times == 0 && n >= seedsFull/10 { // fewer are too few to meet each
 			t.Errorf("%s: none in %d seeds", hit(h), n)

@@ -42,11 +42,11 @@ func TestRulesOfSplits(t *testing.T) {
 	for _, c := range slices.Concat(stealingCases(), safetyCases()) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if o, long := c.run(Seams{}); len(o.Violations) > 0 || long.released == 0 {
-				t.Errorf("the proof is released at %v; violations: %q", long.released, o.Violations)
+			if o, long := c.run(Seams{}); len(o.complaints()) > 0 || long.released == 0 {
+				t.Errorf("the proof is released at %v; violations: %q", long.released, o.complaints())
 			}
 			if o, _ := c.run(c.bug()); !says(c.words)(&o) {
-				t.Errorf("the planted bug is not noticed; violations: %q", o.Violations)
+				t.Errorf("the planted bug is not noticed; violations: %q", o.complaints())
 			}
 		})
 	}

@@ -23,7 +23,9 @@ func (c *crew) advance() {
 		c.readShares()
 		c.proof.Begin(c.lead.part.Crew.Resumes || members < len(c.calls))
 	}
-	switch state := c.proof.Advance(c.w.now); {
+	state := c.proof.Advance(c.w.now)
+	c.reportWork()
+	switch {
 	case state == splitmodel.Finished:
 		if c.ending.err == nil { // Otherwise its device fails at the time that was drawn for it.
 			c.lead.end(c.ending)
@@ -35,6 +37,18 @@ func (c *crew) advance() {
 		poll, _ := c.w.pace()
 		c.Wake(poll)
 	}
+}
+
+// reportWork gives the coordinator's heartbeats the fractions of the proof that are done, and that have begun.
+func (c *crew) reportWork() {
+	const millionths = 1e6
+	step, left := c.proof.Progress()
+	begun := 0.0
+	for k := range step + 1 {
+		begun += c.proof.Shape.EvenPart(k, 1)
+	}
+	done := max(begun-left*c.proof.Shape.EvenPart(step, 1), 0)
+	c.lead.part.Advance(uint32(done*millionths), uint32(begun*millionths), c.lead.worker.wall())
 }
 
 // readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.

@@ -59,6 +59,7 @@ type world struct {
 
 	hits       [hitsCount]int
 	violations []string
+	findings   []string
 }
 
 // sameMost is how many events may happen at one time before something spins.
@@ -131,11 +132,22 @@ func (w *world) hit(h hit) { w.hits[h]++ }
 // violationsMost ends a run that has found enough.
 const violationsMost = 20
 
+// violate records a broken rule on safety, or a job that is stuck or has failed without a reason.
 func (w *world) violate(format string, args ...any) {
 	if len(w.violations) < violationsMost {
 		s := fmt.Sprintf("%v: ", w.now) + fmt.Sprintf(format, args...)
 		w.violations = append(w.violations, s)
 		w.tracef("VIOLATION %s", s)
+	}
+}
+
+// find records wasted time: an idle device, discarded work, a backfill that delays a group, or a hang that lasts too long.
+// The run continues, and gates allow findings in a few seeds.
+func (w *world) find(format string, args ...any) {
+	if len(w.findings) < violationsMost {
+		s := fmt.Sprintf("%v: ", w.now) + fmt.Sprintf(format, args...)
+		w.findings = append(w.findings, s)
+		w.tracef("FINDING %s", s)
 	}
 }
 

@@ -1,0 +1,141 @@
+package scheduler
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// A helper's work has one price: the time by which its group ends later without the helper. A pause, a recall or a move is
+// chosen by that price, a group's predicted end follows it, and a group that has paid it in vain becomes slow to admit devices.
+
+const (
+	// traceShare is the part of a proof's extension that is assumed to be for the traces.
+	traceShare = 0.6
+	// commitShare is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent in such steps.
+	commitShare = 0.4
+	// barriers is about how often the members of a group wait for each other during a proof.
+	barriers = 6
+)
+
+// price is the delay of a group that loses some helpers.
+type price struct {
+	repeated time.Duration // The other members catch up with the shards of those helpers.
+	slower   time.Duration // Fewer members share the remaining work.
+}
+
+func (c price) total() time.Duration { return c.repeated + c.slower }
+
+// priceOf predicts the delay of a group that loses these helpers, which all have one roster. It does not count on their return,
+// because other jobs may keep their devices, and the last steps admit no newcomers.
+func (p *groups) priceOf(lost ...*lease) (cost price) {
+	j, r := lost[0].job, lost[0].roster
+	c := j.coordinator(r)
+	if c == nil {
+		return price{}
+	}
+	staying := slices.DeleteFunc(c.members(), func(l *lease) bool { return slices.Contains(lost, l) })
+	var kept, orphaned int // shards
+	var worked time.Duration
+	for _, l := range staying {
+		kept += r.seats[l.position].Shards
+	}
+	left := c.workLeft(p.s.now)
+	var shared time.Duration // the part of left in which the helpers would have owned shards
+	for _, h := range lost {
+		shared = max(shared, left-max(h.warmAt.Sub(p.s.now), 0))
+		if h.begun() && !p.s.now.Before(h.warmAt) {
+			orphaned += r.seats[h.position].Shards
+			worked += h.ran(p.s.now)
+		}
+	}
+	if orphaned > 0 {
+		each := float64(orphaned) / float64((kept+orphaned)*len(staying))
+		cost.repeated = min(p.inheritance(c, each, left), worked)
+	}
+	slowdown := float64(len(lost)) / float64(len(staying))
+	if g := p.redivide(j, devicesOf(staying), r); g != nil {
+		slowdown = max(g.share/p.shareOf(c)-1, 0)
+	}
+	cost.slower = scale(float64(shared) * slowdown)
+	return cost
+}
+
+// inheritance predicts how long a member needs to catch up with a further fraction of the proof's shards. It extends their whole
+// blocks, and computes the shards in the present step. It does not hash their earlier commitments again.
+func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) time.Duration {
+	h := c.job.Shape
+	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
+	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
+	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.roster.division.LogShards)
+	return scale(float64(c.device.run(c.job)) * (extension + step))
+}
+
+// workLeft is the time that a coordinator's group still needs. The pauses of its helpers have not stopped the coordinator's clock.
+func (l *lease) workLeft(now time.Time) time.Duration {
+	var paused time.Duration
+	for _, h := range l.members()[1:] {
+		paused = max(paused, h.paused)
+	}
+	return l.left(now.Add(-paused))
+}
+
+// extended is the part of a block's extension that a member must have made, if its group still needs so much time.
+func (p *groups) extended(c *lease, left time.Duration) float64 {
+	return max(1-float64(left)/(float64(c.device.run(c.job))*p.shareOf(c)), traceShare)
+}
+
+// priceOfMove is the delay of all groups that give helpers up to a job. Only the job's own tenant is paid for becoming slower,
+// because no other tenant has a right to the devices.
+func (p *groups) priceOfMove(helpers []*lease, to *job) (delay time.Duration) {
+	for i, h := range helpers {
+		ofOtherGroup := func(l *lease) bool { return l.roster != h.roster }
+		group := slices.DeleteFunc(slices.Clone(helpers), ofOtherGroup)
+		if slices.Index(helpers, group[0]) < i {
+			continue
+		}
+		cost := p.priceOf(group...)
+		delay += cost.repeated
+		if h.job.owner == to.owner {
+			delay += cost.slower
+		}
+	}
+	return delay
+}
+
+// pausePays reports whether a pause of that length delays a helper's group less than a recall. Pauses are expected to continue
+// as they have come so far. They are therefore compared with the price of as many helpers as are usually paused together.
+func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
+	c := helper.job.coordinator(helper.roster)
+	if c == nil {
+		return false
+	}
+	others := slices.DeleteFunc(c.members()[1:], func(h *lease) bool { return h == helper })
+	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPart too coarsely.
+	paused, heldUp := helper.paused, max(helper.progress.heldUp, helper.paused, longPart)
+	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
+	for _, h := range others {
+		underWay = max(underWay, p.s.preemption.guestLeft(h.device))
+		paused += min(h.paused, heldUp)
+	}
+	together := min(max(int(math.Round(float64(paused)/float64(heldUp))), 1), len(others)+1)
+
+	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
+	interval := float64(c.device.run(c.job)) * p.shareOf(c) / barriers
+	delayed := helper.paused + scale(float64(helper.progress.heldUp-helper.paused)*min(float64(pause)/interval, 1))
+	worked := max(helper.ran(p.s.now)+helper.paused-delayed, pause)
+	further := scale(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
+	return max(pause-underWay, 0)+further <= p.priceOf(append(others[:together-1], helper)...).total()
+}
+
+// chargeRecall adds the wasted part of a recalled helper's time to its group's debt, and subtracts the useful part. Helpers that
+// have joined together count once. The group then admits only devices that have been free for as long as the debt. One recall
+// says little about the next, so the latest increase does not count yet.
+func (p *groups) chargeRecall(helper *lease) {
+	stay := p.s.now.Sub(helper.granted)
+	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.priceOf(helper).repeated, 0)
+	wasted := stay - useful
+	r := helper.roster
+	r.debt = max(helper.debtBefore+wasted-useful, 0)
+	r.freeFor = min(helper.debtBefore, r.debt)
+}
