@@ -21,6 +21,17 @@ const (
 	rivalsMax = 5000
 )
 
+// A caller's feed, and each transfer between two workers, uses one connection.
+const (
+	// connectionBitsMax bounds the bits per second of a connection on any link, because one core encrypts it.
+	connectionBitsMax = 8e9
+	// cloudConnectionBits is what EC2 gives one connection outside a placement group.
+	cloudConnectionBits = 5e9
+)
+
+// connectionBytes is the bytes a second of one connection on a link with so many bytes a second.
+func connectionBytes(link float64) float64 { return min(link, connectionBitsMax/8) }
+
 func refuse(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", load.ErrSimulation, fmt.Sprintf(format, args...))
 }

@@ -112,6 +112,19 @@ func (s *study) memoryNote(kind string, m *model) string {
 	return ""
 }
 
+// linkNotes says when a stated speed is more than one connection may reach.
+func (s *study) linkNotes() (notes []string) {
+	between := 8 * s.statedLimits().SplitBytes
+	if between > connectionBitsMax {
+		notes = append(notes, fmt.Sprintf("One core encrypts a transfer between workers, so it is assumed to reach only %.0f Gbit/s.", connectionBitsMax/1e9))
+	}
+	if c := s.Circuit; between > cloudConnectionBits || c != nil && c.Attached && c.Link > cloudConnectionBits {
+		notes = append(notes, fmt.Sprintf("Each transfer uses one connection, which a cloud may limit to %.0f Gbit/s. "+
+			"State the measured speed of one connection, not that of the network card.", cloudConnectionBits/1e9))
+	}
+	return notes
+}
+
 // gaps says what a recording lacks.
 func gaps(r *load.Recording) []string {
 	notes, shed := []string{}, 0

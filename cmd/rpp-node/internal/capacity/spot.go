@@ -1,11 +1,13 @@
 package capacity
 
 import (
+	"context"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/load"
 	"rpp-node/scheduler"
 )
 
@@ -96,4 +98,123 @@ func (d *device) vanish() {
 	d.losses++
 	d.run.tally.lost++
 	d.run.step(scheduler.WorkerLost{Worker: d.worker, Dead: true})
+}
+
+// Losses is what a fleet's lost devices cost its load.
+type Losses struct {
+	Kinds []KindLosses `json:"kinds"`
+	// Lost is the mean number of devices that are lost in a run.
+	Lost float64 `json:"lost_devices"`
+	// These figures are for the same fleet and load without losses. The fleet's own figures include the losses.
+	P50Without          float64 `json:"p50_without_losses_ms"`
+	P95Without          float64 `json:"p95_without_losses_ms"`
+	CostPerProofWithout float64 `json:"cost_per_proof_without_losses"`
+}
+
+// KindLosses says how the devices of a kind are lost.
+type KindLosses struct {
+	Kind         string  `json:"kind"`
+	PerHour      float64 `json:"losses_per_hour"`
+	ReplaceAfter float64 `json:"replace_after_ms"`
+}
+
+// lossesOf returns nil for a kind whose devices stay.
+func (q *Question) lossesOf(k *Kind) *KindLosses {
+	if s := q.spotOf(k); s.perHour > 0 {
+		return &KindLosses{k.Name, s.perHour, float64(load.Millis(s.replaceAfter))}
+	}
+	return nil
+}
+
+// withoutLosses returns the same fleet with devices that stay.
+func (s setup) withoutLosses() *setup {
+	s.stints = slices.Clone(s.stints)
+	for i := range s.stints {
+		s.stints[i].spot = spot{}
+	}
+	return &s
+}
+
+// losses compares a fleet with the same fleet whose devices stay. It returns nil if the fleet loses no devices.
+func (s *study) losses(counts []int) *Losses {
+	out := new(Losses)
+	for i, k := range s.Fleet.Kinds {
+		if l := s.lossesOf(&k); l != nil && counts[i] > 0 {
+			out.Kinds = append(out.Kinds, *l)
+		}
+	}
+	if out.Kinds == nil {
+		return nil
+	}
+	for _, o := range s.runs(counts, ofService, s.Seeds) {
+		out.Lost += float64(o.lost) / float64(s.Seeds)
+	}
+	calm := s.extend(s.ctx, nil, s.Seeds, s.setup(s.demand, counts).withoutLosses(), ofService)
+	out.P50Without = latency(all, func(s Served) float64 { return s.P50 }).median(calm)
+	out.P95Without = p95(all).median(calm)
+	out.CostPerProofWithout = ratio(s.cost(counts), gauge(perHour).median(calm))
+	return out
+}
+
+// ProofLosses is the latency of one proof on workers that can be lost.
+type ProofLosses struct {
+	// A latency is 0 if too many runs end without a proof.
+	P50 float64 `json:"p50_ms"`
+	P95 float64 `json:"p95_ms"`
+	// Failed is the share of the runs that end without a proof.
+	Failed float64 `json:"failed"`
+	// Cost is the price of all workers for the mean latency of the other runs, and CostWithout for the latency without losses.
+	Cost        float64 `json:"cost_per_proof"`
+	CostWithout float64 `json:"cost_per_proof_without_losses"`
+}
+
+// SizeWithLosses is Size for a question that has losses. It simulates the proof on each number of workers.
+func SizeWithLosses(ctx context.Context, q Question, targetMS float64) (*Sizing, error) {
+	if err := q.check(1); err != nil {
+		return nil, err
+	}
+	s := &study{Question: q, ctx: ctx}
+	out, err := s.size(targetMS, s.addLosses)
+	if err != nil {
+		return nil, err
+	}
+	out.Seeds = q.Seeds
+	return out, ctx.Err()
+}
+
+// addLosses adds the simulated delays to the computed latency of one proof, and judges the proof by the result.
+func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
+	k := &s.Fleet.Kinds[kind]
+	if s.lossesOf(k) == nil || p.Used == 0 || s.ctx.Err() != nil {
+		return
+	}
+	counts := with(make([]int, len(s.Fleet.Kinds)), kind, p.Workers)
+	s.Trying(s.devices(counts).String())
+	job := s.Circuit.Job()
+	one := &demand{shapes: []shape{shapeOf(job)}, arrivals: []arrival{{request: &request{job: schedulerJob(job)}}}}
+	s.Circuit.completeAll(one)
+	set := s.setup(one, counts)
+	for i := range set.stints {
+		set.stints[i].from = 0
+	}
+	calm := set.withoutLosses().play(s.ctx, luck{}, s.Seed, 0).classes[all].P50
+	var latencies []float64
+	for _, o := range s.extend(s.ctx, nil, s.Seeds, set, luck{}) {
+		if c := o.classes[all]; c.Released > 0 {
+			latencies = append(latencies, p.Latency+max(c.P50-calm, 0))
+		}
+	}
+	const hourMS = 3600e3
+	released := float64(len(latencies)) / float64(s.Seeds)
+	among := func(share float64) float64 { // A run without a proof counts as the slowest.
+		if share > released {
+			return 0
+		}
+		return quantile(latencies, min(share/released-1e-9, 1))
+	}
+	p.Losses = &ProofLosses{
+		P50: among(0.5), P95: among(0.95), Failed: 1 - released,
+		Cost: k.cost(p.Workers) * mean(latencies) / hourMS, CostWithout: k.cost(p.Workers) * p.Latency / hourMS,
+	}
+	p.Meets = p.Losses.P95 > 0 && p.Losses.P95 <= targetMS
 }
