@@ -11,7 +11,7 @@ const TurnPatienceMillis = 100
 const turnLevels = 4
 
 // Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
-// most its SlotRoom. A single job may take more than that, if the memory is free.
+// most its SlotShare. A single job may take more than that, if the memory is free.
 //
 // The Devices take turns at beginning a proof. The first steps are the longest, so the proofs would otherwise catch up
 // with each other there, and then leave the card idle together. A Device calls takeTurn before the first step. It
