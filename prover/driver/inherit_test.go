@@ -355,6 +355,31 @@ func TestHidingProofChecksAParticipantThatHasLeft(t *testing.T) {
 	}
 }
 
+// The faulty helper commits to a shard of the traces, is late, and loses the shard. It is idle again before the queries.
+// Its rows are never folded, so the degree of the last codeword shows nothing.
+func TestHidingProofChecksAParticipantThatHasLostAllItsShards(t *testing.T) {
+	const pause = time.Minute
+	m := newTeam(t, sparseDesign(true), 2)
+	m.plan = wideCrown
+	m.members[1].expanded = func(traces []matrix.Matrix) { traces[0].Row(3)[0]++ }
+	err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
+		switch s {
+		case stark.StageTrace:
+			g.join(1, 7, 1)
+		case stark.StageLookup:
+			g.paused[1] = time.Now().Add(pause)
+		case stark.StageFold:
+			time.Sleep(2 * pause)
+		}
+	})
+	if m.resultsBy(1, "commit-trace") != 1 || m.resultsBy(1, "reduce") != 0 {
+		t.Fatal("the helper has not committed to one shard and then lost it")
+	}
+	if !errors.Is(err, ErrFault) {
+		t.Errorf("the proof ends with %v, want a fault", err)
+	}
+}
+
 // The subtree of a CPU is confirmed by its checksum. The subtree of a GPU is built again.
 func TestOnlyTheSubtreeOfALostGPUIsBuiltAgain(t *testing.T) {
 	const subtreeLeaves = 256

@@ -29,6 +29,12 @@ func (c *Coordinator) confirmTrees() error {
 	return nil
 }
 
+// ownerConfirms reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
+// FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
+func (c *Coordinator) ownerConfirms(commit *step, shard int) bool {
+	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && !slices.Contains(c.owners, commit.by[shard])
+}
+
 // hasChecksums reports whether both the maker of a subtree and the member that has answered its queries have used a CPU.
 func hasChecksums(commit, query *step, shard int) bool {
 	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
