@@ -13,12 +13,12 @@ type GPUMemory struct {
 }
 
 // demandOn returns what the job needs of a GPU device's two memories, and whether that is known. A job with a feature
-// that the GPU lacks never touches the card.
+// that no GPU has never touches the card.
 func (j *Job) demandOn(d *device) (_ GPUMemory, known bool) {
 	switch {
 	case !d.gpu || d.gpuMemory.CardBytes == 0:
 		return GPUMemory{}, false
-	case j.Needs&^d.features != 0:
+	case j.GPU.CardBytes == 0 && !j.SavingsPending && j.Needs&^d.features != 0:
 		return GPUMemory{HostBytes: j.bytesOnCPU(d)}, true
 	}
 	return j.GPU, j.GPU.CardBytes > 0

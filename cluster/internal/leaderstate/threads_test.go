@@ -6,7 +6,6 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/capability"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -66,7 +65,6 @@ func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion
 		h.Devices = []*internalv1.DeviceOffer{{Name: "a/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 100, CardBytes: cardBytes, HostBytes: hostBytes}}
-		h.Devices[0].Supports = uint64(capability.CPU) // Otherwise the job would run in main memory.
 		return r.open("a", "a", h)
 	}
 	for name, offer := range map[string][2]uint64{"an older worker": {}, "a small card": {149, 800}, "a small host": {200, 399}} {
