@@ -75,6 +75,9 @@ func (w *worker) seat(p *workerstate.Part) {
 		c.proof.Open = p.Crew.Open
 		c.proof.Wire = transferTime(sp.demand.Shape.WireBytes)
 		world.crews[f] = c
+		if len(p.Crew.Seats) > 1 && !p.Crew.Resumes && !p.Crew.Joins { // A takeover now continues this group, even if nobody gets the witness.
+			sp.witnesses = nil
+		}
 	}
 	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + workerstate.ConductorWait}
 	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
