@@ -109,8 +109,12 @@ func (mgr *Manager) OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.V
 // settleLiveness determines a worker's liveness on the leader. r is zero if there is no recent report.
 func (mgr *Manager) settleLiveness(m *rppv1.Member, id fsm.NodeID, r reporting.Report, now time.Time) {
 	gossiped := gossip.Liveness(m.Liveness)
-	switch fault := mgr.Reports.LastFault(id); {
-	case !m.Session && fault != "": // A worker behind a firewall tells only the leader.
+	var fault string
+	if !m.Session {
+		fault = mgr.Reports.LastFault(id)
+	}
+	switch {
+	case fault != "": // A worker behind a firewall tells only the leader.
 		at, _ := mgr.Reports.Last(id)
 		m.Liveness, m.SeenMs, m.Fault = string(gossip.Dead), at.UnixMilli(), fault
 	case m.Session || gossiped != gossip.Left && now.Sub(r.At) <= recentReport:
