@@ -80,7 +80,8 @@ func (f *File) Check(o Options) (*Report, error) {
 		return nil, err
 	}
 	r := &Report{State: state, Bytes: int64(len(f.Restorable)) + f.section.Size(), file: f, progress: o.Progress}
-	if r.Damage, err = f.findItems(v, o.Progress); err != nil {
+	r.Damage, err = f.findItems(v, o.Progress)
+	if err != nil {
 		return nil, err
 	}
 	r.Intact = v.filter(func(i *Item) bool { return i.intact })

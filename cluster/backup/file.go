@@ -35,7 +35,8 @@ func Open(r io.Reader) (*File, error) {
 		return nil, err
 	}
 	f := &File{Index: state.Index, Term: state.Term, State: state.State, Restorable: state.Bytes, contents: state.Contents}
-	if f.section = rest(r); f.section != nil {
+	f.section = rest(r)
+	if f.section != nil {
 		f.HasProofs = f.section.Size() > 0
 		return f, nil
 	}

@@ -137,7 +137,9 @@ func (s *scanner) record(at int64, h *header) (size int64, ok bool) {
 		digest := s.hash(body, size, h)
 		switch item := s.items[digest]; {
 		case item != nil:
-			item.intact, item.offset, item.Bytes = true, body, size
+			item.intact = true
+			item.offset = body
+			item.Bytes = size
 			if size != h.size() || digest != h.digest() {
 				s.report(at, "the header of the file with digest %s is damaged, but that file is intact", digest)
 			}

@@ -59,7 +59,8 @@ func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
 		return nil, err
 	}
 	d := &Draft{client: c}
-	if d.state, err = raft.ReadBackup(bytes.NewReader(b)); err != nil {
+	d.state, err = raft.ReadBackup(bytes.NewReader(b))
+	if err != nil {
 		return nil, err
 	}
 	s, err := decodeState(d.state.State)

@@ -49,7 +49,8 @@ func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, room freeS
 	a.Witnesses += unused.Witnesses
 	a.Proofs += unused.Proofs
 	a.Circuits += unused.Circuits
-	if a.Default = a.LimitBytes == 0; a.Default && room.known {
+	a.Default = a.LimitBytes == 0
+	if a.Default && room.known {
 		share := defaultShare
 		if s.SoleTenant(tenant) {
 			share = soleTenantShare

@@ -18,9 +18,13 @@ func SchedulerConfig(k config.Config, build string) scheduler.Config {
 	c.JobsMax = l.QueueJobs
 	c.TenantJobsMax = l.TenantJobs
 	c.WaitMax = time.Duration(l.QueueWait)
-	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
-	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
-	c.TimeLimitMax, c.CircuitTimeLimit = time.Duration(k.Devices.TimeLimit), k.Devices.UsualCircuitTime()
+	c.SplitMax = l.SplitMax
+	c.SplitCells = uint64(l.SplitCells)
+	c.SplitBandwidth = float64(l.SplitMbit) * 1e6 / 8
+	c.RepeatEvery = l.GPURepeat
+	c.DeviceWait = time.Duration(l.WaitForWorker)
+	c.TimeLimitMax = time.Duration(k.Devices.TimeLimit)
+	c.CircuitTimeLimit = k.Devices.UsualCircuitTime()
 	c.LongCircuits = k.Devices.CircuitTimeLimit == 0
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c
