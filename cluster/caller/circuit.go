@@ -3,6 +3,7 @@ package caller
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"runtime"
 	"sync"
 
@@ -13,10 +14,13 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/worker/rusage"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/registered"
 )
 
 // Circuit is a user's own circuit in the form in which a cluster registers it. It is safe for concurrent use.
@@ -57,6 +61,9 @@ func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values
 		return nil, circuitError(err)
 	}
 	s, err := decode.Body(body)
+	if err == nil {
+		err = checkLimits(body)
+	}
 	if err == nil && s.LacksCommitment() {
 		body, err = commit(s, values)
 	}
@@ -69,6 +76,9 @@ func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values
 // Commit gives a circuit its preprocessed values, and returns its body with their commitment. It fails if the circuit
 // already has another commitment.
 func Commit(s custom.Circuit, values []byte) (body []byte, err error) {
+	if err := checkRoom(int64(len(values))); err != nil {
+		return nil, err
+	}
 	if err := s.ReadValues(bytes.NewReader(values), int64(len(values))); err != nil {
 		return nil, err
 	}
@@ -78,15 +88,34 @@ func Commit(s custom.Circuit, values []byte) (body []byte, err error) {
 	return s.Body(), nil
 }
 
-// commitValues returns an error instead of ending the program if the system refuses the memory of the Merkle tree.
-func commitValues(s custom.Circuit) (err error) {
-	defer memory.Catch(&err)
-	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), 0)
+// checkLimits refuses a body that exceeds a limit of every cluster, even if it still lacks its commitment.
+func checkLimits(body []byte) error {
+	if _, err := decode.Registered(body); errors.Is(err, registered.ErrLimit) {
+		return err
+	}
+	return nil
+}
+
+// commitValues commits on all cores, within the memory that the machine and the process's container have left.
+func commitValues(s custom.Circuit) error {
+	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), rusage.AvailableBytes())
+}
+
+// checkRoom returns a *memory.ExhaustedError if a copy of so many bytes of values would end the program.
+func checkRoom(bytes int64) error {
+	const leastBytes, arenaBytes = 16 << 20, 64 << 20
+	if bytes < leastBytes {
+		return nil
+	}
+	if available := rusage.AvailableBytes(); available > 0 && bytes > available {
+		return &memory.ExhaustedError{Bytes: bytes, Err: fmt.Errorf("only %d MiB are available", available>>20)}
+	}
+	return memory.Probe(bytes + arenaBytes)
 }
 
 // circuitError blames the circuit for an error, unless this machine lacks memory.
 func circuitError(err error) error {
-	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {
+	if errors.As(err, new(*memory.ExhaustedError)) || errors.As(err, new(*engine.MemoryError)) {
 		return err
 	}
 	return jobspec.CircuitError(err)
@@ -100,9 +129,15 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 	case s.LacksValues():
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
 	case !stated:
+		if err := checkLimits(s.Body()); err != nil {
+			return nil, circuitError(err)
+		}
 		if err := commitValues(s); err != nil {
 			return nil, circuitError(err)
 		}
+	}
+	if err := checkRoom(s.ValuesBytes()); err != nil {
+		return nil, err
 	}
 	c, err := CircuitWith(s.Body(), s.Values())
 	if err != nil {

@@ -1,20 +1,20 @@
 package caller
 
 import (
+	"encoding/binary"
 	"errors"
 	"os"
 	"strings"
-	"syscall"
 	"testing"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/custom"
-	"rpp-node/prover/device"
+	"rpp-node/prover/decode"
 	"rpp-node/prover/field"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 )
 
 func TestDamagedValuesAreNotRegistered(t *testing.T) {
@@ -37,18 +37,33 @@ func TestDamagedValuesAreNotRegistered(t *testing.T) {
 	}
 }
 
-// tooLarge is a circuit for whose Merkle tree the system has no memory.
-type tooLarge struct{ custom.Circuit }
-
-func (tooLarge) LacksCommitment() bool { return true }
-func (tooLarge) LacksValues() bool     { return false }
-func (tooLarge) CommitValues(*device.CPU, int64) error {
-	panic(&memory.ExhaustedError{Bytes: 1 << 40, Err: syscall.ENOMEM})
+// bareFile returns the definition of one table whose preprocessed columns are zero and have no commitment.
+func bareFile(columns, logRows, logBlowup, queries uint32) []byte {
+	file := []byte("RPPCIRC\x01")
+	words := func(list ...uint32) {
+		for _, word := range list {
+			file = binary.LittleEndian.AppendUint32(file, word)
+		}
+	}
+	words(8, 0, 2130706433, 5, 1, 1, logBlowup, 0, 3, queries, 0, 0, 0, 0, 0, 0, 8, 0, 1, 1)
+	file = append(file, 't')
+	words(1, 0, 0, columns, logRows, 0, 0, 1, 1, 0, 0, 1, 0, 0, 0, 1)
+	return append(file, make([]byte, 4*columns<<logRows)...)
 }
 
-func TestLackOfMemoryIsNoFaultOfTheCircuit(t *testing.T) {
-	if _, err := CircuitOf(tooLarge{}); !errors.Is(err, syscall.ENOMEM) || fault.Is(err, fault.CodeCircuit) {
-		t.Errorf("got %v, want a lack of memory", err)
+func TestLimitsComeBeforeTheCommitment(t *testing.T) {
+	for what, file := range map[string][]byte{"queries": bareFile(2, 4, 1, 1<<10+1), "blow-up": bareFile(2, 4, 9, 50)} {
+		_, err := NewLargeCircuit(file, func(custom.Circuit, []byte) ([]byte, error) { return nil, errors.New("committed") })
+		if !errors.Is(err, registered.ErrLimit) {
+			t.Errorf("%s, in a large file: got %v, want a refusal", what, err)
+		}
+		s, err := decode.File(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := CircuitOf(s); !errors.Is(err, registered.ErrLimit) || !s.LacksCommitment() {
+			t.Errorf("%s: got %v, want a refusal without a commitment", what, err)
+		}
 	}
 }
 

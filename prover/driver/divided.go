@@ -27,14 +27,19 @@ func DividesKey(s *system.System) bool {
 // NewDividedKey returns a key that reads the system's preprocessed values where they lie (see package divided). Its first
 // proof compares them with the system's commitment. If the system has no commitment, it receives the result of CommitKey.
 func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
-	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
-	if !s.HasPreprocessed() {
-		return k
-	}
-	k.Prep = new(shard.Preprocessed)
-	hidden.Set(k.Prep, new(divided.Cache))
-	if s.PrepCap == nil {
+	k := emptyKey(s)
+	if s.HasPreprocessed() && s.PrepCap == nil {
 		s.PrepCap = CommitKey(k, dev)
+	}
+	return k
+}
+
+// emptyKey returns a divided key that has neither rows nor digests yet.
+func emptyKey(s *system.System) *stark.Key {
+	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
+	if s.HasPreprocessed() {
+		k.Prep = new(shard.Preprocessed)
+		hidden.Set(k.Prep, new(divided.Cache))
 	}
 	return k
 }
@@ -48,26 +53,40 @@ func KeyCache(k *stark.Key) *divided.Cache {
 }
 
 // CommitKey computes the commitment of a divided key from its values, one coset at a time.
-func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
+func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest { return commitKey(k, dev, func() {}) }
+
+// CommitSystem is CommitKey for a system that has preprocessed values, and needs no key. It calls afterBlock between
+// the blocks.
+func CommitSystem(s *system.System, dev device.Device, afterBlock func()) []merkle.Digest {
+	k := emptyKey(s)
+	defer k.Release()
+	return commitKey(k, dev, afterBlock)
+}
+
+func commitKey(k *stark.Key, dev device.Device, afterBlock func()) []merkle.Digest {
 	cache, plan, id := KeyCache(k), shard.DefaultPlan(), shard.TreeID{Round: system.Preprocessed}
 	cache.Clear()
 	if dev == nil {
 		dev = new(device.CPU)
 	}
-	plan.LogShards = k.Sys.FRI.LogBlowup
+	plan.LogShards = CommitLogBlocks(k.Sys)
 	job := shard.NewJob(k.Sys, k.Prep, k.Programs, keyHeights(k.Sys), nil, plan)
 	commit := commitShards[field.E]
 	if k.Sys.Ext.Wide() {
 		commit = commitShards[field.EWide]
 	}
-	base, top := commit(job, id, dev)
+	base, top := commit(job, id, dev, afterBlock)
 	cache.KeepDigests(1<<job.CrownLog(), 0, base)
 	return top
 }
 
+// CommitLogBlocks is the log of the number of blocks in which CommitKey extends the values. A block is one coset, unless
+// there are more cosets than a plan can have shards.
+func CommitLogBlocks(s *system.System) int { return min(s.FRI.LogBlowup, shard.MaxLogShards) }
+
 // CommitKeyBytes is the memory of the rows that CommitKey holds.
 func CommitKeyBytes(s *system.System) int64 {
-	return footprint.Proof{Sys: s, LogHeights: keyHeights(s)}.KeyBytes(s.FRI.LogBlowup, 1)
+	return footprint.Proof{Sys: s, LogHeights: keyHeights(s)}.KeyBytes(CommitLogBlocks(s), 1)
 }
 
 // keyHeights returns log heights for a job that has no traces. Only those of the preprocessed tables matter.
@@ -82,13 +101,14 @@ func keyHeights(s *system.System) []int {
 }
 
 // commitShards returns the level of a tree at which its shards end, and its cap.
-func commitShards[T field.Element](job *shard.Job, id shard.TreeID, dev device.Device) (base, top []merkle.Digest) {
+func commitShards[T field.Element](job *shard.Job, id shard.TreeID, dev device.Device, afterBlock func()) (base, top []merkle.Digest) {
 	p := shard.NewParticipantOf[T](job, nil, dev, shard.Part{Alone: true, Frugal: true})
 	defer p.Release()
 	if job.Cut(id) {
-		results, _ := shard.NewInProcess(p).RunStep(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}) // A valid step cannot fail on a CPU.
-		for _, r := range results {
-			base = append(base, r.Digests...)
+		for block := range job.Shards() {
+			results, _ := p.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, block) // A valid step cannot fail on a CPU.
+			base = append(base, results[0].Digests...)
+			afterBlock()
 		}
 	}
 	mats := job.Round(id.Round).Mats

@@ -26,12 +26,16 @@ func between(what string, n, least, most int) error {
 }
 
 // Check refuses a system that package definition has read, if a cluster does not accept it. A system
-// with preprocessed columns must have their commitment, which engine.NewKey computes.
+// with preprocessed columns must have their commitment, which CommitValues computes. The limits come first, so that
+// a caller can learn them before it spends that work.
 func Check(s *system.System) error {
+	if err := checkLimits(s); err != nil {
+		return err
+	}
 	if s.HasPreprocessed() && len(s.PrepCap) == 0 {
 		return fmt.Errorf("%w: it lacks the commitment to its preprocessed columns", ErrDefinition)
 	}
-	return checkLimits(s)
+	return nil
 }
 
 func checkLimits(s *system.System) error {

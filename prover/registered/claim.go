@@ -9,8 +9,6 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
-	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/plaintext"
@@ -126,38 +124,4 @@ func decodes(format codec.Format, proof []byte) bool {
 		_, err = codec.DecodeOf(format, new(codec.MemoryOf[field.E]), proof, definition.MaxProofBytes)
 	}
 	return err == nil
-}
-
-// CommitValues computes the preprocessed commitment of a definition that has the values, and
-// compares it with the definition's commitment if there is one. It returns a *engine.MemoryError
-// if that needs more bytes than memoryLimit.
-func CommitValues(s *system.System, dev device.Device, memoryLimit int64) error {
-	if driver.DividesKey(s) {
-		return commitByCosets(s, dev, memoryLimit)
-	}
-	if err := engine.CheckMemory(engine.KeyBytes(s), memoryLimit); err != nil {
-		return err
-	}
-	k, err := engine.NewKey(s, dev)
-	if err == nil {
-		k.Release()
-	}
-	return err
-}
-
-// commitByCosets is CommitValues in the memory of one coset.
-func commitByCosets(s *system.System, dev device.Device, memoryLimit int64) error {
-	if err := engine.CheckMemory(driver.CommitKeyBytes(s), memoryLimit); err != nil {
-		return err
-	}
-	stated := s.PrepCap
-	k, err := engine.NewDividedKey(s, dev)
-	if err != nil {
-		return err
-	}
-	defer k.Release()
-	if stated != nil && !slices.Equal(stated, driver.CommitKey(k.Key, dev)) {
-		return engine.ErrCommitment
-	}
-	return nil
 }

@@ -7,3 +7,5 @@ func MachineBytes() (int64, error) {
 	size, err := unix.SysctlUint64("hw.memsize")
 	return int64(size), err
 }
+
+func systemAvailable() int64 { return availablePages(unix.SysctlUint32, unix.Getpagesize()) }

@@ -8,3 +8,5 @@ func MachineBytes() (int64, error) {
 	err := unix.Sysinfo(&info)
 	return int64(info.Totalram) * int64(info.Unit), err
 }
+
+func systemAvailable() int64 { return availableMemory("/") }

@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/required"
+	"rpp-node/prover/memory"
 )
 
 // ValuesBytes is the size of a system's preprocessed values, including their salts.
@@ -32,7 +33,12 @@ func HasValues(s *system.System) bool {
 }
 
 // EncodeValues returns what ReadValues reads. It returns nil for a system without values.
-func EncodeValues(s *system.System) []byte { return appendValues(nil, s) }
+func EncodeValues(s *system.System) []byte {
+	if !HasValues(s) {
+		return nil
+	}
+	return appendValues(make([]byte, 0, ValuesBytes(s)), s)
+}
 
 func appendValues(b []byte, s *system.System) []byte {
 	for i := range s.Circuit.Tables {
@@ -52,6 +58,9 @@ func ReadValues(src io.Reader, size int64, s *system.System) (err error) {
 	}
 	if want := ValuesBytes(s); size != want {
 		return fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", ErrFile, size, want)
+	}
+	if err := checkRoom(size); err != nil {
+		return err
 	}
 	tables := s.Circuit.Tables
 	for i := 0; i < len(tables) && err == nil; i++ {
@@ -82,4 +91,13 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 		return nil, fmt.Errorf("%w: %s: a preprocessed word is not below the modulus", ErrFile, s.Circuit.TableLabel(table))
 	}
 	return values, nil
+}
+
+// checkRoom returns a *memory.ExhaustedError if the Go heap cannot grow by so many bytes, which would end the program.
+func checkRoom(bytes int64) error {
+	const leastBytes, arenaBytes = 16 << 20, 64 << 20
+	if bytes < leastBytes {
+		return nil
+	}
+	return memory.Probe(bytes + arenaBytes)
 }

@@ -49,8 +49,21 @@ func TotalMemory() int64 {
 	if err != nil {
 		return 0
 	}
-	if limit := cgroupMemory("/"); limit > 0 {
+	if limit := rusage.ContainerBytes(); limit > 0 {
 		total = min(total, limit)
 	}
 	return total
+}
+
+// AvailableMemory returns how many more bytes this process can use at the moment, or 0 if the system does not say.
+func AvailableMemory() int64 { return rusage.AvailableBytes() }
+
+// UsableMemory is AvailableMemory plus the memory that this process already holds, or 0 if the system does not say.
+func UsableMemory() int64 {
+	// Other threads allocate and free memory meanwhile. The smaller size errs on the safe side.
+	before, available, after := heldMemory(), AvailableMemory(), heldMemory()
+	if available == 0 {
+		return 0
+	}
+	return available + min(before, after)
 }

@@ -2,14 +2,18 @@
 
 package host
 
-import "os"
+import (
+	"os"
+
+	"rpp-node/cluster/worker/rusage"
+)
 
 // MapsSharedTraces says whether memory.GetShared can map a client's traces, which otherwise are copied.
 const MapsSharedTraces = true
 
 // heldMemory returns the resident memory of this process, without cached files.
 func heldMemory() int64 {
-	status := readCounters("/proc/self/status")
+	status := rusage.ReadCounters("/proc/self/status")
 	return (status["RssAnon:"] + status["RssShmem:"]) << 10
 }
 

@@ -7,5 +7,3 @@ const (
 	GetTermios = unix.TCGETS
 	SetTermios = unix.TCSETS
 )
-
-func systemAvailable() int64 { return availableMemory("/") }

@@ -11,12 +11,10 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 )
 
@@ -42,9 +40,6 @@ func Commit(s custom.Circuit, values []byte) ([]byte, error) {
 	body, remember := RememberedBody(s, values)
 	if body != nil {
 		return body, nil
-	}
-	if err := engine.CheckMemory(s.ValuesBytes()+s.KeyBytes(), host.TotalMemory()); err != nil {
-		return nil, err
 	}
 	fmt.Fprintf(os.Stderr, "note: the definition has no commitment to its %s of preprocessed values; computing it may take minutes\n", output.Bytes(uint64(len(values))))
 	body, err := caller.Commit(s, values)

@@ -95,14 +95,14 @@ func (c *VerifyCmd) verifyClaim(claim custom.Claim) (size int, ms float64, err e
 	var start time.Time
 	size, err = claim.Verify(file, registered.ClaimOptions{
 		ProofName: c.Proof, DefinitionName: c.Circuit, StatementName: c.Statement,
-		Device: dev, MemoryLimit: host.TotalMemory(), Begin: func() { start = time.Now() },
+		Device: dev, MemoryLimit: host.AvailableMemory(), Begin: func() { start = time.Now() },
 	})
 	if mismatch, ok := errors.AsType[*registered.MismatchError](err); ok {
 		if err = fmt.Errorf("%w: %w", exit.ErrRejected, err); mismatch.BuiltIn {
 			err = fmt.Errorf("%w; verify it without --circuit", err)
 		}
 	}
-	return size, output.MillisSince(start), explainMachineMemory(err)
+	return size, output.MillisSince(start), err
 }
 
 // NeedsCircuit returns the error for a proof of a user's own circuit that comes without its definition.

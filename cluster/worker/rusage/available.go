@@ -1,4 +1,4 @@
-package host
+package rusage
 
 import (
 	"math"
@@ -8,21 +8,11 @@ import (
 	"strings"
 )
 
-// AvailableMemory returns how many more bytes this process can use at the moment, before the
+// AvailableBytes returns how many more bytes this process can use at the moment, before the
 // machine swaps or its container reaches a limit. It returns 0 if the system does not say.
-func AvailableMemory() int64 { return systemAvailable() }
+func AvailableBytes() int64 { return systemAvailable() }
 
-// UsableMemory is AvailableMemory plus the memory that this process already holds, or 0 if the system does not say.
-func UsableMemory() int64 {
-	// Other threads allocate and free memory meanwhile. The smaller size errs on the safe side.
-	before, available, after := heldMemory(), AvailableMemory(), heldMemory()
-	if available == 0 {
-		return 0
-	}
-	return available + min(before, after)
-}
-
-// availablePages is AvailableMemory for the sysctl counters of macOS. Besides the free pages, the kernel can take
+// availablePages is AvailableBytes for the sysctl counters of macOS. Besides the free pages, the kernel can take
 // cached files and purgeable memory without compressing or swapping.
 func availablePages(sysctl func(name string) (uint32, error), pageBytes int) int64 {
 	var pages int64
@@ -36,16 +26,16 @@ func availablePages(sysctl func(name string) (uint32, error), pageBytes int) int
 	return max(pages*int64(pageBytes), 1)
 }
 
-// availableMemory is AvailableMemory for the system files of Linux below a directory.
+// availableMemory is AvailableBytes for the system files of Linux below a directory.
 func availableMemory(files string) int64 {
 	least := int64(math.MaxInt64)
-	if kib, ok := readCounters(filepath.Join(files, "proc/meminfo"))["MemAvailable:"]; ok {
+	if kib, ok := ReadCounters(filepath.Join(files, "proc/meminfo"))["MemAvailable:"]; ok {
 		least = kib << 10
 	}
 	for _, l := range cgroupLimits(files) {
 		// The kernel can drop cached files, but not anonymous or shared memory. Version 1 reports
 		// those two under names that begin with total_, and its own "shmem" omits the groups below.
-		stat := readCounters(filepath.Join(l.dir, "memory.stat"))
+		stat := ReadCounters(filepath.Join(l.dir, "memory.stat"))
 		used := max(stat["anon"]+stat["shmem"], stat["total_rss"]+stat["total_shmem"])
 		least = min(least, l.bytes-used)
 	}
@@ -55,8 +45,8 @@ func availableMemory(files string) int64 {
 	return max(least, 1)
 }
 
-// readCounters reads a file whose lines begin with a name and a number. A missing file has no counters.
-func readCounters(file string) map[string]int64 {
+// ReadCounters reads a file whose lines begin with a name and a number. A missing file has no counters.
+func ReadCounters(file string) map[string]int64 {
 	b, _ := os.ReadFile(file)
 	counters := map[string]int64{}
 	for line := range strings.Lines(string(b)) {

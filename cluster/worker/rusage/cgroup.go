@@ -1,4 +1,4 @@
-package host
+package rusage
 
 import (
 	"math"
@@ -21,8 +21,10 @@ type cgroupLimit struct {
 	bytes int64
 }
 
-// cgroupMemory is the smallest memory limit that containers and units set for this process,
-// 0 if there is none. files is "/", but in tests.
+// ContainerBytes returns the smallest memory limit that containers and units set for this process, or 0 if there is none.
+func ContainerBytes() int64 { return cgroupMemory("/") }
+
+// cgroupMemory is ContainerBytes for the system files of Linux below a directory.
 func cgroupMemory(files string) (least int64) {
 	for _, l := range cgroupLimits(files) {
 		if least == 0 || l.bytes < least {
