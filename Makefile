@@ -287,9 +287,9 @@ gate-years: ## simulate ten years of certificate renewal, expiry and revocation,
 		life ./cluster/node TestLifeGate
 
 # The gate's machines have no internet access. At full size, they build a release, so they need its Go and the modules.
-gate-runbook: ## follow docs/runbook.md on a new cluster, causing and resolving each incident (needs root)
+gate-runbook: ## follow the production checklist and docs/runbook.md, causing and resolving each incident (needs root)
 	@[ '$(SCALE)' != 1 ] || GOTOOLCHAIN=go$$(cat .ci/go-version) go mod download
-	@.ci/gate $@ runbook ./cluster/test/process TestRunbookGate
+	@.ci/gate $@ checklist ./cluster/test/process TestChecklistGate runbook ./cluster/test/process TestRunbookGate
 
 gate-throughput: ## measure the cluster's CPU and latency overhead on 200 jobs, relative to two local provers
 	@.ci/gate $@ throughput ./cluster/local TestThroughputGate

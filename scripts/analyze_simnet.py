@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Check the summaries of simnet runs against the limits in docs/chain/guide.md.
+"""Check the summaries of simnet runs against the limits in docs/chain/simnet.md.
 
 The checks, flags and exit codes are those of `simnet analyze`, but this script needs no Go
 toolchain. A check also fails if a figure that it needs is missing.

@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// What follows plays members that lie through the log: docs/operate/security.md says what each of
+// What follows plays members that lie through the log: docs/reference/threat-model.md says what each of
 // them gets.
 
 const year = int64(365 * 24 * time.Hour / time.Millisecond)

@@ -131,7 +131,7 @@ func TestUnreleasedCircuitsHaveAnUnreleasedLogVersion(t *testing.T) {
 
 // newestReleasedLogVersion reads the table of releases, whose rows begin with a commit and its log version.
 func newestReleasedLogVersion(t *testing.T) (newest int) {
-	const page = "../../docs/operate/upgrading.md"
+	const page = "../../docs/reference/compatibility.md"
 	b, err := os.ReadFile(page)
 	for _, row := range regexp.MustCompile("(?m)^\\| `[0-9a-f]{7,}` \\| (\\d+) \\|").FindAllSubmatch(b, -1) {
 		version, _ := strconv.Atoi(string(row[1])) // the pattern matches only digits

@@ -25,7 +25,7 @@ import (
 	"rpp-node/store/audit"
 )
 
-// One voter of three leads and lies: docs/operate/security.md says what it gets.
+// One voter of three leads and lies: docs/reference/threat-model.md says what it gets.
 func TestLeaderLies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 0)

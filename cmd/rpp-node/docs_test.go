@@ -25,7 +25,7 @@ func shellBlocks(t *testing.T, file string) []string {
 		t.Fatal(err)
 	}
 	var blocks []string
-	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(string(b), -1) {
+	for _, m := range regexp.MustCompile("(?ms)^ *```sh\n(.*?)^ *```$").FindAllStringSubmatch(string(b), -1) {
 		blocks = append(blocks, m[1])
 	}
 	return blocks
@@ -34,8 +34,18 @@ func shellBlocks(t *testing.T, file string) []string {
 // Every command that a document shows is one that the parser takes.
 func TestDocumentedCommandsParse(t *testing.T) {
 	inner := regexp.MustCompile(`"?\$\(([^()]*)\)"?`)
-	for file, least := range map[string]int{"README.md": 10, "docs/operate/operating.md": 10, "docs/runbook.md": 10, "docs/use/rust.md": 3, "docs/use/cluster-jobs.md": 3, "docs/chain/guide.md": 10} {
-		count := 0
+	pages := []string{"README.md", "docs/runbook.md"}
+	for _, folder := range []string{"use", "operate", "reference", "chain"} {
+		files, err := filepath.Glob(manualPath(folder + "/*.md"))
+		if err != nil || len(files) == 0 {
+			t.Fatalf("docs/%s has no pages: %v", folder, err)
+		}
+		for _, file := range files {
+			pages = append(pages, "docs/"+folder+"/"+filepath.Base(file))
+		}
+	}
+	count := 0
+	for _, file := range pages {
 		for _, block := range shellBlocks(t, file) {
 			for line := range strings.Lines(block) {
 				line, _, _ = strings.Cut(line, " #")
@@ -45,9 +55,9 @@ func TestDocumentedCommandsParse(t *testing.T) {
 				count += parses(t, file, inner.ReplaceAllString(line, "WORD"))
 			}
 		}
-		if count < least {
-			t.Errorf("%s: %d commands found", file, count)
-		}
+	}
+	if count < 150 {
+		t.Errorf("only %d commands were found", count)
 	}
 }
 

@@ -31,9 +31,9 @@ func section(t *testing.T, file, heading string) string {
 func TestRunbookRecovers(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
-	backup := regexp.MustCompile(`(?m)^rpp-node cluster backup .*\n`).FindString(section(t, "docs/operate/operating.md", "Backups"))
+	backup := regexp.MustCompile(`(?m)^rpp-node cluster backup .*\n`).FindString(readManualPage(t, "operate/backup.md"))
 	var recovery []string
-	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(section(t, "docs/operate/operating.md", "After the loss of every voter"), -1) {
+	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(section(t, "docs/operate/backup.md", "Recover after the loss of every voter"), -1) {
 		recovery = append(recovery, m[1])
 	}
 	if backup == "" || len(recovery) != 2 {

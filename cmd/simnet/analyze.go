@@ -30,7 +30,7 @@ func (c *analyzeCmd) Help() string {
 		"--strict --max-consensus-verify-p95 10 summary.json"
 }
 
-// defaultLimits are the limits that docs/chain/guide.md lists under "Judging a run".
+// defaultLimits are the limits that docs/chain/simnet.md lists under "Judging a run".
 var defaultLimits = summary.Limits{
 	ProveP95MS: 5500, VerifyP95MS: 3200, ProofP95Bytes: 512 << 10, PropagationP95: 500, ResumeLatencyMS: 5000, CPUPercent: 320, MemoryMiB: 3500,
 }

@@ -1,5 +1,5 @@
 // Command simnet tests a cluster with scenarios. It requests proofs of quorums, tries to get forged
-// quorums accepted, and subjects the nodes to operator actions and failures. docs/chain/guide.md is its
+// quorums accepted, and subjects the nodes to operator actions and failures. docs/chain/simnet.md is its
 // manual.
 package main
 

@@ -1,4 +1,4 @@
-# kubectl apply -k deploy/kubernetes; docs/operate/install.md has the steps.
+# kubectl apply -k deploy/kubernetes; docs/operate/kubernetes.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: rpp

@@ -51,7 +51,7 @@ spec:
           image: rpp-node
           imagePullPolicy: IfNotPresent
           command: [rpp-container, worker, --drain-timeout=61m] # covers a proof of one hour
-          # On spot nodes, add this line with your cloud's notice from docs/operate/operating.md:
+          # On spot nodes, add this line with your cloud's notice from docs/operate/pools.md:
           # args: [--reclaim-signal=TERM, --reclaim-notice=10s]
           env:
             - {name: RPP_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

@@ -1,5 +1,5 @@
 # Prometheus scrapes every node over its TLS port, as an auditor of the cluster. Create its
-# identity once, and renew it every day. The section "Monitor" of docs/operate/operating.md has the commands.
+# identity once, and renew it every day. docs/operate/monitoring.md has the commands.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

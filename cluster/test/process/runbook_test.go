@@ -6,20 +6,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
 	"rpp-node/prover/testenv"
 )
 
 // TestRunbookGate does what docs/runbook.md says, from top to bottom, on a cluster that was
-// founded as docs/operate/operating.md says. Before the steps of an incident it makes the incident,
+// founded as docs/operate/production.md says. Before the steps of an incident it makes the incident,
 // after them it looks whether it is over.
 func TestRunbookGate(t *testing.T) {
 	testenv.Gate(t, "gate-runbook")
@@ -71,6 +72,18 @@ func TestRunbookGate(t *testing.T) {
 	}
 }
 
+// The production checklist runs as written, on a machine for each node and for the user. It ends with the
+// proof of a user's circuit in a backup that has been checked.
+func TestChecklistGate(t *testing.T) {
+	testenv.Gate(t, "gate-runbook")
+	needSandbox(t)
+	o := newOperator(t)
+	o.followChecklist()
+	o.follow(step{section: "result", machine: "laptop", command: "rpp-node jobs --as me", prints: []string{"… mine … released … acme …"}})
+	o.follow(step{section: "result", machine: "a", command: "rpp-node cluster verify-backup cluster.backup --proofs --digest HEX", prints: []string{"…: 1 job, 1 intact proof, 1 intact circuit file"}})
+	fmt.Printf("checklist commands=%d failed=%d\n", o.commands, o.failed)
+}
+
 // operator follows documents, command by command.
 type operator struct {
 	t                *testing.T
@@ -78,6 +91,7 @@ type operator struct {
 	machines         map[string]*machine
 	token            string // printed last
 	job, witness     string // what was shown last, as people copy it from one command to the next
+	digest           string // of the last backup
 	commands, failed int
 }
 
@@ -86,13 +100,14 @@ var nodes = []string{"a", "b", "c", "w1"}
 
 func newOperator(t *testing.T) *operator {
 	bin, dir := program(t), t.TempDir()
-	lab, err := netlab.New(1, nodes...)
+	hosts := append(slices.Clone(nodes), "laptop")
+	lab, err := netlab.New(1, hosts...)
 	if err != nil {
 		testenv.SkipMissing(t, "no network namespaces or TAP devices: %v", err)
 	}
 	t.Cleanup(lab.Close)
 	o := &operator{t: t, ctx: t.Context(), machines: map[string]*machine{}}
-	for _, name := range nodes {
+	for _, name := range hosts {
 		m, err := newMachine(lab.Host(name), filepath.Join(dir, name), bin)
 		if err != nil {
 			t.Fatal(err)
@@ -102,28 +117,38 @@ func newOperator(t *testing.T) *operator {
 	return o
 }
 
-// found makes three voters and a worker, and a person who may submit.
-func (o *operator) found() {
-	for _, s := range readSteps(o.t, "docs/operate/operating.md") {
-		if s.section == "Create a cluster and add members" && !strings.Contains(s.command, " ID") {
-			o.follow(s)
-			if o.failed > 0 {
-				o.t.FailNow()
-			}
-			if s.machine == "b" { // the third joins as the second did
-				o.follow(step{section: s.section, machine: "a", command: "rpp-node cluster token create voter --data /var/lib/rpp"})
-				o.follow(step{section: s.section, machine: "c", command: strings.NewReplacer("name b", "name c", "10.0.0.2", "10.0.0.3").Replace(s.command)})
-			}
+// followChecklist runs every command of the production checklist, which makes three voters and a worker.
+func (o *operator) followChecklist() {
+	for _, s := range readSteps(o.t, "docs/operate/production.md") {
+		o.follow(s)
+		if o.failed > 0 {
+			o.t.FailNow()
 		}
 	}
-	o.await("three voters and a worker", "rpp-node cluster members --data /var/lib/rpp | grep -c alive | grep 4")
+}
+
+// found sets up the cluster, and gives the first machine the identity of a validator, which the incidents need.
+func (o *operator) found() {
+	o.followChecklist()
+	o.follow(step{section: "set-up", machine: "a", command: `rpp-node join "$(rpp-node tokens create validator --tenant acme)" --data me`})
 	o.commands = 0
+}
+
+// serviceCommand returns the command that a systemd unit of the package runs.
+func (o *operator) serviceCommand(unit string) string {
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "deploy", "systemd", unit+".service"))
+	command := regexp.MustCompile(`(?m)^ExecStart=(.*)$`).FindSubmatch(text)
+	if command == nil {
+		o.t.Fatalf("the unit %s has no command: %v", unit, err)
+	}
+	return string(command[1])
 }
 
 var (
 	joinToken    = regexp.MustCompile(`(rpp1\.\S+)`)
 	jobShown     = regexp.MustCompile(`(?m)^([0-9a-f]{64}) `)
 	witnessShown = regexp.MustCompile(`"witness_digest": "([^"]+)"`)
+	digestShown  = regexp.MustCompile(`(?i)digest:? +([0-9a-f]{64})`)
 	// elsewhere is what takes minutes, and what continuous integration does in steps of its own.
 	elsewhere = regexp.MustCompile(`^(scripts/(build_release|test)\.sh|scripts/analyze_simnet\.py|go run \./cmd/simnet) `)
 )
@@ -143,12 +168,12 @@ func (o *operator) follow(s step) {
 	if m == nil {
 		o.t.Fatalf("%s: no machine %q", s.section, s.machine)
 	}
-	line := strings.NewReplacer("TOKEN", o.token, "JOB", o.job, "WITNESS", o.witness).Replace(s.command)
+	line := strings.NewReplacer("TOKEN", o.token, "JOB", o.job, "WITNESS", o.witness, "HEX", o.digest).Replace(s.command)
 	var out, missing string
 	var err error
 	switch {
-	case strings.HasPrefix(line, "rpp-node start "), strings.HasPrefix(line, "rpp-node worker "):
-		err = m.start(o.ctx, line)
+	case strings.HasPrefix(line, "systemctl enable --now "):
+		err = m.start(o.ctx, o.serviceCommand(strings.TrimPrefix(line, "systemctl enable --now ")))
 	case strings.HasPrefix(line, "apt install "): // no machine of a test has packages, or a service manager
 		err = m.install(m.program)
 	case strings.HasPrefix(line, "journalctl "):
@@ -172,7 +197,7 @@ func (o *operator) follow(s step) {
 		}
 		missing = s.missing(out)
 	}
-	for pattern, shown := range map[*regexp.Regexp]*string{joinToken: &o.token, jobShown: &o.job, witnessShown: &o.witness} {
+	for pattern, shown := range map[*regexp.Regexp]*string{joinToken: &o.token, jobShown: &o.job, witnessShown: &o.witness, digestShown: &o.digest} {
 		if m := pattern.FindStringSubmatch(out); m != nil {
 			*shown = m[1]
 		}
@@ -181,12 +206,6 @@ func (o *operator) follow(s step) {
 		o.failed++
 		o.t.Errorf("%s, on %s: %s\n%v; does not print %q\n%s", s.section, s.machine, s.command, err, missing, out)
 	}
-}
-
-// await repeats a command on the first machine until it succeeds.
-func (o *operator) await(what, line string) {
-	o.t.Helper()
-	poll.Until(o.ctx, o.t, what, poll.DefaultLimit, func() error { return o.does(line, nil) })
 }
 
 func exitCode(err error) int {

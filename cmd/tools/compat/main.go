@@ -4,7 +4,7 @@
 //
 //	go run ./cmd/tools/compat [RELEASE...]
 //
-// docs/operate/upgrading.md lists the releases, and the packages whose API must stay compatible.
+// docs/reference/compatibility.md lists the releases, and the packages whose API must stay compatible.
 package main
 
 import (
@@ -15,7 +15,7 @@ import (
 )
 
 // listPage names packages and releases, each as an item "- `NAME`" below its heading.
-const listPage = "docs/operate/upgrading.md"
+const listPage = "docs/reference/compatibility.md"
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {

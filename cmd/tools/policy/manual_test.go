@@ -59,15 +59,15 @@ func geometricMean(values []float64) float64 {
 	return math.Pow(product, 1/float64(len(values)))
 }
 
-// The README's figures follow from the tables of docs/use/performance.md.
+// The README's figures follow from the tables of docs/reference/benchmarks.md.
 func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	readme := strings.Join(strings.Fields(readPage(t, "README.md")), " ")
-	page := readPage(t, "docs/use/performance.md")
+	page := readPage(t, "docs/reference/benchmarks.md")
 	projects := func(columns ...string) []float64 { return columnValues(t, page, "Projects' shapes", columns...) }
 	row := func(pattern string) []string {
 		m := regexp.MustCompile(`(?m)^\| ` + pattern).FindStringSubmatch(page)
 		if m == nil {
-			t.Fatalf("the page on performance has no row %q", pattern)
+			t.Fatalf("the benchmarks have no row %q", pattern)
 		}
 		return m[1:]
 	}
@@ -79,11 +79,11 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(tuned), slices.Max(tuned)),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
 		fmt.Sprintf("recursion proof takes %s of the time", on16("H, ")),
-		fmt.Sprintf("blow-up 2 takes %s,", on16("Keccak AIR, Keccak trees")),
-		fmt.Sprintf("Two real workers took %s of the time", row(`two workers, first proof \| (\S+) \|`)[0]),
+		fmt.Sprintf("blow-up 2 takes %s times as long", on16("Keccak AIR, Keccak trees")),
+		fmt.Sprintf("needed %s of one worker's time", row(`two workers, first proof \| (\S+) \|`)[0]),
 	} {
 		if !strings.Contains(readme, want) {
-			t.Errorf("README.md must say %q, to agree with the page on performance", want)
+			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
 		}
 	}
 }

@@ -5,32 +5,36 @@ import (
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-const upgradingPage = "docs/operate/upgrading.md"
+const releasesPage = "docs/reference/compatibility.md"
 
-// oldReleases returns a pattern that matches the commit or the version number of any release in the page on upgrading.
+// historyPages may name earlier releases, as may the pages on formats.
+var historyPages = []string{releasesPage, "docs/CHANGELOG.md", "docs/operate/upgrading.md", "docs/reference/older-upgrades.md"}
+
+// oldReleases returns a pattern that matches the commit or the version number of any release.
 func oldReleases(t *testing.T) *regexp.Regexp {
 	t.Helper()
 	listed := regexp.MustCompile("(?m)^- `([0-9a-f]{7,})`: version (\\S+)$")
 	var names []string
-	for _, release := range listed.FindAllStringSubmatch(readPage(t, upgradingPage), -1) {
+	for _, release := range listed.FindAllStringSubmatch(readPage(t, releasesPage), -1) {
 		names = append(names, release[1][:7], regexp.QuoteMeta(release[2])+`($|[^.\d]|\.$|\.\D)`)
 	}
 	if len(names) == 0 {
-		t.Fatalf("%s lists no release", upgradingPage)
+		t.Fatalf("%s lists no release", releasesPage)
 	}
 	// The delimiters keep a version number from matching inside an IP address.
 	return regexp.MustCompile(`(^|[^.\d])(` + strings.Join(names, "|") + `)`)
 }
 
-// The manual describes the present. Only the page on upgrading and the pages on formats name earlier releases.
+// The manual describes the present. Only historyPages and the pages on formats name earlier releases.
 func TestOnlyUpgradingNamesOldReleases(t *testing.T) {
 	pages := []string{"README.md"}
 	err := fs.WalkDir(os.DirFS(repository), "docs", func(name string, _ fs.DirEntry, err error) error {
-		if path.Ext(name) == ".md" && name != upgradingPage && path.Dir(name) != "docs/formats" {
+		if path.Ext(name) == ".md" && !slices.Contains(historyPages, name) && path.Dir(name) != "docs/formats" {
 			pages = append(pages, name)
 		}
 		return err
@@ -42,7 +46,7 @@ func TestOnlyUpgradingNamesOldReleases(t *testing.T) {
 	for _, name := range pages {
 		for i, line := range strings.Split(readPage(t, name), "\n") {
 			if release.MatchString(line) {
-				t.Errorf("%s:%d names an earlier release; move the note to %s:\n%s", name, i+1, upgradingPage, line)
+				t.Errorf("%s:%d names an earlier release; move the note to one of %v:\n%s", name, i+1, historyPages, line)
 			}
 		}
 	}

@@ -14,11 +14,14 @@ import (
 // crates of released versions name. Those files stay in use after an upgrade, so no entry is ever removed.
 var releasedLinks = []string{
 	"docs/capacity.md",
+	"docs/chain/guide.md",
+	"docs/cli.md",
 	"docs/cluster-circuits.md",
 	"docs/compatibility.md",
 	"docs/configuration.md",
 	"docs/dashboards/cluster.json",
 	"docs/dashboards/consensus_proof_validation.json",
+	"docs/errors.md",
 	"docs/formats/definition.md",
 	"docs/formats/pipe.md",
 	"docs/formats/pipe.md#memory",
@@ -29,7 +32,9 @@ var releasedLinks = []string{
 	"docs/operate/gpu.md",
 	"docs/operate/install.md",
 	"docs/operate/kubernetes.md",
-	"docs/operate/operating.md",
+	"docs/operate/operating.md#monitor",
+	"docs/operate/operating.md#spot-instances",
+	"docs/operate/upgrading.md",
 	"docs/operating.md",
 	"docs/plonky3.md",
 	"docs/protocol-0.8.md", // named in the source of a GPU kernel, whose digest is in the compiled kernels

@@ -14,8 +14,8 @@ const copyrightFile = "share/doc/rpp-node/copyright"
 
 const changelog = `rpp-node (%s) unstable; urgency=medium
 
-  * Build of the commit that the version names. The Git history lists the
-    changes, and operate/upgrading.md says what stays the same between releases.
+  * Build of the commit that the version names. CHANGELOG.md lists the
+    changes, and reference/compatibility.md says what stays the same.
 
  -- rpp-node maintainers <maintainers@rpp-node.invalid>  %s
 `

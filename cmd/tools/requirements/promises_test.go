@@ -1,6 +1,6 @@
 package requirements
 
-// promises maps each heading of the guarantees and the threat model in docs/operate/security.md to the checks
+// promises maps each heading of the guarantees and the threat model in docs/reference to the checks
 // that test its promises. A check is a test (folder.TestName), a make target, or the path of a package or script.
 var promises = map[string][]string{
 	"An accepted job is never lost": {

@@ -39,21 +39,24 @@ func TestEveryRequirementIsChecked(t *testing.T) {
 
 // Each promise in the manual has checks that exist, and each entry of the table belongs to a heading in the manual.
 func TestEveryPromiseIsChecked(t *testing.T) {
-	const name = "docs/operate/security.md"
-	page, err := os.ReadFile(filepath.Join(repository, name))
-	if err != nil {
-		t.Fatal(err)
+	read := func(name string) string {
+		page, err := os.ReadFile(filepath.Join(repository, "docs", "reference", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(page)
 	}
+	promised := read("guarantees.md") + read("threat-model.md")
+	pages := promised + read("certificates.md")
 	for heading, checks := range promises {
-		if !strings.Contains(string(page), "# "+heading+"\n") {
-			t.Errorf("%s has no heading %q", name, heading)
+		if !strings.Contains(pages, "# "+heading+"\n") {
+			t.Errorf("the guarantees, the threat model and the page on certificates have no heading %q", heading)
 		}
 		findAll(t, heading, checks)
 	}
-	promised, _, _ := strings.Cut(string(page), "\n## Identity\n")
-	for _, m := range regexp.MustCompile(`(?m)^#### (.*)$`).FindAllStringSubmatch(promised, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllStringSubmatch(promised, -1) {
 		if heading := m[1]; len(promises[heading]) == 0 && !slices.Contains(withoutPromise, heading) {
-			t.Errorf("the section %q of %s has no check", heading, name)
+			t.Errorf("the promise %q has no check", heading)
 		}
 	}
 }

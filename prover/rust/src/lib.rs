@@ -20,7 +20,7 @@
 //!
 //! Each module has `prove`, `prove_with_preprocessed`, `prove_batch` and `Prover`. They add no
 //! bound on the configuration, and one on the AIR: upstream's verifier must be able to evaluate it.
-//! The README lists the environment variables, and links to the supported configurations.
+//! The README links to the environment variables and the supported configurations.
 //!
 //! # Example
 //!

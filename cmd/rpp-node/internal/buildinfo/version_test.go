@@ -29,11 +29,11 @@ func parseVersion(t *testing.T, text string) []int {
 }
 
 func TestVersionIsHigherThanEveryRelease(t *testing.T) {
-	_, section, _ := strings.Cut(readSource(t, "docs/operate/upgrading.md"), "\n## Releases\n")
+	_, section, _ := strings.Cut(readSource(t, "docs/reference/compatibility.md"), "\n## Releases\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	releases := regexp.MustCompile("(?m)^- `(\\w+)`(?:: version )?(.*)$").FindAllStringSubmatch(section, -1)
 	if len(releases) == 0 {
-		t.Fatal("docs/operate/upgrading.md lists no release")
+		t.Fatal("docs/reference/compatibility.md lists no release")
 	}
 	for _, r := range releases {
 		if slices.Compare(parseVersion(t, Version), parseVersion(t, r[2])) <= 0 {

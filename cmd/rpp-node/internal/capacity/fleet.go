@@ -90,7 +90,7 @@ func folded(name string) string { return strings.ToLower(strings.TrimSpace(name)
 // ReadFleet reads a file. Its errors are a *config.Error.
 func ReadFleet(b []byte) (*Fleet, error) {
 	f := &Fleet{}
-	if err := config.Decode(b, f, "docs/operate/capacity.md describes the keys"); err != nil {
+	if err := config.Decode(b, f, "docs/reference/planner.md describes the keys"); err != nil {
 		return nil, err
 	}
 	l := f.Limits

@@ -115,7 +115,7 @@ func readFleet(name string) (*capacity.Fleet, error) {
 	return f, nil
 }
 
-const fleetHelp = `A TOML file describes the kinds of devices (docs/operate/capacity.md lists all keys):
+const fleetHelp = `A TOML file describes the kinds of devices (docs/reference/planner.md lists all keys):
 
   [[kind]]
   name = "cpu"

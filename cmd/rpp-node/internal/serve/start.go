@@ -52,7 +52,7 @@ func (c *WorkerCmd) Help() string {
 	return "A worker makes proofs for the cluster. It runs until it receives SIGTERM or SIGINT, and then lets its " +
 		"devices finish their running jobs. A second signal stops it immediately.\n\nSIGUSR1 tells the worker that" +
 		" its machine will soon be reclaimed, as happens to a spot instance. The worker then hands back the jobs " +
-		"that it cannot finish in time. With --reclaim-signal TERM, SIGTERM has that meaning instead. See docs/operate/operating.md.\n\nExamples:\n  rpp-node worker --data w --name w --listen 127.0.0.1:7430 " +
+		"that it cannot finish in time. With --reclaim-signal TERM, SIGTERM has that meaning instead. See docs/operate/pools.md.\n\nExamples:\n  rpp-node worker --data w --name w --listen 127.0.0.1:7430 " +
 		"--join \"$(rpp-node tokens create worker --data a)\"\n  rpp-node worker --data w --devices 2 " +
 		"--threads 8 --memory 16GiB\n  rpp-node worker --data w --device cuda:0"
 }

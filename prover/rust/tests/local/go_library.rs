@@ -58,7 +58,7 @@ impl<AB: AirBuilder<F = KoalaBear> + InteractionBuilder> Air<AB> for Table {
 
 #[test]
 fn plonky3_accepts_the_go_proof_and_makes_the_same_bytes() {
-    // docs/use/go.md shows this configuration.
+    // docs/reference/go-library.md shows this configuration.
     type F = KoalaBear;
     type Packed = <F as Field>::Packing;
     type Challenge = QuinticTrinomialExtensionField<F>;
