@@ -4,7 +4,6 @@ package custom
 
 import (
 	"io"
-	"math"
 	"time"
 
 	"rpp-node/prover/capability"
@@ -47,22 +46,17 @@ type Circuit interface {
 	// KeyBytes is engine.KeyBytes.
 	KeyBytes() int64
 	// KeyMemory predicts the memory of the key that NewKey makes.
-	KeyMemory(leastOmittedBytes int64, workers int) driver.KeyMemory
-	// NewKey commits to the preprocessed values, as engine.NewKey does. The key is compact if that
-	// omits at least so many bytes (see driver.PlanKey).
-	NewKey(leastOmittedBytes int64, cpu *CPU) (Key, error)
-	// KeyFor makes the key with which Statement.Choose predicts a mode.
-	KeyFor(m driver.Mode, cpu *CPU) (Key, error)
-	// ExportKey is NewKey for a circuit that does not hide. It passes the LDEs and the Merkle tree to write,
-	// as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
-	ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
-	// ImportKey is NewKey for a caller that has the level of the Merkle tree with ImportedNodes nodes (see driver.Importing).
-	ImportKey(leastOmittedBytes int64, cpu *CPU, nodes []merkle.Digest) (Key, error)
+	KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory
+	// NewKey is engine.BuildKey.
+	NewKey(kind driver.KeyKind, cpu *CPU) (Key, error)
+	// ExportKey is NewKey for an ordinary or compact key of a circuit that does not hide. It passes the LDEs and the Merkle
+	// tree to write, as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
+	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
+	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with
+	// ImportedNodes nodes (see driver.Importing).
+	ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)
 	ImportedNodes() int
 }
-
-// NeverCompact asks Circuit.NewKey for an ordinary key.
-const NeverCompact = math.MaxInt64
 
 // Description is what a definition says about a circuit.
 type Description interface {
@@ -118,12 +112,8 @@ type Statement interface {
 	// Convert06 returns a proof in the encoding of Plonky3 0.6.
 	Convert06(proof []byte) ([]byte, error)
 
-	// Choose is driver.Shape.Choose for a proof by so many threads.
-	Choose(workers int, want driver.Mode, limits ...int64) driver.Choice
-	// WithWholeKey is Choose without limits, for a key from Circuit.NewKey.
-	WithWholeKey(workers int, want driver.Mode) driver.Choice
-	// ConstantBytes bounds the memory of the twiddle factors of a proof.
-	ConstantBytes() int64
+	// Plans is driver.Shape.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
+	Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans
 	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.
 	ProofBytes() int64
 	ProofTime(cpu *CPU, now func() time.Time) (time.Duration, error)
@@ -153,6 +143,8 @@ type Claim interface {
 // Key proves statements on this machine. It is safe for concurrent use.
 type Key interface {
 	Circuit() Circuit
+	// CheckValues is engine.Key.CheckValues.
+	CheckValues(cpu *CPU) error
 	// Prove is engine.Key.Prove.
 	Prove(t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.

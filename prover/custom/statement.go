@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/format06"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -41,21 +40,8 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 	return format06.Convert(t.s, t.st, proof)
 }
 
-func (t *statement) Choose(workers int, want driver.Mode, limits ...int64) driver.Choice {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Key: driver.DividedIfFrugal}.Choose(want, limits...)
-}
-
-func (t *statement) WithWholeKey(workers int, want driver.Mode) driver.Choice {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers}.Choose(want)
-}
-
-func (t *statement) ConstantBytes() (n int64) {
-	for _, round := range t.s.Rounds(t.st.LogHeights) {
-		for _, m := range round.Mats {
-			n += ntt.ConstantBytes(m.LogHeight) + ntt.ConstantBytes(m.LogHeight+t.s.FRI.LogBlowup)
-		}
-	}
-	return n
+func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans {
+	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 
 func (t *statement) ProofBytes() int64 { return estimate.ProofBytes(t.s, t.st.LogHeights) }

@@ -90,7 +90,7 @@ func (f files) prove(frugal bool) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := must(c.NewKey(custom.NeverCompact, cpu))
+	key := must(c.NewKey(driver.KeyOrdinary, cpu))
 	defer key.Release()
 	return key.Prove(traces, f.seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan(), Frugal: frugal})
 }
@@ -124,7 +124,7 @@ func TestGPUsRefuseTheFieldByName(t *testing.T) {
 	if err != nil || capability.CPU.Check(c.Needs()) != nil {
 		t.Fatal(err)
 	}
-	if choice := st.Choose(1, driver.Mode{GPU: true}); choice.GPU || !strings.Contains(choice.Notice, "the field Goldilocks") {
+	if choice := st.Plans(1, driver.AnyKey, driver.Mode{GPU: true}).Choose(); choice.GPU || !strings.Contains(choice.Notice, "the field Goldilocks") {
 		t.Errorf("the choice is %+v, with the notice %q", choice.Mode, choice.Notice)
 	}
 }
@@ -137,7 +137,7 @@ func TestErrorsAreShared(t *testing.T) {
 		t.Errorf("proving a broken trace: %v", err)
 	}
 	c, _, traces, _ := f.open()
-	key := must(c.NewKey(custom.NeverCompact, cpu))
+	key := must(c.NewKey(driver.KeyOrdinary, cpu))
 	defer key.Release()
 	if broken, ok := errors.AsType[*air.ConstraintError](key.Diagnose(traces, cpu, nil)); !ok || broken.Row != 15 {
 		t.Errorf("checking a broken trace: %v", broken)

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
@@ -65,7 +66,7 @@ func TestEarlyCommitmentGivesTheSameProof(t *testing.T) {
 		want := must(c.prove(false))
 		for _, frugal := range []bool{false, true} {
 			early, circuit := c.commitEarly(c.hasLookups), must(decode.File(c.circuit))
-			key := must(circuit.NewKey(custom.NeverCompact, cpu))
+			key := must(circuit.NewKey(driver.KeyOrdinary, cpu))
 			traces, fits := must(decode.Statement(c.statement, circuit)).TracesOf(early)
 			if !fits {
 				t.Fatalf("%s: the commitment does not fit", name)

@@ -4,7 +4,7 @@
 //   - Job describes a proof by its key and a source of traces. Job.Prove makes the proof, and Job.Help
 //     takes part in it from another process.
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
-//   - Shape predicts the memory of each Mode and chooses a mode. Cells predicts the work.
+//   - Shape.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells predicts the work.
 //   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory. The participants of
 //     a proof share a key from NewDividedKey.
 //

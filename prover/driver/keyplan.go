@@ -1,6 +1,9 @@
 package driver
 
 import (
+	"slices"
+
+	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
@@ -13,25 +16,36 @@ type KeyPlan struct {
 	Sys *system.System
 	// Compact marks the tables whose LDE is stored only on the quotient domain. It is nil for an ordinary key.
 	Compact []bool
+	divided bool
+}
+
+// Kind is the kind of the planned key.
+func (p KeyPlan) Kind() KeyKind {
+	switch {
+	case p.divided:
+		return KeyDivided
+	case p.Compact != nil:
+		return KeyCompact
+	}
+	return KeyOrdinary
 }
 
 // panelsPerWorker limits the workers that recompute the queried rows of a table, so that their buffers
 // take at most half the size of its values.
 const panelsPerWorker = 4
 
-// PlanKey plans a CompactKey if that omits at least so many bytes of the LDE, and otherwise an ordinary key.
-func PlanKey(s *system.System, leastOmittedBytes int64) KeyPlan {
+// PlanKey plans a key of one kind. The result is an ordinary key if that kind would store just as much.
+func PlanKey(s *system.System, kind KeyKind) KeyPlan {
+	if kind != KeyCompact {
+		return KeyPlan{Sys: s, divided: kind == KeyDivided && s.HasPreprocessed()}
+	}
 	const leastLogHeight = 10 // each coset has its own subtree, which must be worth its overhead
-	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{s, make([]bool, len(s.Circuit.Tables))}
-	var omitted int64
+	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
 		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= leastLogHeight &&
 			t.logLDE > shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
 	}
-	for _, t := range compact.tables() {
-		omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
-	}
-	if omitted < max(1, leastOmittedBytes) {
+	if !slices.ContainsFunc(compact.tables(), keyTable.partial) {
 		return ordinary
 	}
 	return compact
@@ -88,12 +102,16 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	if !s.HasPreprocessed() {
 		return m
 	}
+	if p.divided {
+		return p.dividedMemory(workers)
+	}
 	var scratch, panelScratch, constants int64
 	logMax := 0
 	for _, t := range p.tables() {
 		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
 		m.Heap += t.bytes(t.logStored) + salts
 		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5 // with the footprint's allowance for garbage
+		m.Omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
 		if t.dropsValues {
 			m.Dropped += t.bytes(t.logHeight)
 		} else {
@@ -118,5 +136,20 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	if p.Compact != nil {
 		m.Tree = tree.KeptBytes(1<<(logMax-b)) << b
 	}
+	return m
+}
+
+// dividedMemory is Memory for a divided key. Its commitment is made one coset at a time.
+func (p KeyPlan) dividedMemory(workers int) KeyMemory {
+	values := definition.ValuesBytes(p.Sys)
+	m := KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(p.Sys)}
+	var scratch, constants int64
+	logMax := 0
+	for _, t := range p.tables() {
+		scratch = max(scratch, int64(ntt.ScratchBytes(t.width, t.logHeight, 0, workers)))
+		constants += ntt.ConstantBytes(t.logHeight) << p.Sys.FRI.LogBlowup
+		logMax = max(logMax, t.logHeight)
+	}
+	m.Building += scratch + min(constants, ntt.MaxConstantBytes) + tree.KeptBytes(1<<logMax)
 	return m
 }

@@ -3,7 +3,6 @@
 package driver
 
 import (
-	"rpp-node/prover/stark"
 	"rpp-node/prover/stark/footprint"
 )
 
@@ -13,23 +12,6 @@ type Mode struct {
 	Frugal, GPU, Split bool
 	// Of a split: the plan has 2^LogShards shards, and this participant holds so many blocks of rows, or all if that is 0.
 	LogShards, Blocks int
-}
-
-// KeyUse says in which modes a proof has a divided key.
-type KeyUse uint8
-
-// A command that makes one proof chooses its key after the mode. A process that caches keys cannot do so.
-const (
-	WholeKey KeyUse = iota
-	DividedIfFrugal
-	DividedKey
-)
-
-// Choice is a chosen mode with its footprint.
-type Choice struct {
-	Mode
-	Footprint stark.Footprint
-	Notice    string // tells the user why the mode became frugal, or why the GPU is not used; empty otherwise
 }
 
 // OnCPU is the notice for a proof that the CPU makes although the user has chosen a GPU.

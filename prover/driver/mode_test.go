@@ -43,7 +43,7 @@ func TestChoose(t *testing.T) {
 		{"frugal mode saves nothing", 1, []int64{1}, false},
 	} {
 		shape.Statement.LogHeights[0] = c.logRows
-		got := shape.Choose(Mode{}, c.limits...)
+		got := shape.Plans(Mode{}).Choose(c.limits...)
 		if got.Frugal != c.frugal || (got.Notice != "") != c.frugal || got.Footprint.Peak != shape.Footprint(Mode{Frugal: c.frugal}).Peak {
 			t.Errorf("%s: %+v, want frugal: %t", c.name, got, c.frugal)
 		}

@@ -17,10 +17,14 @@ type KeyMemory struct {
 	Heap, Tree int64 // what the key holds in the Go heap, and outside it
 	Building   int64 // further memory while the key is built
 	Querying   int64 // further memory in each proof
+	Omitted    int64 // the part of the LDE that a compact key does not store
 	Dropped    int64 // the values that CompactKey.WithValues restores
-	// InFootprint is the part of Shape.Footprint that stands for the key. Parallel proofs need it only once.
+	// InFootprint is the part of a footprint that stands for the key. Parallel proofs need it only once.
 	InFootprint int64
 }
+
+// Bytes is the memory that a process needs for holding the key. The collector needs some room above the live heap.
+func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
 // Split is what a planner must know about a proof to share it among devices. A proof that is not to be split has
 // one block, because a cluster assumes a shape for a job that has none.

@@ -5,6 +5,7 @@ package engine
 import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/driver/admission"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
 
@@ -15,6 +16,25 @@ func CheckMemory(need, limit int64) error {
 		return &MemoryError{need, limit}
 	}
 	return nil
+}
+
+// SystemLimit returns a limit that excludes the plans for which the operating system would refuse memory, for example because of
+// 'ulimit -v'. The limit is 0 if no plan is excluded. If all are, there is also a *memory.ExhaustedError. The process already
+// has heldBytes of each plan's memory. Callers ask in advance, because Go ends a program whose heap cannot grow.
+func SystemLimit(plans driver.Plans, heldBytes int64) (limit int64, err error) {
+	const arenaBytes = 64 << 20 // the step in which the Go heap takes address space
+	for i, p := range plans {
+		more := p.Footprint.Peak - heldBytes
+		err = memory.Probe(more + min(more, arenaBytes))
+		if err != nil {
+			continue
+		}
+		if i > 0 {
+			limit = driver.Mebibytes(p.Footprint.Peak) << 20
+		}
+		return limit, nil
+	}
+	return 1, err
 }
 
 // Admit refuses a proof that exceeds the limit, and otherwise makes room for the proof. A limit of 0 means no limit.

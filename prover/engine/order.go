@@ -68,9 +68,8 @@ func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
 // job describes the order to the driver.
 func (r *Order) job(o *Options) *driver.Job {
 	g := r.Group
-	shape := &driver.Shape{Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), OtherBytes: r.OtherBytes}
-	if driver.KeyCache(r.Key.Key) != nil {
-		shape.Key = driver.DividedKey
+	shape := &driver.Shape{
+		Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), Keys: r.Key.Kind(), OtherBytes: r.OtherBytes, CountsValues: true,
 	}
 	if o.Handover != nil {
 		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), o.Handover.FreesLate()

@@ -105,19 +105,15 @@ func (c *compiled) commit() error {
 	if err := checkPreprocessedHeights(s); err != nil {
 		return err
 	}
-	cpu := c.config.cpu()
-	return c.config.withMemory(context.Background(), keyDemand(s, cpu.Workers()), func() error {
-		addSalts(s)
-		key, err := engine.NewKey(s, cpu)
-		if err != nil {
-			return err
-		}
-		c.usual, err = newLayout(key)
-		if err != nil {
-			release(key)
-		}
+	key, err := c.config.newKey(s)
+	if err != nil {
 		return err
-	})
+	}
+	c.usual, err = newLayout(key)
+	if err != nil {
+		release(key)
+	}
+	return err
 }
 
 // open returns the compiled circuit, which stays open until the caller calls done.

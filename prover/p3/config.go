@@ -37,7 +37,8 @@ type Config struct {
 	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.
 	BlindBuses bool
 	// MemoryLimit bounds the predicted bytes that the running calls of Compile, Prove and Export, on any circuit, add to the
-	// process. A call waits if it fits only without the others. The default is whatever the operating system grants.
+	// process. A call waits if it fits only without the others. Under a low limit, the circuit gets a leaner key, and its proofs
+	// use frugal mode. Both take longer. The default is whatever the operating system grants.
 	MemoryLimit int64
 	// Logger receives the warnings of Compile. The default is slog.Default().
 	Logger *slog.Logger

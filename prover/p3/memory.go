@@ -9,8 +9,6 @@ import (
 
 	"rpp-node/prover/driver"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/system"
 )
 
 // ErrMemory is wrapped by the error of a call that needs more memory than Config.MemoryLimit or the operating system
@@ -22,23 +20,6 @@ const arenaBytes = 64 << 20
 
 // demand is the predicted memory of a call, in bytes outside the Go heap and inside it.
 type demand struct{ mapped, heap int64 }
-
-// keyDemand predicts the memory that the commitment to the preprocessed columns adds.
-func keyDemand(s *system.System, workers int) demand {
-	m := driver.KeyPlan{Sys: s}.Memory(workers)
-	return demand{mapped: m.Tree + m.Building, heap: m.Heap}
-}
-
-// proofDemand predicts the memory that a proof adds to its key and its traces. At the collector's default pace, the Go
-// heap has as much garbage as live data.
-func proofDemand(s *system.System, st *Statement, workers int) demand {
-	f := driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{})
-	var constants int64
-	for _, h := range st.LogHeights {
-		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())
-	}
-	return demand{mapped: f.Buffers, heap: 2 * (f.Heap + min(constants, ntt.MaxConstantBytes))}
-}
 
 // withMemory runs work that has the given demand. The system may still refuse a buffer, for example
 // because the rest of the program has grown since the check.

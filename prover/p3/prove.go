@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
@@ -45,21 +46,24 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 		return nil, err
 	}
 	var proof []byte
-	need := proofDemand(l.key.Sys, &st, circuit.config.cpu().Workers())
-	need.heap += circuit.blindingBytes(&st)
-	err = circuit.config.withMemory(ctx, need, func() (err error) {
-		proof, err = circuit.prove(ctx, l.key, &st, traces)
+	need := func(p driver.Plan) demand {
+		d := proofDemand(p)
+		d.heap += circuit.blindingBytes(&st)
+		return d
+	}
+	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind()), need, func(p driver.Plan) (err error) {
+		proof, err = circuit.prove(ctx, l.key, p, &st, traces)
 		return err
 	})
 	return proof, err
 }
 
-func (c *compiled) prove(ctx context.Context, key *engine.Key, st *Statement, traces []matrix.Matrix) ([]byte, error) {
+func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.Plan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
 	blinded := c.blindTraces(traces)
-	proof, err := key.Prove(st, blinded, &seed, stark.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
+	proof, err := key.Prove(st, blinded, &seed, stark.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Frugal: p.Frugal, Stop: ctx.Err})
 	if !errors.Is(err, stark.ErrContradiction) {
 		return proof, err
 	}

@@ -55,7 +55,7 @@ func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frug
 // memory. The process needs otherBytes beside CustomFootprint, and the returned footprint includes
 // them. A limit of 0 is no limit.
 func ChooseMode(s *system.System, st *verifier.Statement, workers int, otherBytes, limit int64) (f stark.Footprint, frugal bool) {
-	c := driver.Shape{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes}.Choose(driver.Mode{}, limit)
+	c := driver.Shape{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes, CountsValues: true}.Plans(driver.Mode{}).Choose(limit)
 	return c.Footprint, c.Frugal
 }
 

@@ -89,9 +89,8 @@ func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 
 // proverBytes is peakBytes without the overhead.
 func proverBytes(s *system.System, in *outline, workers int) (normal, least int64) {
-	shape := shapeOf(s, in, workers)
-	f := shape.Footprint(driver.Mode{})
-	return admission.KeptPeak(f) + previousBytes(in.witnessBytes), min(f.Peak, shape.Footprint(driver.Mode{Frugal: true}).Peak)
+	plans := shapeOf(s, in, workers).Plans(driver.Mode{})
+	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Least().Footprint.Peak
 }
 
 // previousBytes stands for the witness of the previous stored job, which may not have been freed yet when a proof begins.
@@ -105,9 +104,8 @@ func KeptBytes(witnessBytes int64) int64 { return witnessBytes + previousBytes(w
 // shapeOf describes a job and its witness on a device of a cluster. The device can take the witness over, unless that is so small
 // that it may lie in the heap.
 func shapeOf(s *system.System, in *outline, workers int) driver.Shape {
-	shape := driver.Shape{Sys: s, Statement: in.statement, Workers: workers, HandoverBytes: in.witnessBytes}
-	if driver.DividesKey(s) {
-		shape.Key = driver.DividedKey
+	shape := driver.Shape{
+		Sys: s, Statement: in.statement, Workers: workers, Keys: driver.ClusterKey(s), CountsValues: true, HandoverBytes: in.witnessBytes,
 	}
 	if in.witnessBytes <= MaxInlineBytes {
 		shape.OtherBytes = in.witnessBytes

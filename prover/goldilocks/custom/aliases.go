@@ -11,9 +11,6 @@ type StatementValues = shared.StatementValues
 type TranscriptStart = shared.TranscriptStart
 type Reader = shared.Reader
 type Circuit = shared.Circuit
-
-const NeverCompact = shared.NeverCompact
-
 type Description = shared.Description
 type Contents = shared.Contents
 type Jobs = shared.Jobs

@@ -13,31 +13,20 @@ type localKey struct{ *engine.Key }
 
 func (c circuit) KeyBytes() int64 { return engine.KeyBytes(c.s) }
 
-func (c circuit) KeyMemory(leastOmittedBytes int64, workers int) driver.KeyMemory {
-	return driver.PlanKey(c.s, leastOmittedBytes).Memory(workers)
+func (c circuit) KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory {
+	return driver.PlanKey(c.s, kind).Memory(workers)
 }
 
-func (c circuit) NewKey(leastOmittedBytes int64, cpu *CPU) (Key, error) {
-	k, err := engine.NewCompactKey(c.s, leastOmittedBytes, ownCPU(cpu))
+func (c circuit) NewKey(kind driver.KeyKind, cpu *CPU) (Key, error) {
+	k, err := engine.BuildKey(c.s, kind, ownCPU(cpu))
 	if err != nil {
 		return nil, err
 	}
 	return localKey{k}, nil
 }
 
-func (c circuit) KeyFor(m driver.Mode, cpu *CPU) (Key, error) {
-	if !m.Frugal {
-		return c.NewKey(NeverCompact, cpu)
-	}
-	k, err := engine.NewDividedKey(c.s, ownCPU(cpu))
-	if err != nil {
-		return nil, err
-	}
-	return localKey{k}, nil
-}
-
-func (c circuit) ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
-	k, err := engine.NewCompactKey(c.s, leastOmittedBytes, driver.PlanKey(c.s, leastOmittedBytes).Exporting(ownCPU(cpu), write))
+func (c circuit) ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
+	k, err := engine.BuildKey(c.s, kind, driver.PlanKey(c.s, kind).Exporting(ownCPU(cpu), write))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -46,8 +35,8 @@ func (c circuit) ExportKey(leastOmittedBytes int64, cpu *CPU, write func(part in
 
 func (c circuit) ImportedNodes() int { return driver.KeyPlan{Sys: c.s}.ImportedNodes() }
 
-func (c circuit) ImportKey(leastOmittedBytes int64, cpu *CPU, nodes []merkle.Digest) (Key, error) {
-	k, err := engine.NewCompactKey(c.s, leastOmittedBytes, driver.Importing(ownCPU(cpu), nodes))
+func (c circuit) ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error) {
+	k, err := engine.BuildKey(c.s, kind, driver.Importing(ownCPU(cpu), nodes))
 	if err != nil {
 		return nil, err
 	}
@@ -55,6 +44,8 @@ func (c circuit) ImportKey(leastOmittedBytes int64, cpu *CPU, nodes []merkle.Dig
 }
 
 func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
+
+func (k localKey) CheckValues(cpu *CPU) error { return k.Key.CheckValues(ownCPU(cpu)) }
 
 func (k localKey) Prove(t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)

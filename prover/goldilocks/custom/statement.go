@@ -13,7 +13,6 @@ import (
 	"rpp-node/prover/goldilocks/format06"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/registered"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
@@ -43,21 +42,8 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 	return format06.Convert(t.s, t.st, proof)
 }
 
-func (t *statement) Choose(workers int, want driver.Mode, limits ...int64) driver.Choice {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Key: driver.DividedIfFrugal}.Choose(want, limits...)
-}
-
-func (t *statement) WithWholeKey(workers int, want driver.Mode) driver.Choice {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers}.Choose(want)
-}
-
-func (t *statement) ConstantBytes() (n int64) {
-	for _, round := range t.s.Rounds(t.st.LogHeights) {
-		for _, m := range round.Mats {
-			n += ntt.ConstantBytes(m.LogHeight) + ntt.ConstantBytes(m.LogHeight+t.s.FRI.LogBlowup)
-		}
-	}
-	return n
+func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans {
+	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 
 func (t *statement) ProofBytes() int64 { return estimate.ProofBytes(t.s, t.st.LogHeights) }

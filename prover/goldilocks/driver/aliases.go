@@ -5,19 +5,21 @@ package driver
 import shared "rpp-node/prover/driver"
 
 type Mode = shared.Mode
-type KeyUse = shared.KeyUse
-
-const WholeKey = shared.WholeKey
-const DividedIfFrugal = shared.DividedIfFrugal
-const DividedKey = shared.DividedKey
-
-type Choice = shared.Choice
 
 var OnCPU = shared.OnCPU
 var Mebibytes = shared.Mebibytes
 var Fits = shared.Fits
 var SeatBytes = shared.SeatBytes
 
+type KeyKind = shared.KeyKind
+
+const KeyOrdinary = shared.KeyOrdinary
+const KeyCompact = shared.KeyCompact
+const KeyDivided = shared.KeyDivided
+const AnyKey = shared.AnyKey
+
+type Plan = shared.Plan
+type Plans = shared.Plans
 type Policy = shared.Policy
 
 const BuiltIn = shared.BuiltIn

@@ -26,6 +26,14 @@ func DividesKey(s *system.System) bool {
 	return definition.ValuesBytes(s) > mostWholeBytes
 }
 
+// ClusterKey is the kind of key that the devices of a cluster have for a circuit.
+func ClusterKey(s *system.System) KeyKind {
+	if DividesKey(s) {
+		return KeyDivided
+	}
+	return KeyOrdinary
+}
+
 // NewDividedKey returns a key that reads the system's preprocessed values where they lie (see package divided). Its first
 // proof compares them with the system's commitment. If the system has no commitment, it receives the result of CommitKey.
 func NewDividedKey(s *system.System, dev device.Device) *stark.Key {

@@ -105,7 +105,7 @@ func (j *Job) choose(want Mode) Mode {
 	if j.Shape == nil {
 		return want
 	}
-	return j.Shape.Choose(want, j.MemoryLimit).Mode
+	return j.Shape.Plans(want).Choose(j.MemoryLimit).Mode
 }
 
 // outcome is the result of an attempt that could read its inputs and was not stopped.

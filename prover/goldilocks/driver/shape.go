@@ -3,10 +3,6 @@
 package driver
 
 import (
-	"fmt"
-	"strings"
-
-	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/stark/footprint"
@@ -28,18 +24,26 @@ type Shape struct {
 	HandoverBytes int64
 	// FreesLate says that such a witness is freed only when all of it has been copied.
 	FreesLate bool
-	Key       KeyUse
+	// Keys are the kinds of key that Plans may use, which is only one kind if the key exists. The zero value is
+	// KeyOrdinary. The other methods predict a divided key for KeyDivided, and otherwise an ordinary key.
+	Keys KeyKind
+	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as the demand of a
+	// cluster's job does. Each plan then has exactly the result of Footprint.
+	CountsValues bool
+
+	moreKeyBytes int64 // of a plan's key, as for footprint.Proof
 }
 
 // proof describes the shape to the memory model.
-func (s Shape) proof(frugal bool) footprint.Proof {
-	divided := s.Key == DividedKey || s.Key == DividedIfFrugal && frugal
-	return footprint.Proof{Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: divided}
+func (s Shape) proof() footprint.Proof {
+	return footprint.Proof{
+		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.moreKeyBytes,
+	}
 }
 
 // KeyBytes is the part of a mode's footprint that the blocks of a divided key may take.
 func (s Shape) KeyBytes(m Mode) int64 {
-	switch p := s.proof(m.Frugal); {
+	switch p := s.proof(); {
 	case m.Split && m.Blocks > 0:
 		return p.KeyBytes(m.LogShards, m.Blocks)
 	case m.Frugal:
@@ -49,55 +53,13 @@ func (s Shape) KeyBytes(m Mode) int64 {
 	}
 }
 
-// Choose returns the wanted mode, without a GPU or a split that the circuit or one of the limits rules out.
-// A proof on one CPU becomes frugal if it exceeds a limit and frugal mode needs less memory. The limits are
-// in bytes, and 0 is no limit. Choose refuses nothing: the caller compares the footprint with its hard limits.
-func (s Shape) Choose(want Mode, limits ...int64) Choice {
-	var room int64
-	for _, limit := range limits {
-		if limit > 0 && (room == 0 || limit < room) {
-			room = limit
-		}
-	}
-	var notices []string
-	if want.GPU {
-		if err := s.checkGPU(want, room); err != nil {
-			want.GPU, notices = false, append(notices, OnCPU(err.Error()))
-		}
-	}
-	if want.Split && !Fits(s.Footprint(want).Peak, room) {
-		return s.Choose(Mode{GPU: want.GPU}, room)
-	}
-	f := s.Footprint(want)
-	if want == (Mode{}) && !Fits(f.Peak, room) {
-		if less := s.Footprint(Mode{Frugal: true}); less.Peak < f.Peak {
-			notices = append(notices, fmt.Sprintf(
-				"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
-				Mebibytes(f.Peak), room>>20, Mebibytes(less.Peak)))
-			want.Frugal, f = true, less
-		}
-	}
-	return Choice{Mode: want, Footprint: f, Notice: strings.Join(notices, "; ")}
-}
-
-// checkGPU returns the reason why the proof cannot use a GPU, or nil.
-func (s Shape) checkGPU(m Mode, room int64) error {
-	if err := capability.GPU.Check(capability.Needs(s.Sys)); err != nil {
-		return err
-	}
-	if need := s.Footprint(Mode{GPU: true}).Peak; !m.Split && !Fits(need, room) {
-		return fmt.Errorf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available", Mebibytes(need), room>>20)
-	}
-	return nil
-}
-
 // Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
 // can have long periodic columns, and can itself be large.
 func (s Shape) Footprint(m Mode) stark.Footprint {
 	if m.Split {
 		return seatFootprint(m, s.SeatSize(m.LogShards))
 	}
-	f := baseFootprint(s.proof(m.Frugal), m)
+	f := baseFootprint(s.proof(), m)
 	extended, heap := s.extraBytes(false)
 	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
 	if m.Frugal {
@@ -117,7 +79,7 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 
 // SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
 func (s Shape) SeatSize(logShards int) SeatSize {
-	z := s.proof(false).Seat(logShards)
+	z := s.proof().Seat(logShards)
 	extended, heap := s.extraBytes(true)
 	if z.Other += extended + heap + s.OtherBytes; s.BorrowsTraces {
 		z.Traces = 0

@@ -19,6 +19,7 @@ type MemoryError = shared.MemoryError
 var ErrNoValues = shared.ErrNoValues
 var ErrCommitment = shared.ErrCommitment
 var CheckMemory = shared.CheckMemory
+var SystemLimit = shared.SystemLimit
 var Admit = shared.Admit
 
 type Options = shared.Options

@@ -38,11 +38,17 @@ func NewKey(s *system.System, dev device.Device) (*Key, error) {
 	return &Key{Key: k}, nil
 }
 
-// NewCompactKey is NewKey, but the key is compact if that omits at least so many bytes (see driver.PlanKey).
-func NewCompactKey(s *system.System, leastOmittedBytes int64, dev device.Device) (*Key, error) {
-	plan := driver.PlanKey(s, leastOmittedBytes)
-	if plan.Compact == nil {
+// BuildKey is NewKey for a key of the kind that a plan names.
+func BuildKey(s *system.System, kind driver.KeyKind, dev device.Device) (*Key, error) {
+	plan := driver.PlanKey(s, kind)
+	switch plan.Kind() {
+	case driver.KeyOrdinary:
 		return NewKey(s, dev)
+	case driver.KeyDivided:
+		return NewDividedKey(s, dev)
+	}
+	if !definition.HasValues(s) {
+		return nil, ErrNoValues
 	}
 	compact := driver.NewCompactKey(plan, dev)
 	if s.PrepCap == nil {
@@ -73,6 +79,37 @@ func KeyBytes(s *system.System) (n int64) {
 	return n
 }
 
+// Kind is the kind of the key.
+func (k *Key) Kind() driver.KeyKind {
+	switch {
+	case k.compact != nil:
+		return driver.KeyCompact
+	case driver.KeyCache(k.Key) != nil:
+		return driver.KeyDivided
+	}
+	return driver.KeyOrdinary
+}
+
+// CheckValues compares the values of a divided key with its commitment, which its first proof would otherwise do. It must
+// not run beside a proof. The other kinds of key have been checked when they were made.
+func (k *Key) CheckValues(dev device.Device) error {
+	if k.Kind() != driver.KeyDivided {
+		return nil
+	}
+	defer k.Shrink()
+	if !slices.Equal(driver.CommitKey(k.Key, dev), k.Sys.PrepCap) {
+		return ErrCommitment
+	}
+	return nil
+}
+
+// Shrink frees the cosets that a divided key has kept from its latest use.
+func (k *Key) Shrink() {
+	if cache := driver.KeyCache(k.Key); cache != nil {
+		cache.Shrink()
+	}
+}
+
 // Release gives back the memory that the key holds outside the Go heap.
 func (k *Key) Release() {
 	if k.compact != nil {
@@ -94,6 +131,7 @@ func (k *Key) SystemWithValues(dev device.Device) *system.System {
 // when it fails. Otherwise it leaves them unchanged. For invalid traces, the error wraps stark.ErrContradiction.
 // A hiding circuit needs a secret random seed, from which its masks are derived.
 func (k *Key) Prove(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
+	defer k.Shrink() // KeyMemory does not count the cosets.
 	w := driver.NewWitness(k.Sys, st, traces, seed)
 	job := driver.Job{Key: k.Key, Policy: driver.Local, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
 	job.Borrowed = !o.Consume || o.Accelerator != nil // After a GPU's failure, the CPU needs the same traces.
@@ -105,6 +143,7 @@ func (k *Key) Prove(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.
 
 // ProveEarly is Prove for the traces of an early commitment that fits the key and the statement. It releases the commitment.
 func (k *Key) ProveEarly(st *verifier.Statement, early *driver.Early, o stark.Options) ([]byte, error) {
+	defer k.Shrink()
 	defer early.Release()
 	if !early.Serves(o) {
 		o.Consume = true

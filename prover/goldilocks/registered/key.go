@@ -24,6 +24,7 @@ import (
 type Key struct {
 	key         *engine.Key
 	fingerprint [32]byte
+	bytes       int64 // with the programs, but without the cosets of a divided key
 }
 
 // Load makes the key of a circuit from the body of its definition and its preprocessed values. It
@@ -40,49 +41,33 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	need := slackBytes + int64(len(body)) + keyBytes(s) + (operationBytes-programBytes)*driver.Operations(s)
+	kind := driver.ClusterKey(s)
+	m := driver.PlanKey(s, kind).Memory(dev.Workers())
+	keyBytes := m.Heap + m.Tree + programBytes*driver.Operations(s)
+	need := slackBytes + int64(len(body)) + keyBytes + (operationBytes-programBytes)*driver.Operations(s)
 	if !driver.DividesKey(s) || !driver.CanBorrow(values) {
 		need += int64(len(values))
 	}
 	if err := room(need); err != nil {
 		return nil, err
 	}
-	c, err := newKey(s, values, dev)
+	if err := loadValues(s, values, dev); err != nil {
+		return nil, &engine.InvalidWitness{Err: err}
+	}
+	c, err := engine.BuildKey(s, kind, dev)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	c.Programs.Compile()
-	return &Key{c, blake3.Sum256(body)}, nil
+	return &Key{c, blake3.Sum256(body), keyBytes}, nil
 }
 
-func newKey(s *system.System, values []byte, dev device.Device) (*engine.Key, error) {
+// loadValues gives a system its values. A divided key reads them where they lie.
+func loadValues(s *system.System, values []byte, dev device.Device) error {
 	if driver.DividesKey(s) {
-		if err := driver.BorrowValues(values, s, dev.For); err != nil {
-			return nil, err
-		}
-		return engine.NewDividedKey(s, dev)
+		return driver.BorrowValues(values, s, dev.For)
 	}
-	if err := definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err != nil {
-		return nil, err
-	}
-	return engine.NewKey(s, dev)
-}
-
-// keyBytes is about the memory of a system's key: the preprocessed values, their extension, the
-// tree over it, and the programs. A divided key begins without an extension or a tree.
-func keyBytes(s *system.System) int64 {
-	base := definition.ValuesBytes(s) + programBytes*driver.Operations(s)
-	if driver.DividesKey(s) {
-		return base
-	}
-	const leafBytes = 16
-	var leaves int64
-	for i := range s.Circuit.Tables {
-		if t := &s.Circuit.Tables[i]; t.PrepWidth > 0 {
-			leaves = max(leaves, int64(t.PrepHeight())<<s.LogCosets())
-		}
-	}
-	return base + engine.KeyBytes(s) + leafBytes*leaves
+	return definition.ReadValues(bytes.NewReader(values), int64(len(values)), s)
 }
 
 // Fingerprint names the key's circuit.
@@ -90,7 +75,7 @@ func (k *Key) Fingerprint() [32]byte { return k.fingerprint }
 
 // Bytes is about the memory that the key holds now.
 func (k *Key) Bytes() int64 {
-	n := keyBytes(k.key.Sys)
+	n := k.bytes
 	if cache := driver.KeyCache(k.key.Key); cache != nil {
 		n += cache.Bytes()
 	}
@@ -98,11 +83,7 @@ func (k *Key) Bytes() int64 {
 }
 
 // Shrink frees the cosets that a divided key has kept from its latest proof.
-func (k *Key) Shrink() {
-	if cache := driver.KeyCache(k.key.Key); cache != nil {
-		cache.Shrink()
-	}
-}
+func (k *Key) Shrink() { k.key.Shrink() }
 
 // Hides reports whether the circuit's proofs hide their traces.
 func (k *Key) Hides() bool { return k.key.Sys.Hides() }

@@ -14,8 +14,8 @@ import (
 // The memory of a process beside what it proves: at first with the program, all that a node is
 // made of, and then with the part of it that a proof runs (memory.ReleaseProgram).
 const (
-	loadedBytes  = 50 << 20
-	processBytes = 18 << 20
+	LoadedBytes  = 50 << 20
+	ProcessBytes = 18 << 20
 )
 
 // Whole predicts the memory of a participant that is alone, and holds all rows. consume and mapped say whether the traces
@@ -66,7 +66,8 @@ func (l layout) follow(consume, mapped bool) Footprint {
 	t.fold()
 	f := t.result
 	f.Heap += t.small
-	f.Excess = max(0, processBytes+f.Buffers+withPace(f.Heap+t.cached)-f.Peak)
+	f.Constants = t.heldConstants()
+	f.Excess = max(0, ProcessBytes+f.Buffers+withPace(f.Heap+t.cached)-f.Peak)
 	return f
 }
 
@@ -77,9 +78,8 @@ func withPace(live int64) int64 { return live * 6 / 5 }
 func (t *timeline) at(stage Stage, outside, heap int64) {
 	f := &t.result
 	outside += t.mapped
-	// While constants beyond the bound are made, about half of those that they replace wait for the collector.
-	constants := min(t.constants, ntt.MaxConstantBytes+t.largest/2)
-	if total := processBytes + t.threads + outside + t.lasting + withPace(t.callers+heap+constants); total > f.Peak {
+	constants := t.heldConstants()
+	if total := ProcessBytes + t.MoreKeyBytes + t.threads + outside + t.lasting + withPace(t.callers+heap+constants); total > f.Peak {
 		f.Peak = total
 		f.Stage = stage
 	}
@@ -88,6 +88,10 @@ func (t *timeline) at(stage Stage, outside, heap int64) {
 	f.Heap = max(f.Heap, t.threads+t.lasting+heap)
 	t.cached = max(t.cached, t.callers+constants)
 }
+
+// heldConstants is the memory of the constants so far. While constants beyond the bound are made, about half of those that
+// they replace wait for the collector.
+func (t *timeline) heldConstants() int64 { return min(t.constants, ntt.MaxConstantBytes+t.largest/2) }
 
 // learn adds the constants of the transforms on the first cosets of a series.
 func (t *timeline) learn(log int, inverse bool, s series, cosets int) {
@@ -194,7 +198,7 @@ func (t *timeline) commitTraces(consume, mapped bool) {
 		where = &t.callers
 	}
 	*where += traces
-	t.result.Peak = loadedBytes + t.mapped + t.callers
+	t.result.Peak = LoadedBytes + t.mapped + t.callers + min(0, t.MoreKeyBytes)
 	t.result.Stage = StagePrepare
 	t.extend(StageTrace, main, inPlace)
 	t.addTree(t.logLeaves(main))
@@ -254,7 +258,7 @@ func (t *timeline) fold() {
 	t.at(StageFold, 0, 0)
 }
 
-// threadBytes is what the workers hold in the Go heap, beyond the two that processBytes covers.
+// threadBytes is what the workers hold in the Go heap, beyond the two that ProcessBytes covers.
 func (l layout) threadBytes() int64 {
 	blocks := 0
 	for _, r := range l.rounds {

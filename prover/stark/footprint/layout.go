@@ -20,6 +20,9 @@ type Proof struct {
 	Workers    int
 	// DividedKey says that the preprocessed rows are held in blocks, like all other rows (see package divided).
 	DividedKey bool
+	// MoreKeyBytes is how much more the key holds than its stored rows and their tree. It is negative for a key that omits rows.
+	// Seat ignores it.
+	MoreKeyBytes int64
 }
 
 // A worker has a stack with the caches of the allocator. For each column, it has two sums of 64 bits for each

@@ -31,4 +31,6 @@ type Footprint struct {
 	Buffers int64 // the most that prover/memory maps at once, including room that is not yet written
 	Heap    int64 // the most that the proof holds in the Go heap, without its key and the constants of transforms
 	Excess  int64 // what such a process needs beyond Peak
+
+	Constants int64 // the constants of transforms, which stay in the Go heap; 0 for a participant of a split
 }

@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -108,7 +109,7 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 
 // prove makes the job's proof in this process.
 func (j *ownJob) prove(dev *device.CPU) ([]byte, error) {
-	key, err := j.circuit.NewKey(custom.NeverCompact, dev)
+	key, err := j.circuit.NewKey(driver.KeyOrdinary, dev)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/lookup"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
@@ -112,7 +113,9 @@ var kinds = []struct {
 	{"E211-seed", Usage, is(system.ErrSeed)},
 	{"E212-heights", Usage, is(system.ErrHeights)},
 	{"E213-public-values", Usage, is(system.ErrPublics)},
-	{"E214-memory-limit", Usage, as[*proving.MemoryError]},
+	{"E214-memory-limit", Usage, func(err error) bool {
+		return as[*proving.MemoryError](err) || as[*memory.ExhaustedError](err)
+	}},
 	{"E217-no-gpu", Usage, is(gpu.ErrAbsent)},
 	{"E230-definition-file", Usage, is(definition.ErrFile)},
 	{"E231-too-large", Usage, is(definition.ErrTooLarge)},

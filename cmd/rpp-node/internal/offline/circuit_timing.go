@@ -30,12 +30,12 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 		return nil, err
 	}
 	c := &ProveCmd{Circuit: f.Circuit, Statement: f.Statement, Traces: f.Traces}
-	mode, err := c.chooseMode(e, st, cpu.Workers())
+	plan, err := c.choosePlan(e, s, st, cpu.Workers())
 	if err != nil {
 		return nil, err
 	}
-	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan(), Frugal: mode.Frugal}
-	if mode.GPU {
+	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan(), Frugal: plan.Frugal}
+	if plan.GPU {
 		if err := gpus.CheckEarly(e.GPU, field.ByName(s.Scheme().Field)); err != nil {
 			return nil, err
 		}
@@ -43,7 +43,7 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 	}
 	return func() (time.Duration, error) {
 		watch := NewStages(nil, "circuit")
-		_, err := c.makeCircuitProof(s, st, secrecy.NewSeed(), mode.Footprint, o, watch)
+		_, err := c.makeCircuitProof(s, st, secrecy.NewSeed(), plan, o, watch)
 		return time.Duration((watch.total() - watch.Took[stageRead]) * float64(time.Millisecond)), err
 	}, nil
 }

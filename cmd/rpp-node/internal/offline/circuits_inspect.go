@@ -130,8 +130,8 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return err
 	}
 	r.Device, r.Threads = dev.Name(), dev.Workers()
-	r.ExpectedBytes = st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak
-	r.FrugalBytes = st.Choose(dev.Workers(), driver.Mode{Frugal: true}).Footprint.Peak
+	plans := st.Plans(dev.Workers(), driver.AnyKey, driver.Mode{})
+	r.ExpectedBytes, r.FrugalBytes = plans[0].Footprint.Peak, plans.Least().Footprint.Peak
 	r.Cluster, r.Split = inspectCluster(s, st, dev.Workers())
 	r.ProofBytes = st.ProofBytes()
 	if took, err := st.ProofTime(dev, time.Now); err != nil {

@@ -24,6 +24,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/stark/footprint"
 )
 
 // stageRead is the stage that reads the traces and makes the key.
@@ -93,12 +94,12 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		}
 		defer e.GPU.Close()
 	}
-	mode, err := c.chooseMode(e, st, dev.Workers())
+	plan, err := c.choosePlan(e, s, st, dev.Workers())
 	if err != nil {
 		return err
 	}
 	p := s.Scheme()
-	if mode.GPU { // before the stopwatch starts
+	if plan.GPU { // before the stopwatch starts
 		if err := gpus.CheckEarly(e.GPU, field.ByName(p.Field)); err != nil {
 			return err
 		}
@@ -107,11 +108,11 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if watch.log, watch.Brief = e.Log, !c.Verbose; c.JSON {
 		watch.Out = nil
 	}
-	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal}, dev.Name()
-	if o.Plan.LogShards = c.Shards; mode.GPU {
+	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: plan.Frugal}, dev.Name()
+	if o.Plan.LogShards = c.Shards; plan.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
-	proof, err := c.makeCircuitProof(s, st, seed, mode.Footprint, o, watch)
+	proof, err := c.makeCircuitProof(s, st, seed, plan, o, watch)
 	if err != nil {
 		return err
 	}
@@ -121,7 +122,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	r := circuitProveResult{
 		Verdict: "proved", Format: p.Format.String(), Kind: p.Kind.String(), Hash: p.Hash.String(), Device: on,
 		ProofBytes: len(proof), ProveMS: watch.total(), Stages: watch.Took, PeakBytes: host.PeakMemory(), Soundness: report,
-		Frugal: mode.Frugal, Hiding: describeHiding(s), GPU: e.GPUUsage(),
+		Frugal: plan.Frugal, Hiding: describeHiding(s), GPU: e.GPUUsage(),
 	}
 	if r.GPU != nil && r.GPU.Declined != "" {
 		r.Device = dev.Name()
@@ -153,19 +154,21 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 	return seed, nil
 }
 
-// chooseMode decides whether the proof is made in frugal mode, or on the GPU. The prediction needs only the
-// shapes, so a proof that is too large is refused before any work.
-func (c *ProveCmd) chooseMode(e *cli.Env, st custom.Statement, workers int) (mode driver.Choice, err error) {
-	want := driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}
-	mode = st.Choose(workers, want, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
-	err = cmp.Or(fitsMachine(mode.Footprint.Peak), ExplainMemoryLimit(engine.CheckMemory(mode.Footprint.Peak, int64(c.Memory))))
-	if err == nil && mode.Notice != "" {
-		fmt.Fprintf(e.Err, "note: %s\n", mode.Notice)
+// choosePlan chooses the mode and the kind of key. The prediction needs only the shapes, so a proof that is too large is
+// refused before any work.
+func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int) (driver.Plan, error) {
+	plans := st.Plans(workers, driver.AnyKey, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
+	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+s.ValuesBytes())
+	plan := plans.Choose(int64(c.Memory), host.TotalMemory(), host.AvailableMemory(), granted)
+	need := plan.Footprint.Peak
+	err := cmp.Or(fitsMachine(need), ExplainMemoryLimit(engine.CheckMemory(need, int64(c.Memory))), refusal)
+	if err == nil && plan.Notice != "" {
+		fmt.Fprintf(e.Err, "note: %s\n", plan.Notice)
 	}
-	return mode, err
+	return plan, err
 }
 
-func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, f stark.Footprint, o engine.Options, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.Plan, o engine.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -173,7 +176,7 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		}
 	}()
 	defer memory.Catch(&err)
-	tidy, err := engine.Admit(f, int64(c.Memory), false)
+	tidy, err := engine.Admit(plan.Footprint, int64(c.Memory), false)
 	if err != nil {
 		return nil, err
 	}
@@ -190,15 +193,18 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		return traces, nil
 	}
 	watch.Begin(stageRead)
-	traces, err := read()
-	if err != nil {
-		return nil, err
+	if err := st.CheckTraces(definition.TraceFile{Data: file, Size: file.Size}); err != nil { // before the work of the key
+		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
-	key, err := s.KeyFor(driver.Mode{Frugal: o.Frugal}, o.Device)
+	key, err := s.NewKey(plan.Key, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
+	traces, err := read()
+	if err != nil {
+		return nil, err
+	}
 	o.Begin = NotifyAll(tidy, watch.Begin)
 	proof, contradiction := key.Prove(traces, seed, o)
 	if errors.Is(contradiction, engine.ErrCommitment) {

@@ -83,6 +83,13 @@ func (b *budget) endEarly() {
 	})
 }
 
+// capacity is ledger.capacity for the latest measurement of the room.
+func (b *budget) capacity(traces int64) int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.ledger.capacity(b.room, traces)
+}
+
 // willMap announces how much memory a running call needs outside the Go heap from now on.
 func (b *budget) willMap(c *claim, bytes int64) {
 	b.update(func() { c.mapped = bytes })

@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
@@ -34,6 +35,9 @@ type call struct {
 	dev   *device.CPU
 	claim *claim // on the budget; nil if the call has none
 	large bool
+
+	foundKey bool           // the cache had the key when the call last planned its memory
+	leanKey  driver.KeyKind // 0 unless the proof needs a leaner key than Server.usualKey
 
 	early      custom.Early // nil unless an outline has begun the commitment to the traces
 	foundBytes int64        // the buffers that earlier calls had left mapped when that commitment began
@@ -106,12 +110,12 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 // proveOrCheck serves a request on this machine.
 func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
-	r, err := c.reserve(q, q.action != actionCheck && c.usable())
+	r, err := c.reserve(q, driver.Mode{GPU: q.action != actionCheck && c.usable()})
 	if err != nil {
 		return nil, err
 	}
 	c.endEarlyHold() // The reservation includes the commitment.
-	key, st, mode := r.key, r.statement, r.Choice
+	key, st, mode := r.key, r.statement, r.Plan
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}

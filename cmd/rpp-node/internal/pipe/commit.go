@@ -30,7 +30,7 @@ func (c *call) commit(q *request) error {
 		if !s.LacksCommitment() || s.Scheme().Hides() {
 			return demand{}, fmt.Errorf("%w: a set-up needs a definition that has preprocessed columns, lacks their commitment and does not hide", errProtocol)
 		}
-		m := s.KeyMemory(c.compactFrom(), c.dev.Workers())
+		m := s.KeyMemory(c.usualKey(s), c.dev.Workers())
 		d := keyDemand(q.body, m)
 		d.building += 4 * m.Tree // a key keeps at least a quarter of its tree
 		d.modes = []int64{0}
@@ -47,7 +47,7 @@ func (c *call) commit(q *request) error {
 		}
 	}
 	_, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) {
-		key, commitment, err := s.ExportKey(c.compactFrom(), c.dev, write)
+		key, commitment, err := s.ExportKey(c.usualKey(s), c.dev, write)
 		if err != nil {
 			return nil, err
 		}

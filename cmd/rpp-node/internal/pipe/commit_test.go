@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
@@ -87,7 +88,7 @@ func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
 			engine.server.budget.mu.Lock()
 			defer engine.server.budget.mu.Unlock()
 			key := engine.server.budget.ledger.keys[0]
-			if compact := key.bytes < key.value.Circuit().KeyBytes(); compact != c.compact {
+			if compact := key.bytes < proving.KeyBytes(j.sys); compact != c.compact {
 				t.Errorf("the key is compact: %v", compact)
 			}
 		})

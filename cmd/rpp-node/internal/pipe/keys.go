@@ -38,7 +38,7 @@ type keyReader func(s custom.Circuit, size int64) (cachedKey, error)
 
 // acquireWith is acquire for a function that reads the values itself.
 func (c *call) acquireWith(q *request, plan func(custom.Circuit) (demand, error), build keyReader) (grant, error) {
-	id := keyID{blake3.Sum256(q.body), q.valuesChecksum, q.action == actionSubmit}
+	id := keyID{blake3.Sum256(q.body), q.valuesChecksum, q.action == actionSubmit, c.leanKey}
 	c.claim = &claim{id: id, bytes: int64(len(q.body) + 2*len(q.statement))} // the statement is also held decoded
 	grants := c.budget.join(c.claim)
 	for {
@@ -46,7 +46,8 @@ func (c *call) acquireWith(q *request, plan func(custom.Circuit) (demand, error)
 		if err != nil || g.admitted {
 			return g, err
 		}
-		if g.key == nil {
+		c.foundKey = g.key != nil
+		if !c.foundKey {
 			return c.supply(q, grants, plan, build)
 		}
 		d, err := plan(g.key.Circuit())

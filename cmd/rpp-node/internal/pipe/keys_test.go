@@ -97,7 +97,7 @@ func TestCompactKey(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(15, 2, 70, 0, 2, system.Hiding{})
 	roomy, tight := start(t), startWith(t, 100*mib, 0)
-	if driver.PlanKey(j.sys, roomy.server.compactFrom()).Compact != nil || driver.PlanKey(j.sys, tight.server.compactFrom()).Compact == nil {
+	if roomy.server.usualKey(j.circuit()) != driver.KeyOrdinary || tight.server.usualKey(j.circuit()) != driver.KeyCompact {
 		t.Fatal("only the key under the tight limit should be compact")
 	}
 	wrong := *j

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"rpp-node/prover/driver"
 )
 
 const (
@@ -58,6 +60,7 @@ type keyID struct {
 	digest     [32]byte // of the definition's body
 	values     uint64   // the checksum of the preprocessed values, or 0 before version 9
 	forCluster bool
+	lean       driver.KeyKind // 0 for the usual kind of key, which a call cannot know before it has the circuit
 }
 
 // entry is a key in the cache.

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"rpp-node/prover/custom"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/ntt"
@@ -20,15 +21,23 @@ func (c *call) newKey(s custom.Circuit) (cachedKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	if nodes == nil {
-		return s.NewKey(c.compactFrom(), c.dev)
+	if nodes != nil {
+		return s.ImportKey(c.keyKind(s), c.dev, nodes)
 	}
-	return s.ImportKey(c.compactFrom(), c.dev, nodes)
+	key, err := s.NewKey(c.keyKind(s), c.dev)
+	if err != nil {
+		return nil, err
+	}
+	if err := key.CheckValues(c.dev); err != nil { // Wrong values must not stay in the cache.
+		key.Release()
+		return nil, err
+	}
+	return key, nil
 }
 
 // wantedNodes is the number of nodes for which newKey asks the client.
 func (c *call) wantedNodes(s custom.Circuit) int {
-	if c.version < version10 {
+	if c.version < version10 || c.leanKey == driver.KeyDivided {
 		return 0
 	}
 	return s.ImportedNodes()

@@ -19,7 +19,7 @@ func withNodes(j *job) *job {
 func TestKeyFromNodesGivesTheSameProof(t *testing.T) {
 	const limit = 56 << 20
 	ordinary, compact := newJob(6, 3, 0), newJobWithKey(12, 3, 64, 0, 4, system.Hiding{})
-	if driver.PlanKey(compact.sys, limit/4).Compact == nil {
+	if (&Server{LimitBytes: limit}).usualKey(compact.circuit()) != driver.KeyCompact {
 		t.Fatal("the second key is not compact")
 	}
 	for _, j := range []*job{ordinary, compact} {

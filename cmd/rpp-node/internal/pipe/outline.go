@@ -90,7 +90,7 @@ func (c *call) followOutline(h header) error {
 	}
 	dev := device.NewCPU(cmp.Or(o.threads, runtime.GOMAXPROCS(0)))
 	mapped, copied := traceBytes(s, st)
-	peak := st.Choose(dev.Workers(), driver.Mode{}).Footprint.Peak
+	peak := st.Plans(dev.Workers(), driver.KeyOrdinary, driver.Mode{})[0].Footprint.Peak
 	c.holdsEarly = c.budget.holdEarly(peak + mapped + copied)
 	if !c.holdsEarly {
 		return nil

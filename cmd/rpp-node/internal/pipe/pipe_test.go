@@ -16,6 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -89,6 +91,8 @@ type job struct {
 	values []byte
 	nodes  []byte // answer the request for a level of the Merkle tree
 }
+
+func (j *job) circuit() custom.Circuit { return must(decode.Body(definition.EncodeBody(j.sys))) }
 
 func newJob(logRows, width int, constant uint64) *job {
 	return newJobWith(logRows, width, constant, 1, system.Hiding{})

@@ -1,0 +1,100 @@
+package driver
+
+import (
+	"slices"
+
+	"rpp-node/prover/capability"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/stark/footprint"
+)
+
+// Plans lists the ways to make the proof. The commands, the pipe, package p3, a worker's devices and the leader's
+// predictions all choose from this list, so a rule about modes or keys belongs into this file.
+//
+// The wanted split is first, and then the wanted GPU if it supports the circuit. Each further plan is for this CPU alone,
+// and needs less memory than the previous plan. A wish for frugal mode leaves only the least of the frugal plans.
+func (s Shape) Plans(want Mode) Plans {
+	keys := s.keyPlans()
+	var plans Plans
+	var notice string
+	if want.GPU {
+		if err := capability.GPU.Check(capability.Needs(s.Sys)); err != nil {
+			want.GPU = false
+			notice = OnCPU(err.Error())
+		}
+	}
+	if want.Split {
+		plans = append(plans, s.plan(want, keys[0]))
+	}
+	if want.GPU && keys[0].Kind() != KeyCompact { // A GPU reads the whole LDE.
+		plans = append(plans, s.plan(Mode{GPU: true}, keys[0]))
+	}
+	alone := s.cpuPlans(keys)
+	frugal := slices.DeleteFunc(slices.Clone(alone), func(p Plan) bool { return !p.Frugal })
+	if want.Frugal && !want.Split && len(frugal) > 0 {
+		plans = Plans{improving(frugal).Least()}
+	} else {
+		plans = append(plans, improving(alone)...)
+	}
+	for i := range plans {
+		plans[i].Notice = notice
+	}
+	return plans
+}
+
+// cpuPlans lists every mode with every key, the fastest first. Frugal mode costs more time than any key.
+func (s Shape) cpuPlans(keys []KeyPlan) (plans Plans) {
+	for _, m := range []Mode{{}, {Frugal: true}} {
+		for _, k := range keys {
+			plans = append(plans, s.plan(m, k))
+		}
+	}
+	return plans
+}
+
+// improving omits each plan that is slower than another plan without needing less memory.
+func improving(all Plans) Plans {
+	plans := Plans{all[0]}
+	for _, p := range all[1:] {
+		if p.Footprint.Peak < plans.Least().Footprint.Peak {
+			plans = append(plans, p)
+		}
+	}
+	return plans
+}
+
+// keyPlans lists the keys that the shape permits, the fastest first. It is never empty.
+func (s Shape) keyPlans() (keys []KeyPlan) {
+	for _, kind := range []KeyKind{KeyOrdinary, KeyCompact, KeyDivided} {
+		if s.Keys&kind == 0 {
+			continue
+		}
+		if k := PlanKey(s.Sys, kind); k.Kind() == kind {
+			keys = append(keys, k)
+		}
+	}
+	if keys == nil {
+		return []KeyPlan{{Sys: s.Sys}}
+	}
+	return keys
+}
+
+// plan predicts the memory of a mode with a key.
+func (s Shape) plan(m Mode, key KeyPlan) Plan {
+	s.Keys = key.Kind()
+	k := key.Memory(s.Workers)
+	if s.CountsValues || !s.Sys.HasPreprocessed() {
+		return Plan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
+	}
+	// By itself, the footprint knows no compact key, and omits the values that an ordinary key keeps beside their extension.
+	s.moreKeyBytes = k.Bytes() + k.Querying - k.InFootprint
+	if s.Keys != KeyCompact {
+		s.moreKeyBytes = max(0, s.moreKeyBytes)
+	}
+	k.InFootprint += s.moreKeyBytes
+	f := s.Footprint(m)
+	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
+	building := footprint.ProcessBytes + k.Bytes() + k.Building
+	f.Peak = max(f.Peak, s.OtherBytes+max(loading, building))
+	return Plan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
+}

@@ -1,0 +1,86 @@
+//width:any
+
+package driver
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"rpp-node/prover/stark"
+)
+
+// KeyKind says how a proving key holds the preprocessed columns. Kinds can be combined into a set with |.
+type KeyKind uint8
+
+// Each kind is slower than the previous kind. No kind changes the bytes of a proof.
+const (
+	// KeyOrdinary stores the whole LDE and its Merkle tree.
+	KeyOrdinary KeyKind = 1 << iota
+	// KeyCompact stores the LDE only on the quotient domain (see CompactKey). It takes the values out of its system.
+	KeyCompact
+	// KeyDivided stores only the values (see NewDividedKey).
+	KeyDivided
+
+	// AnyKey is for a caller that makes its key after it has chosen a plan.
+	AnyKey = KeyOrdinary | KeyCompact | KeyDivided
+)
+
+// Plan is one way to make a proof.
+type Plan struct {
+	Mode
+	Key KeyKind
+	// Footprint is the memory of a process that makes the key and the proof.
+	Footprint stark.Footprint
+	KeyMemory KeyMemory
+	// Notice tells the user why the proof is not made as it was wanted. It is empty otherwise.
+	Notice string
+}
+
+// Plans is the result of Shape.Plans. It is never empty, and the fastest plan is the first.
+type Plans []Plan
+
+// Least returns the plan without a split that needs the least memory.
+func (p Plans) Least() Plan { return p[len(p)-1] }
+
+// Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
+// fits, the result is the first plan that needs no more than Least, and the caller decides whether to refuse it.
+func (p Plans) Index(limits ...int64) int {
+	room := leastLimit(limits)
+	if i := slices.IndexFunc(p, func(plan Plan) bool { return Fits(plan.Footprint.Peak, room) }); i >= 0 {
+		return i
+	}
+	least := Mebibytes(p.Least().Footprint.Peak) << 20
+	return slices.IndexFunc(p, func(plan Plan) bool { return !plan.Split && Fits(plan.Footprint.Peak, least) })
+}
+
+// Choose returns the plan at Index, with a notice that says what the limits have cost.
+func (p Plans) Choose(limits ...int64) Plan {
+	chosen, room := p[p.Index(limits...)], leastLimit(limits)>>20
+	var notices []string
+	if chosen.Notice != "" {
+		notices = append(notices, chosen.Notice)
+	}
+	if p[0].GPU && !chosen.GPU {
+		notices = append(notices, OnCPU(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
+			Mebibytes(p[0].Footprint.Peak), room)))
+	}
+	normal := p[slices.IndexFunc(p, func(plan Plan) bool { return !plan.GPU && !plan.Split })]
+	if chosen.Frugal && !chosen.Split && !normal.Frugal {
+		notices = append(notices, fmt.Sprintf(
+			"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
+			Mebibytes(normal.Footprint.Peak), room, Mebibytes(chosen.Footprint.Peak)))
+	}
+	chosen.Notice = strings.Join(notices, "; ")
+	return chosen
+}
+
+// leastLimit returns the least limit that is not 0, or 0.
+func leastLimit(limits []int64) (least int64) {
+	for _, limit := range limits {
+		if limit > 0 && (least == 0 || limit < least) {
+			least = limit
+		}
+	}
+	return least
+}
