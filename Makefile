@@ -217,7 +217,9 @@ gate-upgrade-splits: ## upgrade a cluster node by node while it splits proofs, a
 gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicted, and that limits are enforced
 	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate \
 		node-memory ./cluster/worker/child TestNodeMemoryGate \
-		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate
+		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate \
+		entry-memory ./cmd/rpp-node/internal/pipe TestEntryPointsMemoryGate \
+		worker-memory ./cluster/worker/child TestWideKeyMemoryGate
 
 gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, voters must agree, few seeds may waste time, and bursts must not undo a long proof
 	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group)Seeds' \

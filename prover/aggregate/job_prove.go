@@ -8,11 +8,11 @@ import (
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
 )
 
 // Key is the proving key of one program. A device of a cluster holds such keys one by one, so that it
@@ -59,6 +59,11 @@ func (k *Key) Cells() uint64 { return k.prover.set.scheme.layerOf(k.listing).cel
 // options. If the children are not valid, do not give the spec's record, or are refused by the program,
 // the error is a *proving.InvalidWitness.
 func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte, error) {
+	return k.MakeJob(sp, children, o.ForEngine())
+}
+
+// MakeJob is Make for a device of a cluster. Other programs call Make, because the type of the options is not promised.
+func (k *Key) MakeJob(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
 	if err := cmp.Or(required.NonZero("proving key", k), required.NonNil("spec", sp)); err != nil {
 		return nil, err
 	}
@@ -83,13 +88,11 @@ func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte,
 	}
 	job := k.loaded.job(run, o.Device, driver.BuiltIn)
 	job.Admit = func(m driver.Mode) (driver.Tidy, error) {
-		if !m.GPU {
-			o.Accelerator = nil
-		}
-		how, err := o.AdmitTraces(k.loaded.key, []int{k.loaded.logRows}, programBytes+runBytes)
-		return how.Begin, err // it also calls o.Begin
+		f := driver.BuiltInFootprint(job.Key.Sys, []int{k.loaded.logRows}, o.Device.Workers(), m)
+		f.Peak += programBytes + runBytes
+		return engine.Admit(f, o.MemoryLimit, o.KeepMemory)
 	}
-	want.Proof, err = job.Prove(stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator})
+	want.Proof, err = engine.Prove(job, o)
 	if errors.Is(err, driver.ErrFault) || errors.Is(err, shard.ErrWrong) {
 		return nil, fmt.Errorf("%s accepts its children, but the proof is not valid: %w", k.listing.Name, err)
 	}

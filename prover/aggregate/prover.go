@@ -150,7 +150,8 @@ func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
 
 // job describes the proof of a run. The run has succeeded, so its rows need no diagnosis.
 func (l *loaded) job(run *program.Run, dev device.Device, policy driver.Policy) *driver.Job {
-	return &driver.Job{Key: l.key, Policy: policy, Witness: func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }}
+	traces := func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }
+	return &driver.Job{Key: l.key, Policy: policy, Traces: driver.Generated(traces)}
 }
 
 // witness returns a new copy of the trace of a run.

@@ -43,8 +43,6 @@ type Circuit interface {
 	// ZeroStatement returns a statement whose values are all zero, unless the heights allow no proof.
 	ZeroStatement(logHeights []int) (Statement, error)
 
-	// KeyBytes is engine.KeyBytes.
-	KeyBytes() int64
 	// KeyMemory predicts the memory of the key that NewKey makes.
 	KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory
 	// NewKey is engine.BuildKey.
@@ -122,6 +120,8 @@ type Statement interface {
 	TracesSize(file io.ReaderAt) (int64, error)
 	CheckTraces(file TraceFile) error
 	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
+	// OpenTraces returns traces that each attempt reads from the file, so that Key.Prove can also search them for a broken row.
+	OpenTraces(file TraceFile, cpu *CPU) Traces
 	// CommitEarly is for the statement of an outline. It reads the traces and calls driver.CommitEarly.
 	CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error)
 	// TracesOf returns the traces of an early commitment for Key.Prove, unless the commitment does not fit this statement.
@@ -145,8 +145,8 @@ type Key interface {
 	Circuit() Circuit
 	// CheckValues is engine.Key.CheckValues.
 	CheckValues(cpu *CPU) error
-	// Prove is engine.Key.Prove.
-	Prove(t Traces, seed *Seed, o engine.Options) ([]byte, error)
+	// Prove is engine.Order.Make for a plan with the key's kind. The caller has made room for the plan.
+	Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.
 	Diagnose(t Traces, cpu *CPU, stop func() error) error
 	Release()
@@ -154,8 +154,8 @@ type Key interface {
 
 // JobKey is a registered.Key.
 type JobKey interface {
-	Make(sp *spec.Spec, witness []byte, o engine.Options) (*engine.Made, error)
-	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error
+	Make(sp *spec.Spec, witness registered.Witness, o engine.Options) (*engine.Made, error)
+	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness registered.Witness, o engine.Options) error
 	PeakBytes(witness []byte, workers int) int64
 	Bytes() int64
 	Hides() bool

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/format06"
 	"rpp-node/prover/key"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -63,7 +62,11 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	if err != nil {
 		return nil, err
 	}
-	return traces{st: t.st, tables: tables}, nil
+	return traces{driver.Give(tables), t.st}, nil
+}
+
+func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
+	return traces{driver.File{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
@@ -80,14 +83,13 @@ func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
 	if !sameField || !early.Fits(t.s, t.st.LogHeights) {
 		return nil, false
 	}
-	return traces{st: t.st, early: early}, true
+	return traces{early, t.st}, true
 }
 
 // traces is the type of Traces.
 type traces struct {
-	st     *verifier.Statement
-	tables []matrix.Matrix
-	early  *driver.Early // if it is set, it has the tables
+	driver.Traces
+	st *verifier.Statement
 }
 
 // claim implements Claim.

@@ -23,6 +23,7 @@ import (
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -116,7 +117,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 					helping.Go(func() {
 						own := options(new(engine.Group))
 						defer own.Group.Seat.Release()
-						_ = o.key.Help(delayed{there, g.delay}, o.spec, slices.Clone(o.witness), own) // It may be sent away.
+						_ = o.key.Help(delayed{there, g.delay}, o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own) // It may be sent away.
 					})
 				}
 				if steps == g.leavesAt {
@@ -129,7 +130,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 		own := options(&engine.Group{Listener: listener, Helpers: []io.ReadWriteCloser{}})
 		defer own.Group.Seat.Release()
 		var made *proving.Made
-		if made, err = o.key.Make(o.spec, slices.Clone(o.witness), own); err == nil {
+		if made, err = o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own); err == nil {
 			proof = made.File.Proof
 		}
 		journal, _ = own.Group.Seat.Progress()
@@ -161,7 +162,7 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 			g.joinsAt, g.delay = random.IntN(1<<plan.LogShards+12), time.Duration(random.IntN(2)*random.IntN(50)*random.IntN(50))*time.Millisecond
 			g.leavesAt = g.joinsAt + 1 + random.IntN(60)*(1+10*random.IntN(2))
 		}
-		whole := must(o.key.Make(o.spec, slices.Clone(o.witness), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
+		whole := must(o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
 		proof, journal, err := o.proveWith(t, plan, guests)
 		if err != nil || !bytes.Equal(proof, whole.File.Proof) {
 			t.Fatalf("seed %d: with %+v and %+v, the proof differs from the whole proof (%v)", seed, plan, guests, err)

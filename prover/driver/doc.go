@@ -1,8 +1,9 @@
 // Package driver is the policy around the prove function. For one proof, it chooses the mode, uses a GPU
 // and helpers, verifies the result, and decides what is to blame if there is no valid proof.
 //
-//   - Job describes a proof by its key and a source of traces. Job.Prove makes the proof, and Job.Help
-//     takes part in it from another process.
+//   - Job describes a proof by its key and its Traces. Job.Prove makes the proof, and Job.Help takes part in it
+//     from another process.
+//   - Traces is the owner of the traces. It supplies them for each attempt, takes them back, and states their memory.
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
 //   - Shape.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells predicts the work.
 //   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory. The participants of

@@ -81,13 +81,13 @@ func newTeam(t *testing.T, d shapetest.Design, members int) *team {
 }
 
 func (m *team) job(of *member) *Job {
-	j := &Job{Key: m.key, Policy: Tenant, Witness: func(Mode) (*stark.Witness, error) {
+	j := &Job{Key: m.key, Policy: Tenant, Traces: Generated(func(Mode) (*stark.Witness, error) {
 		var traces []matrix.Matrix
 		for _, t := range m.traces {
 			traces = append(traces, matrix.Matrix{Width: t.Width, Values: slices.Clone(t.Values)})
 		}
 		return NewWitness(m.key.Sys, m.design.Statement(), traces, &[mask.SeedBytes]byte{7}), nil
-	}}
+	})}
 	if of != nil {
 		j.Key = cmp.Or(of.key, m.key)
 		j.Shape = m.shape

@@ -9,12 +9,13 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
-// Job is one proof to make. Key and Witness are required. An error from one of its functions ends the
+// Job is one proof to make. Key and Traces are required. An error from one of its functions ends the
 // job, and is returned unchanged.
 type Job struct {
 	Key    *stark.Key
@@ -28,26 +29,19 @@ type Job struct {
 	// then holds only as many rows as MemoryLimit allows.
 	SeatSize func(logShards int) SeatSize
 
-	// Witness returns a new copy of the traces for an attempt, which uses them up.
-	Witness func(Mode) (*stark.Witness, error)
-	// Borrowed says that the traces stay the caller's instead, so that Witness can return them again.
-	// It cannot be combined with a Group.
-	Borrowed bool
-	// SeatBorrows says that the traces of a split lie in the caller's memory, which must not be written to or given back.
-	SeatBorrows bool
-	// Custody, if it is set and in use, keeps the traces of each attempt, so that Witness and Diagnose can take them from there.
-	Custody *Custody
-	// Early, if it is set, has the traces of the only attempt, and has begun their commitment. It must serve the options.
-	Early *Early
+	// Traces owns the traces. It stays the caller's.
+	Traces Traces
+	// Statement is required unless the traces are Generated. Seed is for the masks of a hiding circuit.
+	Statement *verifier.Statement
+	Seed      *[mask.SeedBytes]byte
 	// Admit makes room in the process for an attempt, before its traces exist. A job that needs to see
 	// the traces first has AdmitWitness instead.
 	Admit        func(Mode) (Tidy, error)
 	AdmitWitness func(Mode, *stark.Witness) (Tidy, error)
-	// Diagnose checks a new copy of the traces row by row, and returns nil if they satisfy the circuit.
+	// Diagnose checks the traces row by row, and returns nil if they satisfy the circuit. ErrUsedUp leaves that open.
 	Diagnose func() error
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
-	// before each stage, and between the shards of an open group or a frugal proof, perhaps concurrently. The job
-	// must then have its own Device.
+	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
 	Progress func(done, begun float64)
 }
 
@@ -57,7 +51,7 @@ type Tidy = func(stark.Stage)
 // Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to
 // blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin sees unless the policy is Local.
 func (j *Job) Prove(o stark.Options) ([]byte, error) {
-	if err := cmp.Or(required.NonZero("proving key", j.Key), required.NonNil("witness function", j.Witness)); err != nil {
+	if err := cmp.Or(required.NonZero("proving key", j.Key), required.NonNil("owner of the traces", j.Traces)); err != nil {
 		return nil, err
 	}
 	if o.Device == nil {
@@ -78,7 +72,7 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	}
 	mode := j.choose(want)
 	if want.Split && !mode.Split {
-		j.Custody.recall()
+		j.Traces.Reclaim()
 		j.sendHelpersAway(o.Plan)
 		o = alone
 	}
@@ -116,19 +110,23 @@ type outcome struct {
 
 // attempt proves once, and verifies the proof if verify is set.
 func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
-	if o = inMode(m, o); !m.Split {
-		proof, st, err := j.proveAlone(m, o)
+	meter, o := j.follow(inMode(m, o))
+	if !m.Split {
+		proof, st, err := j.proveAlone(m, meter, o)
 		return j.check(proof, st, err, o, verify)
 	}
 	helpers := j.invite(o.Plan) // they load their traces while this process does
 	defer helpers.Dismiss()
 	fresh := j.Group.Seat.Job == nil // Otherwise its results may rest on the steps of an earlier coordinator.
-	w, tidy, err := j.load(m, o)
+	w, tidy, err := j.loadSeat(m, o)
 	if err != nil {
 		return outcome{}, err
 	}
+	if meter != nil {
+		helpers.Advance = meter.advance
+	}
 	helpers.AssignShards(&j.Group.Seat.Seat, j.Group.Shares)
-	proof, st, err := j.run(helpers.Prove, w, tidy, o)
+	proof, st, err := j.run(helpers.Prove, w, tidy, meter, o)
 	made, err := j.check(proof, st, err, o, verify)
 	made.differ = made.spoiled != nil && helpers.Compare()
 	made.unaided = fresh && helpers.Unaided()
@@ -151,50 +149,71 @@ func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Opt
 }
 
 // proveAlone proves without helpers.
-func (j *Job) proveAlone(m Mode, o stark.Options) ([]byte, *verifier.Statement, error) {
-	w, tidy, err := j.load(m, o)
-	if o.Consume = !j.Borrowed; o.Consume && w != nil {
-		defer PutDeferred(w.Deferred)
-		if err != nil {
-			PutTraces(w.Traces)
-		}
-	}
+func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *verifier.Statement, error) {
+	tidy, err := j.admit(m)
 	if err != nil {
 		return nil, nil, err
 	}
-	if j.Custody.active() {
-		return j.run(j.Custody.prove, w, tidy, o)
+	loan, w, err := j.borrowTraces(m)
+	if err != nil {
+		return nil, nil, err
 	}
-	if j.Early != nil {
-		return j.run(j.Early.prove, w, tidy, o)
+	defer PutDeferred(w.Deferred)
+	if tidy, err = j.admitWitness(m, w, tidy); err != nil {
+		loan.cancel()
+		return nil, nil, err
 	}
-	return j.run(ProveUnchecked, w, tidy, o)
+	prove := loan.prove
+	if prove == nil {
+		prove = ProveUnchecked
+	}
+	o.Consume = loan.Consume
+	return j.run(prove, w, tidy, meter, o)
 }
 
-// load admits an attempt and returns its witness, even if AdmitWitness refuses that witness.
-func (j *Job) load(m Mode, o stark.Options) (w *stark.Witness, tidy Tidy, err error) {
-	tidy = func(stark.Stage) {}
-	if j.Admit != nil {
-		if tidy, err = j.Admit(m); err != nil {
-			return nil, nil, err
-		}
+// loadSeat admits an attempt of a split, and returns the witness in its seat.
+func (j *Job) loadSeat(m Mode, o stark.Options) (*stark.Witness, Tidy, error) {
+	tidy, err := j.admit(m)
+	if err != nil {
+		return nil, nil, err
 	}
-	if m.Split {
-		w, err = j.takeSeatInCustody(o)
-	} else {
-		w, err = j.Witness(m)
+	w, err := j.TakeSeat(o)
+	if err != nil {
+		return nil, nil, err
 	}
-	if err == nil && j.AdmitWitness != nil {
-		tidy, err = j.AdmitWitness(m, w)
-	}
+	tidy, err = j.admitWitness(m, w, tidy)
 	return w, tidy, err
+}
+
+func (j *Job) admit(m Mode) (Tidy, error) {
+	if j.Admit == nil {
+		return func(stark.Stage) {}, nil
+	}
+	return j.Admit(m)
+}
+
+// admitWitness keeps the earlier admission if the job has no AdmitWitness.
+func (j *Job) admitWitness(m Mode, w *stark.Witness, earlier Tidy) (Tidy, error) {
+	if j.AdmitWitness == nil {
+		return earlier, nil
+	}
+	return j.AdmitWitness(m, w)
+}
+
+// borrowTraces asks the owner for the traces of an attempt, and completes them to a witness.
+func (j *Job) borrowTraces(m Mode) (Loan, *stark.Witness, error) {
+	loan, err := j.Traces.Supply(m)
+	if err != nil || loan.witness != nil {
+		return loan, loan.witness, err
+	}
+	return loan, NewWitness(j.Key.Sys, j.Statement, loan.Traces, j.Seed), nil
 }
 
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.
 type proveFunc = func(*stark.Key, *stark.Witness, stark.Options) ([]byte, error)
 
 // run calls the prove function, and returns the proof with the statement that it proves.
-func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
+func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, meter *progress, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
 	defer func() {
 		if cause := recover(); cause == challenger.ErrUnsolvable {
 			err = challenger.ErrUnsolvable
@@ -202,12 +221,11 @@ func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, o stark.Options)
 			panic(cause)
 		}
 	}()
-	var meter *progress
 	begin := o.Begin
 	o.Begin = func(s stark.Stage) {
 		if s == stark.StagePrepare { // the shapes have been checked, and the traces are not yet used up
 			st = &verifier.Statement{LogHeights: LogHeights(w.Traces), Publics: w.Publics, Periodic: w.Periodic, Start: w.Start}
-			meter = j.newProgress(st.LogHeights, o)
+			meter.weigh(j.Key.Sys, st.LogHeights)
 		}
 		meter.begin(s)
 		if tidy(s); begin != nil {

@@ -47,6 +47,13 @@ func (g *fakeGPU) Do(s *shard.Step, at int) (shard.Result, error) {
 	return results[0], g.err
 }
 
+func (g *fakeGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
+	if err := g.part.SetChallenges(c); err != nil {
+		return field.E{}, err
+	}
+	return *g.part.Terminals()[table], nil
+}
+
 func (g *fakeGPU) Release() { g.part.Release() }
 
 // trial is a job with a valid witness, and the faults that it meets.
@@ -81,13 +88,13 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 				}
 			}, c.refusal
 		},
-		Witness: func(m Mode) (*stark.Witness, error) {
+		Traces: Generated(func(m Mode) (*stark.Witness, error) {
 			w, err := valid(m)
 			if len(modes) <= c.brokenLoads {
 				breakCell(w.Traces)
 			}
 			return w, err
-		},
+		}),
 		Diagnose: func() error { return c.diagnosis },
 	}
 	plan := shard.Plan{LogCrown: 1, LogGather: 2}
@@ -112,7 +119,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 		defer helping.Wait()
 		defer here.Close()
 		helping.Go(func() {
-			helper := Job{Key: k, Witness: valid, Group: &Group{Seat: new(Seat), Expanded: c.helper}}
+			helper := Job{Key: k, Traces: Generated(valid), Group: &Group{Seat: new(Seat), Expanded: c.helper}}
 			defer helper.Group.Seat.Release()
 			if err := helper.Help(there, stark.Options{Device: device.NewCPU(1), Plan: plan}); err != nil {
 				t.Errorf("the helper: %v", err)

@@ -14,6 +14,9 @@ type Mode struct {
 	LogShards, Blocks int
 }
 
+// Lean reports whether the attempt holds only a part of each extension.
+func (m Mode) Lean() bool { return m.Frugal || m.Split }
+
 // OnCPU is the notice for a proof that the CPU makes although the user has chosen a GPU.
 func OnCPU(reason string) string { return "the proof is made on the CPU, not on the GPU: " + reason }
 

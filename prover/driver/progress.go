@@ -3,8 +3,6 @@ package driver
 import (
 	"math"
 
-	"rpp-node/prover/device"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
@@ -60,31 +58,36 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 
 // progress converts the stages and the shards of one attempt into fractions of its work. A nil progress reports nothing.
 type progress struct {
-	report func(done, begun float64)
-	stages []stageCost
-	total  float64
+	report     func(done, begun float64)
+	recomputes bool
+	stages     []stageCost
+	total      float64
 	// The costs of the earlier stages, and of the present stage.
 	earlier, present float64
 }
 
-// newProgress returns nil if nobody follows the job.
-func (j *Job) newProgress(logHeights []int, o stark.Options) *progress {
+// follow returns the progress of an attempt, or nil if nobody follows the job. It also returns the options through which
+// the participant reports its shards.
+func (j *Job) follow(o stark.Options) (*progress, stark.Options) {
 	if j.Progress == nil {
-		return nil
+		return nil, o
 	}
-	p := &progress{report: j.Progress, stages: stageCosts(j.Key.Sys, logHeights, j.recomputes(o))}
-	for _, s := range p.stages {
-		p.total += s.cost
+	p := &progress{report: j.Progress, recomputes: j.recomputes(o)}
+	if p.recomputes { // Only then do all shards of a request take equally long.
+		o.Progress = p.advance
 	}
-	if j.Group != nil && j.Group.Seat.Listener != nil {
-		j.Group.Seat.Listener.Advance = p.advance
+	return p, o
+}
+
+// weigh learns the heights, before the first stage begins.
+func (p *progress) weigh(s *system.System, logHeights []int) {
+	if p == nil {
+		return
 	}
-	if cpu, ok := o.Device.(*device.CPU); ok && cpu != nil && j.recomputes(o) { // Only then do all shards of a request take equally long.
-		if _, recorded := hidden.Of(cpu).(device.Recorder); !recorded {
-			hidden.Set(cpu, p.advance)
-		}
+	p.stages = stageCosts(s, logHeights, p.recomputes)
+	for _, stage := range p.stages {
+		p.total += stage.cost
 	}
-	return p
 }
 
 // recomputes reports whether the attempt begins with too little memory for all its rows.

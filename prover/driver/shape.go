@@ -15,13 +15,7 @@ type Shape struct {
 	Statement  *verifier.Statement
 	Workers    int
 	OtherBytes int64 // the memory that the process needs beside the proof
-	// BorrowsTraces says that a participant of a split reads the traces from memory that OtherBytes includes.
-	BorrowsTraces bool
-	// HandoverBytes is the size of a witness that a split or frugal proof takes over, and that other proofs keep beside
-	// their own memory. OtherBytes does not include it.
-	HandoverBytes int64
-	// FreesLate says that such a witness is freed only when all of it has been copied.
-	FreesLate bool
+	Traces     TraceMemory
 	// Keys are the kinds of key that Plans may use, which is only one kind if the key exists. The zero value is
 	// KeyOrdinary. The other methods predict a divided key for KeyDivided, and otherwise an ordinary key.
 	Keys KeyKind
@@ -63,7 +57,7 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 	if m.Frugal {
 		f.Peak = max(f.Peak, s.loadingBytes())
 	} else {
-		f.Peak += s.HandoverBytes
+		f.Peak += s.Traces.HeldBytes
 	}
 	if m.GPU {
 		values := s.takeoverBytes()
@@ -79,7 +73,7 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 func (s Shape) SeatSize(logShards int) SeatSize {
 	z := s.proof().Seat(logShards)
 	extended, heap := s.extraBytes(true)
-	if z.Other += extended + heap + s.OtherBytes; s.BorrowsTraces {
+	if z.Other += extended + heap + s.OtherBytes; s.Traces.InPlace {
 		z.Traces = 0
 	}
 	z.Mapped += s.panelBytes()
@@ -89,15 +83,15 @@ func (s Shape) SeatSize(logShards int) SeatSize {
 
 // loadingBytes is the memory of the process while it takes a witness over, if that can be its peak.
 func (s Shape) loadingBytes() int64 {
-	if !s.FreesLate {
+	if !s.Traces.FreesLate {
 		return 0
 	}
-	return footprint.SeatProcessBytes + s.OtherBytes + 2*s.HandoverBytes
+	return footprint.SeatProcessBytes + s.OtherBytes + 2*s.Traces.HeldBytes
 }
 
 // panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
 func (s Shape) panelBytes() (most int64) {
-	if s.HandoverBytes == 0 {
+	if s.Traces.HeldBytes == 0 {
 		return 0
 	}
 	for i, h := range s.Statement.LogHeights {
@@ -130,7 +124,7 @@ func (s Shape) extraBytes(split bool) (extended, heap int64) {
 // values if it has to finish the proof of a GPU.
 func (s Shape) takeoverBytes() (n int64) {
 	for _, r := range s.Sys.Rounds(s.Statement.LogHeights) {
-		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by BaseFootprint
+		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by baseFootprint
 			continue
 		}
 		for _, m := range r.Mats {
@@ -143,11 +137,18 @@ func (s Shape) takeoverBytes() (n int64) {
 	return n
 }
 
-// BaseFootprint predicts the memory that the proof of any circuit takes, if its traces lie outside the Go heap.
-func BaseFootprint(k *stark.Key, logHeights []int, workers int, m Mode) stark.Footprint {
-	return baseFootprint(footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}, m)
+// builtInWitnessBytes is what the witness of a built-in circuit takes, as it came and as it was read, with what its traces
+// are made from.
+const builtInWitnessBytes = 22 << 20
+
+// BuiltInFootprint predicts the memory of a built-in circuit's proof, whose traces lie outside the Go heap.
+func BuiltInFootprint(s *system.System, logHeights []int, workers int, m Mode) stark.Footprint {
+	f := baseFootprint(footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}, m)
+	f.Peak += builtInWitnessBytes
+	return f
 }
 
+// baseFootprint predicts the memory that the proof of any circuit takes.
 func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	if m.Split {
 		return seatFootprint(m, p.Seat(m.LogShards))
@@ -169,9 +170,11 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	return f
 }
 
-// SeatSizeOf predicts the memory of a participant with an ordinary key, if the proof has 2^logShards shards.
-func SeatSizeOf(s *system.System, logHeights []int, workers, logShards int) SeatSize {
-	return footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}.Seat(logShards)
+// BuiltInSeatSize predicts the memory of a participant in a built-in circuit's proof with 2^logShards shards.
+func BuiltInSeatSize(s *system.System, logHeights []int, workers, logShards int) SeatSize {
+	z := footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}.Seat(logShards)
+	z.Other += builtInWitnessBytes
+	return z
 }
 
 func seatFootprint(m Mode, z SeatSize) stark.Footprint {

@@ -1,11 +1,11 @@
-// Package engine proves users' own circuits. The Rust crate's pipe, the commands, a worker's devices and package p3
-// all call it, and it calls package driver. It knows nothing of the built-in families.
+// Package engine is the one call between a caller and package driver. The Rust crate's pipe, the commands, a worker's devices
+// and package p3 all prove through it. It knows nothing of the built-in families.
 //
-//   - Key holds the commitment to a circuit's preprocessed columns. It proves on the user's own machine, and finds
-//     the row that makes a trace invalid.
-//   - Order is a proof as a job of a cluster, with a memory limit, a group and the assignment of blame.
-//   - Options are the same for the 31-bit fields and for Goldilocks.
+//   - Options are the same for every kind of circuit, and for the 31-bit fields and Goldilocks. Prove and Help apply them to a job.
+//   - Key holds the commitment to a circuit's preprocessed columns. BuildKey makes the kind of key that a plan names.
+//   - Order is the proof of a user's circuit. It admits the proof or follows the caller's plan, gets the traces from their
+//     owner, proves, and finds the row that makes a trace invalid.
 //
-// This package is not promised, but package proving has promised aliases of its errors and results. It uses no
-// clock and no files, and no goroutine outlives a call. An Order and Admit set the heap limit of the whole process.
+// This package is not promised, but package proving has promised aliases of its errors and results. It uses no clock and no
+// files, and no goroutine outlives a call. Admit and an Order without a plan set the heap limit of the whole process.
 package engine

@@ -7,11 +7,8 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
 
 // Key proves statements about one circuit. It is safe for concurrent use.
@@ -123,31 +120,4 @@ func (k *Key) SystemWithValues(dev device.Device) *system.System {
 		return k.compact.WithValues(dev)
 	}
 	return k.Sys
-}
-
-// Prove returns the encoded proof of a statement, under the policy driver.Local. With o.Consume, it uses the traces up, also
-// when it fails. Otherwise it leaves them unchanged. For invalid traces, the error wraps stark.ErrContradiction.
-// A hiding circuit needs a secret random seed, from which its masks are derived.
-func (k *Key) Prove(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	defer k.Shrink() // KeyMemory does not count the cosets.
-	w := driver.NewWitness(k.Sys, st, traces, seed)
-	job := driver.Job{Key: k.Key, Policy: driver.Local, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
-	job.Borrowed = !o.Consume || o.Accelerator != nil // After a GPU's failure, the CPU needs the same traces.
-	if job.Borrowed && o.Consume {
-		defer driver.PutTraces(traces)
-	}
-	return job.Prove(o)
-}
-
-// ProveEarly is Prove for the traces of an early commitment that fits the key and the statement. It releases the commitment.
-func (k *Key) ProveEarly(st *verifier.Statement, early *driver.Early, o stark.Options) ([]byte, error) {
-	defer k.Shrink()
-	defer early.Release()
-	if !early.Serves(o) {
-		o.Consume = true
-		return k.Prove(st, early.Undo(), nil, o)
-	}
-	w := driver.NewWitness(k.Sys, st, early.Traces, nil)
-	job := driver.Job{Key: k.Key, Policy: driver.Local, Early: early, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
-	return job.Prove(o)
 }

@@ -7,13 +7,12 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 )
 
-// Options say how a proof is made. No option changes its bytes.
+// Options say how a proof of any kind of circuit is made. No option changes its bytes.
 type Options struct {
 	Device      *device.CPU
 	Accelerator shard.Accelerator // Goldilocks never uses it.
@@ -24,21 +23,22 @@ type Options struct {
 	// Stop, if set, is called before every step. An error from it ends the proof.
 	Stop func() error
 
-	// The remaining options apply only to the jobs of a cluster.
+	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
+	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
+	Progress func(done, begun float64)
+
+	// The remaining options do not apply to an Order that has a plan.
 
 	// MemoryLimit refuses a proof that needs more bytes, and keeps the process below that size. 0 means no limit.
 	MemoryLimit int64
 	// KeepMemory keeps the buffers that the next proof can use, within MemoryLimit.
 	KeepMemory bool
-	// Progress, if set, is driver.Job.Progress.
-	Progress func(done, begun float64)
 	// Group is nil unless the proof is split.
 	Group *Group
-	// DigestChecked says that the witness is known to have the digest in the job's spec.
-	DigestChecked bool
-	// Handover, if set, holds the checked witness, which a split or frugal proof then takes over.
-	Handover *handover.Witness
 }
+
+// StageCheck begins when an Order that has a plan searches its traces for a broken row.
+const StageCheck stark.Stage = "check"
 
 // Group is one participant's view of a split proof. Every participant has the witness.
 type Group struct {
@@ -58,7 +58,7 @@ type Group struct {
 
 // Seat holds a participant's data of one proof, for any field and any kind of circuit. The zero value is an empty seat.
 type Seat struct {
-	// Held is set by the prover that takes the seat. For a user's circuit, it is a *Participant.
+	// Held is the *Participant of the field whose proof has taken the seat.
 	Held interface {
 		Journal() []split.Entry
 		Made() shard.Work

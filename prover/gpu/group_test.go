@@ -10,12 +10,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shapetest"
-	"rpp-node/prover/stark"
 )
 
 // team is a group in which the participant at one place has the GPU.
@@ -93,7 +93,8 @@ func testDividedKey(t *testing.T, d *Device, design shapetest.Design, want []byt
 	must(t, err)
 	defer key.Release()
 	traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
-	got, err := key.Prove(design.Statement(), traces, &[32]byte{7}, stark.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
+	order := engine.Order{Key: key, Statement: design.Statement(), Traces: driver.Lent(traces), Seed: &[32]byte{7}, Plan: &driver.Plan{Mode: driver.Mode{GPU: true}}}
+	got, err := order.Make(engine.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
 	if !bytes.Equal(got, want) {
 		t.Errorf("%v: the proof with a divided key differs: %v", design, err)
 	}

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"rpp-node/prover/internal/misuse"
 )
 
 // readyWords is how much Ready brings in at a time: whole huge pages.
@@ -182,6 +184,8 @@ func Put(b []uint32) {
 	if r, ok := pool.used[first]; ok {
 		delete(pool.used, first)
 		pool.free = append(pool.free, r)
+	} else if slices.ContainsFunc(pool.free, func(r region) bool { return unsafe.SliceData(r.words) == first }) {
+		misuse.RepeatedPuts.Add(1)
 	}
 }
 

@@ -1,16 +1,22 @@
 package p3_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"sync"
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/testenv"
 )
 
 // fixedTable returns a table whose key has memory outside the Go heap, and its only valid trace.
@@ -71,5 +77,32 @@ func TestBufferThatIsRefusedDuringAProofIsAnError(t *testing.T) {
 	ctx := interrupting{t.Context(), func() { memory.Get(1 << 58) }}
 	if _, err := c.Prove(ctx, heights(5), permutationTraces(f, 32)...); !errors.Is(err, p3.ErrMemory) {
 		t.Error(err)
+	}
+}
+
+// Each limit is too low for the previous plan. The first gives the ordinary key and the normal mode.
+func TestEveryPlanGivesTheSameProofAndTheSameErrors(t *testing.T) {
+	testenv.Long(t)
+	shape := shapetest.Copy{LogRows: 13, Width: 8, PrepWidth: 96, LogBlowup: 3}
+	c := plantest.Case{Copy: shape, Sys: shape.Body(t), Workers: 2}
+	var want p3.Files
+	var wantProof []byte
+	for i, p := range c.Plans(driver.KeyOrdinary | driver.KeyDivided) {
+		limit := driver.Mebibytes(p.Footprint.Peak) << 20
+		circuit := must(p3.Compile(p3.Config{Hash: merkle.Keccak, FRI: shape.FRI(), Floor: -1, Threads: 2, MemoryLimit: limit}, shape.Builder()))
+		st, trace := *shape.Statement(), shape.Trace()
+		proof, files := must(circuit.Prove(t.Context(), st, trace)), must(circuit.Export(st))
+		if i == 0 {
+			want, wantProof = files, proof
+		}
+		if !bytes.Equal(proof, wantProof) || !bytes.Equal(files.Definition, want.Definition) {
+			t.Errorf("plan %d gives another proof or another definition", i)
+		}
+		trace.Row(77)[3] = 0
+		_, err := circuit.Prove(t.Context(), st, trace)
+		if broken, ok := errors.AsType[*air.ConstraintError](err); !ok || broken.Row != 77 {
+			t.Errorf("plan %d: %v", i, err)
+		}
+		circuit.Close()
 	}
 }

@@ -1,7 +1,6 @@
 package p3
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,7 +13,6 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 )
 
 // BusError names a bus that is not balanced, and the table and the row of an unbalanced message.
@@ -62,19 +60,17 @@ func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.Plan, st
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	blinded := c.blindTraces(traces)
-	proof, err := key.Prove(st, blinded, &seed, stark.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Frugal: p.Frugal, Stop: ctx.Err})
-	if !errors.Is(err, stark.ErrContradiction) {
-		return proof, err
+	var searched bool
+	order := engine.Order{Key: key, Statement: st, Traces: driver.Lent(c.blindTraces(traces)), Seed: &seed, Plan: &p}
+	order.Explain = func() error {
+		searched = true
+		return c.locate(ctx, st, traces)
 	}
-	reason := c.locate(ctx, st, traces)
-	if reason == nil { // The traces are valid, so the circuit is at fault.
-		reason = cmp.Or(engine.Diagnose(key.Sys, st, blinded, ctx.Err), err)
+	proof, err := order.Make(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
+	if searched && c.unprovable != nil && ctx.Err() == nil {
+		return nil, fmt.Errorf("%w; a possible cause is an %w", err, c.unprovable)
 	}
-	if c.unprovable != nil && ctx.Err() == nil {
-		return nil, fmt.Errorf("%w; a possible cause is an %w", reason, c.unprovable)
-	}
-	return nil, reason
+	return proof, err
 }
 
 // locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,

@@ -32,8 +32,6 @@ func NewCustom(s *system.System, dev device.Device) (*Custom, error) {
 	return &Custom{k.Key}, nil
 }
 
-func (c *Custom) engineKey() *engine.Key { return &engine.Key{Key: c.Key} }
-
 // checkArguments refuses a missing key or statement.
 func (c *Custom) checkArguments(st *verifier.Statement) error {
 	if err := required.NonNil("proving key", c); err != nil {
@@ -112,6 +110,7 @@ func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, se
 		driver.PutTraces(traces)
 		return nil, err
 	}
-	o.Consume = true
-	return c.engineKey().Prove(st, traces, seed, o)
+	job := driver.Job{Key: c.Key, Policy: driver.Local, Traces: driver.Give(traces), Statement: st, Seed: seed}
+	defer job.Traces.Release()
+	return job.Prove(o)
 }

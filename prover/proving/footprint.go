@@ -4,21 +4,11 @@ import (
 	"slices"
 
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
-
-// witnessBytes is what a witness takes, as it came and as it was read, with what its traces
-// are made from.
-const witnessBytes = 22 << 20
-
-// footprint predicts the memory of a family's proof: its traces lie outside the Go heap.
-func footprint(pk *stark.Key, heights []int, workers int, m driver.Mode) stark.Footprint {
-	f := driver.BaseFootprint(pk, heights, workers, m)
-	f.Peak += witnessBytes
-	return f
-}
 
 // SeatBytes bounds the memory of a participant that holds all shards of a proof that takes so much alone.
 // With Options.MemoryLimit, a participant can do with less.
@@ -26,9 +16,7 @@ func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone,
 
 // seatSize predicts the memory of a participant in any proof of a variant with these possible heights.
 func seatSize(s *system.System, heights [][]int, workers, logShards int) driver.SeatSize {
-	z := driver.SeatSizeOf(s, tallest(heights), workers, logShards)
-	z.Other += witnessBytes
-	return z
+	return driver.BuiltInSeatSize(s, tallest(heights), workers, logShards)
 }
 
 // tallest returns each table's greatest log height among those that a variant may have.
@@ -45,7 +33,7 @@ func tallest(heights [][]int) []int {
 // PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
 // Go heap as those of the families do.
 func PeakBytes(s *system.System, heights []int, workers int) int64 {
-	return footprint(&stark.Key{Sys: s}, heights, workers, driver.Mode{}).Peak
+	return driver.BuiltInFootprint(s, heights, workers, driver.Mode{}).Peak
 }
 
 // AdmitTraces makes room for such a proof and for otherBytes beside it, and returns the options with
@@ -54,10 +42,10 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 	if err := required.NonZero("proving key", pk); err != nil {
 		return stark.Options{}, err
 	}
-	f := footprint(pk, heights, o.Device.Workers(), driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
+	f := driver.BuiltInFootprint(pk.Sys, heights, o.Device.Workers(), driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
 	f.Peak += otherBytes
-	tidy, err := o.admit(f)
-	how := o.prover()
+	tidy, err := engine.Admit(f, o.MemoryLimit, o.KeepMemory)
+	how := engine.ProverOptions(o.ForEngine())
 	how.Begin = func(s stark.Stage) {
 		if tidy(s); o.Begin != nil {
 			o.Begin(s)
@@ -68,14 +56,14 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 
 // fitsAny refuses, before a witness is expanded, what would not fit the limit at any of
 // the heights that its variant may have.
-func (o *Options) fitsAny(pk *stark.Key, heights [][]int, m driver.Mode) error {
+func fitsAny(pk *stark.Key, heights [][]int, m driver.Mode, o engine.Options) error {
 	if o.MemoryLimit == 0 {
 		return nil
 	}
 	var err error
 	m.LogShards, m.Blocks = min(pk.Sys.FRI.LogBlowup, driver.MaxLogShards), 1 // the least that a split needs
 	for _, h := range heights {
-		if err = CheckMemory(footprint(pk, h, o.Device.Workers(), m).Peak, o.MemoryLimit); err == nil {
+		if err = CheckMemory(driver.BuiltInFootprint(pk.Sys, h, o.Device.Workers(), m).Peak, o.MemoryLimit); err == nil {
 			return nil
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/split"
@@ -24,10 +24,8 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 	if err != nil {
 		return err
 	}
-	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Split: true}); err != nil {
-		return err
-	}
-	return p.job(k, s.group(sp.Fingerprint, sp.ChainID, &o), &o).Help(stream, o.prover())
+	order := familyOrder{keys: k, witness: p, group: s.group(sp.Fingerprint, sp.ChainID, &o)}
+	return order.help(stream, o.ForEngine())
 }
 
 // Help takes part in the proofs under these keys that the other end of a stream conducts, until it
@@ -53,7 +51,8 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 			p, err = p.For(k.VK)
 		}
 		if err == nil {
-			_, err = p.job(k, g, &Options{Device: dev}).TakeSeat(stark.Options{Device: dev, Plan: in.Plan})
+			order := familyOrder{keys: k, witness: p, group: g}
+			_, err = order.job(engine.Options{Device: dev}).TakeSeat(stark.Options{Device: dev, Plan: in.Plan})
 		}
 		if err == nil {
 			err = g.Seat.Serve(link, nil, nil)

@@ -2,20 +2,16 @@ package proving
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"slices"
+	"io"
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/container"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 )
@@ -84,72 +80,32 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if err != nil {
 		return nil, err
 	}
-	f := &container.File{
-		Family: k.VK.Family, Variant: k.VK.Variant, Profile: k.VK.Profile.Name, Hash: k.VK.Hash.String(), Field: k.VK.Field,
-		ChainID: chainID, Fingerprint: k.VK.Fingerprint(),
-	}
-	group, release := o.group(f.Fingerprint, chainID)
+	group, release := o.group(k.VK.Fingerprint(), chainID)
 	defer release()
-	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: group != nil}); err != nil {
-		return nil, err
-	}
-	if o.Frugal && o.Accelerator != nil {
-		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
-	}
 	if group != nil && !o.HelpersHaveWitness {
 		group.Invitation.Witness = p.Witness.Binary()
 	}
-	made, job := &Made{File: f}, p.job(k, group, &o)
-	admit := job.AdmitWitness
-	job.AdmitWitness = func(m driver.Mode, w *stark.Witness) (driver.Tidy, error) {
-		if f.LogHeights == nil { // a second attempt has the same statement
-			if err := p.describe(made, k, w, want, &o); err != nil {
-				return nil, err
-			}
-		}
-		return admit(m, w)
-	}
-	if f.Proof, err = job.Prove(o.prover()); err != nil {
+	order := familyOrder{keys: k, witness: p, group: group, chainID: chainID, publics: want, floor: o.Floor, checked: o.Checked}
+	return order.make(o.ForEngine())
+}
+
+// MakeJob is Make for a device of a cluster, whose helpers have the witness. Other programs call Make, because the type of
+// the options is not promised.
+func (k *Keys) MakeJob(s *spec.Spec, witness []byte, o engine.Options) (*Made, error) {
+	p, err := prepareFor(k, s, witness, o.Device)
+	if err != nil {
 		return nil, err
 	}
-	return made, nil
+	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(o.Group, s), chainID: s.ChainID, publics: s.Publics}
+	return order.make(o)
 }
 
-// job describes the proof to the driver. The heights, and so the memory, are known only from the traces.
-func (p *Prepared) job(k *Keys, g *driver.Group, o *Options) *driver.Job {
-	return &driver.Job{
-		Key: k.PK, Policy: driver.BuiltIn, Group: g, MemoryLimit: o.MemoryLimit,
-		SeatSize: func(logShards int) driver.SeatSize {
-			return seatSize(k.PK.Sys, p.Variant.Heights, o.Device.Workers(), logShards)
-		},
-		Witness: func(m driver.Mode) (*stark.Witness, error) {
-			return p.expand(k, o.Device, m.GPU && !m.Split && shard.FillsPermutations(o.Accelerator, k.PK.Sys.Ext.Base))
-		},
-		AdmitWitness: func(m driver.Mode, w *stark.Witness) (driver.Tidy, error) {
-			return o.admit(footprint(k.PK, driver.LogHeights(w.Traces), o.Device.Workers(), m))
-		},
-		Diagnose: func() error { return p.diagnose(k.PK.Sys.Circuit) },
+// HelpJob takes part in the proof for which the other end of the stream runs MakeJob. Other programs call Seat.Help.
+func (k *Keys) HelpJob(stream io.ReadWriteCloser, s *spec.Spec, witness []byte, o engine.Options) error {
+	p, err := prepareFor(k, s, witness, o.Device)
+	if err != nil {
+		return err
 	}
-}
-
-// describe checks the statement and the security of the expanded witness, and records both in made.
-func (p *Prepared) describe(made *Made, k *Keys, w *stark.Witness, want [][]field.Elem, o *Options) (err error) {
-	if want != nil && !slices.EqualFunc(w.Publics, want, slices.Equal) {
-		if err := p.diagnose(k.PK.Sys.Circuit); err != nil {
-			return err
-		}
-		return &InvalidWitness{Err: fmt.Errorf("witness: its public values differ from those in the spec")}
-	}
-	f := made.File
-	if err := p.Variant.CheckPublics(w.Publics, f.ChainID); err != nil {
-		return &InvalidWitness{Err: fmt.Errorf("witness: %w", err)}
-	}
-	f.LogHeights, f.Publics = driver.LogHeights(w.Traces), w.Publics
-	for _, t := range w.Traces {
-		made.Cells += uint64(len(t.Values))
-	}
-	if made.Report, err = acceptable(k.VK, k.PK.Sys, f.LogHeights, o.Floor); err == nil && o.Checked != nil {
-		o.Checked(made.Report)
-	}
-	return err
+	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(o.Group, s)}
+	return order.help(stream, o)
 }

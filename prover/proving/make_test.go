@@ -204,7 +204,7 @@ func TestPredictor(t *testing.T) {
 	}
 	var fromKey int64
 	for _, h := range f.keys.VK.Heights {
-		fromKey = max(fromKey, footprint(f.keys.PK, h, 1, driver.Mode{}).Peak)
+		fromKey = max(fromKey, driver.BuiltInFootprint(f.keys.PK.Sys, h, 1, driver.Mode{}).Peak)
 	}
 	if small.PeakBytes != fromKey {
 		t.Errorf("%d bytes without a key, %d with it", small.PeakBytes, fromKey)

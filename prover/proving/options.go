@@ -48,21 +48,17 @@ type Options struct {
 	Checked func(soundness.Report)
 	// Begin, if set, is told when a stage begins.
 	Begin func(stark.Stage)
+	// Progress, if set, gets the fractions of the proof's work that are done, and that are done or under way. It is called
+	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
+	Progress func(done, begun float64)
+	// Stop, if set, is called before every step. An error from it ends the proof with that error.
+	Stop func() error
 }
 
-// prover returns the options of the prove function.
-func (o *Options) prover() stark.Options {
-	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: o.Begin}
-}
-
-func (o *Options) admit(f stark.Footprint) (begin func(stark.Stage), err error) {
-	return engine.Admit(f, o.MemoryLimit, o.KeepMemory)
-}
-
-// forEngine returns the options of an order, without its group.
-func (o *Options) forEngine() engine.Options {
+// ForEngine converts the options for the packages of this module. Their group is converted separately.
+func (o *Options) ForEngine() engine.Options {
 	return engine.Options{
 		Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
-		MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory, Begin: o.Begin,
+		Begin: o.Begin, Stop: o.Stop, Progress: o.Progress, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory,
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
@@ -39,7 +40,7 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	}
 	group, release := o.group(r.Spec.Fingerprint, r.Spec.ChainID)
 	defer release()
-	return r.forEngine(group).Make(o.forEngine())
+	return r.forEngine(group, o.Device).Make(o.ForEngine())
 }
 
 // Help is Seat.Help for an order. The other end of the stream runs Make.
@@ -47,7 +48,7 @@ func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
 	if err := cmp.Or(r.check(), required.NonNil("seat", s), required.NonNil("stream", stream)); err != nil {
 		return err
 	}
-	return r.forEngine(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o)).Help(stream, o.forEngine())
+	return r.forEngine(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o), o.Device).Help(stream, o.ForEngine())
 }
 
 // check refuses an order that lacks a required field.
@@ -55,9 +56,10 @@ func (r *Order) check() error {
 	return cmp.Or(r.Key.checkArguments(r.Statement), required.NonZero("statement", r.Statement), required.NonNil("spec", r.Spec))
 }
 
-func (r *Order) forEngine(g *driver.Group) *engine.Order {
+func (r *Order) forEngine(g *driver.Group, dev *device.CPU) *engine.Order {
+	file := driver.File{Source: r.Traces, Sys: r.Key.Sys, LogHeights: r.Statement.LogHeights, Each: dev.For, Mapped: r.Spec.Attached}
 	return &engine.Order{
-		Key: r.Key.engineKey(), Spec: r.Spec, Statement: r.Statement, Traces: r.Traces, TracesInMemory: r.TracesInMemory,
+		Key: &engine.Key{Key: r.Key.Key}, Statement: r.Statement, Traces: file.Sharing(r.TracesInMemory, g),
 		Seed: r.Seed, OtherBytes: r.OtherBytes, Group: g,
 	}
 }

@@ -22,26 +22,22 @@ type Seat struct {
 	// Expanded, if set, is shown the traces before anything is made of them.
 	Expanded func([]matrix.Matrix)
 
-	//lint:ignore U1000 The package driver reaches it through a promoted method.
-	holder
+	seat driver.Seat
 }
-
-// holder keeps the name of the embedded field unexported.
-type holder = driver.Holder
 
 // Journal lists the results so far, in order. Two participants of one proof and plan who give
 // different results for one step and shard can't both be right.
-func (s *Seat) Journal() []Entry { return driver.SeatOf(s).Journal }
+func (s *Seat) Journal() []Entry { return s.seat.Journal }
 
 // Made is the work so far.
-func (s *Seat) Made() shard.Work { return driver.SeatOf(s).Made() }
+func (s *Seat) Made() shard.Work { return s.seat.Made() }
 
 // Release gives the buffers back, and leaves an empty seat.
-func (s *Seat) Release() { driver.SeatOf(s).Release() }
+func (s *Seat) Release() { s.seat.Release() }
 
 // group returns a group without helpers, in which this process has the seat.
 func (s *Seat) group(fingerprint [32]byte, chainID uint64, o *Options) *driver.Group {
-	g := &driver.Group{Seat: driver.SeatOf(s), Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
+	g := &driver.Group{Seat: &s.seat, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
 	if o.Relay != nil {
 		g.Relay = &split.Link{Stream: o.Relay}
 	}

@@ -64,13 +64,11 @@ func TestZeroDevicesProveACircuit(t *testing.T) {
 	st := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}
 	seed := &[mask.SeedBytes]byte{1}
 	traces := func() []matrix.Matrix { return []matrix.Matrix{matrix.GetZero(1<<logRows, width)} }
-	want, err := c.ProveWithSeed(st, traces(), seed, new(options()).prover())
+	want, err := c.ProveWithSeed(st, traces(), seed, stark.Options{Device: options().Device, Plan: options().Plan})
 	if err != nil {
 		t.Fatal(err)
 	}
-	job := driver.Job{Key: c.Key, Policy: driver.Tenant, Witness: func(driver.Mode) (*stark.Witness, error) {
-		return driver.NewWitness(c.Sys, st, traces(), seed), nil
-	}}
+	job := driver.Job{Key: c.Key, Policy: driver.Tenant, Traces: driver.Lent(traces()), Statement: st, Seed: seed}
 	for name, dev := range map[string]device.Device{"no device": nil, "nil CPU": (*device.CPU)(nil), "zero CPU": new(device.CPU)} {
 		if dev != nil && dev.Workers() != runtime.GOMAXPROCS(0) {
 			t.Errorf("%s: %d workers, want one for each core", name, dev.Workers())

@@ -10,11 +10,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 )
 
 // readOnly copies a blob into memory that cannot be written.
@@ -44,12 +42,12 @@ func TestAttachedJobsGiveTheProofsOfLocalMode(t *testing.T) {
 				t.Errorf("PrepareStored and Prepare give different jobs (%v)", err)
 			}
 			o := options()
-			o.DigestChecked = true
-			made := must(stored.key.Make(sp, readOnly(t, stored.witness), o))
+			made := must(stored.key.Make(sp, Witness{Bytes: readOnly(t, stored.witness), Checked: true}, o))
 			if err := Verify(stored.sys, sp, made.File.Encode()); err != nil {
 				t.Error(err)
 			}
-			want := must(stored.key.key.Prove(&sc.statement, sc.traces, &sc.seed, stark.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()}))
+			local := engine.Order{Key: stored.key.key, Statement: &sc.statement, Traces: driver.Lent(sc.traces), Seed: &sc.seed, Plan: new(driver.Plan)}
+			want := must(local.Make(options()))
 			if !bytes.Equal(made.File.Proof, want) {
 				t.Error("the proof differs from that of local mode")
 			}

@@ -105,7 +105,8 @@ func KeptBytes(witnessBytes int64) int64 { return witnessBytes + previousBytes(w
 // that it may lie in the heap.
 func shapeOf(s *system.System, in *outline, workers int) driver.Shape {
 	shape := driver.Shape{
-		Sys: s, Statement: in.statement, Workers: workers, Keys: driver.ClusterKey(s), CountsValues: true, HandoverBytes: in.witnessBytes,
+		Sys: s, Statement: in.statement, Workers: workers, Keys: driver.ClusterKey(s), CountsValues: true,
+		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes},
 	}
 	if in.witnessBytes <= MaxInlineBytes {
 		shape.OtherBytes = in.witnessBytes

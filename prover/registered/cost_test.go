@@ -59,7 +59,8 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 			memory.Trim()
 			others, _ := memory.Mapped()
 			traces := must(must(readWitness(task.sys, task.witness)).traces.Read(task.sys, st.LogHeights, cpu.For))
-			must(task.key.key.Prove(st, traces, &sc.seed, stark.Options{Device: cpu, Plan: options().Plan, Consume: true}))
+			job := driver.Job{Key: task.key.key.Key, Policy: driver.Local, Traces: driver.Give(traces), Statement: st, Seed: &sc.seed}
+			must(job.Prove(stark.Options{Device: cpu, Plan: options().Plan}))
 			if got, buffers := cpu.mapped-others, proving.CustomFootprint(task.sys, st, 1, false).Buffers; got > buffers || got < buffers/2 {
 				t.Errorf("%d bytes were mapped, but %d were predicted", got, buffers)
 			}
@@ -75,7 +76,7 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 					t.Errorf("%s: %d bytes are mapped and the heap may take %d, but %d were predicted", stage, mapped, debug.SetMemoryLimit(-1), predicted)
 				}
 			}
-			must(task.key.Make(task.spec, task.witness, o))
+			must(task.key.Make(task.spec, Witness{Bytes: task.witness}, o))
 			if after := debug.SetMemoryLimit(-1); after != before {
 				t.Errorf("the limit of the heap is %d after the job, want %d", after, before)
 			}

@@ -160,7 +160,9 @@ func options() engine.Options {
 	return engine.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan(), KeepMemory: true}
 }
 
-func (t *task) whole() (*engine.Made, error) { return t.key.Make(t.spec, t.witness, options()) }
+func (t *task) whole() (*engine.Made, error) {
+	return t.key.Make(t.spec, Witness{Bytes: t.witness}, options())
+}
 
 // split proves with one helper, and cuts even small tables. It also returns the helper's journal.
 func (t *task) split(helper *engine.Participant) (made *engine.Made, helped []split.Entry, err error) {
@@ -174,13 +176,13 @@ func (t *task) split(helper *engine.Participant) (made *engine.Made, helped []sp
 		defer there.Close()
 		defer helper.Release()
 		o.Group = &engine.Group{Seat: &engine.Seat{Held: helper}}
-		helperErr = t.key.Help(there, t.spec, t.witness, o)
+		helperErr = t.key.Help(there, t.spec, Witness{Bytes: t.witness}, o)
 		helped = helper.Journal()
 	}(o)
 	o.Device = device.NewCPU(1)
 	o.Group = &engine.Group{Seat: new(engine.Seat), Helpers: []io.ReadWriteCloser{here}}
 	defer o.Group.Seat.Release()
-	made, err = t.key.Make(t.spec, t.witness, o)
+	made, err = t.key.Make(t.spec, Witness{Bytes: t.witness}, o)
 	here.Close()
 	<-done
 	return made, helped, cmp.Or(err, helperErr)

@@ -87,8 +87,7 @@ func eachKind(t *testing.T, test func(t *testing.T, hides bool, lookups int)) {
 
 // makeFrom proves from a witness that the proof may take over.
 func (t *task) makeFrom(witness *handover.Witness, o engine.Options) (*engine.Made, error) {
-	o.Handover = witness
-	return t.key.Make(t.spec, nil, o)
+	return t.key.Make(t.spec, Witness{Handover: witness}, o)
 }
 
 // seated returns the options of a coordinator without helpers. Of the tables of designTask, only the first is divided.
@@ -111,8 +110,7 @@ func TestWitnessIsRecoveredThroughoutASplit(t *testing.T) {
 		ended := make(chan struct{})
 		others.Go(func() {
 			defer close(ended)
-			helping.Handover = helpers
-			if err := task.key.Help(there, task.spec, nil, helping); err != nil {
+			if err := task.key.Help(there, task.spec, Witness{Handover: helpers}, helping); err != nil {
 				t.Error(err)
 			}
 		})

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/handover"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -29,6 +30,15 @@ type Job struct {
 	WitnessBytes int64
 	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.
 	ProofBytesMax int64
+}
+
+// Witness is the witness of a job, as a device has it.
+type Witness struct {
+	Bytes []byte
+	// Checked says that the bytes are known to have the digest in the job's spec.
+	Checked bool
+	// Handover, if set, replaces both. It holds the checked witness, which a split or frugal proof then takes over.
+	Handover *handover.Witness
 }
 
 // ThreadModel says how much less memory than a job's demand a device needs. That demand must do for any number of threads.

@@ -149,7 +149,7 @@ func TestUnsolvableProofOfWork(t *testing.T) {
 			panic(challenger.ErrUnsolvable)
 		}
 	}
-	_, err := task.key.Make(task.spec, task.witness, o)
+	_, err := task.key.Make(task.spec, Witness{Bytes: task.witness}, o)
 	wantTenantFault(t, err, "no field element solves the proof of work")
 }
 
@@ -163,11 +163,11 @@ func TestFalseHelperIsNotTheTenantsFault(t *testing.T) {
 
 func TestMakeRefusesAnotherJob(t *testing.T) {
 	task := newScene(4).blobs().accept(t)
-	if _, err := task.key.Make(task.spec, task.witness[1:], options()); !errors.Is(err, engine.ErrDigest) {
+	if _, err := task.key.Make(task.spec, Witness{Bytes: task.witness[1:]}, options()); !errors.Is(err, engine.ErrDigest) {
 		t.Errorf("another witness: %v", err)
 	}
 	other := newScene(3).blobs().accept(t)
-	if _, err := task.key.Make(other.spec, other.witness, options()); !errors.Is(err, engine.ErrKey) {
+	if _, err := task.key.Make(other.spec, Witness{Bytes: other.witness}, options()); !errors.Is(err, engine.ErrKey) {
 		t.Errorf("another circuit: %v", err)
 	}
 	task.spec.Statement[0]++
@@ -191,7 +191,7 @@ func TestMemoryLimit(t *testing.T) {
 		t.Errorf("one thread needs %d bytes, but %d were predicted", normal, task.job.Cost.PeakBytes)
 	}
 	o.MemoryLimit = 1 << 20
-	_, err := task.key.Make(task.spec, task.witness, o)
+	_, err := task.key.Make(task.spec, Witness{Bytes: task.witness}, o)
 	short, ok := errors.AsType[*engine.MemoryError](err)
 	if !ok || short.Need > normal-2<<20 {
 		t.Fatalf("%v, want the need of frugal mode, which is well below %d bytes", err, normal)
@@ -200,7 +200,7 @@ func TestMemoryLimit(t *testing.T) {
 		t.Errorf("frugal mode needs %d bytes, but %d were predicted", short.Need, least)
 	}
 	o.MemoryLimit = short.Need + 1<<20
-	if got, err := task.key.Make(task.spec, task.witness, o); err != nil || !bytes.Equal(got.File.Proof, want.File.Proof) {
+	if got, err := task.key.Make(task.spec, Witness{Bytes: task.witness}, o); err != nil || !bytes.Equal(got.File.Proof, want.File.Proof) {
 		t.Errorf("the frugal proof differs (%v)", err)
 	}
 }

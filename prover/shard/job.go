@@ -31,6 +31,9 @@ type Job struct {
 	// Deferred is set by whoever makes the job, if some traces have not been written yet. It is indexed
 	// by table, and has nil for a complete trace.
 	Deferred []*matrix.Deferred
+	// Progress, if set, is called by a participant that does all shards of a commitment or of the quotient, before each of
+	// them. It gets the fractions of the shards that are done, and that are done or under way.
+	Progress func(done, begun float64)
 
 	logCrown int
 	cutFolds int // rounds that the shards make

@@ -10,9 +10,6 @@ type Listener struct {
 	// Step is called for each answer that the coordinator accepts, and Close when no further joiner will be admitted.
 	// Both may be nil.
 	Step, Close func()
-	// Advance, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
-	// result, and that have a result or are being computed.
-	Advance func(done, begun float64)
 	// Await, if set, gets the position of a helper whenever the coordinator has nothing to do but to wait for that helper's
 	// results. It gets 0 when the wait has ended.
 	Await func(position int)

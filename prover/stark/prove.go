@@ -40,6 +40,9 @@ type Options struct {
 	Force bool
 	// Begin, if set, is told when a stage begins.
 	Begin func(Stage)
+	// Progress, if set, follows the shards of the stages that commit or evaluate the quotient, if one participant has all
+	// of them. It gets the fractions of the stage's shards that are done, and that are done or under way.
+	Progress func(done, begun float64)
 	// Stop, if set, is asked before every step. An error from it ends the proof with that error.
 	Stop func() error
 	// Transcript, if set, wraps the transcript, for tapes.
@@ -141,6 +144,7 @@ func conduct[T field.Element](
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	job.Periodic, job.Masks, job.Deferred = w.Periodic, w.Masks, w.Deferred
+	job.Progress = o.Progress
 	o.Begin(StagePrepare)
 	parts := []*shard.ParticipantOf[T]{own}
 	if own == nil || runner != nil {

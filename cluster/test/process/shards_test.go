@@ -52,13 +52,8 @@ var stopping = []patch{
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	var expanded *func([]matrix.Matrix)
-	if _, own := k.(circuitKey); own { // builtInOptions would release the kept seat of a user's circuit.
-		engine.TakeSeat(g, sp)
-		expanded = &s.seat.Held.(*engine.Participant).Expanded
-	} else {
-		expanded = &builtInOptions(o).Seat.Expanded
-	}
+	engine.TakeSeat(g, sp)
+	expanded := &s.seat.Held.(*engine.Participant).Expanded
 	if *expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
 		*expanded = func(traces []matrix.Matrix) {
 			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)

@@ -118,7 +118,8 @@ func (p *participant) prove() Measurement {
 	const serverBytes = 64 << 30
 	model := &cores{count: p.Cores, mainThread: syscall.Gettid()}
 	m, cpu := Measurement{Stages: map[stark.Stage]time.Duration{}}, since(processCPU)
-	o := engine.Options{Device: device.NewRecorded(p.Cores, model), Plan: shard.DefaultPlan(), KeepMemory: true, DigestChecked: true}
+	o := engine.Options{Device: device.NewRecorded(p.Cores, model), Plan: shard.DefaultPlan(), KeepMemory: true}
+	witness := registered.Witness{Bytes: p.witness, Checked: true}
 	if p.Cores > 1 {
 		o.MemoryLimit = serverBytes
 	}
@@ -138,11 +139,11 @@ func (p *participant) prove() Measurement {
 	}
 	if p.Place > 0 {
 		g.Clock.CPU = since(model.mainTime)
-		must(p.t, p.key.Help(p.links[0], p.spec, p.witness, o))
+		must(p.t, p.key.Help(p.links[0], p.spec, witness, o))
 	} else {
 		g.Helpers = p.links
 		g.Listener = new(driver.Listener)
-		made, err := p.key.Make(p.spec, p.witness, o)
+		made, err := p.key.Make(p.spec, witness, o)
 		must(p.t, err)
 		o.Begin("")
 		m.Proof = registered.Digest([][]byte{made.File.Proof})

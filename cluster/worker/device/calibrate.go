@@ -96,7 +96,11 @@ func (s *server) measure(sample string) (Usage, error) {
 	for counts := false; !counts; s.warm = true {
 		counts = s.warm
 		m := newMeter(s.o.Now)
-		made, err := p.Prove(k, 0, builtInOptions(s.options(func(stage stark.Stage) { m.begin(stage) })))
+		o := s.options(func(stage stark.Stage) { m.begin(stage) })
+		// Unlike a job, the sample has been read before its time begins.
+		made, err := p.Prove(k, 0, proving.Options{
+			Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory, Begin: o.Begin,
+		})
 		usage = m.end()
 		if err != nil {
 			return usage, err

@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 )
@@ -93,7 +94,7 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 // spoiled is a key whose proofs the GPU gets wrong.
 type spoiled struct{ staining }
 
-func (spoiled) Make(*spec.Spec, []byte, engine.Options) (*proving.Made, error) {
+func (spoiled) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
 	return nil, shard.ErrWrong
 }
 
@@ -122,7 +123,7 @@ const stainedWords = 1 << 19
 
 func (k staining) Hides() bool { return k.hides }
 
-func (staining) Make(*spec.Spec, []byte, engine.Options) (*proving.Made, error) {
+func (staining) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
 	buffer := memory.Get(stainedWords)
 	buffer[0] = 7
 	memory.Put(buffer)

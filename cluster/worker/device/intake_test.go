@@ -23,7 +23,7 @@ func TestServeTakesTasksAhead(t *testing.T) {
 		t.Helper()
 		for {
 			m := p.read(t)
-			if m.kind() == KindStage {
+			if m.kind() == KindStage || m.kind() == KindAdvance {
 				continue
 			}
 			if got, ok := m.(*Proved); !ok || got.ID != id || !bytes.Equal(got.File, j.file) {

@@ -22,7 +22,7 @@ func TestLargeKeyStaysUntilAJobNeedsItsMemory(t *testing.T) {
 	const gib = 1 << 30
 	s := &server{o: Options{MemoryLimit: 8 * gib}, out: io.Discard}
 	large, older, newer := &growing{values: gib}, &growing{values: 2 * KeptKeyBytes}, &growing{values: 1}
-	for i, k := range []circuitKey{{large, new(mappedFile)}, {older, nil}, {newer, nil}} {
+	for i, k := range []circuitKey{{JobKey: large, values: new(mappedFile)}, {JobKey: older}, {JobKey: newer}} {
 		if err := s.keep(loadedKey{fingerprint: [32]byte{byte(i)}, keys: k}, &Load{}); err != nil {
 			t.Fatal(err)
 		}

@@ -4,9 +4,9 @@ import (
 	"io"
 
 	"rpp-node/prover/custom"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -36,6 +36,8 @@ func encoded(made *proving.Made, err error) (proof, error) {
 type circuitKey struct {
 	custom.JobKey
 	values *mappedFile // nil unless the preprocessed values are large; the key may use them in place
+	// known is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
+	known registered.Witness
 }
 
 func (k circuitKey) Release() {
@@ -46,48 +48,25 @@ func (k circuitKey) Release() {
 }
 
 func (k circuitKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	return encoded(k.JobKey.Make(sp, witness, o))
+	k.known.Bytes = witness
+	return encoded(k.JobKey.Make(sp, k.known, o))
+}
+
+func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
+	k.known.Bytes = witness
+	return k.JobKey.Help(stream, sp, k.known, o)
 }
 
 // familyKeys is the prover of a built-in family's variant.
 type familyKeys struct{ *proving.Keys }
 
 func (k familyKeys) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	return encoded(proving.Make(k.Keys, sp, witness, builtInOptions(o)))
+	return encoded(k.MakeJob(sp, witness, o))
 }
 
 func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	own := builtInOptions(o)
-	return own.Seat.Help(stream, k.Keys, sp, witness, own)
+	return k.HelpJob(stream, sp, witness, o)
 }
 
 // PeakBytes is 0, because room for the variant's largest proof is made whenever a key is loaded.
 func (familyKeys) PeakBytes([]byte, int) int64 { return 0 }
-
-// builtInOptions converts the options for a family or an aggregate, and takes the group's seat.
-func builtInOptions(o engine.Options) proving.Options {
-	own := proving.Options{
-		Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
-		MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory, Begin: o.Begin,
-	}
-	g := o.Group
-	if g == nil {
-		return own
-	}
-	seat, ok := g.Seat.Held.(*proving.Seat)
-	if !ok {
-		g.Seat.Release()
-		seat = new(proving.Seat)
-		g.Seat.Held = seat
-	}
-	driver.SeatOf(seat).Listener = g.Listener
-	own.Seat = seat
-	own.Shares = g.Shares
-	own.Relay = g.Relay
-	own.Clock = g.Clock
-	own.HelpersHaveWitness = true
-	for _, stream := range g.Helpers {
-		own.Helpers = append(own.Helpers, proving.NewHelper(stream))
-	}
-	return own
-}

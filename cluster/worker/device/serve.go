@@ -243,11 +243,12 @@ func (s *server) attempt(t *Task, links *links, o engine.Options) (proof, error)
 		s.o.Started(t.Witness)
 	}
 	if circuit, ok := k.(circuitKey); ok {
-		o.DigestChecked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
+		circuit.known.Checked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
 		s.hidden = s.hidden || circuit.Hides()
 		if w := s.custody.belongsTo(t.ID); w != nil && !leavesWitness {
-			o.Handover = w.Witness
+			circuit.known.Handover = w.Witness
 		}
+		k = circuit
 	}
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, o)

@@ -146,6 +146,7 @@ var purityExceptions = []exception{
 	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
 	{"prover/shapetest", "math/rand/v2", "fills traces from the caller's random source; only tests may import it"},
+	{"prover/shapetest/plantest", "math/rand/v2", "draws shapes from a fixed seed; only tests may import it"},
 	{"prover/testenv", "os", "reads and clears variables, and reads golden files for tests; testOnly keeps it out of the product"},
 	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
 	{"prover/testenv", "os/exec", "builds the CUDA stand-in and starts programs for tests; testOnly keeps it out of the product"},
@@ -175,7 +176,7 @@ var testOnly = []string{
 	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
 	"cluster/test/extremes", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
-	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest",
+	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest", "prover/shapetest/plantest",
 	"prover/verifier/verifiertest",
 }
 

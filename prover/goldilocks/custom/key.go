@@ -5,13 +5,12 @@ package custom
 import (
 	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
+	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
 )
 
 // localKey implements Key.
 type localKey struct{ *engine.Key }
-
-func (c circuit) KeyBytes() int64 { return engine.KeyBytes(c.s) }
 
 func (c circuit) KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory {
 	return driver.PlanKey(c.s, kind).Memory(workers)
@@ -47,18 +46,17 @@ func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
 
 func (k localKey) CheckValues(cpu *CPU) error { return k.Key.CheckValues(ownCPU(cpu)) }
 
-func (k localKey) Prove(t Traces, seed *Seed, o engine.Options) ([]byte, error) {
+func (k localKey) Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)
-	options := engine.ProverOptions(o)
-	if own.early != nil {
-		return k.ProveEarly(own.st, own.early, options)
-	}
-	options.Consume = true
-	return k.Key.Prove(own.st, own.tables, seed, options)
+	defer own.Release()
+	order := engine.Order{Key: k.Key, Statement: own.st, Traces: own.Traces, Seed: seed, Plan: &p}
+	return order.Make(o)
 }
 
 func (k localKey) Diagnose(t Traces, cpu *CPU, stop func() error) error {
 	own := t.(traces)
-	defer driver.PutTraces(own.tables)
-	return engine.Diagnose(k.SystemWithValues(ownCPU(cpu)), own.st, own.tables, stop)
+	defer own.Release()
+	return own.Inspect(func(tables []matrix.Matrix) error {
+		return engine.Diagnose(k.SystemWithValues(ownCPU(cpu)), own.st, tables, stop)
+	})
 }

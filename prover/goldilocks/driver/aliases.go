@@ -39,3 +39,9 @@ type KeyMemory = shared.KeyMemory
 type Split = shared.Split
 
 const MaxWireBytes = shared.MaxWireBytes
+
+type TraceMemory = shared.TraceMemory
+
+var ErrUsedUp = shared.ErrUsedUp
+
+type TracesError = shared.TracesError

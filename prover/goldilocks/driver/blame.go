@@ -30,11 +30,11 @@ func spoils(err error) bool {
 // Local and the CPU makes the same bytes.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split {
-		j.Custody.recall()
+		j.Traces.Reclaim()
 		j.Group.Seat.vacate()
 	}
 	if cache := KeyCache(j.Key); cache != nil {
-		j.Custody.recall()
+		j.Traces.Reclaim()
 		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
 	}
 	if errors.Is(first.spoiled, divided.ErrCommitment) {
@@ -93,6 +93,9 @@ func (j *Job) diagnose(spoiled error) (satisfied bool, err error) {
 		return false, nil
 	}
 	err = j.Diagnose()
+	if errors.Is(err, ErrUsedUp) {
+		return false, nil
+	}
 	return err == nil, err
 }
 

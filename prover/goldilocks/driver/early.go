@@ -21,14 +21,13 @@ import (
 
 // Early is a commitment to traces that begins before their constraints are known. It needs only an outline, which is a
 // system with the circuit's scheme and the widths of its tables. The commitment runs on a goroutine of its own. The
-// methods are not safe for concurrent use.
+// methods implement Traces, for a key that the commitment fits. Like Given traces, they serve only one attempt on a CPU.
 type Early struct {
-	// Traces have been given away, so only their shapes are valid.
-	Traces []matrix.Matrix
+	shapes []matrix.Matrix // the traces, of which only the shapes are valid while the participant has them
+	rest   *Given          // the traces, while the participant does not own them
 
 	outline    *system.System
 	hasLookups bool
-	borrows    bool // the participant does not give the traces back
 	plan       shard.Plan
 	own        hidden.Carrier // a *shard.ParticipantOf the scheme's element type; nil once it is released
 	done       chan struct{}
@@ -44,7 +43,7 @@ type adopter interface {
 // CommitEarly begins to extend and hash traces, which it uses up. The outline must not hide, because masks are derived
 // from the whole definition. hasLookups says whether the circuit will have lookups. The caller must call Release.
 func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix, dev device.Device) *Early {
-	e := &Early{Traces: traces, outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
+	e := &Early{shapes: traces, rest: Give(nil), outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
 	if outline.Ext.Wide() {
 		beginEarly[field.EWide](e, dev)
 	} else {
@@ -54,9 +53,11 @@ func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix
 }
 
 func beginEarly[T field.Element](e *Early, dev device.Device) {
-	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.Traces), nil, e.plan)
-	e.borrows = e.hasLookups // Lookup columns are made from the traces after their extension.
-	own := shard.NewParticipantOf[T](job, e.Traces, dev, shard.Part{Alone: true, Consume: !e.borrows})
+	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.shapes), nil, e.plan)
+	if e.hasLookups { // Lookup columns are made from the traces after their extension.
+		e.rest = Give(e.shapes)
+	}
+	own := shard.NewParticipantOf[T](job, e.shapes, dev, shard.Part{Alone: true, Consume: !e.hasLookups})
 	e.own = own
 	go func() {
 		defer close(e.done)
@@ -76,7 +77,7 @@ func beginEarly[T field.Element](e *Early, dev device.Device) {
 // Fits reports whether a system with these heights has the same commitment.
 func (e *Early) Fits(s *system.System, logHeights []int) bool {
 	sameWidth := func(a, b air.Table) bool { return a.Width == b.Width }
-	return slices.Equal(LogHeights(e.Traces), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
+	return slices.Equal(LogHeights(e.shapes), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
 		e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
 }
 
@@ -88,11 +89,6 @@ func encodeScheme(s *system.System) []byte {
 	return definition.EncodeBody(&bare)
 }
 
-// Serves reports whether a proof with these options can continue from the commitment.
-func (e *Early) Serves(o stark.Options) bool {
-	return !o.Frugal && o.Accelerator == nil && o.Plan == e.plan
-}
-
 // await returns when the commitment has ended. A panic, such as for a lack of memory, continues on the caller's goroutine.
 func (e *Early) await() {
 	<-e.done
@@ -101,30 +97,60 @@ func (e *Early) await() {
 	}
 }
 
-// Undo gives the commitment up, and returns the traces.
-func (e *Early) Undo() []matrix.Matrix {
+// undo gives the commitment up, unless an attempt has begun. The traces are then in e.rest.
+func (e *Early) undo() {
+	if e.own == nil || e.rest.supplied {
+		return
+	}
 	e.await()
 	own := hidden.Of(e.own).(adopter)
 	e.own = nil
-	return own.ReleaseToTraces()
+	e.rest = Give(own.ReleaseToTraces())
 }
 
-// Release waits for the commitment, and gives its buffers and the traces back. It may be called repeatedly.
+// Supply implements Traces. Only an attempt in normal mode continues from the commitment.
+func (e *Early) Supply(m Mode) (Loan, error) {
+	if m != (Mode{}) {
+		e.undo()
+	}
+	if e.own == nil {
+		return e.rest.Supply(m)
+	}
+	if e.rest.supplied {
+		return Loan{}, ErrUsedUp
+	}
+	return Loan{Traces: e.shapes, prove: e.prove}, nil
+}
+
+// Inspect implements Traces.
+func (e *Early) Inspect(check func([]matrix.Matrix) error) error {
+	e.undo()
+	return e.rest.Inspect(check)
+}
+
+// Release implements Traces. It waits for the commitment.
 func (e *Early) Release() {
 	<-e.done
-	if e.own == nil {
-		return
+	if e.own != nil {
+		hidden.Of(e.own).(adopter).Release()
+		e.own = nil
 	}
-	own := hidden.Of(e.own).(adopter)
-	e.own = nil
-	own.Release()
-	if e.borrows {
-		PutTraces(e.Traces)
-	}
+	e.rest.Release()
 }
 
-// prove is ProveUnchecked for a key that the commitment fits, and for options that it serves.
+// No seat gets the participant of the commitment, and that needs no more memory than any other participant.
+func (*Early) Reclaim()            {}
+func (*Early) Memory() TraceMemory { return TraceMemory{} }
+
+// prove is ProveUnchecked with the participant of the commitment.
 func (e *Early) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	if o.Plan != e.plan {
+		e.undo()
+		loan, _ := e.rest.Supply(Mode{}) // No attempt has used them.
+		w.Traces, o.Consume = loan.Traces, true
+		return ProveUnchecked(k, w, o)
+	}
+	e.rest.supplied = true
 	if k.Sys.Ext.Wide() {
 		return proveEarly[field.EWide](e, k, w, o)
 	}
@@ -135,8 +161,8 @@ func proveEarly[T field.Element](e *Early, k *stark.Key, w *stark.Witness, o sta
 	// The proof waits only before its first step, so that it can compile the constraints beside the commitment.
 	adopt := sync.OnceFunc(func() {
 		e.await()
-		hidden.Of(e.own).(adopter).Adopt(shardJob(k, w, e.plan))
-		e.borrows = false
+		hidden.Of(e.own).(adopter).Adopt(shardJob(k, w, o))
+		e.rest.traces = nil
 	})
 	stop := o.Stop
 	o.Stop = func() error {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/split"
 	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/internal/hidden"
 )
 
 // Group is one participant's view of a split proof.
@@ -41,14 +42,6 @@ type (
 	Joiner   = split.Joiner
 )
 
-// Holder is a Seat without exported names, for a type of a promised package to embed.
-type Holder struct{ seat Seat }
-
-func (h *Holder) held() *Seat { return &h.seat }
-
-// SeatOf returns the seat of a value that embeds a Holder.
-func SeatOf(h interface{ held() *Seat }) *Seat { return h.held() }
-
 // Made returns the work so far.
 func (s *Seat) Made() shard.Work {
 	if s.Part == nil {
@@ -75,10 +68,12 @@ func (s *Seat) vacate() {
 func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 	s, k := j.Group.Seat, j.Key
 	if s.Job != nil && s.Job.Plan == o.Plan {
+		s.Job.Progress = o.Progress
 		return s.witness, nil
 	}
+	j.Traces.Reclaim()
 	s.Release()
-	w, err := j.Witness(Mode{GPU: o.Accelerator != nil, Split: true})
+	loan, w, err := j.borrowTraces(Mode{GPU: o.Accelerator != nil, Split: true})
 	if err != nil {
 		return nil, err
 	}
@@ -90,13 +85,15 @@ func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 		err = stark.ErrNoMasks
 	}
 	if err != nil {
-		PutTraces(w.Traces)
+		loan.cancel()
 		return nil, err
 	}
-	job := shard.NewJob(k.Sys, k.Prep, k.Programs, heights, w.Publics, o.Plan)
-	job.Periodic, job.Masks, s.witness = w.Periodic, w.Masks, w
+	s.witness = w
 	blocks := j.seated(Mode{Frugal: o.Frugal}, o.Plan).Blocks
-	s.Load(job, w.Traces, o.Device, shard.Part{Consume: !j.SeatBorrows, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
+	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: loan.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
+	if loan.seated != nil {
+		loan.seated(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
+	}
 	return w, nil
 }
 
@@ -184,7 +181,7 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	}
 	mode := j.choose(j.seated(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
 	mode = j.seated(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
-	_, tidy, err := j.load(mode, inMode(mode, o))
+	_, tidy, err := j.loadSeat(mode, inMode(mode, o))
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,9 @@ var SystemLimit = shared.SystemLimit
 var Admit = shared.Admit
 
 type Options = shared.Options
+
+const StageCheck = shared.StageCheck
+
 type Group = shared.Group
 type Seat = shared.Seat
 type Code = shared.Code

@@ -11,34 +11,42 @@ import (
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/mask"
-	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/spec"
 )
 
-// Order is a job of a cluster that asks for a proof of a user's own circuit. The caller has
-// checked the statement and the traces against the spec.
+// Order asks for a proof of a user's own circuit, on the user's machine or as a job of a cluster.
 type Order struct {
 	Key       *Key
-	Spec      *spec.Spec
 	Statement *verifier.Statement
-	Traces    definition.TraceFile
-	// TracesInMemory, if set, holds the same file. A participant of a split then needs no copy of the traces,
-	// but the file must stay as it is until the seat is released.
-	TracesInMemory []byte
-	Seed           *[mask.SeedBytes]byte // of the masks, if the circuit hides
+	Traces    driver.Traces         // stays the caller's
+	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides; it must be secret and random
+	// Plan is set on the user's machine, where the caller has chosen it for the key and has made room for it. The policy is
+	// then driver.Local. A job of a cluster has no plan: each attempt chooses its own within Options.MemoryLimit.
+	Plan *driver.Plan
+	// Explain, if set, searches for the fault of invalid traces before Diagnose does. It returns nil if it finds none.
+	Explain func() error
+
+	// The remaining fields are for a job of a cluster.
+
 	// OtherBytes is the memory that the process needs for the job beside the footprint of the proof.
 	OtherBytes int64
 	// Group is nil unless the proof is split.
 	Group *driver.Group
 }
 
-// Make returns the proof, which it has verified as a voter will. It uses the accelerator of the options
-// if a GPU supports the circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only
-// that fits the memory limit. It dismisses the helpers if its part of a split does not fit. If the job itself
-// rules a valid proof out, the error is an *InvalidWitness that contains no cell's value, and the
-// accelerator is not blamed.
+// Make returns the encoded proof.
+//
+// With a plan, the error for invalid traces is that of Diagnose. If they have been used up, it wraps stark.ErrContradiction.
+//
+// Without a plan, Make verifies the proof as a voter will. It uses the accelerator of the options if a GPU supports the
+// circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only that fits the memory limit. It dismisses
+// the helpers if its part of a split does not fit. If the job itself rules a valid proof out, the error is an *InvalidWitness
+// that contains no cell's value, and the accelerator is not blamed.
 func (r *Order) Make(o Options) ([]byte, error) {
+	if r.Plan != nil {
+		return r.followPlan(o)
+	}
 	o.Frugal = o.Frugal && r.Group != nil // without a group, only the memory limit decides
 	heapLimit := debug.SetMemoryLimit(-1)
 	restoreHeap := func() {
@@ -47,50 +55,82 @@ func (r *Order) Make(o Options) ([]byte, error) {
 		}
 	}
 	defer restoreHeap()
-	job := r.job(&o)
+	job := r.tenantJob(&o)
 	job.Diagnose = func() error {
 		restoreHeap()
-		return r.diagnose(job, &o)
+		return r.Traces.Inspect(func(traces []matrix.Matrix) error {
+			err := r.diagnose(traces, o)
+			if err == nil || o.Stop != nil && o.Stop() != nil { // A stopped search has found nothing.
+				return err
+			}
+			return &InvalidWitness{Broken: true, Err: err}
+		})
 	}
-	proof, err := job.Prove(ProverOptions(o))
-	if errors.Is(err, driver.ErrUnprovable) {
-		return nil, &InvalidWitness{Broken: true, Err: err}
+	proof, err := Prove(job, o)
+	return proof, blameTenant(err)
+}
+
+// followPlan is Make on the user's machine.
+func (r *Order) followPlan(o Options) ([]byte, error) {
+	defer r.Key.Shrink() // The memory of a key does not include its cosets.
+	o.Frugal = r.Plan.Frugal
+	if !r.Plan.GPU {
+		o.Accelerator = nil
 	}
-	if errors.Is(err, ErrCommitment) {
-		return nil, &InvalidWitness{Err: err}
+	job := r.job(driver.Local)
+	job.Diagnose = func() error {
+		return r.Traces.Inspect(func(traces []matrix.Matrix) error {
+			if o.Begin != nil {
+				o.Begin(StageCheck)
+			}
+			return r.diagnose(traces, o)
+		})
 	}
-	return proof, err
+	return Prove(job, o)
 }
 
 // Help takes part in the proof for which the other end of the stream runs Make.
 func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
-	return r.job(&o).Help(stream, ProverOptions(o))
+	return blameTenant(Help(r.tenantJob(&o), stream, o))
 }
 
-// job describes the order to the driver.
-func (r *Order) job(o *Options) *driver.Job {
-	g := r.Group
-	shape := &driver.Shape{
-		Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), Keys: r.Key.Kind(), OtherBytes: r.OtherBytes, CountsValues: true,
-	}
-	if o.Handover != nil {
-		shape.HandoverBytes, shape.FreesLate = int64(len(o.Handover.Bytes())), o.Handover.FreesLate()
-	} else {
-		shape.BorrowsTraces = g != nil && g.Expanded == nil && driver.CanBorrow(r.TracesInMemory)
-	}
-	job := &driver.Job{
-		Key: r.Key.Key, Policy: driver.Tenant, Group: g, Shape: shape, MemoryLimit: o.MemoryLimit, SeatSize: shape.SeatSize,
-		SeatBorrows: shape.BorrowsTraces, Custody: custodyOf(o.Handover),
-		Admit: func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) },
-	}
-	job.Progress = o.Progress
-	job.Witness = func(m driver.Mode) (*stark.Witness, error) {
-		traces, err := r.traces(job, m, o)
-		if err != nil {
-			return nil, err
+// diagnose returns the first reason why the traces have no valid proof, or nil.
+func (r *Order) diagnose(traces []matrix.Matrix, o Options) error {
+	if r.Explain != nil {
+		if err := r.Explain(); err != nil {
+			return err
 		}
-		return driver.NewWitness(r.Key.Sys, r.Statement, traces, r.Seed), nil
 	}
+	return Diagnose(r.Key.SystemWithValues(ProverOptions(o).Device), r.Statement, traces, o.Stop)
+}
+
+// blameTenant turns the errors for which a job itself is to blame into an *InvalidWitness.
+func blameTenant(err error) error {
+	if unreadable, ok := errors.AsType[*driver.TracesError](err); ok {
+		return &InvalidWitness{Err: unreadable.Err}
+	}
+	switch {
+	case errors.Is(err, driver.ErrUnprovable):
+		return &InvalidWitness{Broken: true, Err: err}
+	case errors.Is(err, ErrCommitment):
+		return &InvalidWitness{Err: err}
+	}
+	return err
+}
+
+func (r *Order) job(policy driver.Policy) *driver.Job {
+	return &driver.Job{Key: r.Key.Key, Policy: policy, Traces: r.Traces, Statement: r.Statement, Seed: r.Seed}
+}
+
+// tenantJob describes a job of a cluster to the driver.
+func (r *Order) tenantJob(o *Options) *driver.Job {
+	shape := &driver.Shape{
+		Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), Keys: r.Key.Kind(),
+		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true,
+	}
+	job := r.job(driver.Tenant)
+	job.Group, job.Shape, job.SeatSize = r.Group, shape, shape.SeatSize
+	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
 	return job
 }
 
@@ -104,12 +144,11 @@ func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.Ti
 			cache.Shrink()
 		}
 	}
-	lean := m.Frugal || m.Split
-	takesOver := lean && o.Handover != nil
-	if !takesOver && (r.Spec.Attached || o.Handover != nil) {
-		file += r.Traces.Size
+	takesOver := shape.Traces.TakenOver(m)
+	if !takesOver {
+		file += shape.Traces.MappedBytes
 	}
-	if o.KeepMemory && !lean && admission.KeptPeak(f) <= o.MemoryLimit {
+	if o.KeepMemory && !m.Lean() && admission.KeptPeak(f) <= o.MemoryLimit {
 		return admission.RetainWithinPeak(f, file, o.MemoryLimit), nil
 	}
 	for stage := range f.Mapped {

@@ -5,6 +5,7 @@ package registered
 import shared "rpp-node/prover/registered"
 
 type Job = shared.Job
+type Witness = shared.Witness
 type ThreadModel = shared.ThreadModel
 
 var Digest = shared.Digest

@@ -106,8 +106,8 @@ func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 // Make proves a job. See engine.Order.Make for the options and the errors.
 // The result has no soundness report, because the job's bits are known from Prepare. The witness may be a
 // read-only mapping: each table goes from there straight into the buffer in which the prover extends it.
-func (k *Key) Make(sp *spec.Spec, witness []byte, o engine.Options) (*engine.Made, error) {
-	order, in, err := k.order(sp, witness, &o)
+func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Made, error) {
+	order, in, err := k.order(sp, witness, o)
 	if err != nil {
 		return nil, err
 	}
@@ -122,8 +122,8 @@ func (k *Key) Make(sp *spec.Spec, witness []byte, o engine.Options) (*engine.Mad
 }
 
 // Help takes part in a split proof, in the group of the options. The witness must stay as it is until the seat is released.
-func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	order, _, err := k.order(sp, witness, &o)
+func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness Witness, o engine.Options) error {
+	order, _, err := k.order(sp, witness, o)
 	if err != nil {
 		return err
 	}
@@ -138,11 +138,12 @@ func checkDigest(sp *spec.Spec, witness []byte) error {
 	return nil
 }
 
-// order checks a spec against the key, and a witness against the spec. o.Handover, if set, replaces the witness.
-func (k *Key) order(sp *spec.Spec, witness []byte, o *engine.Options) (*engine.Order, *inputs, error) {
-	if o.Handover != nil {
-		witness = o.Handover.Bytes()
-	} else if !o.DigestChecked {
+// order checks a spec against the key, and a witness against the spec.
+func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, *inputs, error) {
+	witness := w.Bytes
+	if w.Handover != nil {
+		witness = w.Handover.Bytes()
+	} else if !w.Checked {
 		if err := checkDigest(sp, witness); err != nil {
 			return nil, nil, err
 		}
@@ -159,10 +160,14 @@ func (k *Key) order(sp *spec.Spec, witness []byte, o *engine.Options) (*engine.O
 		return nil, nil, &engine.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
 	}
 	order := &engine.Order{
-		Key: k.key, Spec: sp, Statement: in.statement, Traces: in.traces, TracesInMemory: in.file, Seed: in.seed,
+		Key: k.key, Statement: in.statement, Seed: in.seed,
 		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()), Group: engine.TakeSeat(o.Group, sp),
 	}
-	if o.Handover == nil {
+	file := driver.File{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
+	if w.Handover != nil {
+		order.Traces = driver.Handover{File: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
+	} else {
+		order.Traces = file.Sharing(in.file, order.Group)
 		order.OtherBytes += in.witnessBytes
 	}
 	return order, in, nil

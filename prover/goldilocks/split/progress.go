@@ -13,9 +13,9 @@ func (s *step) fillsStage() bool {
 	return s.heavy || s.commits && !s.tree.Folding && s.tree.Round != system.Random
 }
 
-// reportProgress tells the listener how far the step has come.
+// reportProgress tells Coordinator.Advance how far the step has come.
 func (b *barrier) reportProgress() {
-	if !b.open() || b.listener.Advance == nil || !b.fillsStage() {
+	if b.Advance == nil || !b.fillsStage() {
 		return
 	}
 	var done, underWay float64
@@ -27,7 +27,7 @@ func (b *barrier) reportProgress() {
 		}
 	}
 	shards := float64(len(b.done))
-	b.listener.Advance(done/shards, (done+underWay)/shards)
+	b.Advance(done/shards, (done+underWay)/shards)
 }
 
 // awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0

@@ -34,7 +34,7 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 	if err != nil {
 		return nil, err
 	}
-	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan(), Frugal: plan.Frugal}
+	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan()}
 	if plan.GPU {
 		if err := gpus.CheckEarly(e.GPU, field.ByName(s.Scheme().Field)); err != nil {
 			return nil, err

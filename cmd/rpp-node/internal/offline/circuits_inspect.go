@@ -130,8 +130,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return err
 	}
 	r.Device, r.Threads = dev.Name(), dev.Workers()
-	plans := st.Plans(dev.Workers(), driver.AnyKey, driver.Mode{})
-	r.ExpectedBytes, r.FrugalBytes = plans[0].Footprint.Peak, plans.Least().Footprint.Peak
+	r.ExpectedBytes, r.FrugalBytes = expectedMemory(st, dev.Workers())
 	r.Cluster, r.Split = inspectCluster(s, st, dev.Workers())
 	r.ProofBytes = st.ProofBytes()
 	if took, err := st.ProofTime(dev, time.Now); err != nil {
@@ -149,6 +148,12 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return output.WriteJSON(e.Out, r)
 	}
 	return r.print(e, s)
+}
+
+// expectedMemory returns what 'prove' needs without a limit, and the least limit that it accepts.
+func expectedMemory(st custom.Statement, workers int) (fastest, least int64) {
+	plans := st.Plans(workers, driver.AnyKey, driver.Mode{})
+	return plans[0].Footprint.Peak, plans.Least().Footprint.Peak
 }
 
 // fingerprintOf computes the preprocessed commitment if the definition lacks it, because the

@@ -23,7 +23,6 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/stark/footprint"
 )
 
@@ -108,7 +107,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if watch.log, watch.Brief = e.Log, !c.Verbose; c.JSON {
 		watch.Out = nil
 	}
-	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: plan.Frugal}, dev.Name()
+	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan()}, dev.Name()
 	if o.Plan.LogShards = c.Shards; plan.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
@@ -185,15 +184,9 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		return nil, err
 	}
 	defer file.Close()
-	read := func() (custom.Traces, error) {
-		traces, err := st.ReadTraces(definition.TraceFile{Data: file, Size: file.Size}, o.Device)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", c.Traces, err)
-		}
-		return traces, nil
-	}
 	watch.Begin(stageRead)
-	if err := st.CheckTraces(definition.TraceFile{Data: file, Size: file.Size}); err != nil { // before the work of the key
+	source := definition.TraceFile{Data: file, Size: file.Size}
+	if err := st.CheckTraces(source); err != nil { // before the work of the key
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
 	key, err := s.NewKey(plan.Key, o.Device)
@@ -201,21 +194,13 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
-	traces, err := read()
-	if err != nil {
-		return nil, err
-	}
 	o.Begin = NotifyAll(tidy, watch.Begin)
-	proof, contradiction := key.Prove(traces, seed, o)
-	if errors.Is(contradiction, engine.ErrCommitment) {
-		return nil, fmt.Errorf("%s: %w", c.Circuit, contradiction)
+	proof, err := key.Prove(plan, st.OpenTraces(source, o.Device), seed, o)
+	if _, unreadable := errors.AsType[*driver.TracesError](err); unreadable {
+		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
-	if !errors.Is(contradiction, stark.ErrContradiction) {
-		return proof, contradiction
+	if errors.Is(err, engine.ErrCommitment) {
+		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
-	watch.Begin("check")
-	if traces, err = read(); err != nil {
-		return nil, err
-	}
-	return nil, cmp.Or(key.Diagnose(traces, o.Device, nil), contradiction)
+	return proof, err
 }

@@ -115,7 +115,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	c.endEarlyHold() // The reservation includes the commitment.
-	key, st, mode := r.key, r.statement, r.Plan
+	key, st, plan := r.key, r.statement, r.Plan
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}
@@ -135,11 +135,11 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if q.action == actionCheck {
 		return nil, key.Diagnose(traces, c.dev, c.watchClient().Err)
 	}
-	c.notify(mode.Notice)
+	c.notify(plan.Notice)
 	client := c.watchClient()
 	prove := func(card shard.Accelerator, beforeStep func() error) ([]byte, error) {
-		return key.Prove(traces, q.seed, engine.Options{
-			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: beforeStep,
+		return key.Prove(plan, traces, q.seed, engine.Options{
+			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Stop: beforeStep,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
 					c.report(stage)
@@ -148,8 +148,8 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 			},
 		})
 	}
-	if mode.GPU {
-		return c.onGPU(client, mode.Footprint.Peak, prove)
+	if plan.GPU {
+		return c.onGPU(client, plan.Footprint.Peak, prove)
 	}
 	return prove(nil, client.Err)
 }

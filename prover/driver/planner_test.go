@@ -1,0 +1,45 @@
+package driver_test
+
+import (
+	"testing"
+
+	"rpp-node/prover/driver"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/shapetest/plantest"
+)
+
+func TestEachPlanNeedsLessThanThePreviousPlan(t *testing.T) {
+	type way struct {
+		driver.Mode
+		key driver.KeyKind
+	}
+	chosen := map[way]int{}
+	for _, c := range plantest.Cases(t) {
+		plans := c.Plans(driver.AnyKey)
+		for i, p := range plans[1:] {
+			if p.Footprint.Peak >= plans[i].Footprint.Peak {
+				t.Errorf("%+v: plan %d saves nothing", c.Copy, i+1)
+			}
+		}
+		for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
+			if least := c.Plans(kind).Least(); least.Footprint.Peak < plans.Least().Footprint.Peak {
+				t.Errorf("%+v: key %d needs less than any key", c.Copy, kind)
+			}
+		}
+		p, _ := c.Want(driver.AnyKey)
+		chosen[way{p.Mode, p.Key}]++
+	}
+	if len(chosen) != 7 { // The tests of the entry points rely on that.
+		t.Errorf("the cases lack a refusal, or one of two modes with one of three keys: %v", chosen)
+	}
+}
+
+// The values are half the size of the extension here, so a plan that omits them exceeds its limit.
+func TestPlanCountsTheValuesOfAnOrdinaryKey(t *testing.T) {
+	c := shapetest.Copy{LogRows: 18, Width: 1, PrepWidth: 256, LogBlowup: 1}
+	const valuesBytes = 4 * 256 << 18
+	shape := driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: 2, Keys: driver.AnyKey}
+	if p := shape.Plans(driver.Mode{})[0]; p.Key != driver.KeyOrdinary || p.Footprint.Peak < 3*valuesBytes {
+		t.Errorf("key %d needs only %d MiB", p.Key, p.Footprint.Peak>>20)
+	}
+}
