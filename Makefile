@@ -1,5 +1,5 @@
 # Plain `make` lists the targets. They need Go, git and make. `race` also needs gcc, and `compare`
-# and the targets that end in -rust need cargo.
+# and the targets that end in -rust need cargo, as does `site` unless mdBook is installed.
 
 .DEFAULT_GOAL := help
 
@@ -32,7 +32,7 @@ help: ## list the targets
 # The installation directory. For packaging, DESTDIR is put in front of it.
 PREFIX ?= /usr/local
 
-.PHONY: build static install demo demo-rust bench compare compare-rust
+.PHONY: build static install site demo demo-rust bench compare compare-rust
 build: ## build bin/rpp-node
 	@.ci/build
 
@@ -42,6 +42,9 @@ static: ## build a static bin/rpp-node, which needs no libraries and cannot use 
 install: ## install the program, manual pages, shell completion and systemd units below PREFIX (default: /usr/local)
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
+
+site: ## build the manual as a web site with a search, which works offline, in artifacts/site (needs mdBook, or cargo to build it)
+	@mdbook=$$(.ci/mdbook) && go run ./cmd/tools/site "$$mdbook" artifacts/site
 
 demo: ## on a local cluster, have a new worker join a running proof, and kill a worker and the leader; DEMO_STAY=1 keeps the cluster running, and DEMO_FLAGS takes --verbose or --aggregate
 	@.ci/build
@@ -242,6 +245,9 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console
 	@.ci/gate $@ console ./cluster/console TestConsoleGate
+
+gate-site: site ## check every link of the manual's site, and search the site in Chromium without a network
+	@.ci/gate $@ site ./cmd/tools/site TestSiteGate
 
 .PHONY: console-images
 console-images: $(web)/node_modules ## take the manual's screenshots of the console again, into docs/images (needs Chromium)
