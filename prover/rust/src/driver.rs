@@ -65,18 +65,20 @@ fn prove_anywhere<C: Verified>(
         return Err(error);
     }
     let mut result = prove(call, dump, cluster, None, &deadline);
-    if let Err(error) = &result
-        && cluster.is_some()
-        && engine_may_succeed(error, &deadline)
-    {
-        // The cause names addresses and times, which change from call to call.
-        let (code, remedy) = (error.code(), error.remedy());
-        warning::once_for(
-            "cluster",
-            &format!("{code} {remedy}"),
-            &format!("proving on this machine instead of the cluster: {error} [{code}]. {remedy}"),
-        );
-        result = prove(call, dump, None, None, &deadline);
+    if let (Err(error), Some(_)) = (&result, cluster) {
+        match blame(call, error) {
+            Blame::Cluster if engine::running(None, &deadline).is_ok() => {
+                warn_about_cluster(error);
+                result = prove(call, dump, None, None, &deadline);
+            }
+            Blame::Unknown => {
+                if let Ok(proof) = prove(call, dump, None, None, &deadline) {
+                    warn_about_cluster(error);
+                    result = Ok(proof);
+                }
+            }
+            Blame::Cluster | Blame::Call => {}
+        }
     }
     if let Err(error @ Error::Rejected { .. }) = &result {
         rejections::remember(call, types, error);
@@ -93,17 +95,43 @@ fn warn_about_defect(call: &dyn Call) {
     }
 }
 
-/// Reports whether this machine's engine might make a proof that a cluster did not make.
-fn engine_may_succeed(error: &Error, deadline: &Deadline) -> bool {
-    // A cluster releases only verified proofs, so upstream would also refuse the engine's proof.
-    let fault_of_call = matches!(
-        error,
-        Error::Rejected { .. }
-            | Error::Unsupported { .. }
-            | Error::Invalid { .. }
-            | Error::Unsatisfied { .. }
+fn warn_about_cluster(error: &Error) {
+    // The cause names addresses and times, which change from call to call.
+    let (code, remedy) = (error.code(), error.remedy());
+    warning::once_for(
+        "cluster",
+        &format!("{code} {remedy}"),
+        &format!("proving on this machine instead of the cluster: {error} [{code}]. {remedy}"),
     );
-    !fault_of_call && engine::running(None, deadline).is_ok()
+}
+
+/// The reason for which a cluster made no proof.
+enum Blame {
+    /// This machine's engine may make the proof.
+    Cluster,
+    /// The engine would fail in the same way.
+    Call,
+    /// The error blames the call, but only an attempt shows whether the engine agrees.
+    Unknown,
+}
+
+fn blame(call: &dyn Call, error: &Error) -> Blame {
+    match error {
+        _ if call.reading().not_for_cluster.as_ref() == Some(error) => Blame::Cluster,
+        // A cluster releases only verified proofs, so upstream would also refuse the engine's proof.
+        Error::Rejected { .. } | Error::Unsatisfied { table: Some(_), .. } => Blame::Call,
+        // For example, a job fails without a place if the cluster has damaged values of its circuit.
+        Error::Unsupported { .. } | Error::Invalid { .. } | Error::Unsatisfied { .. } => {
+            Blame::Unknown
+        }
+        _ => Blame::Cluster,
+    }
+}
+
+/// Refuses a call whose traces must stay on this machine.
+fn check_destination(call: &dyn Call, cluster: Option<&Path>) -> Result<(), Error> {
+    let refusal = cluster.and(call.reading().not_for_cluster.clone());
+    refusal.map_or(Ok(()), Err)
 }
 
 /// Has the cluster of an identity, or else the engine, make the proof, whatever its size.
@@ -125,6 +153,7 @@ pub(crate) fn submit<'a, P>(
     verify: Box<Verifier<'a, P>>,
 ) -> Result<Pending<'a, P>, Error> {
     let _span = tracing::info_span!("submit to rpp-node").entered();
+    check_destination(call, cluster)?;
     let deadline = &limits.begin();
     // The proof is verified too late for a second attempt.
     call.reading().require(Accuracy::Exact);
@@ -160,6 +189,7 @@ fn prove<C: Verified>(
     deadline: &Deadline,
 ) -> Result<C::Proof, Error> {
     let _span = tracing::info_span!("prove with rpp-node").entered();
+    check_destination(call, cluster)?;
     if cluster.is_some() {
         // A stale reading would register a circuit that the caller does not have.
         call.reading().require(Accuracy::Exact);

@@ -140,6 +140,10 @@
 //! let proof = prove(&my_config, &air, trace, &public_values)?;
 //! ```
 //!
+//! A stand-in also works on a cluster, and for a PCS that wraps upstream's. It declares what your types
+//! conceal: the random codewords, and the salts of the committed rows and of FRI's trees. Each hiding call
+//! compares that declaration with your PCS before the traces leave the program.
+//!
 //! # Preprocessed columns
 //!
 //! After upstream's set-up, the engine takes the hashes of the preprocessed columns from the prover's

@@ -58,8 +58,8 @@ macro_rules! declare {
             ///
             /// If either configuration hides, both must have the same random codewords and salts. Each
             /// call checks that before it sends the traces, by committing to one short column with your PCS.
-            /// Your Merkle trees must therefore keep upstream's type of prover's data. With a cluster,
-            /// a hiding configuration must also have upstream's types for the PCS and for FRI's trees.
+            /// Your Merkle trees must therefore keep upstream's type of prover's data. If FRI's trees have
+            /// your own type, a call for a cluster also opens such a column, which includes FRI's proofs of work.
             #[must_use]
             pub fn like<SC: StarkGenericConfig>(self, stand_in: &SC) -> Self {
                 Self { stand_in: Some(like::read(stand_in)), ..self }

@@ -61,6 +61,8 @@ pub(crate) struct Reading {
     /// If there is a stand-in, the call's own configuration is not read. The error says why the
     /// stand-in cannot serve the call.
     pub stand_in: Option<Result<Arc<StandIn>, Error>>,
+    /// Why the stand-in may serve the call only on this machine.
+    pub not_for_cluster: Option<Error>,
     /// A call of a prepared circuit takes its tables from here.
     pub prepared: Option<Arc<Exports>>,
 }

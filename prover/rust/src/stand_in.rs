@@ -4,7 +4,9 @@ use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use crate::erased::Type;
+use crate::format::saturate;
 use crate::format::scheme::{Hashing, Kind, Parameters};
+use crate::list_lengths::Lengths;
 use crate::{Error, type_names};
 
 /// Everything that was read from a stand-in.
@@ -14,6 +16,8 @@ pub(crate) struct StandIn {
     pub hashing: Hashing,
     /// The type of the prover's data of a commitment, which shows whether the trees have salts.
     pub data: Type,
+    /// Returns the length of the salts of FRI's trees in an encoded opening, if that has the stand-in's format.
+    pub fri_salt: fn(&[u8]) -> Option<u32>,
 }
 
 impl StandIn {
@@ -71,6 +75,39 @@ pub(crate) fn blame(mut error: Error) -> Error {
     error
 }
 
+/// Says why a call that this machine's engine may serve does not go to a cluster.
+pub(crate) fn concealed_salts() -> Error {
+    Error::Unsupported {
+        reason:
+            "the configuration's type conceals the salts of FRI's trees, and a trial opening does \
+                 not show them, so a cluster might store a proof that hides less"
+                .into(),
+        remedy: "Let your PCS open a single commitment as the stand-in does, \
+                 or use Plonky3's own type for FRI's trees, or prove locally."
+            .into(),
+    }
+}
+
+/// Returns the length of the salts of FRI's trees, from the lists in an opening of upstream's hiding PCS.
+///
+/// Returns `None` if FRI has not folded, and so has opened no tree.
+pub(crate) fn fri_salt(opening: &Lengths) -> Option<u32> {
+    const FOLDS: &str = ".commit_phase_openings";
+    let (folds, &count) = opening.iter().find(|(path, _)| path.ends_with(FOLDS))?;
+    // The salts come first in a proof of hiding trees. They are listed by query and by matrix.
+    let salts = format!("{folds}[].opening_proof.0");
+    // Plonky3 0.6 has a proof for each query.
+    let one_query = folds.contains(".query_proofs");
+    let salt = opening.get(&(salts + if one_query { "[]" } else { "[][]" }));
+    (count > 0).then(|| saturate(salt.copied().unwrap_or(0)))
+}
+
+/// Returns a name that has the name of a PCS and the parts of the name of its proof as arguments.
+pub(crate) fn joined_names(pcs: &str, proof: &str) -> String {
+    let parts = proof.strip_prefix('(').and_then(|p| p.strip_suffix(')'));
+    format!("Names<{pcs}, {}>", parts.unwrap_or(proof))
+}
+
 const HIDING_TREE: &str = "::MerkleTreeHidingMmcs";
 
 /// Reports whether a name is that of one of upstream's types, whose path has the given end.
@@ -115,5 +152,11 @@ mod tests {
         assert!(names_fri_trees(&format!("own::Wrapper<{}>", pcs(tree))));
         assert!(!names_fri_trees(&pcs("own::Tree")));
         assert!(!names_fri_trees("own::Pcs"));
+
+        let proof =
+            format!("(Vec<E>, p3_fri::FriProof<E, p3_commit::ExtensionMmcs<F, E, {tree}>, F>)");
+        let names = joined_names("own::Pcs", &proof);
+        assert!(names_fri_trees(&names));
+        assert_eq!(longest_named_salt(&names), 8);
     }
 }

@@ -7,7 +7,7 @@ use std::any::type_name;
 use std::sync::Arc;
 
 use p3::commit::{Pcs, PolynomialSpace};
-use p3::field::PrimeCharacteristicRing;
+use p3::field::{Field, PrimeCharacteristicRing};
 use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
@@ -20,15 +20,23 @@ use crate::format::saturate;
 use crate::format::scheme::{Hiding, Kind, Parameters};
 use crate::reading::{Accuracy, Reading};
 use crate::stand_in::{self, StandIn, blame, longest_named_salt, mismatch, names_fri_trees};
-use crate::{Error, settings};
+use crate::{Error, list_lengths, settings};
 
 /// The engine refuses more queries, so they need no taller trial commitment.
 const MAX_QUERIES: u32 = 1 << 16;
+
+/// A cluster refuses a longer final polynomial, so it needs no taller trial opening.
+const MAX_LOG_FINAL_POLY_LEN: u32 = 12;
 
 pub(super) type Data<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
     <SC as StarkGenericConfig>::Challenge,
     <SC as StarkGenericConfig>::Challenger,
 >>::ProverData;
+
+type Opening<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
+    <SC as StarkGenericConfig>::Challenge,
+    <SC as StarkGenericConfig>::Challenger,
+>>::Proof;
 
 /// Recognises a stand-in and reads its numbers.
 pub(crate) fn read<SC: StarkGenericConfig>(config: &SC) -> Result<Arc<StandIn>, Error> {
@@ -38,6 +46,13 @@ pub(crate) fn read<SC: StarkGenericConfig>(config: &SC) -> Result<Arc<StandIn>, 
         parameters: config::parameters(config, &reading, Kind::Batch).map_err(blame)?,
         hashing: config::hashing(config, &reading).map_err(blame)?,
         data: Type::of::<Data<SC>>(),
+        fri_salt: const {
+            if hides::<SC>() {
+                fri_salt::<SC> as fn(&[u8]) -> Option<u32>
+            } else {
+                |_| None
+            }
+        },
     }))
 }
 
@@ -53,6 +68,8 @@ pub(crate) fn reading<SC: StarkGenericConfig>(config: &SC) -> Reading {
 }
 
 /// Returns the reading for a call with this configuration, if the stand-in may serve it.
+///
+/// If only this machine's engine may serve the call, the reading says why.
 pub(crate) fn admit<SC: StarkGenericConfig>(
     config: &SC,
     stand_in: &Arc<StandIn>,
@@ -68,7 +85,7 @@ pub(crate) fn admit<SC: StarkGenericConfig>(
         return Err(config::contradiction());
     }
     // The comparison is compiled only for a configuration that hides.
-    type Compare<SC> = fn(&SC, &StandIn, Hiding) -> Result<(), Error>;
+    type Compare<SC> = fn(&SC, &StandIn, Hiding, bool) -> Result<Option<Error>, Error>;
     let compare: Option<Compare<SC>> = const {
         if hides::<SC>() {
             Some(compare_hiding::<SC>)
@@ -76,29 +93,23 @@ pub(crate) fn admit<SC: StarkGenericConfig>(
             None
         }
     };
-    match (compare, parameters.hiding) {
-        (None, None) => {}
-        (Some(compare), Some(hiding)) => compare(config, stand_in, hiding)?,
+    let mut reading = Reading::like(Ok(stand_in.clone()));
+    reading.not_for_cluster = match (compare, parameters.hiding) {
+        (None, None) => None,
+        (Some(compare), Some(hiding)) => compare(config, stand_in, hiding, in_cluster)?,
         (Some(_), None) => return Err(mismatch("only the configuration hides")),
         (None, Some(_)) => return Err(mismatch("only the stand-in hides")),
-    }
-    if in_cluster && compare.is_some() && !names_fri_trees(type_name::<SC::Pcs>()) {
-        return Err(Error::Unsupported {
-            reason: "the configuration's type conceals the salts of FRI's trees, \
-                     so a cluster might store a proof that hides less"
-                .into(),
-            remedy: "Prove locally, or use Plonky3's own types for the PCS and for FRI's trees."
-                .into(),
-        });
-    }
-    Ok(Reading::like(Ok(stand_in.clone())))
+    };
+    Ok(reading)
 }
 
+/// Refuses a stand-in that hides differently. Returns a reason if the call must stay on this machine.
 fn compare_hiding<SC: StarkGenericConfig>(
     config: &SC,
     stand_in: &StandIn,
     theirs: Hiding,
-) -> Result<(), Error> {
+    in_cluster: bool,
+) -> Result<Option<Error>, Error> {
     if !Type::of::<Data<SC>>().equals(stand_in.data) {
         return Err(mismatch(
             "their Merkle trees differ in their digests, in having salts, or in their prover's data",
@@ -106,8 +117,9 @@ fn compare_hiding<SC: StarkGenericConfig>(
     }
     let own = guarded(|| measure(config, &stand_in.parameters))
         .map_err(|panic| mismatch(format!("a trial commitment panicked: {panic}")))??;
-    // A commitment does not show the salts of FRI's own trees.
-    let salt = own.salt.max(longest_named_salt(type_name::<SC::Pcs>()));
+    // A commitment does not show the salts of FRI's own trees. A PCS that wraps upstream's keeps its type of proof.
+    let names = stand_in::joined_names(type_name::<SC::Pcs>(), type_name::<Opening<SC>>());
+    let salt = own.salt.max(longest_named_salt(&names));
     for (what, own, theirs) in [
         (
             "random codewords",
@@ -122,19 +134,67 @@ fn compare_hiding<SC: StarkGenericConfig>(
             )));
         }
     }
-    Ok(())
+    // On this machine, the caller's verifier checks those salts before anybody sees the proof.
+    if !in_cluster || names_fri_trees(&names) {
+        return Ok(None);
+    }
+    match guarded(|| measure_fri_salt(config, stand_in)) {
+        Ok(Some(own)) if own == theirs.salt => Ok(None),
+        Ok(Some(own)) => Err(mismatch(format!(
+            "the configuration has {own} elements in a salt of FRI's trees, but the stand-in has {}",
+            theirs.salt
+        ))),
+        Ok(None) | Err(_) => Ok(Some(stand_in::concealed_salts())),
+    }
+}
+
+/// Returns the height of a trial commitment with hiding. From Plonky3 0.8 on, a shorter column is refused.
+pub(super) fn least_hiding_rows(parameters: &Parameters) -> usize {
+    let least = 2 * (parameters.queries.min(MAX_QUERIES) + parameters.degree) as usize;
+    least.next_power_of_two()
+}
+
+/// Has the caller's PCS commit to one column of zeros.
+fn commit_zeros<SC: StarkGenericConfig>(config: &SC, rows: usize) -> Option<Data<SC>> {
+    let domain = config.pcs().natural_domain_for_degree(2 * rows);
+    let column = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
+    Some(committed(config.pcs().commit([(domain, column)]))?.1)
+}
+
+/// Has the caller's PCS open a short column, and returns the length of the salts in FRI's trees.
+fn measure_fri_salt<SC: StarkGenericConfig>(config: &SC, stand_in: &StandIn) -> Option<u32> {
+    let parameters = &stand_in.parameters;
+    // FRI must fold at least once.
+    let final_len = 1 << parameters.log_final_poly_len.min(MAX_LOG_FINAL_POLY_LEN);
+    let data = commit_zeros(config, least_hiding_rows(parameters).max(final_len))?;
+    // The generator of the extension lies in no domain.
+    let points = vec![vec![SC::Challenge::GENERATOR]];
+    #[allow(
+        clippy::useless_conversion,
+        reason = "the type differs between releases"
+    )]
+    let requests = vec![(&data, points).into()];
+    let (_, opening) = committed(
+        config
+            .pcs()
+            .open(requests, &mut config.initialise_challenger()),
+    )?;
+    (stand_in.fri_salt)(&postcard::to_allocvec(&opening).ok()?)
+}
+
+/// Implements `StandIn::fri_salt` for the stand-in's own type.
+fn fri_salt<SC: StarkGenericConfig>(bytes: &[u8]) -> Option<u32> {
+    let (opening, rest) = postcard::take_from_bytes::<Opening<SC>>(bytes).ok()?;
+    rest.is_empty()
+        .then(|| stand_in::fri_salt(&list_lengths::of(&opening)))?
 }
 
 /// Has the caller's PCS commit to one short column of zeros, and counts what it adds to a row.
 fn measure<SC: StarkGenericConfig>(config: &SC, parameters: &Parameters) -> Result<Hiding, Error> {
-    let pcs = config.pcs();
-    // From Plonky3 0.8 on, a shorter column is refused.
-    let least = 2 * (parameters.queries.min(MAX_QUERIES) + parameters.degree) as usize;
-    let rows = least.next_power_of_two();
-    let domain = pcs.natural_domain_for_degree(2 * rows);
-    let column = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
-    let (_, data) = committed(pcs.commit([(domain, column)]))
+    let (pcs, rows) = (config.pcs(), least_hiding_rows(parameters));
+    let data = commit_zeros(config, rows)
         .ok_or_else(|| mismatch("the configuration has more queries or fewer random codewords"))?;
+    let domain = pcs.natural_domain_for_degree(2 * rows);
     let coset = domain.create_disjoint_domain(2 * rows);
     let width = StarkPcs::get_evaluations_on_domain_no_random(pcs, &data, 0, coset).width();
     let mut own = Hiding {

@@ -44,6 +44,30 @@ fn prove<const SALT: usize>(config: &Config<SALT>, air: Power<false>) {
     verify(config, &air, &proof, &[]).unwrap();
 }
 
+// The proofs of these releases list their salts differently.
+#[test]
+fn a_trial_opening_shows_the_salts_of_fri() {
+    fn code<const SALT: usize>() -> &'static str {
+        let (leaves, nodes) = (Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash));
+        let rng = || ChaCha20Rng::seed_from_u64(1);
+        // The name of a reference is not that of Plonky3's trees.
+        let concealed = Trees::<SALT>::new(leaves, nodes.clone(), 0, rng());
+        let mut fri = FriParameters::new_testing(ExtensionMmcs::<F, Challenge, _>::new(&concealed), 0);
+        fri.num_queries = 2;
+        let trees = Trees::<4>::new(leaves, nodes, 0, rng());
+        let pcs = HidingFriPcs::<F, _, _, _, _>::new(Radix2Bowers, trees, fri, 4, rng());
+        let challenger = Challenger::from_hasher(Vec::new(), Keccak256Hash);
+        let own = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
+        let nowhere = rpp::Prover::cluster("no-such-identity").unwrap();
+        let (like, air) = (nowhere.like(&config::<4>(4, 2)), power(32));
+        let result = like.prove(&own, &air, air.trace(), &[]);
+        result.err().expect("there is no cluster").code()
+    }
+    Isolated::new().warns(&[], || {
+        assert_eq!([code::<4>(), code::<5>()], ["unavailable", "invalid"]);
+    });
+}
+
 #[test]
 fn a_short_table_gets_its_warning_on_every_path() {
     for (name, value, warnings) in [

@@ -225,6 +225,91 @@ fn a_stand_in_that_hides_less_is_refused_before_the_traces_are_sent() {
     });
 }
 
+/// Returns a configuration whose type does not name FRI's trees. Those trees have the generator `R`.
+fn concealing<R: SeedableRng, const SALT: usize>()
+-> Hiding<Salted<StdRng, 5>, &'static Salted<R, SALT>, StdRng> {
+    hiding_config((salted(), &*Box::leak(Box::new(salted()))), 6, 2)
+}
+
+/// A generator that lets its trees verify, but not commit.
+struct Broken;
+
+impl TryRng for Broken {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        panic!("this generator makes no salts")
+    }
+
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        self.try_next_u32().map(u64::from)
+    }
+
+    fn try_fill_bytes(&mut self, _: &mut [u8]) -> Result<(), Infallible> {
+        self.try_next_u32().map(drop)
+    }
+}
+
+impl TryCryptoRng for Broken {}
+
+impl SeedableRng for Broken {
+    type Seed = [u8; 32];
+
+    fn from_seed(_: [u8; 32]) -> Self {
+        Self
+    }
+}
+
+#[test]
+fn concealed_salts_reach_a_cluster_only_if_the_stand_in_has_them() {
+    let data = scratch().join("dev");
+    let identity = data.join("validator-dev");
+    let warning =
+        "proving on this machine instead of the cluster: the configuration's type conceals";
+    let test = Isolated::new().env("RPP_AS", &identity);
+    test.warns(&[warning], || {
+        let _dev = Dev::start(&data);
+        remove_floor(&data);
+        let stand_in = uniform::<StdRng, 5>(6, 2);
+        let like = Prover::cluster(&identity).unwrap().like(&stand_in);
+
+        let longer = concealing::<StdRng, 16>();
+        let result = like.submit(&longer, &PLAIN, Counter::trace(), PUBLICS);
+        assert_refused(result, "invalid", "16 elements in a salt of FRI's trees");
+
+        let unknown = concealing::<Broken, 5>();
+        let result = like.submit(&unknown, &PLAIN, Counter::trace(), PUBLICS);
+        assert_refused(result, "unsupported", "conceals");
+        let result = like.prove(&unknown, &PLAIN, Counter::trace(), PUBLICS);
+        assert_refused(result, "unsupported", "conceals");
+        set_stand_in(&unknown, &stand_in);
+        prove(&unknown, &PLAIN, Counter::trace(), PUBLICS).unwrap();
+        assert_outcomes([1, 0, 0]);
+        assert_eq!(rpp_p3::statistics().cluster, 0);
+
+        let equal = concealing::<StdRng, 5>();
+        set_stand_in(&equal, &stand_in);
+        prove(&equal, &PLAIN, Counter::trace(), PUBLICS).unwrap();
+        assert_outcomes([1, 0, 0]);
+        assert_eq!(rpp_p3::statistics().cluster, 1);
+    });
+}
+
+#[test]
+fn a_call_that_only_the_cluster_refuses_panics_without_a_fallback() {
+    let test = Isolated::new().env("RPP_AS", "no-such-identity");
+    test.env("RPP_FALLBACK", "off").warns(&[], || {
+        let panic = std::panic::catch_unwind(|| {
+            let unknown = concealing::<Broken, 5>();
+            set_stand_in(&unknown, &uniform::<StdRng, 5>(6, 2));
+            drop(prove(&unknown, &PLAIN, Counter::trace(), PUBLICS));
+        });
+        let message = *panic.unwrap_err().downcast::<String>().unwrap();
+        assert!(message.contains("conceals"), "{message}");
+        assert_outcomes([0, 0, 0]);
+    });
+}
+
 /// Requires that the free function returns upstream's proof for the configuration with own types.
 fn assert_drop_in_proves() {
     let ours = prove(&own_config(), &PLAIN, Counter::trace(), PUBLICS);
