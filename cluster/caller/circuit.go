@@ -28,8 +28,8 @@ type Circuit struct {
 	decoded      custom.Circuit // decoded from body, exactly as a voter decodes it
 	body, values []byte
 	fingerprint  [32]byte
-	// needsCheck says that the values must be compared with their commitment before they are registered.
-	needsCheck bool
+	// compare compares the values with their commitment at its first call. It is nil if they are known to match.
+	compare func() error
 	// digests hashes the values at its first call.
 	digests func() (valuesDigests, error)
 }
@@ -64,13 +64,16 @@ func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values
 	if err == nil {
 		err = checkLimits(body)
 	}
-	if err == nil && s.LacksCommitment() {
-		body, err = commit(s, values)
-	}
 	if err != nil {
 		return nil, circuitError(err)
 	}
-	return CircuitWith(bytes.Clone(body), values)
+	if !s.LacksCommitment() {
+		return statedCircuit(bytes.Clone(body), values)
+	}
+	if body, err = commit(s, values); err != nil {
+		return nil, circuitError(err)
+	}
+	return CircuitWith(body, values)
 }
 
 // Commit gives a circuit its preprocessed values, and returns its body with their commitment. It fails if the circuit
@@ -139,16 +142,22 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 	if err := checkRoom(s.ValuesBytes()); err != nil {
 		return nil, err
 	}
-	c, err := CircuitWith(s.Body(), s.Values())
-	if err != nil {
-		return nil, err
+	if stated {
+		return statedCircuit(s.Body(), s.Values())
 	}
-	c.needsCheck = stated && len(c.values) > 0
-	return c, nil
+	return CircuitWith(s.Body(), s.Values())
 }
 
-// CircuitWith returns the circuit of a body that has its commitment, and keeps both slices. Only a worker will compare
-// the values with that commitment.
+// statedCircuit is CircuitWith for values that nobody has compared with the commitment.
+func statedCircuit(body, values []byte) (*Circuit, error) {
+	c, err := CircuitWith(body, values)
+	if err == nil && len(values) > 0 {
+		c.compare = sync.OnceValue(c.compareValues)
+	}
+	return c, err
+}
+
+// CircuitWith returns the circuit of a body that has the commitment to these values, and keeps both slices.
 func CircuitWith(body, values []byte) (*Circuit, error) {
 	c, err := openCircuit(body)
 	if err != nil {
@@ -191,11 +200,19 @@ func openCircuit(body []byte) (*Circuit, error) {
 }
 
 // checkValues compares the preprocessed values with their commitment. The fingerprint covers only the commitment, so
-// a registration with damaged values would fail every later job of the circuit.
+// a registration with damaged values would fail every later job of the circuit, and a damaged file would get the
+// proofs of the right file.
 func (c *Circuit) checkValues() error {
-	if !c.needsCheck {
+	if c.compare == nil {
 		return nil
 	}
+	if err := c.compare(); err != nil {
+		return circuitError(err)
+	}
+	return nil
+}
+
+func (c *Circuit) compareValues() error {
 	s, err := decode.Registered(c.body) // c.decoded is shared, and must not change
 	if err != nil {
 		return err

@@ -29,11 +29,19 @@ func TestDamagedValuesAreNotRegistered(t *testing.T) {
 	if err := circuit.checkValues(); err != nil {
 		t.Fatal(err)
 	}
-	circuit.values[0] ^= 1
+	file[len(file)-len(circuit.values)] ^= 1
+	if circuit, err = NewCircuit(file); err != nil {
+		t.Fatal(err)
+	}
 	// This caller has no connection, so it would panic if it sent the circuit.
 	_, err = new(Caller).RegisterCircuit(t.Context(), circuit, "acme", "")
 	if !fault.Is(err, fault.CodeCircuit) || !errors.Is(err, proving.ErrCommitment) {
 		t.Errorf("got %v, want a refusal of the values", err)
+	}
+	// The cluster may have the right values, and even a proof of the job.
+	job := &CircuitJob{caller: new(Caller), request: CircuitRequest{Circuit: circuit}}
+	if _, err := job.Submit(t.Context()); !errors.Is(err, proving.ErrCommitment) || !strings.Contains(fault.Of(err).Remedy, "definition") {
+		t.Errorf("a job: got %v, want a refusal of the values", err)
 	}
 }
 

@@ -30,8 +30,8 @@ func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, 
 
 // RegisterShowing is RegisterCircuit with a function, which may be nil, that shows the progress.
 func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, name string, show Uploading) (*rppv1.RegisterCircuitResponse, error) {
-	if err := circuit.checkValues(); err != nil {
-		return nil, circuitError(err)
+	if err := c.checkRegistration(ctx, circuit, tenant); err != nil {
+		return nil, err
 	}
 	req := &rppv1.RegisterCircuitRequest{Tenant: tenant, Name: name, Body: circuit.body}
 	if !circuit.inPieces() {
@@ -54,6 +54,18 @@ func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, 
 		}
 	}
 	return nil, fault.New(fault.CodeNoLeader, "the leader or the voters have changed %d times while the preprocessed values were sent", uploadRounds)
+}
+
+// checkRegistration refuses damaged values. Comparing values that go in pieces takes minutes, so that is left to the
+// workers, unless the values would replace others.
+func (c *Caller) checkRegistration(ctx context.Context, circuit *Circuit, tenant string) error {
+	if circuit.compare != nil && circuit.inPieces() {
+		resp, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: tenant, Fingerprint: circuit.fingerprint[:]}))
+		if err != nil || !circuit.differsFrom(resp.Msg.Circuit) {
+			return nil // The registration reports a lasting error.
+		}
+	}
+	return circuit.checkValues()
 }
 
 func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
@@ -128,25 +140,47 @@ func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) er
 // that limits the time of Submit calls Register first. A patience other than 0 limits the wait for the first answer.
 func (j *CircuitJob) Register(ctx context.Context, patience time.Duration) error {
 	circuit := j.request.Circuit
-	if j.valuesSent || len(circuit.values) == 0 || circuit.needsCheck && !circuit.SlowToRegister() {
+	if j.valuesSent || len(circuit.values) == 0 {
 		return nil
 	}
+	if circuit.compare != nil && !circuit.SlowToRegister() {
+		return circuit.checkValues()
+	}
 	known, err := j.registration(ctx, patience)
-	if fault.Is(err, fault.CodeNoCircuit) || fault.Is(err, fault.CodeVersion) || err == nil && circuit.replaces(known) {
+	switch {
+	case fault.Is(err, fault.CodeNoCircuit) || fault.Is(err, fault.CodeVersion):
+		err = j.register(ctx)
+	case err != nil || !circuit.differsFrom(known):
+	case known.GetLiveJobs() > 0: // Unfinished jobs keep their values.
+		err = circuit.checkValues()
+	default: // Perhaps nobody has compared the registered values with their commitment.
 		err = j.register(ctx)
 	}
 	j.valuesSent = err == nil
 	return err
 }
 
-// replaces reports whether the circuit's values should replace those of a registration, which nobody may have compared
-// with their commitment. Unfinished jobs keep their values, and an older leader does not name them.
-func (c *Circuit) replaces(known *rppv1.Circuit) bool {
-	if c.needsCheck || known.GetLiveJobs() > 0 || len(known.GetValuesDigest()) == 0 {
+// differsFrom reports whether a registration has other values, so that one of the two copies is damaged. An older leader
+// does not name its values.
+func (c *Circuit) differsFrom(known *rppv1.Circuit) bool {
+	if len(known.GetValuesDigest()) == 0 {
 		return false
 	}
 	own, err := c.digests()
 	return err == nil && !bytes.Equal(own.whole[:], known.ValuesDigest)
+}
+
+// checkIfReleased refuses damaged values if the job already has a proof, because no worker will then compare them.
+func (j *CircuitJob) checkIfReleased(ctx context.Context) error {
+	circuit, id := j.request.Circuit, j.ID()
+	if circuit.compare == nil || !circuit.inPieces() {
+		return nil
+	}
+	resp, err := j.caller.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id[:]}))
+	if err != nil || resp.Msg.Job.GetState() != rppv1.JobState_JOB_STATE_RELEASED {
+		return nil
+	}
+	return circuit.checkValues()
 }
 
 func (j *CircuitJob) registration(ctx context.Context, patience time.Duration) (*rppv1.Circuit, error) {
@@ -166,6 +200,9 @@ func (j *CircuitJob) registration(ctx context.Context, patience time.Duration) (
 func (j *CircuitJob) register(ctx context.Context) error {
 	j.announce("registering the circuit")
 	if err := j.checkFloors(ctx); err != nil {
+		return err
+	}
+	if err := j.checkIfReleased(ctx); err != nil {
 		return err
 	}
 	_, err := j.caller.RegisterShowing(ctx, j.request.Circuit, j.submission.Tenant, j.request.Name, j.request.Uploading)

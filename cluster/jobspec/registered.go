@@ -2,6 +2,7 @@ package jobspec
 
 import (
 	"errors"
+	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -23,10 +24,20 @@ func Registered(job *rppv1.Job) (*spec.Spec, error) {
 // Remedy says what to do about a job that has failed. It replaces the advice to run 'witness check', which reads only
 // the witnesses of built-in families. Clients call it too, because an older node sends that advice for every job.
 func Remedy(job *rppv1.Job) string {
-	if job.GetSpec().GetFamily() == spec.Registered && fault.Code(job.Code) == fault.CodeInvalidWitness {
-		return "correct the traces or the statement; 'rpp-node prove --circuit' checks them on this machine"
+	switch {
+	case job.GetSpec().GetFamily() != spec.Registered || fault.Code(job.Code) != fault.CodeInvalidWitness:
+		return job.GetRemedy()
+	case BlamesValues(job.Reason):
+		return valuesRemedy + ", and submit the job again, which replaces the cluster's copy of the values"
 	}
-	return job.GetRemedy()
+	return "correct the traces or the statement; 'rpp-node prove --circuit' checks them on this machine"
+}
+
+const valuesRemedy = "export the definition again, or copy it again as binary data"
+
+// BlamesValues reports whether a job has failed for this reason because its circuit's preprocessed values are damaged.
+func BlamesValues(reason string) bool {
+	return strings.Contains(reason, proving.ErrCommitment.Error()) || strings.Contains(reason, "a preprocessed word is not below the modulus")
 }
 
 // CircuitError gives a stable code to an error from reading a user's definition, statement or traces.
@@ -36,6 +47,10 @@ func CircuitError(err error) error {
 	case errors.Is(err, system.ErrHiding):
 		e := fault.New(fault.CodeCircuit, "%w", err)
 		e.Remedy = "use taller tables or fewer queries, and at least as many random codewords as the degree of the extension"
+		return e
+	case errors.Is(err, proving.ErrCommitment):
+		e := fault.New(fault.CodeCircuit, "%w", err)
+		e.Remedy = valuesRemedy
 		return e
 	case errors.Is(err, registered.ErrMinimum):
 		e := fault.New(fault.CodeTooBig, "%w", err)

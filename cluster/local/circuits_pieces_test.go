@@ -2,7 +2,9 @@ package local
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"connectrpc.com/connect"
@@ -12,6 +14,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/testenv"
 )
 
@@ -36,8 +39,12 @@ func TestValuesInPiecesAreSentOnce(t *testing.T) {
 		r.Circuit = must(caller.CircuitWith(body, values))(t)
 		r.Uploading = func(int64, int64) { pieces++ }
 		// An election makes the caller send pieces again.
-		if job := awaitCircuit(ctx, t, acme, r); job.State != want || pieces < wantPieces || wantPieces == 0 && pieces > 0 {
+		job := awaitCircuit(ctx, t, acme, r)
+		if job.State != want || pieces < wantPieces || wantPieces == 0 && pieces > 0 {
 			t.Fatalf("%s: %d pieces were sent, and the job is %s: %s %s", what, pieces, job.State, job.Code, job.Reason)
+		}
+		if want == rppv1.JobState_JOB_STATE_FAILED && !strings.Contains(job.Remedy, "export the definition again") {
+			t.Errorf("%s: the remedy is %q", what, job.Remedy)
 		}
 	}
 	values[len(values)-4] ^= 1
@@ -46,6 +53,17 @@ func TestValuesInPiecesAreSentOnce(t *testing.T) {
 	prove("the right values", rppv1.JobState_JOB_STATE_RELEASED, 5)
 	r.Statement = zeros{logRows: 16}.statement(1)
 	prove("a second proof", rppv1.JobState_JOB_STATE_RELEASED, 0)
+
+	// A damaged file neither gets the released proof, nor replaces the right values.
+	damaged := slices.Concat(body, []byte{1, 0, 0, 0}, values)
+	damaged[len(damaged)-4] ^= 1
+	bad := r
+	bad.Circuit = must(caller.NewCircuit(damaged))(t)
+	_, submitted := must(acme.NewCircuitJob(bad))(t).Submit(ctx)
+	_, registered := acme.RegisterCircuit(ctx, bad.Circuit, "", "")
+	if !errors.Is(submitted, proving.ErrCommitment) || !errors.Is(registered, proving.ErrCommitment) {
+		t.Errorf("a damaged file: submitting gives %v, and registering gives %v", submitted, registered)
+	}
 
 	again := must(acme.RegisterShowing(ctx, r.Circuit, "", "named", nil))(t)
 	if !again.Existing || again.Circuit.Name != "named" {

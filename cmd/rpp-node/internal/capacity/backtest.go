@@ -3,6 +3,7 @@ package capacity
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/load"
@@ -19,6 +20,12 @@ type Backtest struct {
 
 // backtest is nil if the recording has too little to go by.
 func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Backtest {
+	r, _ = withoutHopeless(r, func(job shape) bool {
+		return !slices.ContainsFunc(m.devices, func(d recorded) bool {
+			_, err := d.model(&Kind{}, []shape{job}, m.devices)
+			return err != nil
+		})
+	})
 	b := &Backtest{Observed: observed(r).classes[all]}
 	d, err := demandOf(r)
 	if err != nil || b.Observed.Released < enough || len(m.devices) == 0 {

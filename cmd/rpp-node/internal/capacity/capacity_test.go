@@ -220,3 +220,25 @@ func BenchmarkRun(b *testing.B) {
 		s.runs([]int{6}, ofService, 1)
 	}
 }
+
+func TestJobsThatWereNeverProvedCannotEndASimulation(t *testing.T) {
+	want := must(Simulate(t.Context(), question(past(), "")))
+	for _, outcome := range []string{load.Refused, load.Failed, load.Cancelled} {
+		r := past()
+		r.Jobs = append(r.Jobs, load.Job{AtMS: 195_000, Key: "registered/koalabear/keccak", Class: "state", Cells: 1 << 46, Outcome: outcome})
+		got, err := Simulate(t.Context(), question(r, ""))
+		if err != nil {
+			t.Fatalf("%s: %v", outcome, err)
+		}
+		if !reflect.DeepEqual(got.Fleet, want.Fleet) || !reflect.DeepEqual(got.Model, want.Model) || !strings.Contains(strings.Join(got.Notes, " "), "omits jobs") {
+			t.Errorf("%s: got %+v with the notes %q, want %+v and a note", outcome, got.Fleet, got.Notes, want.Fleet)
+		}
+	}
+	r := past()
+	for i := range uint64(shapesMax + 9) {
+		r.Jobs = append(r.Jobs, load.Job{AtMS: 195_000, Key: "registered/koalabear/keccak", Class: "state", Cells: 1e6 + i, Outcome: load.Refused})
+	}
+	if s := must(newStudy(t.Context(), question(r, ""))); s.omitted != 10 {
+		t.Errorf("%d refused jobs of ordinary sizes are omitted, want only the 10 beyond the limit on shapes", s.omitted)
+	}
+}

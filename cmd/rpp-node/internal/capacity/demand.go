@@ -3,6 +3,7 @@ package capacity
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"strconv"
 	"time"
@@ -51,6 +52,34 @@ func demandOf(r *load.Recording) (*demand, error) {
 		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: schedulerJob(&j)}})
 	}
 	return d, nil
+}
+
+// withoutHopeless leaves out the jobs of each shape that the cluster has never released, if hasTime finds no usable time
+// for that shape or the load has too many shapes. Any tenant can have an absurd job refused, which must not end a simulation.
+func withoutHopeless(r *load.Recording, hasTime func(shape) bool) (rest *load.Recording, omitted int) {
+	keep := map[shape]bool{}
+	for _, j := range r.Jobs {
+		if j.Outcome == "" || j.Outcome == load.Released {
+			keep[shapeOf(&j)] = true
+		}
+	}
+	kept := len(keep)
+	jobs := slices.DeleteFunc(slices.Clone(r.Jobs), func(j load.Job) bool {
+		s := shapeOf(&j)
+		if _, decided := keep[s]; !decided {
+			keep[s] = kept < shapesMax && hasTime(s)
+			if keep[s] {
+				kept++
+			}
+		}
+		return !keep[s]
+	})
+	if len(jobs) == 0 { // The caller's error then names the cause.
+		return r, 0
+	}
+	rest = new(*r)
+	rest.Jobs = jobs
+	return rest, len(r.Jobs) - len(jobs)
 }
 
 func schedulerJob(j *load.Job) scheduler.Job {

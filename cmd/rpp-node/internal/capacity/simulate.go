@@ -67,6 +67,10 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 	out.Losses = s.losses(counts)
 	out.Notes = append(out.Notes, s.caveats(s.demand.shapes)...)
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
+	if s.omitted > 0 {
+		note("The simulation omits jobs that the cluster has never proved, and that would take more than two weeks, "+
+			"have no known time, or come in too many sizes: %d.", s.omitted)
+	}
 	for i, k := range s.Fleet.Kinds {
 		out.Curves = append(out.Curves, s.curve(counts, i, class))
 		m := s.models[i]

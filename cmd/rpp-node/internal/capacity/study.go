@@ -68,6 +68,7 @@ type study struct {
 	Question
 	ctx      context.Context
 	demand   *demand
+	omitted  int // jobs of the question's load that demand lacks
 	measured *measured
 	labels   labels
 	models   []*model // by kind
@@ -81,7 +82,8 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 		return nil, err
 	}
 	s = &study{Question: q, ctx: ctx, measured: measure(q.Rates), played: map[string][]outcome{}}
-	if s.demand, err = demandOf(q.Load); err != nil {
+	s.Load, s.omitted = withoutHopeless(q.Load, s.hasTime)
+	if s.demand, err = demandOf(s.Load); err != nil {
 		return nil, err
 	}
 	if q.Circuit != nil {
@@ -91,6 +93,14 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 		return nil, err
 	}
 	return s, s.checkLosses()
+}
+
+// hasTime reports whether every kind of the fleet has a usable time for a shape.
+func (s *study) hasTime(job shape) bool {
+	return !slices.ContainsFunc(cmp.Or(s.Fleet, s.measured.fleet()).Kinds, func(k Kind) bool {
+		_, err := s.measured.model(&k, []shape{job})
+		return err != nil
+	})
 }
 
 // settleKinds finds the fleet's kinds, and the times and labels of the shapes.

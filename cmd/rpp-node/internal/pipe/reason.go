@@ -11,6 +11,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/plaintext"
@@ -47,6 +48,8 @@ func classifyRemote(err error) (c class, message, remedy string) {
 	switch {
 	case !ok:
 		return 0, "", ""
+	case f.Code == fault.CodeInvalidWitness && jobspec.BlamesValues(f.Message):
+		return classUnsatisfied, f.Message, "Repeat the call when the circuit's other jobs have ended, which replaces the cluster's damaged copy of the values."
 	case f.Code == fault.CodeInvalidWitness:
 		return classUnsatisfied, f.Message, unsatisfiedRemedy
 	case f.Kind == fault.Unavailable || f.Kind == fault.Exhausted || f.Kind == fault.NoSpace:
