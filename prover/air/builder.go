@@ -22,6 +22,9 @@ type Builder struct {
 	guard     []Expr             // factors of every assertion made inside When or If
 	enabled   []Expr             // factors of the count of every message sent inside If
 	inherited int                // the number of nodes that come from Extend
+	base      Table              // the constraints and the lookups of the table that Extend has started from
+	allowed   []string           // the codes of the enclosing calls of Allow
+	bitChecks map[Expr]bool      // the constraints that Lookup has made
 	notes     authoring.Notes
 	recording bool // whether the notes get every call, which the built-in circuits do not pay for
 }
@@ -44,9 +47,10 @@ func newBuilder(f *field.Field, name string, width, publics int, recording bool)
 	b := &Builder{
 		f:         f,
 		table:     Table{Name: name, Width: width, Publics: publics, MaxDegree: NoDegreeHint},
+		bitChecks: map[Expr]bool{},
 		recording: recording,
 	}
-	b.notes = authoring.Notes{Created: b.site(), Periodic: map[int]authoring.Periodic{}}
+	b.notes = authoring.Notes{Created: b.site(), Periodic: map[int]authoring.Periodic{}, AllowedLeaves: map[authoring.AllowedLeaf]bool{}}
 	hidden.Set(b, &b.notes)
 	return b
 }
@@ -63,7 +67,7 @@ func (b *Builder) record(calls *[]authoring.Call) {
 	if !b.recording {
 		return
 	}
-	call := authoring.Call{Site: authoring.Here()}
+	call := authoring.Call{Site: authoring.Here(), Allowed: b.allowed}
 	for _, condition := range b.guard {
 		node := int32(-1)
 		if condition.b == b {
@@ -75,11 +79,15 @@ func (b *Builder) record(calls *[]authoring.Call) {
 }
 
 // Extend starts from a table's graph: its nodes keep their numbers, its constraints and messages are
-// left to the caller, and there are more main columns and public values behind its own.
+// left to the caller or to Inherit, and there are more main columns and public values behind its own.
 // The table itself is not changed. A Table has no periodic values, so its periodic columns become like those of NewPeriodic.
 func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
 	b := newBuilder(f, t.Name, t.Width+columns, t.Publics+publics, authoring.CalledByAuthor())
 	b.inherited = len(t.Nodes)
+	b.base = Table{Constraints: t.Constraints, Lookups: t.Lookups}
+	if b.recording {
+		b.noteBase()
+	}
 	b.table.PrepWidth, b.table.Prep = t.PrepWidth, t.Prep
 	b.table.MainNext, b.table.PrepNext, b.table.Periodic = t.MainNext, t.PrepNext, t.Periodic
 	b.table.Nodes = slices.Clone(t.Nodes)
@@ -97,8 +105,26 @@ func (b *Builder) Node(id NodeID) Expr { return Expr{b, id} }
 func (b *Builder) Field() *field.Field { return b.f }
 
 // SetPreprocessed gives the table its preprocessed columns, row-major. Make the elements with Field.FromUint.
+// A second call replaces all columns of the first.
 func (b *Builder) SetPreprocessed(width int, values []field.Elem) {
+	if len(b.table.Prep) > 0 && !b.keepsPreprocessed(width, values) {
+		b.record(&b.notes.Replacements)
+	}
 	b.table.PrepWidth, b.table.Prep = width, values
+}
+
+// keepsPreprocessed reports whether the table's preprocessed columns are the first columns of some new values.
+func (b *Builder) keepsPreprocessed(width int, values []field.Elem) bool {
+	old, rows := b.table.PrepWidth, b.table.PrepHeight()
+	if width < old || len(values) != rows*width {
+		return false
+	}
+	for r := range rows {
+		if !slices.Equal(values[r*width:][:old], b.table.Prep[r*old:][:old]) {
+			return false
+		}
+	}
+	return true
 }
 
 // OpenNext opens the next main row even if no expression reads it.
@@ -111,6 +137,9 @@ func (b *Builder) SetMaxDegree(d int) { b.table.MaxDegree = d }
 func (b *Builder) Table() Table { return b.table }
 
 func (b *Builder) node(n Node) Expr {
+	if len(b.allowed) > 0 && n.Op.Leaf() {
+		b.noteAllowed(n)
+	}
 	id := b.index.Add(b.table.Nodes, n, n.hash())
 	if id == len(b.table.Nodes) {
 		b.table.Nodes = append(b.table.Nodes, n)
@@ -153,8 +182,8 @@ func (b *Builder) column(op Op, offset, col, width int) Expr {
 func (b *Builder) NewPeriodic() Expr { return b.periodic(nil) }
 
 // FixedPeriodic adds a column that repeats the given integers, and returns it. Their number must be a power of two.
-// p3.Compile makes them a part of the circuit, so a p3.Statement neither has nor can change them. Exported files have
-// them in the statement.
+// p3.Compile makes them a part of the circuit, so a p3.Statement neither has nor can change them. An exported definition
+// fixes them too.
 func (b *Builder) FixedPeriodic(values ...uint64) Expr {
 	if n := len(values); n == 0 || n&(n-1) != 0 {
 		panic(fmt.Sprintf("air: table %q has a periodic column of %d values, which is not a power of two", b.table.Name, n))
@@ -187,8 +216,14 @@ func (b *Builder) checkPublic(i int) {
 	}
 }
 
-// Const is an integer constant, which is reduced by the modulus of the field.
-func (b *Builder) Const(v uint64) Expr { return b.Elem(b.f.FromUint(v)) }
+// Const is an integer constant, which is reduced by the modulus of the field. p3.Compile warns if that changes it.
+func (b *Builder) Const(v uint64) Expr {
+	if b.recording && v >= uint64(b.f.Modulus()) {
+		call := authoring.Call{Site: b.site(), Allowed: b.allowed}
+		b.notes.LargeConstants = append(b.notes.LargeConstants, authoring.Constant{Call: call, Value: v})
+	}
+	return b.Elem(b.f.FromUint(v))
+}
 
 // Elem is a constant field element.
 func (b *Builder) Elem(v field.Elem) Expr { return b.node(Node{Op: OpConst, Value: v}) }
@@ -296,17 +331,27 @@ func (b *Builder) When(sel Expr, body func()) {
 // If applies the assertions and the messages of body only to the rows where condition is 1. It first asserts
 // that condition is 0 or 1, so the weights of the messages still hold.
 func (b *Builder) If(condition Expr, body func()) {
+	outer := b.allowed
+	b.allowed = append(slices.Clip(outer), "always-true") // The condition may be a constant.
 	b.AssertBool(condition)
+	b.allowed = outer
 	b.enabled = append(b.enabled, condition)
 	b.When(condition, body)
 	b.enabled = b.enabled[:len(b.enabled)-1]
 }
 
 // AssertZero demands that e vanish on every row (where the enclosing When selects).
-func (b *Builder) AssertZero(e Expr) {
+func (b *Builder) AssertZero(e Expr) { b.constrain(b.guarded(e)) }
+
+// guarded multiplies an expression by the conditions of the enclosing calls of When and If.
+func (b *Builder) guarded(e Expr) Expr {
 	for i := len(b.guard) - 1; i >= 0; i-- {
 		e = b.guard[i].Mul(e)
 	}
+	return e
+}
+
+func (b *Builder) constrain(e Expr) {
 	b.table.Constraints = append(b.table.Constraints, b.id(e))
 	b.record(&b.notes.Constraints)
 }
@@ -342,12 +387,14 @@ func (b *Builder) ids(fields []Expr) []NodeID {
 	return out
 }
 
-// Send puts a message on a bus count times; weight bounds |count| per row.
+// Send puts a message on a bus count times; weight bounds |count| per row, which your constraints must
+// enforce. To look a value up in a table, use Lookup.
 func (b *Builder) Send(bus string, count Expr, weight uint32, fields ...Expr) {
 	b.global(bus, b.ifEnabled(count), weight, fields)
 }
 
-// Receive takes a message from a bus count times; weight bounds |count| per row.
+// Receive takes a message from a bus count times; weight bounds |count| per row. On a bus with Provide,
+// it would add an entry instead of looking one up.
 func (b *Builder) Receive(bus string, count Expr, weight uint32, fields ...Expr) {
 	b.global(bus, b.ifEnabled(count).Neg(), weight, fields)
 }
@@ -364,8 +411,8 @@ func (b *Builder) ifEnabled(count Expr) Expr {
 	return count
 }
 
-// Provide offers a table entry, which other rows look up with Send, count times in all, however large count
-// is: entries have no weight, because the queries' weights bound their sum.
+// Provide offers a table entry, which other rows look up with Lookup or Send, count times in all, however large
+// count is: entries have no weight, because the queries' weights bound their sum.
 func (b *Builder) Provide(bus string, count Expr, fields ...Expr) {
 	b.Receive(bus, count, 0, fields...)
 }

@@ -3,7 +3,6 @@ package custom
 import (
 	"io"
 	"math/bits"
-	"slices"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
@@ -92,11 +91,18 @@ func (c circuit) ZeroStatement(logHeights []int) (Statement, error) {
 	if err := definition.CheckHeights(c.s, logHeights); err != nil {
 		return nil, err
 	}
-	st := &verifier.Statement{LogHeights: logHeights}
+	st := &verifier.Statement{LogHeights: logHeights, Periodic: definition.FixedPeriodic(c.s.Circuit)}
 	for i := range c.s.Circuit.Tables {
 		t := &c.s.Circuit.Tables[i]
 		st.Publics = append(st.Publics, make([]field.Elem, t.Publics))
-		st.Periodic = append(st.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
+		for k, column := range st.Periodic[i] {
+			if column == nil {
+				st.Periodic[i][k] = []field.Elem{0}
+			}
+		}
+	}
+	if err := c.s.CheckPeriodic(st.Periodic, logHeights); err != nil {
+		return nil, err
 	}
 	return &statement{c.s, st}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/lint"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/registered"
@@ -40,7 +41,7 @@ type Circuit interface {
 	// StatementSize and ReadStatement are the functions of package definition.
 	StatementSize(file io.ReaderAt) (int64, error)
 	ReadStatement(file io.ReaderAt, size int64) (Statement, error)
-	// ZeroStatement returns a statement whose values are all zero, unless the heights allow no proof.
+	// ZeroStatement returns a statement whose values are zero or fixed by the definition, unless the heights allow no proof.
 	ZeroStatement(logHeights []int) (Statement, error)
 
 	// KeyMemory predicts the memory of the key that NewKey makes.
@@ -67,8 +68,18 @@ type Description interface {
 	HashWarning() string
 	// Warning is key.Warning. logHeights is nil, or has a height for each table.
 	Warning(logHeights []int) string
-	// RevealedBuses is the function of that name.
+	// RevealedBuses is lint.RevealedBuses.
 	RevealedBuses() []string
+	// Findings is lint.Check.
+	Findings(Knowledge) lint.Report
+}
+
+// Knowledge is what the check of a circuit can use besides the definition. Each part may be missing.
+type Knowledge struct {
+	lint.Author
+	Statement  Statement // for its periodic values
+	LogHeights []int
+	Values     []byte // the preprocessed values of a circuit that has been read without them
 }
 
 // Contents are the parts of a definition file.

@@ -21,8 +21,8 @@ func CheckWidths(c *air.Circuit) error {
 		for k, l := range c.Tables[i].Lookups {
 			for _, tp := range l.Tuples {
 				if first := len(l.Tuples[0].Fields); len(tp.Fields) != first {
-					return fmt.Errorf("%w: lookup %d of %s has messages of %d and of %d fields, and a short message can cancel a longer one; "+
-						"pad all its messages to the same width", ErrUnsound, k, c.TableLabel(i), first, len(tp.Fields))
+					problem := fmt.Sprintf("lookup %d of %s has messages of %d and of %d fields, and a short message can cancel a longer one", k, c.TableLabel(i), first, len(tp.Fields))
+					return &FlawError{Table: i, Lookup: k, Problem: problem, Remedy: "pad all its messages to the same width"}
 				}
 			}
 		}
@@ -169,19 +169,23 @@ func (b *traffic) bounded(local bool) bool {
 
 func (b *traffic) check(c *air.Circuit) error {
 	l, p := &c.Tables[b.table].Lookups[b.lookup], new(big.Int).SetUint64(uint64(c.Field.Modulus()))
-	var flaw string
+	var flaw, remedy string
 	switch {
 	case b.unscaled:
-		flaw = "has a count that depends on a row selector, which the verifier does not scale to 1, so no weight bounds it; use a boolean column"
+		flaw = "has a count that depends on a row selector, which the verifier does not scale to 1, so no weight bounds it"
+		remedy = "use a boolean column"
 	case !b.bounded(l.Kind == air.Local):
-		flaw = "has the weight 0, so nothing keeps its counts from adding up to the modulus; declare a bound for each query (Count::bounded, from Plonky3 0.6.3 on)"
+		flaw = "has the weight 0, so nothing keeps its counts from adding up to the modulus"
+		remedy = "declare a bound for each query (Count::bounded, from Plonky3 0.6.3 on)"
 	case b.sent.Cmp(p) >= 0 || b.received.Cmp(p) >= 0:
-		flaw = "has counts that can add up to the modulus; use smaller counts or shorter tables"
+		flaw = "has counts that can add up to the modulus"
+		remedy = "use smaller counts or shorter tables"
 	default:
 		return nil
 	}
+	subject := fmt.Sprintf("bus %q", l.Bus)
 	if l.Kind == air.Local {
-		return fmt.Errorf("%w: lookup %d of %s %s", ErrUnsound, b.lookup, c.TableLabel(b.table), flaw)
+		subject = fmt.Sprintf("lookup %d of %s", b.lookup, c.TableLabel(b.table))
 	}
-	return fmt.Errorf("%w: bus %q %s", ErrUnsound, l.Bus, flaw)
+	return &FlawError{Table: b.table, Lookup: b.lookup, Problem: subject + " " + flaw, Remedy: remedy}
 }

@@ -7,9 +7,9 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/codec"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lint"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
 )
@@ -45,7 +45,7 @@ func TestBlindingHidesThatTablesSendNothing(t *testing.T) {
 		if bytes.Equal(files.Traces, must(c.Export(st, traces...)).Traces) == blind {
 			t.Errorf("blinding %t: two exports must differ exactly if they are blinded", blind)
 		}
-		if revealed := custom.RevealedBuses(must(definition.Decode(files.Definition)).Circuit); (len(revealed) == 0) != blind {
+		if revealed := lint.RevealedBuses(must(definition.Decode(files.Definition)).Circuit); (len(revealed) == 0) != blind {
 			t.Errorf("blinding %t: the definition reveals %q", blind, revealed)
 		}
 	}

@@ -40,6 +40,7 @@ type compiled struct {
 	// written has the author's tables, and tables also has their blinding messages. Neither is packed.
 	written, tables *air.Circuit
 	notes           []authoring.Notes // by table
+	findings        []Finding
 	// unprovable is the first mistake that can leave the intended traces without a proof, or nil.
 	unprovable error
 	// usual serves most statements. Its key owns the commitment to the preprocessed columns, which all layouts share.
@@ -51,8 +52,8 @@ type compiled struct {
 // Compile checks the tables, and commits to their preprocessed columns. The order of the tables is the order of the
 // traces and of the lists in a Statement. Later changes to the builders do not affect the circuit.
 //
-// Some mistakes give a valid circuit that does not mean what its author wrote. Compile logs a warning with the source
-// line of each. With Config.Strict, it returns them in an error that wraps [air.ErrCircuit].
+// Some mistakes give a valid circuit that does not mean what its author wrote. Compile logs each [Finding] with its
+// source line. With Config.Strict, it returns those that no correct circuit has in an error that wraps [air.ErrCircuit].
 func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err := config.check(); err != nil {
 		return nil, err
@@ -71,7 +72,7 @@ func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if config.BlindBuses {
 		c.tables = blindTables(written)
 	}
-	if err := c.report(c.findMistakes()); err != nil {
+	if err := c.reportMistakes(); err != nil {
 		return nil, err
 	}
 	if err := c.commit(); err != nil {
@@ -157,6 +158,7 @@ func release(key *engine.Key) {
 func notesOf(b *air.Builder) authoring.Notes {
 	notes := *hidden.Of(b).(*authoring.Notes)
 	notes.Periodic = maps.Clone(notes.Periodic)
+	notes.AllowedLeaves = maps.Clone(notes.AllowedLeaves)
 	return notes
 }
 

@@ -30,8 +30,8 @@ type Config struct {
 	Floor float64
 	// Threads limits the CPU threads of one call. The default is runtime.GOMAXPROCS.
 	Threads int
-	// Strict makes Compile refuse the mistakes that it otherwise logs. It also binds each proof to the periodic values
-	// of its statement, which changes the bytes of such a proof, and of no other proof. New programs should set it.
+	// Strict makes Compile refuse the findings of the severity "error", which it otherwise logs. It also binds each proof to the
+	// periodic values of its statement, which changes the bytes of such a proof, and of no other proof. New programs should set it.
 	Strict bool
 	// BlindBuses adds random messages between the tables that share a bus, so that a proof does not confirm a guess of
 	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.

@@ -100,7 +100,7 @@ func Example_conditions() {
 		squares.Provide("square", count, x, y)
 	})
 	roots := air.NewBuilder(f, "roots", 1, 0)
-	roots.Send("square", roots.Const(1), 1, roots.Main(0), roots.FixedPeriodic(4, 9))
+	roots.Lookup("square", roots.Const(1), roots.Main(0), roots.FixedPeriodic(4, 9))
 	circuit, err := p3.Compile(p3.Config{Strict: true}, squares, roots)
 	if err != nil {
 		log.Fatal(err)

@@ -15,7 +15,7 @@ type Files struct {
 }
 
 // Export encodes the inputs of a proof. It checks their shapes, but not the constraints. Without traces, it returns only
-// the two files that a verifier needs. The statement file has all periodic values, so a verifier must export it itself.
+// the two files that a verifier needs. The definition fixes the columns from FixedPeriodic, so no statement file can replace them.
 func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 	circuit, done, err := c.open()
 	if err != nil {
@@ -26,7 +26,10 @@ func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 	if err != nil {
 		return Files{}, err
 	}
-	s := l.key.Sys
+	s, err := definition.FixPeriodic(l.key.Sys, circuit.fixedPeriodic())
+	if err != nil {
+		return Files{}, err
+	}
 	var tracesBytes int64
 	need := demand{heap: 2 * definition.ValuesBytes(s)} // The file grows table by table.
 	if len(traces) > 0 {

@@ -6,169 +6,141 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/internal/authoring"
+	"rpp-node/prover/lint"
 )
 
-// mistake is a use of a builder that gives a valid circuit, but probably not the circuit that its author meant.
-type mistake struct {
-	table int
-	site  authoring.Site
-	text  string // the problem and its remedy
-	// unprovable says that the traces which the author has in mind may have no proof.
-	unprovable bool
+// Finding is a use of a builder that gives a valid circuit, but probably not the circuit that its author meant.
+// docs/reference/circuit-checks.md explains the codes. The severity is "error" if Config.Strict refuses the finding, and otherwise "warning".
+type Finding = lint.Finding
+
+// Findings returns what Compile has found and logged. A test can demand that the list is empty, and [air.Builder.Allow]
+// removes the findings that are intended.
+func (c *Circuit) Findings() ([]Finding, error) {
+	circuit, done, err := c.open()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	findings := slices.Clone(circuit.findings)
+	for i := range findings {
+		findings[i].Indexes = slices.Clone(findings[i].Indexes)
+	}
+	return findings, nil
 }
 
-// The texts of the mistakes.
-const (
-	foreignExpression = "an expression of another table's builder stands for this table's own columns; tables can share values only through a bus"
-	foreignCondition  = "the enclosing When or If belongs to another table's builder, and does not apply here; call it on this builder, or move this call out"
-	ignoredCondition  = "When does not apply to a message, so it counts on every row; use If, with a column of zeros and ones"
-	scaledSelector    = "First, Last and Transition need not be 1 on their rows, so Not and sums do not work with them; " +
-		"use them only as conditions of When, or use a column of zeros and ones"
-	selectorInMessage = "a message depends on First, Last or Transition, which need not be 1 on their rows; use a column of zeros and ones"
-	noRow             = "the selectors of a constraint exclude each other, so it applies to no row; do not nest them"
-	unreadPublic      = "no constraint or message reads public value %d%s on any row, so any value can be proved; constrain it, or declare it with BindPublic"
-	unboundPeriodic   = "a proof is not bound to the periodic values of its statement, so a prover that chooses them can prove a false claim; " +
-		"use FixedPeriodic, or set Config.Strict for both the prover and the verifier"
-	oneSidedBus = "nothing %s the messages of bus %q; check the name of the bus, and pass all its tables to Compile"
-	revealedBus = "even a hiding proof lets anyone confirm a guess of the messages on bus %q; set Config.BlindBuses"
-)
+// unprovableCodes are the mistakes after which the traces that the author has in mind may have no proof.
+var unprovableCodes = []lint.Code{lint.SelectorAsNumber, lint.IgnoredCondition, lint.OneSidedBus}
 
-// report logs or refuses the mistakes. A line that repeats its mistake, as in a loop, is reported once.
-func (c *compiled) report(mistakes []mistake) error {
+// reportMistakes logs the findings, but returns those that a strict configuration refuses.
+func (c *compiled) reportMistakes() error {
+	if err := c.checkAllowances(); err != nil {
+		return err
+	}
+	report := c.findMistakes()
+	c.findings = report.Findings
+	logger := cmp.Or(c.config.Logger, slog.Default())
 	var refusals []error
-	seen := map[string]bool{}
-	for _, m := range mistakes {
-		described := atSite(fmt.Errorf("%s: %s", c.written.TableLabel(m.table), m.text), m.site)
-		if seen[described.Error()] {
-			continue
-		}
-		seen[described.Error()] = true
-		refusal := fmt.Errorf("%w: %w", air.ErrCircuit, described)
-		if c.config.Strict {
+	for _, f := range report.Findings {
+		refusal := fmt.Errorf("%w: %s", air.ErrCircuit, f)
+		if c.config.Strict && f.Severity == lint.Error {
 			refusals = append(refusals, refusal)
 			continue
 		}
-		cmp.Or(c.config.Logger, slog.Default()).Warn("p3: " + described.Error())
-		if m.unprovable && c.unprovable == nil {
+		logger.Warn("p3: " + f.String())
+		if c.unprovable == nil && slices.Contains(unprovableCodes, f.Code) {
 			c.unprovable = refusal
 		}
+	}
+	for _, sentence := range report.Unchecked {
+		logger.Debug("p3: " + sentence)
 	}
 	return errors.Join(refusals...)
 }
 
-func (c *compiled) findMistakes() (found []mistake) {
-	var graphs []*graph
+func (c *compiled) findMistakes() lint.Report {
+	lines := map[authoring.Site]string{}
+	silent := map[lint.Place]bool{} // the places that apply to no row
+	report := lint.Check(c.tables, lint.Options{
+		Periodic: c.fixedPeriodic(),
+		Hiding:   c.config.Hiding,
+		Author: lint.Author{
+			Allows: func(code lint.Code, at lint.Place) bool {
+				if code == lint.NoRow {
+					silent[at] = true
+				}
+				return c.allows(code, at)
+			},
+			Line: func(at lint.Place) string {
+				site := c.siteAt(at)
+				if _, known := lines[site]; !known {
+					lines[site] = site.Line()
+				}
+				return lines[site]
+			},
+		},
+	})
 	for i := range c.written.Tables {
-		g := newGraph(c.written.Field, &c.written.Tables[i], c.notes[i].Periodic)
-		graphs = append(graphs, g)
-		found = slices.Concat(found, c.builderMistakes(i), c.conditionMistakes(i, g), c.statementMistakes(i, g))
+		report.Findings = append(report.Findings, c.callMistakes(i, silent)...)
 	}
-	return append(found, c.busMistakes(graphs)...)
+	// The warnings about a line that has an error are usually its consequences.
+	refused := map[string]bool{}
+	for _, f := range report.Findings {
+		refused[f.Line] = refused[f.Line] || f.Severity == lint.Error && f.Line != ""
+	}
+	report.Findings = slices.DeleteFunc(report.Findings, func(f Finding) bool { return f.Severity == lint.Warning && refused[f.Line] })
+	slices.SortStableFunc(report.Findings, func(a, b Finding) int { return a.Table - b.Table })
+	return report
 }
 
-// builderMistakes finds the calls that mix two builders.
-func (c *compiled) builderMistakes(table int) (found []mistake) {
-	notes := &c.notes[table]
-	for _, site := range notes.Foreign {
-		found = append(found, mistake{table: table, site: site, text: foreignExpression})
-	}
-	outer := countConditions(notes.Created)
-	seen := map[authoring.Site]bool{}
-	for _, call := range slices.Concat(notes.Constraints, notes.Lookups) {
-		if !seen[call.Site] && countConditions(call.Site) > outer+len(call.Conditions) {
-			found = append(found, mistake{table: table, site: call.Site, text: foreignCondition})
-		}
-		seen[call.Site] = true
-	}
-	return found
-}
-
-// countConditions counts the calls of When, on any builder, that enclose a site. If also calls When.
-func countConditions(site authoring.Site) (count int) {
-	for frame := range site.Frames() {
-		if strings.HasSuffix(frame.Function, "/air.(*Builder).When") {
-			count++
-		}
-	}
-	return count
-}
-
-// conditionMistakes finds the constraints and messages that apply to other rows than their conditions say.
-func (c *compiled) conditionMistakes(table int, g *graph) (found []mistake) {
-	notes := &c.notes[table]
-	for k, id := range g.table.Constraints {
-		site := siteOf(notes.Constraints, k)
-		if g.needsUnitSelectors(id) {
-			found = append(found, mistake{table: table, site: site, text: scaledSelector, unprovable: true})
-		} else if g.selectsNoRow(id) {
-			found = append(found, mistake{table: table, site: site, text: noRow})
-		}
-	}
-	for k, call := range notes.Lookups {
-		for _, message := range g.table.Lookups[k].Tuples {
-			if g.hasSelector(message.Count) || slices.ContainsFunc(message.Fields, g.hasSelector) {
-				found = append(found, mistake{table: table, site: call.Site, text: selectorInMessage, unprovable: true})
-			} else if !g.vanishesWith(message.Count, call.Conditions) {
-				found = append(found, mistake{table: table, site: call.Site, text: ignoredCondition, unprovable: true})
+func (c *compiled) checkAllowances() error {
+	for i := range c.notes {
+		for _, allowance := range c.notes[i].Allowances {
+			if _, err := lint.ParseCode(allowance.Code); err != nil {
+				return atSite(fmt.Errorf("%w: %s: %w", air.ErrCircuit, c.written.TableLabel(i), err), allowance.Site)
 			}
 		}
 	}
-	return found
+	return nil
 }
 
-// statementMistakes finds the parts of a statement about which a proof shows nothing.
-func (c *compiled) statementMistakes(table int, g *graph) (found []mistake) {
-	notes := &c.notes[table]
-	if unread := g.unreadPublics(notes.Bound); len(unread) > 0 {
-		var others string
-		if len(unread) > 1 {
-			others = fmt.Sprintf(" (and %d more)", len(unread)-1)
-		}
-		found = append(found, mistake{table: table, site: notes.Created, text: fmt.Sprintf(unreadPublic, unread[0], others)})
-	}
-	if variable := c.variablePeriodic(table); len(variable) > 0 && !c.config.Strict {
-		found = append(found, mistake{table: table, site: cmp.Or(notes.Periodic[variable[0]].Site, notes.Created), text: unboundPeriodic})
-	}
-	return found
+var leafOps = map[lint.Part]air.Op{
+	lint.MainColumn: air.OpMain, lint.PreprocessedColumn: air.OpPrep, lint.PeriodicColumn: air.OpPeriodic, lint.PublicValue: air.OpPublic,
 }
 
-// busMistakes finds the buses that have only one side, and the first bus that a hiding proof reveals.
-func (c *compiled) busMistakes(graphs []*graph) (found []mistake) {
-	var buses []string
-	firstUse := map[string]mistake{}
-	counts := map[string]signs{}
-	for i, g := range graphs {
-		for k, l := range g.table.Lookups {
-			if l.Kind == air.Local {
-				continue
-			}
-			if _, known := firstUse[l.Bus]; !known {
-				buses = append(buses, l.Bus)
-				firstUse[l.Bus] = mistake{table: i, site: siteOf(c.notes[i].Lookups, k)}
-			}
-			counts[l.Bus] |= g.signs[l.Tuples[0].Count]
-		}
+// allows reports whether the author has marked a finding as intended.
+func (c *compiled) allows(code lint.Code, at lint.Place) bool {
+	notes := &c.notes[at.Table]
+	op, isLeaf := leafOps[at.Part]
+	return slices.Contains(c.callAt(at).Allowed, string(code)) ||
+		isLeaf && notes.AllowedLeaves[authoring.AllowedLeaf{Code: string(code), Op: uint8(op), Index: at.Index}] ||
+		code == lint.UnreadPublic && slices.Contains(notes.Bound, at.Index) ||
+		slices.ContainsFunc(notes.Allowances, func(a authoring.Allowance) bool { return a.WholeTable && a.Code == string(code) })
+}
+
+func (c *compiled) callAt(at lint.Place) authoring.Call {
+	var calls []authoring.Call
+	switch at.Part {
+	case lint.Constraint:
+		calls = c.notes[at.Table].Constraints
+	case lint.Lookup:
+		calls = c.notes[at.Table].Lookups
 	}
-	missingSide := map[signs]string{positive: "receives or provides", negative: "sends"}
-	for _, bus := range buses {
-		if missing, oneSided := missingSide[counts[bus]]; oneSided {
-			m := firstUse[bus]
-			m.text = fmt.Sprintf(oneSidedBus, missing, bus)
-			m.unprovable = true
-			found = append(found, m)
-		}
+	if at.Index >= len(calls) {
+		return authoring.Call{}
 	}
-	if revealed := custom.RevealedBuses(c.tables); c.config.Hiding && len(revealed) > 0 {
-		m := firstUse[revealed[0]]
-		m.text = fmt.Sprintf(revealedBus, revealed[0])
-		found = append(found, m)
+	return calls[at.Index]
+}
+
+// siteAt returns the call that has made a place. For most columns, that is the creation of the builder.
+func (c *compiled) siteAt(at lint.Place) authoring.Site {
+	notes := &c.notes[at.Table]
+	if at.Part == lint.PeriodicColumn {
+		return cmp.Or(notes.Periodic[at.Index].Site, notes.Created)
 	}
-	return found
+	return cmp.Or(c.callAt(at).Site, notes.Created)
 }
 
 // siteOf returns the site of a call, which is unknown if the builder has recorded none.

@@ -157,7 +157,8 @@ func TestCorrectCircuitsGetNoWarning(t *testing.T) {
 			d.b.Send("signed", d.x, 1, d.bit)
 		},
 		"an extended table": func(d *draft) {
-			d.b = air.Extend(f, new(d.b.Table()), 1, 0)
+			d.b = air.Extend(f, new(d.b.Table()), 0, 0)
+			d.b.Inherit()
 			d.b.AssertZero(d.x)
 		},
 		"public values that are sent or bound": func(d *draft) {

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 
+	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/system"
 )
 
 // ErrRejected is wrapped by the error of Verify if the proof does not show the statement.
@@ -24,7 +26,20 @@ func (c *Circuit) Verify(st Statement, proof []byte) error {
 	if err != nil {
 		return err
 	}
-	claim, err := registered.NewClaim(l.verifying, &st, circuit.config.floor())
+	err = circuit.verify(l.verifying, &st, proof)
+	if _, mismatch := errors.AsType[*registered.MismatchError](err); !mismatch {
+		return err
+	}
+	// A cluster's proof file names the exported definition, which fixes periodic columns since release 0.7.0.
+	exported, tooLarge := definition.FixPeriodic(l.verifying, circuit.fixedPeriodic())
+	if tooLarge != nil {
+		return err
+	}
+	return circuit.verify(exported, &st, proof)
+}
+
+func (c *compiled) verify(s *system.System, st *Statement, proof []byte) error {
+	claim, err := registered.NewClaim(s, st, c.config.floor())
 	if err != nil {
 		return err
 	}

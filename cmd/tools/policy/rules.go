@@ -38,7 +38,7 @@ var proverLayers = []struct{ name, folders string }{
 	{"files", "definition format06 spec container interop"},
 	{"making a proof", "shard stark split driver gpusize engine"},
 	{"built-in circuits", "testenv chain circuit key bundle proving aggregate"},
-	{"users' circuits", "registered custom goldilocks decode"},
+	{"users' circuits", "lint registered custom goldilocks decode"},
 	{"entry points", "p3 proof gpu shapetest"},
 }
 

@@ -12,6 +12,7 @@ type TranscriptStart = shared.TranscriptStart
 type Reader = shared.Reader
 type Circuit = shared.Circuit
 type Description = shared.Description
+type Knowledge = shared.Knowledge
 type Contents = shared.Contents
 type Jobs = shared.Jobs
 type Statement = shared.Statement

@@ -64,6 +64,9 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 	if err := s.CheckPeriodic(st.Periodic, st.LogHeights); err != nil {
 		return nil, err
 	}
+	if err := checkFixedPeriodic(s.Circuit, st.Periodic); err != nil {
+		return nil, err
+	}
 	if _, err := s.Challenger().Start(s.Ext, &st.Start); err != nil {
 		return nil, err
 	}

@@ -6,3 +6,5 @@ import shared "rpp-node/prover/lookup"
 
 var ErrMultiplicity = shared.ErrMultiplicity
 var ErrUnsound = shared.ErrUnsound
+
+type FlawError = shared.FlawError

@@ -21,13 +21,51 @@ type Notes struct {
 	Periodic map[int]Periodic
 	// Bound are the public values that need no constraint.
 	Bound []int
+	// Allowances are the calls of Allow, and AllowedLeaves has the columns and public values that their bodies have named.
+	Allowances    []Allowance
+	AllowedLeaves map[AllowedLeaf]bool
+	// Replacements are the calls of SetPreprocessed that have discarded other values.
+	Replacements []Call
+	// LargeConstants are the integers that were not below the modulus.
+	LargeConstants []Constant
+	// BaseConstraints and BaseMessages belong to the table that air.Extend has started from.
+	BaseConstraints []int32
+	BaseMessages    []Message
 }
 
-// Call is an assertion or a lookup.
+// Allowance marks the findings with a code as intended.
+type Allowance struct {
+	Site       Site
+	Code       string
+	WholeTable bool
+}
+
+// AllowedLeaf is a column or a public value, with the code of an allowance.
+type AllowedLeaf struct {
+	Code  string
+	Op    uint8 // an air.Op
+	Index int
+}
+
+// Constant is an integer that an author has passed.
+type Constant struct {
+	Call
+	Value uint64
+}
+
+// Message has the nodes of a message's fields.
+type Message struct {
+	Bus    string
+	Fields []int32
+}
+
+// Call is a call of a builder, such as an assertion or a lookup.
 type Call struct {
 	Site Site
 	// Conditions are the nodes of the enclosing calls of When and If on the same builder.
 	Conditions []int32
+	// Allowed has the codes of the enclosing calls of Allow.
+	Allowed []string
 }
 
 // Periodic is a periodic column.

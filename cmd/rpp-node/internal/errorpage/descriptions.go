@@ -74,6 +74,10 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"No fleet of the given device kinds meets the capacity target.",
 		"Allow more devices, add a faster kind, or relax the target.",
 	},
+	"E121-findings": {
+		"`rpp-node circuits inspect --check` has found likely mistakes in the circuit.",
+		"Correct each [finding](reference/circuit-checks.md), or pass `--allow` if it is intended.",
+	},
 	"E130-aggregate-file": {
 		"The file is not a valid aggregate, or it is damaged.",
 		"Fetch the aggregate again, and transfer it as binary data.",

@@ -7,6 +7,9 @@ import (
 
 var ErrTargetMissed = errors.New("the plan misses the target")
 
+// ErrFindings is the result of a check that has found likely mistakes in a circuit.
+var ErrFindings = errors.New("the circuit has findings")
+
 // UsageError is a mistake in the command line that the parser cannot see.
 type usageError struct{ error }
 

@@ -84,6 +84,7 @@ var kinds = []struct {
 	}},
 	{"E116-degree-hint", Rejected, is(proving.ErrTooFewChunks)},
 	{"E120-target-missed", Rejected, is(ErrTargetMissed)},
+	{"E121-findings", Rejected, is(ErrFindings)},
 	{"E130-aggregate-file", Rejected, is(aggregate.ErrFile)},
 	{"E131-aggregate-input", Rejected, is(aggregate.ErrInput)},
 	{"E132-aggregate-set", Rejected, is(aggregate.ErrSet)},

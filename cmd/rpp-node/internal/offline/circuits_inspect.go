@@ -10,12 +10,14 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/findings"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/lint"
 	"rpp-node/prover/soundness"
 )
 
@@ -26,12 +28,14 @@ type circuitsInspectCmd struct {
 	LogRows   *int   `name:"log-rows" placeholder:"16" help:"Without --statement: base-2 logarithm of the number of rows in every table that has no preprocessed columns. Default: 16." xor:"heights"`
 	Threads   int    `help:"Number of threads for which to estimate time and memory. Default: 0, which means all CPU cores." default:"0"`
 	JSON      bool   `help:"Print the result as JSON."`
+
+	findings.Flags `embed:""`
 }
 
 func (c *circuitsInspectCmd) Help() string {
 	return "The command estimates the proving time by proving the circuit with short tables of zeros on this " +
-		"machine.\n\nExamples:\n  rpp-node circuits inspect mine\n  rpp-node " +
-		"circuits inspect mine.circuit --log-rows 20 --json"
+		"machine. It also lists likely mistakes in the circuit, which change the exit code only with --check.\n\nExamples:\n  rpp-node circuits inspect mine\n  rpp-node " +
+		"circuits inspect mine.circuit --log-rows 20 --json\n  rpp-node circuits inspect mine --check --allow unread-public:0:2"
 }
 
 // ExpandArgument sets the files that a NAME stands for.
@@ -84,6 +88,8 @@ type inspection struct {
 	Cluster       inspectedCluster `json:"cluster"`
 	Split         *inspectedSplit  `json:"split,omitempty"` // absent if a cluster would not split the proof
 	Warnings      []string         `json:"warnings"`
+
+	lint.Report
 }
 
 type inspectedTable struct {
@@ -121,7 +127,15 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	report, err := c.Find(s, c.knowledge(s, st, largeValues))
+	if err != nil {
+		return err
+	}
+	if c.Check {
+		return findings.Judge(e.Out, report, c.JSON)
+	}
 	r := inspect(s, st)
+	r.Report = report
 	if s.LacksValues() && largeValues == nil {
 		r.Warnings = append(r.Warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")
 	}
@@ -196,6 +210,18 @@ func (c *circuitsInspectCmd) statement(s custom.Circuit) (custom.Statement, erro
 		return nil, fmt.Errorf("%w; pass --statement, or another --log-rows", err)
 	}
 	return st, nil
+}
+
+// knowledge has only those parts of the statement that the user has given.
+func (c *circuitsInspectCmd) knowledge(s custom.Circuit, st custom.Statement, largeValues []byte) custom.Knowledge {
+	known := custom.Knowledge{Values: largeValues}
+	if c.Statement != "" {
+		known.Statement = st
+	}
+	if len(c.assumedTables(s)) == 0 {
+		known.LogHeights = st.LogHeights()
+	}
+	return known
 }
 
 func (c *circuitsInspectCmd) assumedTables(s custom.Circuit) (assumed []int) {

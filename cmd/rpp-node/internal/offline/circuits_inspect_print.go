@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/findings"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/proving"
@@ -82,6 +83,7 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
 	}
+	findings.Print(e.Out, r.Report)
 	return nil
 }
 

@@ -18,6 +18,7 @@ var packages = []string{
 	"format06",
 	"fri",
 	"key",
+	"lint",
 	"lookup",
 	"mask",
 	"matrix",

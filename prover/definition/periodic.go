@@ -1,0 +1,75 @@
+package definition
+
+import (
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+	"rpp-node/prover/system"
+)
+
+// A definition fixes a periodic column with nodes at the end of the table's list: the column's node twice, and then a constant
+// for each value of a period. Nothing refers to them, so they change no proof, and every release can prove the definition.
+// No writer repeats a node otherwise.
+
+// FixPeriodic returns a system whose definition fixes some periodic columns. The other columns are nil in fixed.
+func FixPeriodic(s *system.System, fixed air.Periodic) (*system.System, error) {
+	c := *s.Circuit
+	c.Tables = slices.Clone(c.Tables)
+	for i := range c.Tables {
+		t := &c.Tables[i]
+		t.Nodes = slices.Clip(t.Nodes)
+		for k, column := range fixed.Of(i) {
+			if column == nil {
+				continue
+			}
+			if limit := air.PackedLimits().Nodes; len(t.Nodes)+2+len(column) > limit {
+				return nil, fmt.Errorf("%w: %s has over %d nodes and fixed periodic values; use preprocessed columns for long periods", ErrTooLarge, c.TableLabel(i), limit)
+			}
+			t.Nodes = append(t.Nodes, air.Node{Op: air.OpPeriodic, A: int32(k)}, air.Node{Op: air.OpPeriodic, A: int32(k)})
+			for _, value := range column {
+				t.Nodes = append(t.Nodes, air.Node{Op: air.OpConst, Value: value})
+			}
+		}
+	}
+	result := *s
+	result.Circuit = &c
+	return &result, nil
+}
+
+// FixedPeriodic returns the periodic columns that a validated circuit fixes. The other columns are nil.
+func FixedPeriodic(c *air.Circuit) air.Periodic {
+	fixed := make(air.Periodic, len(c.Tables))
+	for i := range c.Tables {
+		fixed[i] = make([][]field.Elem, c.Tables[i].Periodic)
+		for nodes := c.Tables[i].Nodes; ; {
+			start := len(nodes)
+			for start > 0 && nodes[start-1].Op == air.OpConst {
+				start--
+			}
+			if start < 2 || start == len(nodes) || nodes[start-1].Op != air.OpPeriodic || nodes[start-2] != nodes[start-1] {
+				break
+			}
+			column := make([]field.Elem, len(nodes)-start)
+			for row := range column {
+				column[row] = nodes[start+row].Value
+			}
+			fixed[i][nodes[start-1].A] = column
+			nodes = nodes[:start-2]
+		}
+	}
+	return fixed
+}
+
+// checkFixedPeriodic refuses a statement that replaces a fixed column. The statement must have all columns.
+func checkFixedPeriodic(c *air.Circuit, given air.Periodic) error {
+	for i, columns := range FixedPeriodic(c) {
+		for k, column := range columns {
+			if column != nil && !slices.Equal(column, given[i][k]) {
+				return fmt.Errorf("%w: the definition fixes periodic column %d of %s, but the statement has other values", ErrMismatch, k, c.TableLabel(i))
+			}
+		}
+	}
+	return nil
+}

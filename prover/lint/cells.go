@@ -1,0 +1,229 @@
+package lint
+
+import (
+	"iter"
+	"slices"
+
+	"rpp-node/prover/air"
+)
+
+// An expression is small if it is within these limits. The searches evaluate only small expressions.
+const (
+	maxSmallNodes = 1024
+	maxSmallCells = 64
+	// maxProductNodes bounds the nodes of a product that is split into factors.
+	maxProductNodes = 256
+)
+
+// column is a main, preprocessed or periodic column, or a public value.
+type column struct {
+	op    air.Op
+	index int32
+}
+
+// cell is a value of a column. Its row counts from the row under examination.
+type cell struct {
+	column
+	row int32
+}
+
+func cellOf(leaf air.Node) cell {
+	if leaf.Op == air.OpMain || leaf.Op == air.OpPrep {
+		return cell{column{leaf.Op, leaf.B}, leaf.A}
+	}
+	return cell{column: column{leaf.Op, leaf.A}}
+}
+
+// shifted returns the cell that an expression reads if it is evaluated so many rows later.
+func (c cell) shifted(rows int32) cell {
+	if c.op != air.OpPublic {
+		c.row += rows
+	}
+	return c
+}
+
+// Factors returns those factors of a product that can be zero. It does not split a product of hundreds of nodes.
+func Factors(t *air.Table, product int32) (factors []int32) {
+	seen := []node{product}
+	for i := 0; i < len(seen); i++ {
+		if len(seen) > maxProductNodes {
+			return []int32{product}
+		}
+		switch n := t.Nodes[seen[i]]; {
+		case n.Op == air.OpConst && n.Value != 0:
+		case n.Op == air.OpMul || n.Op == air.OpNeg:
+			a, b := operands(n)
+			seen = appendNew(appendNew(seen, a), b)
+		default:
+			factors = append(factors, seen[i])
+		}
+	}
+	return factors
+}
+
+func appendNew[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
+
+// cellsOf returns the cells of an expression if it is small.
+func (t *table) cellsOf(id node) (cells []cell, small bool) {
+	cells, known := t.cellsByNode[id]
+	if known {
+		return cells, cells != nil
+	}
+	t.cellsByNode[id] = nil
+	t.visited = append(t.visited, make([]node, len(t.Nodes)-len(t.visited))...)
+	cells = []cell{}
+	open := []node{id}
+	for count := 0; len(open) > 0; {
+		next := open[len(open)-1]
+		open = open[:len(open)-1]
+		if t.visited[next] == id+1 {
+			continue
+		}
+		t.visited[next] = id + 1
+		if n := t.Nodes[next]; !n.Op.Leaf() {
+			a, b := operands(n)
+			open = append(open, b, a)
+		} else if !t.isFixed(next) {
+			cells = appendNew(cells, cellOf(n))
+		}
+		count++
+		if count > maxSmallNodes || len(cells) > maxSmallCells || !t.work.spend(2) {
+			return nil, false
+		}
+	}
+	t.cellsByNode[id] = cells
+	return cells, true
+}
+
+// isBitFactor reports whether a factor is x, x − 1 or x² − x for a cell x, with either sign. Only bits make it zero.
+func (t *table) isBitFactor(id node) bool {
+	n := t.Nodes[id]
+	if n.Op != air.OpSub {
+		return n.Op.Leaf() && !t.isFixed(id)
+	}
+	isCell := func(x node) bool { return t.Nodes[x].Op.Leaf() && !t.isFixed(x) }
+	return isCell(n.A) && (t.isComplement(id, n.A) || t.isSquare(n.B, n.A)) || isCell(n.B) && (t.isComplement(id, n.B) || t.isSquare(n.A, n.B))
+}
+
+// reader is a constraint that reads a column in this row (0) or in the next row (1).
+type reader struct{ constraint, row int32 }
+
+// uses says how the constraints of a table use its columns.
+type uses struct {
+	factors   [][]node // by constraint
+	readsNext []bool   // by constraint
+	// readers has the constraints that read a column in a small factor.
+	readers map[column][]reader
+	// flags are the columns that are a bit factor of some constraint.
+	flags map[column]bool
+	// restricted are the columns that occur in a constraint other than as a factor by themselves.
+	restricted map[column]bool
+	// opaque are the columns that a large factor or a large field of a message reads.
+	opaque map[column]bool
+	// carriers has the counts, without their signs, of up to two messages whose fields read a column.
+	carriers map[column][]node
+}
+
+func (t *table) columnUses() *uses {
+	if t.uses != nil {
+		return t.uses
+	}
+	u := &uses{
+		factors: make([][]node, len(t.Constraints)), readsNext: make([]bool, len(t.Constraints)), readers: map[column][]reader{},
+		flags: map[column]bool{}, restricted: map[column]bool{}, opaque: map[column]bool{}, carriers: map[column][]node{},
+	}
+	t.uses = u
+	large := make([]bool, len(t.Nodes))
+	for k, id := range t.Constraints {
+		u.factors[k] = Factors(&t.Table, node(id))
+		var read []cell
+		for _, factor := range u.factors[k] {
+			cells, small := t.cellsOf(factor)
+			large[factor] = !small
+			for _, c := range cells {
+				read = appendNew(read, c)
+			}
+			if small && t.isBitFactor(factor) {
+				u.flags[cells[0].column] = true
+			}
+			if !t.Nodes[factor].Op.Leaf() {
+				for _, c := range cells {
+					u.restricted[c.column] = true
+				}
+			}
+		}
+		t.work.spend(8 * len(read))
+		for _, c := range read {
+			u.readers[c.column] = append(u.readers[c.column], reader{int32(k), c.row})
+			u.readsNext[k] = u.readsNext[k] || c.row > 0
+		}
+	}
+	for _, m := range t.messages {
+		for _, id := range m.fields {
+			cells, small := t.cellsOf(node(id))
+			large[id] = large[id] || !small
+			for _, c := range cells {
+				if len(u.carriers[c.column]) < 2 {
+					u.carriers[c.column] = appendNew(u.carriers[c.column], t.unsigned(m.count))
+				}
+			}
+		}
+	}
+	t.markBelow(large)
+	for id, isLarge := range large {
+		if n := t.Nodes[id]; isLarge && n.Op == air.OpMain {
+			u.opaque[cellOf(n).column] = true
+		}
+	}
+	return u
+}
+
+// markBelow also marks the nodes on which the marked nodes depend.
+func (t *table) markBelow(marked []bool) {
+	for id := len(marked) - 1; id >= 0; id-- {
+		if n := t.Nodes[id]; marked[id] && !n.Op.Leaf() {
+			a, b := operands(n)
+			marked[a], marked[b] = true, true
+		}
+	}
+}
+
+func (t *table) unsigned(id node) node {
+	if n := t.Nodes[id]; n.Op == air.OpNeg {
+		return n.A
+	}
+	return id
+}
+
+// areFlags reports whether a small expression has cells, and whether all of them belong to flags.
+func (u *uses) areFlags(cells []cell) bool {
+	return len(cells) > 0 && !slices.ContainsFunc(cells, func(c cell) bool { return !u.flags[c.column] })
+}
+
+// instance is a constraint on the row that lies so many rows after the row under examination.
+type instance struct{ constraint, shift int32 }
+
+// instancesOf returns the constraints that read a cell. Of those that link two rows, it has only the ones on the rows from −1 to top.
+func (u *uses) instancesOf(c cell, top int32) iter.Seq[instance] {
+	return func(yield func(instance) bool) {
+		for _, r := range u.readers[c.column] {
+			shift := c.row - r.row
+			if shift >= -1 && (shift <= top || !u.readsNext[r.constraint]) && !yield(instance{r.constraint, shift}) {
+				return
+			}
+		}
+	}
+}
+
+// topRow returns the last row that has one of the cells.
+func topRow(cells []cell) (top int32) {
+	for _, c := range cells {
+		top = max(top, c.row)
+	}
+	return top
+}

@@ -1,0 +1,135 @@
+//width:any
+
+package lint
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Code names a kind of finding. Codes never change, and are never reused.
+type Code string
+
+// The codes that Check reports.
+const (
+	NoRow               Code = "no-row"
+	AlwaysTrue          Code = "always-true"
+	UnreadPublic        Code = "unread-public"
+	UnreadColumn        Code = "unread-column"
+	SelectorAsNumber    Code = "selector-as-number"
+	UnboundedCount      Code = "unbounded-count"
+	CountAboveWeight    Code = "count-above-weight"
+	CancelledLookup     Code = "cancelled-lookup"
+	OverlappingBranches Code = "overlapping-branches"
+	OneSidedBus         Code = "one-sided-bus"
+	RevealedBus         Code = "revealed-bus"
+	UnsoundLookup       Code = "unsound-lookup"
+)
+
+// The codes of mistakes that only the calls of a Go builder show. Package p3 reports them.
+const (
+	ForeignExpression    Code = "foreign-expression"
+	ForeignCondition     Code = "foreign-condition"
+	IgnoredCondition     Code = "ignored-condition"
+	UnboundPeriodic      Code = "unbound-periodic"
+	ReplacedPreprocessed Code = "replaced-preprocessed"
+	ReducedConstant      Code = "reduced-constant"
+	DroppedByExtend      Code = "dropped-by-extend"
+)
+
+// Codes returns all codes.
+func Codes() []Code {
+	return []Code{
+		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
+		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup,
+		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
+	}
+}
+
+// Severity says whether a correct circuit can have a finding.
+type Severity string
+
+// A strict compilation refuses an Error. A Warning may be intended, or may be a false alarm.
+const (
+	Error   Severity = "error"
+	Warning Severity = "warning"
+)
+
+// Part is a list of a table, in which a finding has its place.
+type Part string
+
+// The parts of a table. A finding about a WholeTable has the index 0.
+const (
+	Constraint         Part = "constraint"
+	Lookup             Part = "lookup"
+	MainColumn         Part = "main column"
+	PreprocessedColumn Part = "preprocessed column"
+	PeriodicColumn     Part = "periodic column"
+	PublicValue        Part = "public value"
+	WholeTable         Part = "table"
+)
+
+// Place is one item of a table.
+type Place struct {
+	Table int
+	Part  Part
+	Index int
+}
+
+// Finding is one mistake, which may occur at several indexes of one part of a table.
+type Finding struct {
+	Code      Code     `json:"code"`
+	Severity  Severity `json:"severity"`
+	Table     int      `json:"table"`
+	TableName string   `json:"table_name"`
+	Part      Part     `json:"part"`
+	Indexes   []int    `json:"indexes"`
+	// Line is the place in a Go program, such as "main.go:12", if it is known.
+	Line string `json:"line,omitempty"`
+	// Problem, Example and Remedy are clauses for people, whose words may change. Example shows what the mistake permits.
+	Problem string `json:"problem"`
+	Example string `json:"example"`
+	Remedy  string `json:"remedy"`
+}
+
+// String returns the finding as one line.
+func (f Finding) String() string {
+	text := fmt.Sprintf("%s[%s]: table %d (%q): %s; %s; %s", f.Severity, f.Code, f.Table, f.TableName, f.Problem, f.Example, f.Remedy)
+	if f.Line != "" {
+		text += " (" + f.Line + ")"
+	}
+	return text
+}
+
+// Items names the items of a finding, such as "constraint 3 (also 4, 5)".
+func (f Finding) Items() string {
+	const listed = 8
+	var others []string
+	for _, index := range f.Indexes[1:min(len(f.Indexes), listed)] {
+		others = append(others, strconv.Itoa(index))
+	}
+	text := fmt.Sprintf("%s %d", f.Part, f.Indexes[0])
+	switch {
+	case len(f.Indexes) > listed:
+		return fmt.Sprintf("%s (also %s and %d more)", text, strings.Join(others, ", "), len(f.Indexes)-listed)
+	case len(others) > 0:
+		return fmt.Sprintf("%s (also %s)", text, strings.Join(others, ", "))
+	}
+	return text
+}
+
+// Report is the result of Check.
+type Report struct {
+	Findings []Finding `json:"findings"`
+	// Unchecked has a sentence for each part of the circuit that could not be examined in full.
+	Unchecked []string `json:"unchecked,omitempty"`
+}
+
+// Author has what the author of a circuit knows beyond its definition. Both functions may be nil.
+type Author struct {
+	// Allows reports whether a finding is intended. The report omits it then.
+	Allows func(Code, Place) bool
+	// Line returns the source line of a place, or "".
+	Line func(Place) string
+}

@@ -1,0 +1,51 @@
+package shapetest
+
+import (
+	"bytes"
+	"flag"
+	"os"
+	"testing"
+	"time"
+
+	"rpp-node/prover/custom"
+	"rpp-node/prover/decode"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/shard"
+)
+
+var read = flag.String("read", "", "have BenchmarkFindings read the files `STEM`.circuit, STEM.statement and STEM.traces instead of making shape H")
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// BenchmarkFindings compares the check of a circuit with its proof, both on one thread. -log-rows gives the height of H.
+func BenchmarkFindings(b *testing.B) {
+	var files [3][]byte
+	if *read == "" {
+		files[0], files[1], files[2] = H.WithLogRows(*logRows).Files(b)
+	} else {
+		for i, suffix := range []string{".circuit", ".statement", ".traces"} {
+			files[i] = must(os.ReadFile(*read + suffix))
+		}
+	}
+	cpu := device.NewCPU(1)
+	c := must(decode.File(files[0]))
+	st := must(decode.Statement(files[1], c))
+	for b.Loop() {
+		if report := c.Findings(custom.Knowledge{Statement: st}); len(report.Findings)+len(report.Unchecked) > 0 {
+			b.Fatal(report)
+		}
+	}
+	key := must(c.NewKey(driver.KeyOrdinary, cpu))
+	defer key.Release()
+	traces := must(st.ReadTraces(custom.TraceFile{Data: bytes.NewReader(files[2]), Size: int64(len(files[2]))}, cpu))
+	start := time.Now()
+	must(key.Prove(driver.Plan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
+	b.ReportMetric(b.Elapsed().Seconds()/float64(b.N)/time.Since(start).Seconds(), "of-proof")
+}
