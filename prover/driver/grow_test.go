@@ -2,6 +2,7 @@ package driver
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"net"
@@ -50,7 +51,7 @@ func (g *openGroup) join(position int, shares ...int) {
 	g.helping.Go(func() {
 		job := g.job(&g.members[position])
 		job.Group.Relay = g.relay
-		_ = job.Help(pausable{there, &g.paused[position]}, stark.Options{Device: device.NewCPU(1), Plan: g.plan})
+		_ = job.Help(pausable{there, &g.paused[position]}, stark.Options{Device: cmp.Or[device.Device](g.members[position].device, device.NewCPU(1)), Plan: g.plan})
 	})
 }
 
@@ -260,5 +261,49 @@ func TestShardsOfABlockShareTheFurtherCosetsOfTheQuotient(t *testing.T) {
 	}
 	if dev.extensions != chunks-blowup {
 		t.Errorf("%d cosets were extended for the quotient, want %d", dev.extensions, chunks-blowup)
+	}
+}
+
+// The joiner is to own seven of the eight shards, but the coordinator has their rows too. Each of the two should build
+// four subtrees, and the coordinator then builds the top of the tree.
+func TestJoinerSharesTheRunningStepWithTheEarlierOwner(t *testing.T) {
+	const tree = time.Minute
+	design := hidingDesign
+	design.Hides = false
+	m := newTeam(t, design, 2)
+	m.plan = eightShards
+	m.device = &slowDevice{Device: device.NewCPU(1), pace: tree}
+	m.members[1].device = &slowDevice{Device: device.NewCPU(1), pace: tree}
+	var began time.Time
+	var took time.Duration
+	err := m.proveOpen(t, 0, func(g *openGroup, s stark.Stage) {
+		switch s {
+		case stark.StageCommit:
+			began = time.Now()
+			g.join(1, 1, 7)
+		case stark.StageOpen:
+			took = time.Since(began)
+		}
+	})
+	if err != nil || took > 5*tree || m.resultsBy(1, "open") != 7 {
+		t.Errorf("two members have built the commitment in %v, and the joiner has then opened %d shards (%v)", took, m.resultsBy(1, "open"), err)
+	}
+}
+
+// A joiner would otherwise wait until the coordinator has extended the joiner's rows too.
+func TestCoordinatorThatBeginsAloneFirstExtendsAnEighth(t *testing.T) {
+	m := newTeam(t, hidingDesign, 1)
+	m.plan = eightShards
+	var extended []int64
+	err := m.proveOpen(t, 0, func(_ *openGroup, s stark.Stage) {
+		if s == stark.StageTrace {
+			m.members[0].Listener.Step = func() { extended = append(extended, m.members[0].Part.Made().RowsExtended) }
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if all := extended[7]; extended[0] > all/8 || extended[3] > all/2 || all == 0 {
+		t.Errorf("after each shard of the first step, the coordinator has extended %d rows", extended[:8])
 	}
 }

@@ -24,6 +24,7 @@ func (p *Proof) beginStep(step int) {
 	p.done = 0
 	for _, m := range p.members {
 		m.idle = 0
+		m.stillComputes = 0
 		if !proofSteps[step].commits || !m.Device.Answers() {
 			continue
 		}
@@ -74,7 +75,29 @@ func (p *Proof) collect() {
 		}
 		if t.kind == warming && p.step < SettledStep && knownAt(t.step) == knownAt(p.step) {
 			p.host.Observe(ShardsStolen, m)
-			p.give(t.further, m)
+			p.handOver(t.further, m)
+		}
+	}
+}
+
+// handOver gives a member the shards for which it has warmed up. In the running step, an earlier owner that has the rows of
+// such a shard still computes it, unless the new owner is idle first.
+func (p *Proof) handOver(shards set, to *Member) {
+	for _, m := range p.members {
+		if m != to {
+			blocks := m.extended[traceStep] | p.Shape.blocksOf(m.task.shards|m.task.further)
+			m.stillComputes |= shards & m.owned & p.Shape.shardsOf(blocks)
+		}
+	}
+	p.give(shards, to)
+}
+
+// takeEarly lets an idle member compute one of its new shards that the earlier owner has not begun.
+func (p *Proof) takeEarly(to *Member) {
+	for _, m := range p.members {
+		if waiting := m.stillComputes & to.owned &^ p.done &^ m.task.shards; waiting != 0 {
+			m.stillComputes &^= 1 << waiting.last()
+			return
 		}
 	}
 }
@@ -119,7 +142,11 @@ func (p *Proof) inWork(m *Member, kind taskKind) (shards set) {
 
 // pending returns the shards whose results this step expects from a member.
 func (p *Proof) pending(m *Member) set {
-	shards := m.owned &^ p.done
+	shards := m.owned
+	for _, other := range p.members {
+		shards &^= other.stillComputes
+	}
+	shards = (shards | m.stillComputes) &^ p.done
 	if shards != 0 {
 		shards &^= p.inWork(m, requested)
 	}
@@ -150,6 +177,9 @@ func (p *Proof) dispatch(m *Member) {
 		return
 	}
 	if !m.task.busy {
+		if p.pending(m) == 0 {
+			p.takeEarly(m)
+		}
 		if shards := p.pending(m); shards != 0 {
 			p.request(m, shards)
 		} else if shards = p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
@@ -178,7 +208,22 @@ func (p *Proof) request(m *Member, pending set) {
 	case p.step != evaluateStep && took > longCommit:
 		shards = pending & p.Shape.shardsOf(p.Shape.blocksOf(firstPart(pending)))
 	}
-	m.assign(shards, pending&^p.promised(), requested)
+	m.assign(shards, p.worthExtending(m, pending), requested)
+}
+
+// worthExtending returns the pending shards that a member extends together. It leaves out those that joiners are about to
+// take, and in the first step also those that they would take from a coordinator that has begun alone.
+func (p *Proof) worthExtending(m *Member, pending set) set {
+	worth := pending &^ p.promised()
+	if p.step != traceStep || !p.Open || !p.beganAlone || m != p.members[0] {
+		return worth
+	}
+	for _, end := range [...]int{p.Shape.Shards / 8, p.Shape.Shards / 2} {
+		if pending.first() < end {
+			return worth & (1<<end - 1)
+		}
+	}
+	return worth
 }
 
 func firstPart(shards set) set {

@@ -53,8 +53,10 @@ type Member struct {
 
 	proof *Proof
 	owned set
-	task  task
-	idle  time.Duration // since when it has had nothing to do in this step; zero otherwise
+	// stillComputes has the shards that have moved to another member during this step, but are left to this member.
+	stillComputes set
+	task          task
+	idle          time.Duration // since when it has had nothing to do in this step; zero otherwise
 	// lapses counts how often it was so late that it lost shards. It takes none before regainAt.
 	lapses   int
 	regainAt time.Duration
@@ -84,15 +86,16 @@ type Proof struct {
 	Open  bool          // Members that join later may take shards over.
 	Wire  time.Duration // The quotient takes this long to reach a member.
 
-	host     Host
-	members  []*Member // The coordinator is first.
-	now      time.Duration
-	begun    bool
-	allotted bool // The shards have been given out.
-	step     int
-	done     set                  // the shards that have a result in this step
-	byGPUs   [len(proofSteps)]set // by step, the shards whose results come from a member with NeedsConfirmation
-	short    time.Duration        // since when some shard has had no owner; zero otherwise
+	host       Host
+	members    []*Member // The coordinator is first.
+	now        time.Duration
+	begun      bool
+	beganAlone bool // It had no helper when it began.
+	allotted   bool // The shards have been given out.
+	step       int
+	done       set                  // the shards that have a result in this step
+	byGPUs     [len(proofSteps)]set // by step, the shards whose results come from a member with NeedsConfirmation
+	short      time.Duration        // since when some shard has had no owner; zero otherwise
 	takeover
 }
 
@@ -118,6 +121,7 @@ func (p *Proof) Members() []*Member { return p.members }
 func (p *Proof) Begin(resumes bool) {
 	p.begun = true
 	p.resumes = resumes
+	p.beganAlone = len(p.members) == 1
 }
 
 // Begun reports whether Begin has been called.

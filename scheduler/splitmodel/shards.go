@@ -93,13 +93,13 @@ func (p *Proof) newOwner(shard, load int, cold bool) (best *Member) {
 	return best
 }
 
-// inheritedShards returns the shards of a member whose rows it lacks, if it has room for them and is to keep them.
+// inheritedShards returns the shards of a member whose rows it lacks, if it has room for them.
 func (p *Proof) inheritedShards(m *Member) set {
 	lacking := m.owned &^ p.Shape.shardsOf(m.extended[traceStep])
 	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, 1) {
 		return 0
 	}
-	return lacking &^ p.promised()
+	return lacking
 }
 
 // spareShards chooses the shards that a helper below its share is to take. It prefers the blocks that the helper has, and

@@ -87,7 +87,7 @@ func runLongProof(t *testing.T, prepare func(w *world, long *spec)) longRun {
 	return r
 }
 
-func (b burstLoad) run(t *testing.T) longRun {
+func (b burstLoad) run(t *testing.T, first time.Duration) longRun {
 	return runLongProof(t, func(w *world, _ *spec) {
 		for _, o := range w.workers {
 			o.pauses = b.pauses
@@ -99,8 +99,17 @@ func (b burstLoad) run(t *testing.T) longRun {
 			}
 			w.at(w.now+b.every, burst)
 		}
-		w.at(firstBurst, burst)
+		w.at(first, burst)
 	})
+}
+
+// Seven of the eight workers are busy when the proof arrives, and are free a minute later.
+func TestProofThatBeginsAloneCatchesUp(t *testing.T) {
+	idle := runLongProof(t, func(*world, *spec) {})
+	r := burstLoad{jobs: 7, takes: time.Minute, every: burstProof}.run(t, 10*time.Second)
+	if r.latency > idle.latency*11/10 {
+		t.Errorf("the proof takes %v, and %v on the idle cluster", r.latency, idle.latency)
+	}
 }
 
 // burstLoads lists the loads that use at most half of the cluster.
@@ -148,7 +157,7 @@ func TestBurstsGate(t *testing.T) {
 	var worstOfAlone, worstOfIdle float64
 	for _, b := range burstLoads() {
 		t.Run(b.String(), func(t *testing.T) {
-			r := b.run(t)
+			r := b.run(t, firstBurst)
 			ofAlone, ofIdle := r.latency.Seconds()/alone.latency.Seconds(), r.latency.Seconds()/idle.latency.Seconds()
 			cost := r.used.Seconds() / alone.used.Seconds()
 			t.Logf("%s: %.2f of one worker's time, %.2f of the idle cluster's time, %.2f of the device time; longest wait %v", b, ofAlone, ofIdle, cost, r.longestWait)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
@@ -42,15 +43,18 @@ func (c lostHelper) run(t *testing.T) (latency, predicted time.Duration) {
 	return r.latency, after - before
 }
 
+// longProofs change the job of runLongProof.
+var longProofs = map[string]func(*spec){
+	"4 hours": func(*spec) {},
+	"20 hours with less extension": func(long *spec) {
+		long.demand.Cells *= 5
+		long.demand.Shape.Extension = fsm.WholeTime * 15 / 100
+	},
+}
+
 // The scheduler's price of a helper is compared with the delay that splitmodel computes independently.
 func TestDelayOfALostHelperIsPredicted(t *testing.T) {
-	for name, change := range map[string]func(*spec){
-		"4 hours": func(*spec) {},
-		"20 hours with less extension": func(long *spec) {
-			long.demand.Cells *= 5
-			long.demand.Shape.Extension = fsm.WholeTime * 15 / 100
-		},
-	} {
+	for name, change := range longProofs {
 		calm := runLongProof(t, func(_ *world, long *spec) { change(long) }).latency
 		for _, returns := range []bool{false, true} {
 			for quarters := time.Duration(1); quarters <= 3; quarters++ {
@@ -61,6 +65,20 @@ func TestDelayOfALostHelperIsPredicted(t *testing.T) {
 					report = t.Errorf
 				}
 				report("%s, loss after %d quarters, returns %t: predicted %v, simulated %v", name, quarters, returns, predicted.Round(time.Second), simulated.Round(time.Second))
+			}
+		}
+	}
+}
+
+func TestReplacementNeverDelaysAProof(t *testing.T) {
+	testenv.Long(t)
+	for name, change := range longProofs {
+		calm := runLongProof(t, func(_ *world, long *spec) { change(long) }).latency
+		for tenths := time.Duration(1); tenths <= 7; tenths += 2 {
+			without, _ := lostHelper{change, calm * tenths / 10, false}.run(t)
+			with, _ := lostHelper{change, calm * tenths / 10, true}.run(t)
+			if with > without+time.Second {
+				t.Errorf("%s, loss after %d tenths: the proof takes %v with a replacement, and %v without", name, tenths, with, without)
 			}
 		}
 	}

@@ -68,6 +68,9 @@ func (c *Coordinator) run(s *step) ([]any, error) {
 			c.admit(j)
 		case r := <-c.finished:
 			b.reportWait(0)
+			if r.warms {
+				b.leaveWithOwners(r.from)
+			}
 			c.finishCall(r)
 			if r.err == nil && r.barrier == b {
 				b.acceptResults(r)
@@ -183,6 +186,7 @@ func (b *barrier) dispatch() <-chan time.Time {
 		if m.inFlight != nil || b.err != nil {
 			continue
 		}
+		b.takeEarly(m)
 		r := &call{from: m, barrier: b}
 		expected := b.nextRequest(r)
 		if len(r.shards) == 0 {
@@ -221,7 +225,7 @@ func (b *barrier) nextRequest(r *call) (expected []int) {
 		r.shards = b.firstPart(r.shards, b.widens)
 	case b.extends && m.perShard*time.Duration(len(r.shards)) > longCommit:
 		if !b.isFrugal(m) {
-			expected = r.shards
+			expected = b.worthExtending(r.shards)
 		}
 		r.shards = b.firstPart(r.shards, true)
 		r.partOf = len(b.shardsOf(m))
@@ -233,13 +237,14 @@ func (b *barrier) nextRequest(r *call) (expected []int) {
 }
 
 // lackingRows returns the shards that an idle member has inherited after they were done in this step. The member extends
-// their rows now, so that the next step does not wait for that. A request for them has no shards.
+// their rows now, so that the next step does not wait for that. It does so even if a joiner warms up for them, because a
+// warm-up can outlast several steps. A request for them has no shards.
 func (b *barrier) lackingRows(m *member) (shards []int) {
 	if b.grinds || b.queries {
 		return nil
 	}
 	for _, i := range b.shardsOf(m) {
-		if !slices.Contains(m.requested, i) && !slices.Contains(m.held, i) && b.nextOwners[i] == nil && b.fits(m, i, 1) {
+		if !slices.Contains(m.requested, i) && !slices.Contains(m.held, i) && b.fits(m, i, 1) {
 			shards = append(shards, i)
 		}
 	}
