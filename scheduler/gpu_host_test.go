@@ -30,3 +30,40 @@ func TestJobForTheCPUSharesTheMainMemoryOfSlots(t *testing.T) {
 		}
 	}
 }
+
+// joinOpenCL adds a worker whose driver allows buffers of 4 GiB on a card with room for two.
+func (l *live) joinOpenCL(hostBytes uint64) {
+	hello := joinOf("g", 1)
+	hello.Devices[0].Kind = "opencl:0"
+	hello.Devices[0].MemoryBytes = 4 << 30
+	hello.Devices[0].GPU = GPUMemory{CardBytes: 4 << 30, HostBytes: hostBytes}
+	l.Step(l.at, hello)
+}
+
+func TestJobThatMayExceedABufferGoesToAGPUAsALastResort(t *testing.T) {
+	large := lengthy(1, "acme")
+	large.Job.MemoryBytes = 6 << 30
+	for _, c := range []struct {
+		cardBytes, hostBytes uint64
+		granted              bool
+	}{{5 << 30, 64 << 30, true}, {5 << 30, 7 << 30, false}, {9 << 30, 64 << 30, false}} {
+		l := newLive(t, 0)
+		l.joinOpenCL(c.hostBytes)
+		large.Job.GPU = GPUMemory{CardBytes: c.cardBytes, HostBytes: 8 << 30}
+		l.Step(l.at, large)
+		if granted := len(l.jobs[large.Job.ID].leases) > 0; granted != c.granted {
+			t.Errorf("%+v: granted is %v", c, granted)
+		}
+	}
+
+	large.Job.GPU.CardBytes = 5 << 30
+	l := newLive(t, 0)
+	l.joinOpenCL(64 << 30)
+	cpu := joinOf("c", 1)
+	cpu.Devices[0].MemoryBytes = 64 << 30
+	l.Step(l.at, cpu)
+	l.Step(l.at, large)
+	if leases := l.jobs[large.Job.ID].leases; len(leases) != 1 || leases[0].device.gpu {
+		t.Error("the job is not on the CPU worker, which leaves the GPU free")
+	}
+}

@@ -13,15 +13,25 @@ type GPUMemory struct {
 }
 
 // demandOn returns what the job needs of a GPU device's two memories, and whether that is known. A job with a feature
-// that no GPU has never touches the card.
+// that no GPU has never touches the card. A job that may exceed a buffer reserves the whole device, and the CPU proves
+// it if a commitment does not fit.
 func (j *Job) demandOn(d *device) (_ GPUMemory, known bool) {
 	switch {
 	case !d.gpu || d.gpuMemory.CardBytes == 0:
 		return GPUMemory{}, false
 	case j.GPU.CardBytes == 0 && !j.SavingsPending && j.Needs&^d.features != 0:
 		return GPUMemory{HostBytes: j.bytesOnCPU(d)}, true
+	case j.exceedsBuffer(d):
+		return GPUMemory{CardBytes: d.gpuMemory.CardBytes, HostBytes: j.GPU.HostBytes}, true
 	}
 	return j.GPU, j.GPU.CardBytes > 0
+}
+
+// exceedsBuffer reports whether the job fits the card, but may need a larger buffer than an OpenCL driver allows. Such a
+// device offers only one buffer as its CardBytes, and any card has room for twice Device.MemoryBytes.
+func (j *Job) exceedsBuffer(d *device) bool {
+	offered := d.gpuMemory.CardBytes
+	return offered > 0 && j.GPU.CardBytes > offered && j.GPU.CardBytes <= 2*d.memory
 }
 
 // footprintOn returns the job's footprint in the measure of the device's memory. It reports false if the footprint is
@@ -33,9 +43,10 @@ func (j *Job) footprintOn(d *device) (bytes uint64, ok bool) {
 	}
 	bytes = j.scaledFootprint(demand, d)
 	for _, slot := range d.worker.devices {
+		onSlot, _ := j.demandOn(slot)
 		switch {
 		case !d.sharesGPU(slot):
-		case j.scaledFootprint(demand, slot) <= slot.memory:
+		case j.scaledFootprint(onSlot, slot) <= slot.memory:
 			ok = true
 		default: // The worker empties the other slots for a job that exceeds their memory.
 			bytes = max(bytes, slot.memory+1)
