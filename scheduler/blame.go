@@ -22,7 +22,7 @@ type jobBlame struct {
 	// failedOn has at most suspectMax workers on which the job crashed or ran out of time, each once.
 	failedOn []WorkerID
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects or
-	// the job gets beyond furthest. That is the largest fraction of the proof that any attempt has reported as done.
+	// a report exceeds furthest. That is the largest fraction of the proof that any attempt has reported as done.
 	lostWorkers []workerProcess
 	furthest    float64
 	// vanishedOpen says that a worker has vanished while it proved the job in the form that others can join. The job is

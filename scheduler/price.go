@@ -16,6 +16,8 @@ const (
 	commitShare = 0.4
 	// barriers is about how often the members of a group wait for each other during a proof.
 	barriers = 6
+	// overlapByChance is the part of the time in which a further helper may be paused without counting as a regular loss.
+	overlapByChance = 0.25
 )
 
 // price is the delay of a group that loses some helpers.
@@ -118,7 +120,8 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 		underWay = max(underWay, p.s.preemption.guestLeft(h.device))
 		paused += min(h.paused, heldUp)
 	}
-	together := min(max(int(math.Round(float64(paused)/float64(heldUp))), 1), len(others)+1)
+	// The number is rounded up, because the pauses continue if fewer helpers are recalled.
+	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-overlapByChance)), 1), len(others)+1)
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
 	interval := float64(c.device.run(c.job)) * p.shareOf(c) / barriers

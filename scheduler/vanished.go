@@ -48,12 +48,12 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 	}
 }
 
-// advanced forgets a job's lost workers if an attempt has got further than all earlier attempts. A job that kills every worker
-// at the same step never gets further.
+// advanced forgets one of a job's lost workers whenever an attempt reports more than all earlier reports. An advancing proof soon
+// forgets them all. A job that kills every worker in the same step gains little if a report happens to come later in that step.
 func (p *blame) advanced(l *lease, w Work) {
 	if b := &l.job.blame; !l.helps() && w.Done > b.furthest {
 		b.furthest = w.Done
-		b.lostWorkers = nil
+		b.lostWorkers = b.lostWorkers[min(len(b.lostWorkers), 1):]
 	}
 }
 

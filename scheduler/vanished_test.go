@@ -68,7 +68,8 @@ func TestOnlyNewProgressClearsLostWorkers(t *testing.T) {
 		"advancing":          {[]float64{0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8}, 0},
 		"at the same step":   {[]float64{0.4, 0.4, 0.4, 0.4, 0.4, 0.4, 0.4, 0.4}, 5},
 		"around one step":    {[]float64{0.4, 0.2, 0.3, 0.4, 0.3, 0.4, 0.3, 0.4}, 5},
-		"stuck after a gain": {[]float64{0.1, 0.1, 0.1, 0.4, 0.4, 0.4, 0.4, 0.4}, 8},
+		"later in one step":  {[]float64{0.38, 0.38, 0.38, 0.38, 0.39, 0.39, 0.39, 0.39}, 6},
+		"stuck after a gain": {[]float64{0.1, 0.1, 0.1, 0.4, 0.4, 0.4, 0.4, 0.4}, 7},
 	} {
 		s, now, failedAt := New(DefaultConfig(), 1, start), start.Add(time.Minute), 0
 		s.Step(now, JobAccepted{Job: jobNumber(0)})

@@ -128,15 +128,16 @@ func (s *sum) add(seed uint64, o Outcome) {
 	}
 }
 
-// One of seedsPerFinding seeds may have findings. Small samples vary by chance, so each may have findingsLeast such seeds.
-const seedsPerFinding, findingsLeast = 300, 3
+// One of seedsPerFinding seeds may have findings. Samples vary by chance, so a sample may have one such seed
+// for each seedsPerChance seeds or part thereof, up to findingsByChance.
+const seedsPerFinding, seedsPerChance, findingsByChance = 300, 100, 3
 
 // checkFindings compares the number of seeds with findings to the budget for n seeds.
 func (s *sum) checkFindings(t *testing.T, n uint64) {
 	for _, seed := range sortedKeys(s.found) {
 		t.Logf("seed %d has a finding: %s", seed, s.found[seed])
 	}
-	budget := max(int(n/seedsPerFinding), findingsLeast)
+	budget := int(max(n/seedsPerFinding, min((n+seedsPerChance-1)/seedsPerChance, findingsByChance)))
 	fmt.Printf("sim %s seeds=%d failed=%d with_findings=%d budget=%d\n", t.Name(), n, len(s.failed), len(s.found), budget)
 	if len(s.found) > budget {
 		t.Errorf("%d of %d seeds have findings, but the budget is %d", len(s.found), n, budget)
