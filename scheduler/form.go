@@ -267,7 +267,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	if j.checks.wanted > 1 { // No second group repeats a rejected proof.
 		j.checks.repeatOnce()
 	}
-	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: %s; %s",
+	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
 		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, brief(g.time(j)), p.explain(j, g)))
 	p.s.dequeue(j)
 }

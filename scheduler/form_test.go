@@ -61,7 +61,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 		change(&e.Job)
 		return e
 	}
-	wantGrants(t, newFleet(t, 20, nil).step(job(1, func(*Job) {})), 16, "16 shards, at most 1 on one device; 5 % repeated work")
+	wantGrants(t, newFleet(t, 20, nil).step(job(1, func(*Job) {})), 16, "32 shards, at most 2 on one device; 5 % repeated work")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 4 })), 4, "split over 4")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 1 })), 1, "its tenant allows only one worker")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")

@@ -177,12 +177,17 @@ func (p *groups) seat(j *job, d *device, as role, shards int) *lease {
 // start grants the job to a new group.
 func (p *groups) start(j *job, g *group, reason string) {
 	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share}
-	cut := g.cut
-	if r.open && g.devices[0].run(j) >= joinableFrom {
-		cut = cut.refined(logShardsMax)
-	}
+	cut := g.firstCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
 	p.announce(p.seatAll(j, r, g.devices, cut.Shares), false, reason)
+}
+
+// firstCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
+func (g *group) firstCut(j *job) Cut {
+	if allGrow(g.devices) && g.devices[0].run(j) >= joinableFrom {
+		return g.cut.refined(logShardsMax)
+	}
+	return g.cut
 }
 
 func allGrow(devices []*device) bool {

@@ -55,9 +55,9 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 	}
 	g := p.enlarge(j, idle, &group{devices: idle[:1], share: 1})
 	if len(g.devices) == 1 {
-		return nil, fmt.Sprintf("the job takes %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
+		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
 	}
-	return g, fmt.Sprintf("%s, split over %d devices: %s instead of %s; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
+	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
 }
 
 const noHelper = "no idle device can help"
@@ -196,8 +196,9 @@ func (p *groups) explain(j *job, g *group) string {
 	if p.linkMeasured(w) {
 		source = "measured"
 	}
-	return fmt.Sprintf("%d shards, at most %d on one device; %s, and %s on the network (%s: %.0f Mbit/s)",
-		1<<g.cut.LogShards, slices.Max(g.cut.Shares), repeats(j), brief(g.wire), source, p.bandwidth(w)*8/1e6)
+	cut := g.firstCut(j)
+	return fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
+		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), brief(g.wire), source, p.bandwidth(w)*8/1e6)
 }
 
 func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.Shape.Repeated) }

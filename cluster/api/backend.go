@@ -32,6 +32,7 @@ type Jobs interface {
 	Cancel(context.Context, Caller, *rppv1.CancelRequest) (*rppv1.CancelResponse, error)
 	FetchProof(context.Context, Caller, *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error)
 	Verify(context.Context, Caller, *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error)
+	GetActivity(context.Context, Caller, *rppv1.GetActivityRequest) (*rppv1.GetActivityResponse, error)
 	GetBundle(context.Context, Caller, *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error)
 }
 

@@ -123,6 +123,27 @@ func (s *Server) checkList(r *rppv1.ListRequest) error {
 		checkText("search", r.Search, textBytesMax),
 		checkPeriod(r.SinceMs, r.UntilMs),
 		optional(checkName)("worker", r.Worker),
+		checkSorting(r),
+	)
+}
+
+func checkSorting(r *rppv1.ListRequest) error {
+	if r.SortBy != "" && r.Worker != "" {
+		return badField("sort_by", "cannot be combined with worker")
+	}
+	return checkOneOf("sort_by", r.SortBy, "", "accepted", "duration", "state", "circuit", "tenant")
+}
+
+func checkGetActivity(r *rppv1.GetActivityRequest) error {
+	if most := activityWindowMax.Milliseconds(); r.WindowMs != 0 && (r.WindowMs < 1000 || r.WindowMs > most) {
+		return badField("window_ms", "%d is not between 1000 and %d", r.WindowMs, most)
+	}
+	if r.UntilMs < 0 {
+		return badField("until_ms", "is negative")
+	}
+	return first(
+		checkEach("devices", r.Devices, laneCountMax, checkName),
+		checkTenant("tenant", r.Tenant),
 	)
 }
 

@@ -23,6 +23,8 @@ func checked(s *Server, m proto.Message) error {
 		return checkGet(r)
 	case *rppv1.WatchRequest:
 		return checkWatch(r)
+	case *rppv1.GetActivityRequest:
+		return checkGetActivity(r)
 	case *rppv1.ListRequest:
 		return s.checkList(r)
 	case *rppv1.CancelRequest:
@@ -174,6 +176,11 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"family", fault.CodeFamily, &rppv1.ListRequest{Family: "x"}},
 		{"page", fault.CodeField, &rppv1.ListRequest{Page: long}},
 		{"worker", fault.CodeField, &rppv1.ListRequest{Worker: long}},
+		{"sort_by", fault.CodeField, &rppv1.ListRequest{SortBy: "colour"}},
+		{"sort_by", fault.CodeField, &rppv1.ListRequest{SortBy: "state", Worker: "w"}},
+		{"window_ms", fault.CodeField, &rppv1.GetActivityRequest{WindowMs: 999}},
+		{"window_ms", fault.CodeField, &rppv1.GetActivityRequest{WindowMs: 900_001}},
+		{"until_ms", fault.CodeField, &rppv1.GetActivityRequest{UntilMs: -1}},
 		{"since_ms, until_ms", fault.CodeField, &rppv1.ListRequest{SinceMs: -1}},
 		{"proof_file", fault.CodeField, &rppv1.VerifyRequest{}},
 		{"proof_file", fault.CodeTooBig, &rppv1.VerifyRequest{ProofFile: make([]byte, ProofBytesMax+1)}},

@@ -67,7 +67,26 @@ func checkHeartbeat(h *internalv1.Heartbeat) error {
 	if h.GetReclaimMs() < 0 {
 		return badField("reclaim_ms", "is negative")
 	}
-	return checkEach("devices", h.GetDevices(), deviceCountMax, checkDeviceState)
+	return first(
+		checkEach("devices", h.GetDevices(), deviceCountMax, checkDeviceState),
+		checkEach("parts", h.GetParts(), residentCountMax, checkPartSteps),
+	)
+}
+
+func checkPartSteps(field string, p *internalv1.PartSteps) error {
+	return first(
+		checkFence(field+".fence", p.GetFence()),
+		checkEach(field+".ended", p.GetEnded(), entryCountMax, checkPartStep),
+		checkEach(field+".under_way", p.GetUnderWay(), underWayCountMax, checkPartStep),
+	)
+}
+
+func checkPartStep(field string, s *internalv1.PartStep) error {
+	return first(
+		checkName(field+".name", s.GetName()),
+		optional(checkName)(field+".moved", s.GetMoved()),
+		checkCount(field+".shards", len(s.GetShards()), shardCountMax),
+	)
 }
 
 func checkDeviceState(field string, d *internalv1.DeviceState) error {

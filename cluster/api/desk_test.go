@@ -303,6 +303,10 @@ func (d *desk) Report(ctx context.Context, c Caller, r *internalv1.ReportRequest
 	return note(ctx, d, c, r, &internalv1.ReportResponse{})
 }
 
+func (d *desk) GetActivity(ctx context.Context, c Caller, r *rppv1.GetActivityRequest) (*rppv1.GetActivityResponse, error) {
+	return note(ctx, d, c, r, &rppv1.GetActivityResponse{})
+}
+
 func (d *desk) GetBundle(ctx context.Context, c Caller, r *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
 	return note(ctx, d, c, r, &rppv1.GetBundleResponse{})
 }

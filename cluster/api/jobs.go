@@ -69,6 +69,12 @@ func (j jobs) List(ctx context.Context, req *connect.Request[rppv1.ListRequest])
 	}, j.s.Jobs.List)
 }
 
+func (j jobs) GetActivity(ctx context.Context, req *connect.Request[rppv1.GetActivityRequest]) (*connect.Response[rppv1.GetActivityResponse], error) {
+	return answer(ctx, j.s, req, func(r *rppv1.GetActivityRequest) error {
+		return first(checkGetActivity(r), ownTenant(ctx, &r.Tenant, false))
+	}, j.s.Jobs.GetActivity)
+}
+
 func (j jobs) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchProofRequest]) (*connect.Response[rppv1.FetchProofResponse], error) {
 	return answer(ctx, j.s, req, func(r *rppv1.FetchProofRequest) error {
 		if err := checkFetchProof(r); err != nil {

@@ -54,7 +54,13 @@ const (
 	stageCountMax       = 32
 	seatCountMax        = 16 // scheduler.SeatsMax
 	entryCountMax       = 4096
+	shardCountMax       = 64
+	underWayCountMax    = 1024 // a step for each shard of each participant
+	laneCountMax        = 64
 )
+
+// activityWindowMax is timeline.StreamWindow, which a client must not link.
+const activityWindowMax = 15 * time.Minute
 
 // TokenLifetimeMax is how long a join token can be good for.
 const TokenLifetimeMax = 24 * time.Hour

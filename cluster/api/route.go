@@ -117,6 +117,7 @@ var routes = actions(map[identity.Action]route{
 	identity.JobCancel:     short(leader, idempotent),
 	identity.JobFetchProof: short(voter, harmless),
 	identity.JobGetBundle:  short(voter, harmless),
+	identity.JobActivity:   short(leader, harmless),
 	identity.JobVerify:     heavy(here, large, proofBodyMax, harmless),
 
 	identity.ClusterStatus:             short(here, harmless),

@@ -51,6 +51,8 @@ func TestTenantOfARequest(t *testing.T) {
 		check("submit", err, c.code, func(r any) string { return r.(*rppv1.SubmitRequest).Tenant }, c.submitted)
 		_, err = client.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: c.asked}))
 		check("list", err, c.listCode, func(r any) string { return r.(*rppv1.ListRequest).Tenant }, c.listed)
+		_, err = client.Jobs.GetActivity(ctx, connect.NewRequest(&rppv1.GetActivityRequest{Tenant: c.asked}))
+		check("activity", err, c.listCode, func(r any) string { return r.(*rppv1.GetActivityRequest).Tenant }, c.listed)
 		_, err = client.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "k", Tenant: c.asked}))
 		code := c.listCode
 		if c.asked == "" && c.own == "" {

@@ -69,6 +69,12 @@ func (f *Filter) finds(j *Job) bool {
 	})
 }
 
+// HasJobOf reports whether a job exists, and a tenant has submitted it. Unlike Job, it copies nothing.
+func (s *State) HasJobOf(tenant string, id JobID) bool {
+	j := s.jobs[id]
+	return j != nil && j.Known(tenant)
+}
+
 // Jobs lists jobs, the one accepted last first. Page is 0 for the first page, then what
 // the last call returned as next; next is 0 after the last page. A page may be short, or
 // empty, and yet not be the last.

@@ -16,6 +16,7 @@ const (
 	JobFetchProof Action = "/rpp.v1.JobService/FetchProof"
 	JobVerify     Action = "/rpp.v1.JobService/Verify"
 	JobGetBundle  Action = "/rpp.v1.JobService/GetBundle"
+	JobActivity   Action = "/rpp.v1.JobService/GetActivity"
 )
 
 // ClusterService.
@@ -184,6 +185,7 @@ var rights = map[Action]map[Role]Scope{
 	JobCancel:     {Validator: OwnTenant, Operator: All},
 	JobFetchProof: {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobGetBundle:  {Validator: OwnTenant, Operator: All, Auditor: All},
+	JobActivity:   {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobVerify:     {Validator: All, Operator: All, Auditor: All}, // looks at the caller's file only
 
 	ClusterStatus:             {Voter: All, Worker: All, Validator: OwnTenant, Operator: All, Auditor: All},

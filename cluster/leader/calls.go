@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
 
@@ -37,17 +38,38 @@ func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
 }
 
 // Timeline is that of a job, until it is stored; nil otherwise.
-func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) (line *rppv1.Timeline) {
+func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) *rppv1.Timeline {
+	return l.timeline(ctx, id, (*term).Timeline)
+}
+
+// Leases is like Timeline, but may leave out the steps.
+func (l *Leader) Leases(ctx context.Context, id fsm.JobID) *rppv1.Timeline {
+	return l.timeline(ctx, id, (*term).Leases)
+}
+
+func (l *Leader) timeline(ctx context.Context, id fsm.JobID, ofLiveJob func(*term, fsm.JobID) *rppv1.Timeline) (line *rppv1.Timeline) {
 	_ = l.do(ctx, func(t *term) {
 		t.Changed(fsm.Event{Kind: fsm.JobChanged, Job: id}) // the caller may have seen its end first
 		t.perform()
 		if stored, ok := t.shelving.Load(id); ok {
 			line = stored.(*rppv1.Timeline)
 		} else {
-			line = t.Timeline(id)
+			line = ofLiveJob(t, id)
 		}
 	})
 	return line
+}
+
+// Recent is leaderstate.Term's.
+func (l *Leader) Recent(ctx context.Context) (r timeline.Recent, err error) {
+	err = l.do(ctx, func(t *term) { r = t.Recent() })
+	return r, err
+}
+
+// Attempted returns the scheduler's views of the live jobs that have had a lease in this term.
+func (l *Leader) Attempted(ctx context.Context) (views map[fsm.JobID]scheduler.JobView, err error) {
+	err = l.do(ctx, func(t *term) { views = t.Attempted() })
+	return views, err
 }
 
 // Full is leaderstate.Term's.

@@ -13,6 +13,9 @@ type Listener struct {
 	// Await, if set, gets the position of a helper whenever the coordinator has nothing to do but to wait for that helper's
 	// results. It gets 0 when the wait has ended.
 	Await func(position int)
+	// Observe, if set, gets the journal, and an entry without an end for each shard that is being computed. It is called
+	// whenever either may have changed, and may keep both. The journal only grows.
+	Observe func(journal, underWay []Entry)
 }
 
 // Joiner is a helper that joins a running proof. It has the witness.

@@ -161,6 +161,9 @@ func (t *Term) directive(a scheduler.Directive) {
 	if p := t.tracked[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
 			r.span = p.span
+			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing { // The lease may have counted as lost.
+				r.span.Outcome = ""
+			}
 			if t.parts[a.Fence] != nil && a.Order == scheduler.KeepComputing {
 				t.parts[a.Renewed] = r
 			}

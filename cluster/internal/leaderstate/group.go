@@ -54,16 +54,16 @@ func (t *Term) regroup(a scheduler.Regroup) {
 	if p := t.tracked[a.Fence]; p != nil && p.crew != nil {
 		p.crew = proto.CloneOf(p.crew) // The grant may still be on its way out.
 		p.crew.Seats = seats
-		if p.span != nil && p.crew.Seat == 0 {
+		if p.span != nil {
 			p.updateSpan()
 		}
 	}
 	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: seats}}})
 }
 
-// updateSpan gives the part's span its current role. Once a proof has helpers, the reason why it was not split is obsolete.
+// updateSpan gives the part's span its current role and share. Once a proof has helpers, the reason why it was not split is obsolete.
 func (p *part) updateSpan() {
-	p.span.Name = p.role()
+	p.span.Name, p.span.PlannedShards = p.role(), p.plannedShards()
 	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.crew) {
 		p.span.Reason = placement + "; began alone, and other devices joined later"
 	}
@@ -78,6 +78,14 @@ func (p *part) role() string {
 		return "conduct"
 	}
 	return "prove"
+}
+
+// plannedShards is the number of shards that the part should own, or 0 if its proof is not split.
+func (p *part) plannedShards() uint32 {
+	if seats := p.crew.GetSeats(); hasHadHelpers(p.crew) && int(p.crew.Seat) < len(seats) {
+		return seats[p.crew.Seat].Shards
+	}
+	return 0
 }
 
 // hasHadHelpers reports whether a group is more than a whole proof that others may join. c may be nil.

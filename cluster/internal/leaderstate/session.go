@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
 
@@ -95,6 +96,7 @@ func (t *Term) Receive(s *Session, m Message) {
 	case scheduler.Heartbeat:
 		s.heartbeat, s.heard = m.raw.GetHeartbeat().Sequence, t.cfg.Now()
 		e.OutboundOnly = t.outboundOnly(s)
+		t.heard(s, m.raw.GetHeartbeat())
 		t.step(e)
 	case scheduler.Report:
 		t.report(s, e, m)
@@ -103,7 +105,7 @@ func (t *Term) Receive(s *Session, m Message) {
 			return
 		}
 		if !e.Started {
-			t.ended(e.Fence, "given back unstarted")
+			t.ended(e.Fence, timeline.HandedBack)
 			t.untrack(e.Fence)
 		}
 		t.step(e)

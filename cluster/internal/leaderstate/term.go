@@ -58,6 +58,7 @@ type Term struct {
 	assemblies map[fsm.JobID]*assembly
 	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
 	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	stream     *timeline.Stream
 	audits     map[fsm.JobID]*audit
 	callers    map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
 	auditing   int                        // of which the reference has not answered
@@ -89,7 +90,7 @@ func New(cfg Config, number uint64) *Term {
 		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
-		threads: threadModels{awaited: map[fsm.JobID][]fsm.JobID{}},
+		stream: timeline.NewStream(cfg.Now()), threads: threadModels{awaited: map[fsm.JobID][]fsm.JobID{}},
 	}
 	t.begin()
 	t.veterans = t.members

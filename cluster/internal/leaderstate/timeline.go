@@ -27,7 +27,35 @@ func (t *Term) leased(p *part, reason string) {
 		t.timelines[p.job] = new(timeline.Recorder)
 	}
 	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason}
+	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.crew.GetJoins()
 	t.record(p.job, p.span, t.cfg.Now())
+}
+
+// heard adds what a heartbeat says about its worker's parts to their timelines.
+func (t *Term) heard(s *Session, h *internalv1.Heartbeat) {
+	beat := timeline.Beat{At: t.cfg.Now(), Every: t.cfg.Heartbeat}
+	for _, m := range h.Parts {
+		if p, r := t.recorded(s, m.Fence); r != nil {
+			r.Heard(p.span, beat, m, p.crew.GetSeats())
+		}
+	}
+	if len(h.Parts) > 0 {
+		return
+	}
+	for _, d := range h.Devices {
+		if p, r := t.recorded(s, d.Running); r != nil {
+			r.Staged(p.span, beat, time.Duration(d.RunningMs)*time.Millisecond, d.Stage)
+		}
+	}
+}
+
+// recorded returns a worker's own part with the recorder of its job, which is nil if there is no such part.
+func (t *Term) recorded(s *Session, f *internalv1.Fence) (*part, *timeline.Recorder) {
+	p := t.tracked[fenceOf(f)]
+	if p == nil || p.worker != s.worker {
+		return nil, nil
+	}
+	return p, t.timelines[p.job]
 }
 
 // ended ends the span of a lease, and the right to read its witness.
@@ -50,7 +78,8 @@ func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
 // shelve lets the timeline of a job go that the scheduler has no more.
 func (t *Term) shelve(id fsm.JobID, j *fsm.Job) {
 	if r := t.timelines[id]; r != nil && j != nil && !j.Live() {
-		t.do(Shelve{j, r.Timeline(t.cfg.Now(), "not reported")})
+		t.do(Shelve{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
+		t.stream.Add(r.Work(id, t.cfg.Now()))
 	}
 	delete(t.timelines, id)
 }
@@ -61,4 +90,22 @@ func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
 		return r.Timeline(t.cfg.Now(), "")
 	}
 	return nil
+}
+
+// Leases is Timeline without the steps.
+func (t *Term) Leases(id fsm.JobID) *rppv1.Timeline {
+	if r := t.timelines[id]; r != nil {
+		return r.Leases(t.cfg.Now())
+	}
+	return nil
+}
+
+// Recent returns what the devices have done during the last minutes of this term.
+func (t *Term) Recent() timeline.Recent {
+	now := t.cfg.Now()
+	var live []*timeline.Work
+	for _, id := range jobsOf(t.timelines) {
+		live = append(live, t.timelines[id].Work(id, now))
+	}
+	return t.stream.Recent(now, live)
 }

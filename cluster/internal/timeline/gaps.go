@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -28,6 +29,9 @@ const (
 	Unreported = "unreported"
 )
 
+// isWait reports whether a step precedes the device's work on a lease.
+func isWait(name string) bool { return name == Network || name == Fetch || name == Wait }
+
 // waits adds the steps from a lease's grant until its device began. back gives a time before the report, within the lease.
 func (r *Recorder) waits(lease *rppv1.Span, m *internalv1.PartReport, back func(time.Duration) time.Time) {
 	if m.WallMs == 0 { // the device never had it
@@ -49,16 +53,36 @@ func (r *Recorder) waits(lease *rppv1.Span, m *internalv1.PartReport, back func(
 	add(rest, time.Duration(lease.DurationUs)*time.Microsecond)
 }
 
+// coverage says what is known of the time of a lease that no step covers.
+type coverage struct {
+	untilUs int64  // the time after this is unreported
+	first   string // the name of the time before the first computed step
+	only    string // replaces first if there is no computed step
+}
+
+func (l *leaseState) coverage(lease *rppv1.Span, now time.Time) coverage {
+	switch {
+	case l.live == nil && l.reported:
+		return coverage{math.MaxInt64, Prepare, Compute}
+	case l.live == nil || l.live.behind:
+		return coverage{}
+	case l.live.rough:
+		return coverage{l.live.knownUntil(lease, now), Compute, Compute}
+	}
+	return coverage{l.live.knownUntil(lease, now), Prepare, Prepare}
+}
+
 // gaps are steps for the parts of a lease that no step of its device covers. spans are sorted by their start.
-func gaps(lease *rppv1.Span, reported bool, spans []*rppv1.Span) (list []*rppv1.Span) {
+func gaps(lease *rppv1.Span, known coverage, spans []*rppv1.Span) (list []*rppv1.Span) {
 	at, end, computed := lease.StartUs, lease.StartUs+lease.DurationUs, false
+	add := func(from, until int64, name string) {
+		if until > from {
+			list = append(list, &rppv1.Span{Kind: Step, Name: name, Device: lease.Device, StartUs: from, DurationUs: until - from})
+		}
+	}
 	fill := func(until int64, name string) {
-		if !reported {
-			name = Unreported
-		}
-		if until > at {
-			list = append(list, &rppv1.Span{Kind: Step, Name: name, Device: lease.Device, StartUs: at, DurationUs: until - at})
-		}
+		add(at, min(until, known.untilUs), name)
+		add(max(at, known.untilUs), until, Unreported)
 	}
 	next := func(first string) string {
 		if computed {
@@ -70,11 +94,11 @@ func gaps(lease *rppv1.Span, reported bool, spans []*rppv1.Span) (list []*rppv1.
 		if s.Kind != Step || s.Device != lease.Device || s.StartUs >= end || s.StartUs+s.DurationUs <= lease.StartUs {
 			continue
 		}
-		fill(s.StartUs, next(Prepare))
+		fill(s.StartUs, next(known.first))
 		at = max(at, s.StartUs+s.DurationUs)
-		computed = computed || !slices.Contains([]string{Network, Fetch, Wait}, s.Name)
+		computed = computed || !isWait(s.Name)
 	}
-	fill(end, next(Compute))
+	fill(end, next(known.only))
 	return list
 }
 

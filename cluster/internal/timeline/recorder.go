@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,21 +30,40 @@ const (
 
 // Recorder is the timeline of a job that is live.
 type Recorder struct {
-	line     rppv1.Timeline
-	reported []*rppv1.Span // leases of line
+	line      rppv1.Timeline
+	leases    map[*rppv1.Span]*leaseState // of the leases in line
+	liveCount int                         // the ended steps that the leases have from heartbeats
+}
+
+// leaseState is what the recorder knows of a lease beyond its span.
+type leaseState struct {
+	reported bool
+	beganUs  int64      // when its device began, according to its report; 0 if it never did
+	live     *liveSteps // nil before the first heartbeat, and after a report with steps
+}
+
+// room is the number of spans of a kind that may still be added.
+func (r *Recorder) room(kind string) int {
+	room := MaxSpans - len(r.line.Spans) - r.liveCount
+	if kind == Step {
+		room -= keptFromSteps
+	}
+	return room
 }
 
 // Add adds a span from one time to another. It stays the recorder's.
 func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
 	s.StartUs, s.DurationUs = from.UnixMicro(), max(to.UnixMicro()-from.UnixMicro(), 0)
-	room := MaxSpans - len(r.line.Spans)
-	if s.Kind == Step {
-		room -= keptFromSteps
-	}
-	if room > 0 {
-		r.line.Spans = append(r.line.Spans, s)
-	} else {
+	if r.room(s.Kind) <= 0 {
 		r.line.Dropped++
+		return s
+	}
+	r.line.Spans = append(r.line.Spans, s)
+	if s.Kind == Lease {
+		if r.leases == nil {
+			r.leases = map[*rppv1.Span]*leaseState{}
+		}
+		r.leases[s] = new(leaseState)
 	}
 	return s
 }
@@ -73,8 +93,17 @@ func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.Part
 	back := func(ago time.Duration) time.Time {
 		return end.Add(-min(max(ago, 0), time.Duration(lease.DurationUs)*time.Microsecond))
 	}
-	if slices.Contains(r.line.Spans, lease) && !slices.Contains(r.reported, lease) {
-		r.reported = append(r.reported, lease)
+	state := cmp.Or(r.leases[lease], new(leaseState))
+	state.reported = true
+	if m.WallMs > 0 {
+		state.beganUs = back(millis(m.WallMs)).UnixMicro()
+	}
+	if state.live != nil {
+		if j == nil && !hasStages(m) { // The device has crashed, so only the heartbeats know what it had done.
+			return
+		}
+		r.liveCount -= len(state.live.ended)
+		state.live = nil
 	}
 	if r.waits(lease, m, back); j != nil {
 		r.steps(j.Entries, seats, back)
@@ -87,6 +116,10 @@ func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.Part
 			ago += millis(ms)
 		}
 	}
+}
+
+func hasStages(m *internalv1.PartReport) bool {
+	return slices.ContainsFunc(stages, func(stage stark.Stage) bool { return m.StagesMs[string(stage)] > 0 })
 }
 
 // steps adds a span for each request of a conductor.
@@ -105,31 +138,63 @@ func (r *Recorder) steps(entries []*internalv1.JournalEntry, seats []*internalv1
 	}
 }
 
-// millis takes a worker's word for a day at most.
+// durationMax bounds every duration that a worker reports.
+const durationMax = 366 * 24 * time.Hour
+
 func millis(ms float64) time.Duration {
-	return time.Duration(min(ms, 24*3600e3) * float64(time.Millisecond))
+	return time.Duration(min(ms, float64(durationMax.Milliseconds())) * float64(time.Millisecond))
+}
+
+// Leases is like Timeline, but has no steps. It is cheap however many steps there are.
+func (r *Recorder) Leases(now time.Time) *rppv1.Timeline {
+	line := &rppv1.Timeline{}
+	for _, s := range r.line.Spans {
+		if s.Kind != Step {
+			line.Spans = append(line.Spans, copyAt(s, now, ""))
+		}
+	}
+	sortSpans(line.Spans)
+	return line
+}
+
+// copyAt copies a span. The copy of an active lease ends now, with the outcome.
+func copyAt(s *rppv1.Span, now time.Time, outcome string) *rppv1.Span {
+	s = proto.CloneOf(s)
+	if s.Kind == Lease {
+		End(s, now, outcome)
+	}
+	return s
 }
 
 // Timeline is a copy of what there is by now, earliest first. Leases that have not ended get an outcome,
 // and every moment of a lease has a step.
 func (r *Recorder) Timeline(now time.Time, outcome string) *rppv1.Timeline {
-	line := proto.CloneOf(&r.line)
-	reported := map[*rppv1.Span]bool{}
-	for i, s := range line.Spans {
-		if s.Kind == Lease {
-			End(s, now, outcome)
-			reported[s] = slices.Contains(r.reported, r.line.Spans[i])
+	line := &rppv1.Timeline{Dropped: r.line.Dropped}
+	fill := func(spans []*rppv1.Span) {
+		fit := min(len(spans), MaxSpans-len(line.Spans))
+		line.Spans = append(line.Spans, spans[:fit]...)
+		line.Dropped += uint32(len(spans) - fit)
+		sortSpans(line.Spans)
+	}
+	var heard []*rppv1.Span
+	covered := map[*rppv1.Span]coverage{}
+	for _, s := range r.line.Spans {
+		c := copyAt(s, now, outcome)
+		line.Spans = append(line.Spans, c)
+		if state := r.leases[s]; state != nil {
+			covered[c] = state.coverage(s, now)
+			for step := range state.live.steps(s, now) {
+				heard = append(heard, step.span())
+			}
 		}
 	}
-	sortSpans(line.Spans)
+	fill(heard)
 	var added []*rppv1.Span
 	for _, s := range line.Spans {
 		if s.Kind == Lease {
-			added = append(added, gaps(s, reported[s], line.Spans)...)
+			added = append(added, gaps(s, covered[s], line.Spans)...)
 		}
 	}
-	fit := min(len(added), MaxSpans-len(line.Spans))
-	line.Spans, line.Dropped = append(line.Spans, added[:fit]...), line.Dropped+uint32(len(added)-fit)
-	sortSpans(line.Spans)
+	fill(added)
 	return line
 }

@@ -24,6 +24,7 @@ type Result struct {
 // Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
 func (b *Books) Fetched(p *Part, unreached []uint32) {
 	p.fetched, p.fetchedAt = true, b.cfg.Now()
+	p.noteWaits()
 	for _, seat := range unreached {
 		b.Unreached(p, seat)
 	}
@@ -44,6 +45,7 @@ func (b *Books) begin(d *Device) {
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
 	d.busy, p.state, p.began = p, running, b.cfg.Now()
+	p.noteWaits()
 	d.Stage.Store(nil)
 	b.do(Run{Part: p})
 }

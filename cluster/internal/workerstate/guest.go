@@ -24,6 +24,7 @@ func (b *Books) admitGuest(d *Device) {
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
 	d.guest, p.state, p.began = p, running, b.cfg.Now()
+	p.noteWaits()
 	host.pausedAt = p.began
 	b.cfg.Log.Info("part paused for an urgent part", "fence", host.fence, "urgent", p.fence)
 	b.do(Run{Part: p, Pauses: host})

@@ -10,6 +10,7 @@ import (
 // snapshot is what a heartbeat says of the books.
 type snapshot struct {
 	devices  []deviceSnapshot
+	parts    []fencedPart // that wait or run
 	draining bool
 	reclaim  time.Time
 }
@@ -33,6 +34,7 @@ func (b *Books) snapshot() *snapshot {
 				continue
 			}
 			f := p.fence
+			s.parts = append(s.parts, fencedPart{p, f})
 			if d.running == nil {
 				d.running, d.part = &f, p
 				d.runTime, d.unreached = p.runTime, p.unreached
@@ -44,6 +46,7 @@ func (b *Books) snapshot() *snapshot {
 			}
 		}
 		for _, p := range dev.queue {
+			s.parts = append(s.parts, fencedPart{p, p.fence})
 			d.waiting = append(d.waiting, p.fence)
 			if p.hasWitness() {
 				d.fed = append(d.fed, p.fence)
@@ -100,6 +103,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 type announced struct {
 	at     time.Time
 	fences []Fence
+	steps  map[Fence]int // by part, the ended steps that the leader has once it has answered
 }
 
 // Beat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
@@ -109,8 +113,9 @@ func (s *Session) Beat(now time.Time) {
 	books := s.books.Load() // under the lock, so that a later heartbeat never has an older snapshot
 	s.beats++
 	delete(s.sent, s.beats-maxBeats)
-	s.sent[s.beats] = announced{now, books.fences()}
 	s.beat = books.message(s.beats, now)
+	steps := books.addSteps(s.beat.GetHeartbeat(), s.stepsTaken, now)
+	s.sent[s.beats] = announced{now, books.fences(), steps}
 }
 
 // answered takes a heartbeat out, and all before it.
@@ -118,6 +123,9 @@ func (s *Session) answered(sequence uint64) (announced, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, ok := s.sent[sequence]
+	if ok {
+		s.stepsTaken = a.steps
+	}
 	maps.DeleteFunc(s.sent, func(n uint64, _ announced) bool { return n <= sequence })
 	return a, ok
 }

@@ -1,6 +1,10 @@
 package workerstate
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/prover/proving"
+)
 
 const (
 	// MaxWaiting bounds the parts that wait for a device.
@@ -24,6 +28,11 @@ const (
 
 	// longPart is the predicted time above which a part does not overtake a short part.
 	longPart = 10 * time.Second
+
+	// maxPartSteps bounds the ended steps that a part keeps, however long it runs. It holds a full journal and the stages.
+	maxPartSteps = proving.MaxEntries + 64
+	// maxBeatSteps bounds the ended steps in one heartbeat, which must stay small on a slow link.
+	maxBeatSteps = 256
 
 	// maxBeats is how many heartbeats may wait for their renewal.
 	maxBeats = 64

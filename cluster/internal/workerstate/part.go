@@ -36,6 +36,7 @@ type Part struct {
 
 	work      atomic.Pointer[work]               // nil until the device reports its work
 	step      atomic.Pointer[step]               // nil until the first step has ended
+	timeline  atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
 	seats     atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
 	cells     uint64
 	predicted time.Duration // by the leader
@@ -54,6 +55,8 @@ type Part struct {
 	unreached []uint32 // seats
 	given     bool     // given up
 	report    *internalv1.PartReport
+
+	taskOffsetUs *uint64 // from the grant to the start of the device's task; only AddSteps uses it
 }
 
 // Deadline is when its lease ends, Fence the one under which it stands at present.

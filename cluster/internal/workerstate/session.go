@@ -32,6 +32,8 @@ type Session struct {
 	sent  map[uint64]announced
 	beat  *internalv1.WorkerMessage
 	queue []*internalv1.WorkerMessage
+	// stepsTaken has, by part, the number of ended steps that the leader has received in this session.
+	stepsTaken map[Fence]int
 }
 
 func (d *Device) offer() *internalv1.DeviceOffer {

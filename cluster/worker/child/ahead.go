@@ -137,6 +137,8 @@ func (p *process) answer(id uint64) (device.Message, error) {
 			continue
 		case *device.Advance:
 			about = m.ID
+		case *device.Steps:
+			about = m.ID
 		case *device.GPUWork:
 			about = m.ID
 		case *device.Proved:

@@ -314,6 +314,12 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 				t.Advance(m.Done, m.Begun)
 			}
 			continue
+		case *device.Steps:
+			steps := new(internalv1.PartSteps)
+			if t.Steps != nil && proto.Unmarshal(m.Message, steps) == nil {
+				t.Steps(steps)
+			}
+			continue
 		case *device.Piece:
 			relay.put(m)
 			continue

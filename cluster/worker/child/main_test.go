@@ -42,6 +42,7 @@ func TestMain(m *testing.M) {
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
 	o := device.Options{Threads: threads, MemoryLimit: limit, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}
+	o.Steps = os.Getenv(device.DetailVariable) == device.DetailSteps
 	if slices.Contains(os.Args, gpuArgument) {
 		o.GPU = newPlantedGPU()
 		haltOnSignal()

@@ -88,6 +88,10 @@ func (m *Advance) encode() (head, tail []byte) {
 	return binary.LittleEndian.AppendUint32(head, m.Begun), nil
 }
 
+func (m *Steps) encode() (head, tail []byte) {
+	return binary.LittleEndian.AppendUint64(nil, m.ID), m.Message
+}
+
 func (m *Stage) encode() (head, tail []byte) {
 	return appendName(binary.LittleEndian.AppendUint64(nil, m.ID), m.Name), nil
 }

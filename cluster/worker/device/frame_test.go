@@ -62,6 +62,7 @@ func samples() []Message {
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Mapped: true},
 		&Progress{Steps: 12},
 		&Progress{Steps: 12, Awaited: 3},
+		&Steps{ID: 9, Message: []byte("steps")},
 	}
 }
 

@@ -75,6 +75,7 @@ var maxPayload = map[Kind]int{
 	KindHeld:      1 + MaxKeys*40,
 	KindEvicted:   1 + MaxKeys*40,
 	KindAdvance:   8 + 2*4,
+	KindSteps:     8 + maxJournalBytes,
 	KindStage:     8 + 1 + MaxNameBytes,
 	KindProved:    8 + usageBytes + container.MaxRegisteredBytes,
 	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,

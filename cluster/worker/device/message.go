@@ -43,6 +43,7 @@ const (
 	KindRecovered Kind = 140
 	KindAdvance   Kind = 141
 	KindAwaiting  Kind = 142
+	KindSteps     Kind = 143
 )
 
 // Message is what one frame says.
@@ -179,6 +180,13 @@ type Advance struct {
 	Done, Begun uint32
 }
 
+// Steps is an rpp.internal.v1.PartSteps of the running task, with the steps that have ended since the last such
+// message. It is not an answer.
+type Steps struct {
+	ID      uint64
+	Message []byte
+}
+
 // Stage says that a stage of a task begins.
 type Stage struct {
 	ID   uint64
@@ -239,6 +247,7 @@ func (*Ready) kind() Kind     { return KindReady }
 func (*Held) kind() Kind      { return KindHeld }
 func (*Evicted) kind() Kind   { return KindEvicted }
 func (*Advance) kind() Kind   { return KindAdvance }
+func (*Steps) kind() Kind     { return KindSteps }
 func (*Stage) kind() Kind     { return KindStage }
 func (*Proved) kind() Kind    { return KindProved }
 func (*Failed) kind() Kind    { return KindFailed }

@@ -4,6 +4,9 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 )
 
@@ -20,6 +23,7 @@ type reporter struct {
 	mu      sync.Mutex // guards the rest
 	stage   stark.Stage
 	work    *Advance // nil if the prover does not measure its work
+	steps   *stepLog // nil unless the worker has asked for steps
 	pending *time.Timer
 }
 
@@ -33,6 +37,17 @@ func (r *reporter) begin(stage stark.Stage) {
 		_ = r.write(&Stage{r.id, string(stage)})
 	}
 	r.stage = stage
+	if r.steps != nil {
+		r.steps.begin(stage)
+	}
+	r.schedule()
+}
+
+// observe is split.Listener.Observe.
+func (r *reporter) observe(journal, underWay []split.Entry) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.steps.journal, r.steps.underWay = journal, underWay
 	r.schedule()
 }
 
@@ -64,6 +79,10 @@ func (r *reporter) send() {
 		_ = r.write(r.work)
 	}
 	_ = r.write(&Stage{r.id, string(r.stage)})
+	if r.steps != nil {
+		b, _ := proto.Marshal(r.steps.take()) // Every field can be written.
+		_ = r.write(&Steps{r.id, b})
+	}
 }
 
 // end drops the pending report, so that no report follows the answer.

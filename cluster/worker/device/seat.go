@@ -64,7 +64,7 @@ func (l *stream) Close() error {
 }
 
 // share takes a seat in a proof. A helper makes nothing.
-func (s *server) share(t *Task, links *links, k prover, sp *spec.Spec, o engine.Options) (made proof, err error) {
+func (s *server) share(t *Task, links *links, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (made proof, err error) {
 	_ = s.write(&Stage{ID: t.ID}) // The worker relays the links from now on. A broken pipe shows when the answer is written.
 	in := links.given
 	s.seatOf = sp.ID()
@@ -93,6 +93,9 @@ func (s *server) share(t *Task, links *links, k prover, sp *spec.Spec, o engine.
 			var shut func()
 			g.Listener, shut = s.openListener(links)
 			defer shut()
+			if s.o.Steps {
+				g.Listener.Observe = reports.observe
+			}
 		}
 		made, err = k.Make(sp, t.Witness, o)
 	}

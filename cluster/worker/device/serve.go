@@ -37,6 +37,8 @@ type Options struct {
 	Pulse time.Duration
 	// NoDetail leaves out the frames that a worker must ask for with DetailVariable.
 	NoDetail bool
+	// Steps has the device report the steps of a running task. A worker asks for that with DetailSteps.
+	Steps bool
 	// File receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
 	File func() (file *os.File, padding uint64, err error)
 }
@@ -178,13 +180,16 @@ func (s *server) prove(t *Task, links *links) error {
 	}
 	meter := newMeter(s.o.Now)
 	reports := &reporter{id: t.ID, write: s.write}
+	if s.o.Steps {
+		reports.steps = &stepLog{now: s.o.Now, began: meter.start}
+	}
 	o := s.options(func(stage stark.Stage) {
 		meter.begin(stage)
 		s.steps.Add(1)
 		reports.begin(stage)
 	})
 	o.Progress = reports.advance
-	made, err := s.attempt(t, links, o)
+	made, err := s.attempt(t, links, reports, o)
 	reports.end()
 	s.seatWitnesses = append(s.seatWitnesses, release)
 	if unseated := t.Attached && s.custody.taken() == nil; unseated || !errors.Is(err, errOrphaned) {
@@ -204,7 +209,7 @@ func (s *server) prove(t *Task, links *links) error {
 	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.file})
 }
 
-func (s *server) attempt(t *Task, links *links, o engine.Options) (proof, error) {
+func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err = cmp.Or(s.wrong, err); err != nil {
 		return proof{}, err
@@ -251,7 +256,7 @@ func (s *server) attempt(t *Task, links *links, o engine.Options) (proof, error)
 		k = circuit
 	}
 	if t.Role != Whole {
-		return s.share(t, links, k, sp, o)
+		return s.share(t, links, reports, k, sp, o)
 	}
 	return k.Make(sp, t.Witness, o)
 }

@@ -24,7 +24,7 @@ func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	j := goldenJob(t, withValues)
 	load, task, probe := j.load(), j.task(t, Whole, 0), &optionsProbe{}
 	s := &server{cpu: device.NewCPU(256), keys: []loadedKey{{fingerprint: load.Fingerprint, keys: probe}}}
-	if _, err := s.attempt(task, nil, s.options(nil)); err != nil {
+	if _, err := s.attempt(task, nil, nil, s.options(nil)); err != nil {
 		t.Fatal(err)
 	}
 	k, err := registered.Load(load.Body, load.Values, device.NewCPU(1), func(int64) error { return nil })

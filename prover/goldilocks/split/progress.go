@@ -30,6 +30,30 @@ func (b *barrier) reportProgress() {
 	b.Advance(done/shards, (done+underWay)/shards)
 }
 
+// reportRequests tells the listener which results the group has, and which results it is computing.
+func (b *barrier) reportRequests() {
+	if !b.open() || b.listener.Observe == nil {
+		return
+	}
+	var underWay []Entry
+	for _, m := range b.members {
+		r := m.inFlight
+		if r == nil || r.barrier == nil || r.warms {
+			continue
+		}
+		for _, i := range r.shards {
+			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.index, From: r.began}
+			if r.hedge {
+				e.Moved = Hedged
+			} else if b.owners[i] == m {
+				e.Moved = b.moved[i]
+			}
+			underWay = append(underWay, e)
+		}
+	}
+	b.listener.Observe(b.seat.Journal, underWay)
+}
+
 // awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
 // while the coordinator computes, or if the step needs no helper.
 func (b *barrier) awaited() (position int) {

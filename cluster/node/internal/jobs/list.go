@@ -30,8 +30,22 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		}
 	}
 	lookUntil := js.Self.Now().Add(timelineTimeout)
-	list, next := js.pageOf(ctx, req, page, lookUntil)
 	resp := &rppv1.ListResponse{}
+	var list []*fsm.Job
+	var next uint64
+	if req.SortBy == "" {
+		list, next = js.pageOf(ctx, req, page, lookUntil)
+		if len(list) > 0 {
+			resp.Page = strconv.FormatUint(list[0].AcceptIndex+1, 10)
+		}
+	} else {
+		all, complete, err := js.sorted(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		list, next = pageAt(all, page, limitOf(req))
+		resp.Sorted, resp.OlderLeftOut = uint32(len(all)), !complete
+	}
 	for _, job := range list {
 		m := js.messageFor(ctx, job, req.Tenant)
 		if req.State != 0 && m.State != req.State {
@@ -43,23 +57,26 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		}
 		resp.Jobs = append(resp.Jobs, m)
 	}
-	if len(list) > 0 {
-		resp.Page = strconv.FormatUint(list[0].AcceptIndex+1, 10)
-	}
 	if next != 0 {
 		resp.NextPage = strconv.FormatUint(next, 10)
 	}
 	return resp, nil
 }
 
-// pageOf returns the records of a page, and the next page, which is 0 after the last page.
-func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint64, lookUntil time.Time) (list []*fsm.Job, next uint64) {
+func filterOf(req *rppv1.ListRequest) fsm.Filter {
 	filter := fsm.Filter{
 		Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search),
 		SinceMS: req.SinceMs, UntilMS: req.UntilMs, Ended: req.Worker != "",
 	}
 	copy(filter.Circuit[:], req.CircuitFingerprint)
-	limit := cmp.Or(int(req.Limit), 100)
+	return filter
+}
+
+func limitOf(req *rppv1.ListRequest) int { return cmp.Or(int(req.Limit), 100) }
+
+// pageOf returns the records of a page, and the next page, which is 0 after the last page.
+func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint64, lookUntil time.Time) (list []*fsm.Job, next uint64) {
+	filter, limit := filterOf(req), limitOf(req)
 	if req.Worker == "" {
 		js.Machine.View(func(s *fsm.State) { list, next = s.Jobs(filter, page, limit) })
 		return list, next

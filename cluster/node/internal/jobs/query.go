@@ -116,7 +116,13 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 			return nil, err
 		}
 	}
-	line := js.timelineOf(ctx, job)
+	var line *rppv1.Timeline
+	if !req.Timeline && job.Live() {
+		line = js.Leader.Leases(ctx, job.ID)
+	}
+	if line == nil {
+		line = js.timelineOf(ctx, job)
+	}
 	setWorkers(resp.Job, timeline.Workers(line))
 	if req.Timeline {
 		resp.Timeline = line

@@ -25,7 +25,7 @@ func setWorkers(m *rppv1.Job, names []string) {
 // searches for the timeline of an ended job, because each search may wait for an unreachable voter.
 func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) []string {
 	if j.Live() {
-		return timeline.Workers(js.Leader.Timeline(ctx, j.ID))
+		return timeline.Workers(js.Leader.Leases(ctx, j.ID))
 	}
 	now := js.Self.Now()
 	if names, ok := js.Timelines.workers.get(j, now); ok || !lookUntil.IsZero() && now.After(lookUntil) {

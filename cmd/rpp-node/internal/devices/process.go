@@ -45,7 +45,7 @@ func (c *ProcessCmd) Run(e *cli.Env) error {
 	host.IgnoreHangup()
 	return gpus.Serve(gpu.Name(e.Device), c.Slots, host.AvailableMemory, device.Options{
 		Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now,
-		NoDetail: os.Getenv(device.DetailVariable) == "",
+		NoDetail: os.Getenv(device.DetailVariable) == "", Steps: os.Getenv(device.DetailVariable) == device.DetailSteps,
 	})
 }
 

@@ -91,6 +91,8 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 		}
 		if s.Kind == "lease" {
 			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
+		} else if s.Unfinished {
+			note = strings.TrimSpace(note + " (unfinished)")
 		}
 		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(roleNames[s.Name], s.Name, s.Kind), shardRanges(s.Shards), size, note)
 	}

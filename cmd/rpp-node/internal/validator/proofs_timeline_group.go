@@ -55,7 +55,7 @@ func (g *groupStep) addMoved(s *rppv1.Span) *rppv1.Span {
 
 // extendRun makes a span also cover a later span.
 func extendRun(run, s *rppv1.Span) {
-	run.DurationUs = s.StartUs + s.DurationUs - run.StartUs
+	run.DurationUs, run.Unfinished = s.StartUs+s.DurationUs-run.StartUs, s.Unfinished
 	addTransfer(run, s)
 }
 
@@ -86,6 +86,7 @@ func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 			steps[s.Name], all, rows = g, append(all, g), append(rows, g.row)
 		}
 		addTransfer(g.row, s)
+		g.row.Unfinished = g.row.Unfinished || s.Unfinished
 		if g.spent[s.Device] += s.DurationUs; g.spent[s.Device] >= g.row.DurationUs {
 			g.row.Device, g.row.DurationUs = s.Device, g.spent[s.Device]
 		}
@@ -137,13 +138,14 @@ func splitGain(decision string) string {
 }
 
 // printShares prints a line for each lease of a split proof. A device's share is its part of all computations of one
-// shard in one step. The share is unknown until the coordinator has reported the steps. line may be nil.
+// shard in one step. Until a step has ended, it is the share that the scheduler has planned. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
 	attempt := jobspec.Attempt(line.GetSpans())
 	if !inGroup(attempt) {
 		return nil
 	}
 	leases, shards, total := []*rppv1.Span{attempt}, map[*rppv1.Span]int{}, 0
+	stolen := map[*rppv1.Span][]uint32{}
 	current := map[string]*rppv1.Span{attempt.Device: attempt}
 	for _, s := range line.Spans {
 		before := s.StartUs < attempt.StartUs && s.StartUs+s.DurationUs <= attempt.StartUs
@@ -152,18 +154,23 @@ func printShares(w io.Writer, line *rppv1.Timeline) error {
 		case before || after:
 		case s.Kind == "lease" && s.Name == "help":
 			leases, current[s.Device] = append(leases, s), s
-		case s.Kind == "step" && s.Name != "compare": // A comparison repeats the shards of other devices.
+		case s.Kind == "step" && !s.Unfinished && s.Name != "compare": // A comparison repeats the shards of other devices.
 			shards[current[s.Device]] += len(s.Shards)
 			total += len(s.Shards)
 		}
+		if s.Kind == "step" && s.Reason == "stolen" && !before && !after {
+			stolen[current[s.Device]] = append(stolen[current[s.Device]], s.Shards...)
+		}
 	}
 	fmt.Fprintln(w)
-	t := output.NewTable(w, "DEVICE", "ROLE", "JOINED AFTER", "SHARE", "PREDICTION")
+	t := output.NewTable(w, "DEVICE", "ROLE", "JOINED AFTER", "SHARE", "STOLEN SHARDS", "PREDICTION")
 	said := ""
 	for _, s := range leases {
 		share := "unknown"
 		if total > 0 {
 			share = fmt.Sprintf("%.0f %%", 100*float64(shards[s])/float64(total))
+		} else if s.PlannedShards > 0 {
+			share = output.Count(s.PlannedShards, "shard") + " planned"
 		}
 		gain := splitGain(s.Reason)
 		if gain == said {
@@ -171,7 +178,7 @@ func printShares(w io.Writer, line *rppv1.Timeline) error {
 		}
 		said = cmp.Or(gain, said)
 		joined := time.Duration(max(s.StartUs-attempt.StartUs, 0)) * time.Microsecond
-		t.Row(s.Device, roleNames[s.Name], output.Duration(joined.Round(time.Millisecond)), share, gain)
+		t.Row(s.Device, roleNames[s.Name], output.Duration(joined.Round(time.Millisecond)), share, shardRanges(stolen[s]), gain)
 	}
 	return t.Flush()
 }

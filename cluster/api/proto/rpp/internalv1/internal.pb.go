@@ -4051,7 +4051,9 @@ type Heartbeat struct {
 	Devices  []*DeviceState         `protobuf:"bytes,2,rep,name=devices,proto3" json:"devices,omitempty"`
 	Draining bool                   `protobuf:"varint,3,opt,name=draining,proto3" json:"draining,omitempty"`
 	// A reclaim notice for a spot instance: the process will have stopped by then.
-	ReclaimMs     int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
+	ReclaimMs int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
+	// The steps of the parts that wait or run. An older worker sends none.
+	Parts         []*PartSteps `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4114,6 +4116,208 @@ func (x *Heartbeat) GetReclaimMs() int64 {
 	return 0
 }
 
+func (x *Heartbeat) GetParts() []*PartSteps {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
+// PartSteps tells the leader what a part has done so far. It is only shown to users, and never enters the log.
+// A worker repeats each ended step until the leader has answered a heartbeat with it, and again in every new session.
+type PartSteps struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent in a device's frame.
+	Fence *Fence `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
+	// The time since the grant arrived. In a device's frame, it is the time since the task began.
+	AgeUs uint64 `protobuf:"varint,2,opt,name=age_us,json=ageUs,proto3" json:"age_us,omitempty"`
+	// The number of the part's ended steps that precede the field ended.
+	First uint32      `protobuf:"varint,3,opt,name=first,proto3" json:"first,omitempty"`
+	Ended []*PartStep `protobuf:"bytes,4,rep,name=ended,proto3" json:"ended,omitempty"`
+	// All steps that have begun and not yet ended.
+	UnderWay []*PartStep `protobuf:"bytes,5,rep,name=under_way,json=underWay,proto3" json:"under_way,omitempty"`
+	// Further steps have ended, and follow in the next heartbeats.
+	More          bool `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartSteps) Reset() {
+	*x = PartSteps{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartSteps) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartSteps) ProtoMessage() {}
+
+func (x *PartSteps) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartSteps.ProtoReflect.Descriptor instead.
+func (*PartSteps) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *PartSteps) GetFence() *Fence {
+	if x != nil {
+		return x.Fence
+	}
+	return nil
+}
+
+func (x *PartSteps) GetAgeUs() uint64 {
+	if x != nil {
+		return x.AgeUs
+	}
+	return 0
+}
+
+func (x *PartSteps) GetFirst() uint32 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *PartSteps) GetEnded() []*PartStep {
+	if x != nil {
+		return x.Ended
+	}
+	return nil
+}
+
+func (x *PartSteps) GetUnderWay() []*PartStep {
+	if x != nil {
+		return x.UnderWay
+	}
+	return nil
+}
+
+func (x *PartSteps) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+// PartStep is a wait, a stage of the prover, or a coordinator's request for some shards.
+type PartStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Counted from the same moment as PartSteps.age_us.
+	StartUs uint64 `protobuf:"varint,2,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
+	// 0 while the step is under way.
+	TookUs uint64 `protobuf:"varint,3,opt,name=took_us,json=tookUs,proto3" json:"took_us,omitempty"`
+	// The remaining fields are set only for a request, as in JournalEntry.
+	Shards        []uint32 `protobuf:"varint,4,rep,packed,name=shards,proto3" json:"shards,omitempty"`
+	Seat          uint32   `protobuf:"varint,5,opt,name=seat,proto3" json:"seat,omitempty"`
+	Moved         string   `protobuf:"bytes,6,opt,name=moved,proto3" json:"moved,omitempty"`
+	SentBytes     uint64   `protobuf:"varint,7,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
+	ReceivedBytes uint64   `protobuf:"varint,8,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartStep) Reset() {
+	*x = PartStep{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartStep) ProtoMessage() {}
+
+func (x *PartStep) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartStep.ProtoReflect.Descriptor instead.
+func (*PartStep) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *PartStep) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *PartStep) GetStartUs() uint64 {
+	if x != nil {
+		return x.StartUs
+	}
+	return 0
+}
+
+func (x *PartStep) GetTookUs() uint64 {
+	if x != nil {
+		return x.TookUs
+	}
+	return 0
+}
+
+func (x *PartStep) GetShards() []uint32 {
+	if x != nil {
+		return x.Shards
+	}
+	return nil
+}
+
+func (x *PartStep) GetSeat() uint32 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *PartStep) GetMoved() string {
+	if x != nil {
+		return x.Moved
+	}
+	return ""
+}
+
+func (x *PartStep) GetSentBytes() uint64 {
+	if x != nil {
+		return x.SentBytes
+	}
+	return 0
+}
+
+func (x *PartStep) GetReceivedBytes() uint64 {
+	if x != nil {
+		return x.ReceivedBytes
+	}
+	return 0
+}
+
 type DeviceState struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Name    string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -4146,7 +4350,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4158,7 +4362,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4171,7 +4375,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *DeviceState) GetName() string {
@@ -4286,7 +4490,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4298,7 +4502,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4311,7 +4515,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Work) GetDone() uint32 {
@@ -4366,7 +4570,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4378,7 +4582,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4391,7 +4595,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -4538,7 +4742,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4754,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4767,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -4631,7 +4835,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4643,7 +4847,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4656,7 +4860,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -4748,7 +4952,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4760,7 +4964,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4773,7 +4977,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -4809,7 +5013,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4821,7 +5025,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4834,7 +5038,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -4984,7 +5188,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4996,7 +5200,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5009,7 +5213,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -5066,7 +5270,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5078,7 +5282,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5091,7 +5295,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -5165,7 +5369,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5177,7 +5381,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5190,7 +5394,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -5385,7 +5589,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5397,7 +5601,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5410,7 +5614,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5480,7 +5684,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5492,7 +5696,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5505,7 +5709,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5539,7 +5743,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5551,7 +5755,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5564,7 +5768,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Seat) GetDevice() string {
@@ -5623,7 +5827,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5635,7 +5839,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5648,7 +5852,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -5691,7 +5895,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5703,7 +5907,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5716,7 +5920,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -5750,7 +5954,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5762,7 +5966,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5775,7 +5979,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -6102,13 +6306,31 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
 	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x12\x10\n" +
 	"\x03fed\x18\b \x01(\bR\x03fed\x12\x1a\n" +
-	"\bpreempts\x18\t \x01(\bR\bpreempts\"\x9a\x01\n" +
+	"\bpreempts\x18\t \x01(\bR\bpreempts\"\xcc\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xe0\x03\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\x120\n" +
+	"\x05parts\x18\x05 \x03(\v2\x1a.rpp.internal.v1.PartStepsR\x05parts\"\xe3\x01\n" +
+	"\tPartSteps\x12,\n" +
+	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x15\n" +
+	"\x06age_us\x18\x02 \x01(\x04R\x05ageUs\x12\x14\n" +
+	"\x05first\x18\x03 \x01(\rR\x05first\x12/\n" +
+	"\x05ended\x18\x04 \x03(\v2\x19.rpp.internal.v1.PartStepR\x05ended\x126\n" +
+	"\tunder_way\x18\x05 \x03(\v2\x19.rpp.internal.v1.PartStepR\bunderWay\x12\x12\n" +
+	"\x04more\x18\x06 \x01(\bR\x04more\"\xda\x01\n" +
+	"\bPartStep\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x19\n" +
+	"\bstart_us\x18\x02 \x01(\x04R\astartUs\x12\x17\n" +
+	"\atook_us\x18\x03 \x01(\x04R\x06tookUs\x12\x16\n" +
+	"\x06shards\x18\x04 \x03(\rR\x06shards\x12\x12\n" +
+	"\x04seat\x18\x05 \x01(\rR\x04seat\x12\x14\n" +
+	"\x05moved\x18\x06 \x01(\tR\x05moved\x12\x1d\n" +
+	"\n" +
+	"sent_bytes\x18\a \x01(\x04R\tsentBytes\x12%\n" +
+	"\x0ereceived_bytes\x18\b \x01(\x04R\rreceivedBytes\"\xe0\x03\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -6324,7 +6546,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 77)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6383,152 +6605,158 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*DeviceOffer)(nil),           // 54: rpp.internal.v1.DeviceOffer
 	(*Resident)(nil),              // 55: rpp.internal.v1.Resident
 	(*Heartbeat)(nil),             // 56: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 57: rpp.internal.v1.DeviceState
-	(*Work)(nil),                  // 58: rpp.internal.v1.Work
-	(*PartReport)(nil),            // 59: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 60: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 61: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 62: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 63: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 64: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 65: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 66: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 67: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 68: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 69: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 70: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 71: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 72: rpp.internal.v1.Taken
-	nil,                           // 73: rpp.internal.v1.JoinResponse.SettingsEntry
-	nil,                           // 74: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 75: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 76: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 77: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 78: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 79: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 80: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 81: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 82: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 83: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 84: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 85: rpp.v1.ProfileResponse
+	(*PartSteps)(nil),             // 57: rpp.internal.v1.PartSteps
+	(*PartStep)(nil),              // 58: rpp.internal.v1.PartStep
+	(*DeviceState)(nil),           // 59: rpp.internal.v1.DeviceState
+	(*Work)(nil),                  // 60: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 61: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 62: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 63: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 64: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 65: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 66: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 67: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 68: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 69: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 70: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 71: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 72: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 73: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 74: rpp.internal.v1.Taken
+	nil,                           // 75: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 76: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 77: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 78: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 79: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 80: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 81: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 82: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 83: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 84: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 85: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 86: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 87: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
 	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
 	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	73, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	75, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
 	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
 	49, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	80, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	82, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
 	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
 	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
-	74, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	76, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
 	43, // 11: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	81, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	82, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	83, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	84, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
 	47, // 14: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
 	48, // 15: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
 	46, // 16: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
 	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	75, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	77, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
 	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	76, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	80, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	78, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	82, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
 	53, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
 	56, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	59, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	62, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	61, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	64, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
 	51, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
 	52, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
 	54, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
 	55, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
 	55, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	77, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	78, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	79, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	80, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
 	49, // 33: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	67, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	57, // 35: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	49, // 36: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	49, // 37: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	49, // 38: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	58, // 39: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	49, // 40: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 41: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	79, // 42: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	60, // 43: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	83, // 44: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	61, // 45: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	49, // 46: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	64, // 47: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	66, // 48: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	70, // 49: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	71, // 50: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	72, // 51: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	51, // 52: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 53: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	68, // 54: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	65, // 55: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	49, // 56: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 57: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	49, // 58: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	49, // 59: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	67, // 60: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	69, // 61: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	49, // 62: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	69, // 63: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	49, // 64: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	49, // 65: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	49, // 66: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	49, // 67: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 68: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 69: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 70: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 71: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 72: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 73: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 74: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 75: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 76: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 77: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 78: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 79: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 80: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 81: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 82: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 83: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 84: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 85: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	84, // 86: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	50, // 87: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 88: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 89: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 90: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 91: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 92: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 93: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 94: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 95: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 96: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 97: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 98: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 99: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 100: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 101: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 102: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 103: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 104: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44, // 105: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 106: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	85, // 107: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	63, // 108: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 109: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	89, // [89:110] is the sub-list for method output_type
-	68, // [68:89] is the sub-list for method input_type
-	68, // [68:68] is the sub-list for extension type_name
-	68, // [68:68] is the sub-list for extension extendee
-	0,  // [0:68] is the sub-list for field type_name
+	69, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	59, // 35: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	57, // 36: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
+	49, // 37: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
+	58, // 38: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
+	58, // 39: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
+	49, // 40: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	49, // 41: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	49, // 42: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	60, // 43: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	49, // 44: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 45: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	81, // 46: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	62, // 47: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	85, // 48: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	63, // 49: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49, // 50: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	66, // 51: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	68, // 52: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	72, // 53: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	73, // 54: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	74, // 55: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51, // 56: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 57: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	70, // 58: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	67, // 59: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49, // 60: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 61: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49, // 62: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49, // 63: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	69, // 64: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	71, // 65: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49, // 66: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	71, // 67: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49, // 68: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49, // 69: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49, // 70: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49, // 71: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 72: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 73: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 74: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 75: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 76: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 77: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 78: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 79: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 80: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 81: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 82: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 83: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 84: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 85: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 86: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 87: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 88: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 89: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	86, // 90: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50, // 91: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 92: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 93: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 94: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 95: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 96: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 97: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 98: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 99: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 100: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 101: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 102: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 103: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 104: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 105: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 106: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 107: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 108: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44, // 109: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 110: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	87, // 111: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	65, // 112: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 113: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	93, // [93:114] is the sub-list for method output_type
+	72, // [72:93] is the sub-list for method input_type
+	72, // [72:72] is the sub-list for extension type_name
+	72, // [72:72] is the sub-list for extension extendee
+	0,  // [0:72] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6544,7 +6772,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[60].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[62].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -6560,7 +6788,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   77,
+			NumMessages:   79,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

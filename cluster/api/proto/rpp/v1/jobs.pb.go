@@ -1536,11 +1536,11 @@ func (x *GetResponse) GetTimeline() *Timeline {
 }
 
 // Timeline lists the steps of a job, with their devices and times. It is recorded by the leader under which
-// the job is running or has ended.
+// the job is running or has ended. Workers report the steps of a running job with their heartbeats.
 type Timeline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Spans []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
-	// The number of spans that were dropped because only 4,096 are kept.
+	// The number of spans that were dropped because only 10,000 are kept.
 	Dropped       uint32 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1613,10 +1613,16 @@ type Span struct {
 	PeakBytes uint64 `protobuf:"varint,12,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	// For a lease in a split proof: the rows extended and leaves hashed under this lease, and the rows kept
 	// from a coordinator that failed.
-	RowsExtended  uint64 `protobuf:"varint,13,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
-	LeavesHashed  uint64 `protobuf:"varint,14,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
-	RowsKept      uint64 `protobuf:"varint,15,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
-	LeavesKept    uint64 `protobuf:"varint,16,opt,name=leaves_kept,json=leavesKept,proto3" json:"leaves_kept,omitempty"`
+	RowsExtended uint64 `protobuf:"varint,13,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
+	LeavesHashed uint64 `protobuf:"varint,14,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
+	RowsKept     uint64 `protobuf:"varint,15,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
+	LeavesKept   uint64 `protobuf:"varint,16,opt,name=leaves_kept,json=leavesKept,proto3" json:"leaves_kept,omitempty"`
+	// For a step: it is under way, or its lease has ended before the step did.
+	Unfinished bool `protobuf:"varint,17,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
+	// For a lease in a split proof: the number of shards that the scheduler last planned for the device, or 0.
+	PlannedShards uint32 `protobuf:"varint,18,opt,name=planned_shards,json=plannedShards,proto3" json:"planned_shards,omitempty"`
+	// For a helper's lease: the device joined a running proof, so it steals all its shards from other devices.
+	Joined        bool `protobuf:"varint,19,opt,name=joined,proto3" json:"joined,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1763,6 +1769,452 @@ func (x *Span) GetLeavesKept() uint64 {
 	return 0
 }
 
+func (x *Span) GetUnfinished() bool {
+	if x != nil {
+		return x.Unfinished
+	}
+	return false
+}
+
+func (x *Span) GetPlannedShards() uint32 {
+	if x != nil {
+		return x.PlannedShards
+	}
+	return 0
+}
+
+func (x *Span) GetJoined() bool {
+	if x != nil {
+		return x.Joined
+	}
+	return false
+}
+
+type GetActivityRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The length of the period: from one second to 15 minutes. 0 means five minutes.
+	WindowMs int64 `protobuf:"varint,1,opt,name=window_ms,json=windowMs,proto3" json:"window_ms,omitempty"`
+	// The end of the period by the leader's clock; 0 means now.
+	UntilMs int64 `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	// At most 64 devices whose lanes should have runs and steps.
+	Devices []string `protobuf:"bytes,3,rep,name=devices,proto3" json:"devices,omitempty"`
+	// Empty means the caller's tenant, or all tenants if the caller may see them all.
+	Tenant        string `protobuf:"bytes,4,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetActivityRequest) Reset() {
+	*x = GetActivityRequest{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetActivityRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetActivityRequest) ProtoMessage() {}
+
+func (x *GetActivityRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetActivityRequest.ProtoReflect.Descriptor instead.
+func (*GetActivityRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *GetActivityRequest) GetWindowMs() int64 {
+	if x != nil {
+		return x.WindowMs
+	}
+	return 0
+}
+
+func (x *GetActivityRequest) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *GetActivityRequest) GetDevices() []string {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
+func (x *GetActivityRequest) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
+// All times in the lanes are milliseconds since from_ms. They are negative for work that began before the period.
+type GetActivityResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	FromMs  int64                  `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	UntilMs int64                  `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	// Work that ended before this time may be missing, because the leader was elected then, or has had to forget it.
+	KnownSinceMs int64 `protobuf:"varint,3,opt,name=known_since_ms,json=knownSinceMs,proto3" json:"known_since_ms,omitempty"`
+	// The devices that have worked in the period, by name.
+	Lanes         []*ActivityLane `protobuf:"bytes,4,rep,name=lanes,proto3" json:"lanes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetActivityResponse) Reset() {
+	*x = GetActivityResponse{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetActivityResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetActivityResponse) ProtoMessage() {}
+
+func (x *GetActivityResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetActivityResponse.ProtoReflect.Descriptor instead.
+func (*GetActivityResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *GetActivityResponse) GetFromMs() int64 {
+	if x != nil {
+		return x.FromMs
+	}
+	return 0
+}
+
+func (x *GetActivityResponse) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *GetActivityResponse) GetKnownSinceMs() int64 {
+	if x != nil {
+		return x.KnownSinceMs
+	}
+	return 0
+}
+
+func (x *GetActivityResponse) GetLanes() []*ActivityLane {
+	if x != nil {
+		return x.Lanes
+	}
+	return nil
+}
+
+type ActivityLane struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Device string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	// The start and the end of each time in which the device was busy. Pauses below 1/200 of the period are left out.
+	BusyMs []int32         `protobuf:"zigzag32,2,rep,packed,name=busy_ms,json=busyMs,proto3" json:"busy_ms,omitempty"`
+	Marks  []*ActivityMark `protobuf:"bytes,3,rep,name=marks,proto3" json:"marks,omitempty"`
+	// Runs and steps are set only for the requested devices. Neighbours below 1/400 of the period are joined.
+	Runs          []*ActivityRun  `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
+	Steps         []*ActivityStep `protobuf:"bytes,5,rep,name=steps,proto3" json:"steps,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityLane) Reset() {
+	*x = ActivityLane{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityLane) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityLane) ProtoMessage() {}
+
+func (x *ActivityLane) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityLane.ProtoReflect.Descriptor instead.
+func (*ActivityLane) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ActivityLane) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *ActivityLane) GetBusyMs() []int32 {
+	if x != nil {
+		return x.BusyMs
+	}
+	return nil
+}
+
+func (x *ActivityLane) GetMarks() []*ActivityMark {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+func (x *ActivityLane) GetRuns() []*ActivityRun {
+	if x != nil {
+		return x.Runs
+	}
+	return nil
+}
+
+func (x *ActivityLane) GetSteps() []*ActivityStep {
+	if x != nil {
+		return x.Steps
+	}
+	return nil
+}
+
+// ActivityRun is a lease on which the device has worked, or for which it downloads the inputs.
+type ActivityRun struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If several short leases are joined, the job of the last lease.
+	Job []byte `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// prove, conduct or help.
+	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	// The grant, the moment at which the device began to compute, and the end.
+	GrantedMs int32 `protobuf:"zigzag32,3,opt,name=granted_ms,json=grantedMs,proto3" json:"granted_ms,omitempty"`
+	StartMs   int32 `protobuf:"zigzag32,4,opt,name=start_ms,json=startMs,proto3" json:"start_ms,omitempty"`
+	EndMs     int32 `protobuf:"zigzag32,5,opt,name=end_ms,json=endMs,proto3" json:"end_ms,omitempty"`
+	// The number of leases that are joined.
+	Leases        uint32 `protobuf:"varint,6,opt,name=leases,proto3" json:"leases,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityRun) Reset() {
+	*x = ActivityRun{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityRun) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityRun) ProtoMessage() {}
+
+func (x *ActivityRun) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityRun.ProtoReflect.Descriptor instead.
+func (*ActivityRun) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ActivityRun) GetJob() []byte {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
+func (x *ActivityRun) GetRole() string {
+	if x != nil {
+		return x.Role
+	}
+	return ""
+}
+
+func (x *ActivityRun) GetGrantedMs() int32 {
+	if x != nil {
+		return x.GrantedMs
+	}
+	return 0
+}
+
+func (x *ActivityRun) GetStartMs() int32 {
+	if x != nil {
+		return x.StartMs
+	}
+	return 0
+}
+
+func (x *ActivityRun) GetEndMs() int32 {
+	if x != nil {
+		return x.EndMs
+	}
+	return 0
+}
+
+func (x *ActivityRun) GetLeases() uint32 {
+	if x != nil {
+		return x.Leases
+	}
+	return 0
+}
+
+type ActivityStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If several short steps are joined, the name of the longest step.
+	Name          string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	StartMs       int32  `protobuf:"zigzag32,2,opt,name=start_ms,json=startMs,proto3" json:"start_ms,omitempty"`
+	EndMs         int32  `protobuf:"zigzag32,3,opt,name=end_ms,json=endMs,proto3" json:"end_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityStep) Reset() {
+	*x = ActivityStep{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityStep) ProtoMessage() {}
+
+func (x *ActivityStep) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityStep.ProtoReflect.Descriptor instead.
+func (*ActivityStep) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ActivityStep) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ActivityStep) GetStartMs() int32 {
+	if x != nil {
+		return x.StartMs
+	}
+	return 0
+}
+
+func (x *ActivityStep) GetEndMs() int32 {
+	if x != nil {
+		return x.EndMs
+	}
+	return 0
+}
+
+type ActivityMark struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// stolen: the device has stolen a job or shards. moved: it has taken shards over from a late or lost device.
+	// lost: its lease has ended without a result.
+	Kind          string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	AtMs          int32  `protobuf:"zigzag32,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityMark) Reset() {
+	*x = ActivityMark{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityMark) ProtoMessage() {}
+
+func (x *ActivityMark) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityMark.ProtoReflect.Descriptor instead.
+func (*ActivityMark) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *ActivityMark) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ActivityMark) GetAtMs() int32 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
 type WatchRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1772,7 +2224,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1784,7 +2236,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1797,7 +2249,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1818,7 +2270,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1830,7 +2282,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1843,7 +2295,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1883,14 +2335,19 @@ type ListRequest struct {
 	WithWorkers bool `protobuf:"varint,10,opt,name=with_workers,json=withWorkers,proto3" json:"with_workers,omitempty"`
 	// Only the ended jobs in which the worker with this name has taken part. This implies with_workers. One call examines
 	// at most 1,000 jobs, so a page may be empty although it is not the last page.
-	Worker        string `protobuf:"bytes,11,opt,name=worker,proto3" json:"worker,omitempty"`
+	Worker string `protobuf:"bytes,11,opt,name=worker,proto3" json:"worker,omitempty"`
+	// Sorts the newest 5,000 matching jobs by accepted, duration, state, circuit or tenant. Empty lists all jobs, the
+	// newest first. It cannot be combined with worker.
+	SortBy string `protobuf:"bytes,12,opt,name=sort_by,json=sortBy,proto3" json:"sort_by,omitempty"`
+	// With sort_by: the least value comes last.
+	Descending    bool `protobuf:"varint,13,opt,name=descending,proto3" json:"descending,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1902,7 +2359,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1915,7 +2372,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1995,19 +2452,36 @@ func (x *ListRequest) GetWorker() string {
 	return ""
 }
 
+func (x *ListRequest) GetSortBy() string {
+	if x != nil {
+		return x.SortBy
+	}
+	return ""
+}
+
+func (x *ListRequest) GetDescending() bool {
+	if x != nil {
+		return x.Descending
+	}
+	return false
+}
+
 type ListResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Jobs     []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
 	NextPage string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
 	// A token that requests this page again, without the jobs that were accepted in the meantime.
-	Page          string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
+	Page string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
+	// With sort_by: the number of jobs on all pages, and whether older jobs were left out. An older version sets neither.
+	Sorted        uint32 `protobuf:"varint,4,opt,name=sorted,proto3" json:"sorted,omitempty"`
+	OlderLeftOut  bool   `protobuf:"varint,5,opt,name=older_left_out,json=olderLeftOut,proto3" json:"older_left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2019,7 +2493,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2032,7 +2506,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -2056,6 +2530,20 @@ func (x *ListResponse) GetPage() string {
 	return ""
 }
 
+func (x *ListResponse) GetSorted() uint32 {
+	if x != nil {
+		return x.Sorted
+	}
+	return 0
+}
+
+func (x *ListResponse) GetOlderLeftOut() bool {
+	if x != nil {
+		return x.OlderLeftOut
+	}
+	return false
+}
+
 type CancelRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Id             []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2067,7 +2555,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2079,7 +2567,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2092,7 +2580,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -2125,7 +2613,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2137,7 +2625,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2150,7 +2638,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -2169,7 +2657,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2181,7 +2669,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2194,7 +2682,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -2214,7 +2702,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2226,7 +2714,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2239,7 +2727,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -2266,7 +2754,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2278,7 +2766,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2291,7 +2779,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -2316,7 +2804,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2328,7 +2816,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2341,7 +2829,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -2386,7 +2874,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2886,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2899,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -2456,7 +2944,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2468,7 +2956,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2481,7 +2969,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -2558,7 +3046,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2570,7 +3058,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2583,7 +3071,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -2622,7 +3110,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2634,7 +3122,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2647,7 +3135,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -2819,7 +3307,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
 	"\bTimeline\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.rpp.v1.SpanR\x05spans\x12\x18\n" +
-	"\adropped\x18\x02 \x01(\rR\adropped\"\xd0\x03\n" +
+	"\adropped\x18\x02 \x01(\rR\adropped\"\xaf\x04\n" +
 	"\x04Span\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
@@ -2841,12 +3329,48 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\rleaves_hashed\x18\x0e \x01(\x04R\fleavesHashed\x12\x1b\n" +
 	"\trows_kept\x18\x0f \x01(\x04R\browsKept\x12\x1f\n" +
 	"\vleaves_kept\x18\x10 \x01(\x04R\n" +
-	"leavesKept\"\x1e\n" +
+	"leavesKept\x12\x1e\n" +
+	"\n" +
+	"unfinished\x18\x11 \x01(\bR\n" +
+	"unfinished\x12%\n" +
+	"\x0eplanned_shards\x18\x12 \x01(\rR\rplannedShards\x12\x16\n" +
+	"\x06joined\x18\x13 \x01(\bR\x06joined\"~\n" +
+	"\x12GetActivityRequest\x12\x1b\n" +
+	"\twindow_ms\x18\x01 \x01(\x03R\bwindowMs\x12\x19\n" +
+	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x18\n" +
+	"\adevices\x18\x03 \x03(\tR\adevices\x12\x16\n" +
+	"\x06tenant\x18\x04 \x01(\tR\x06tenant\"\x9b\x01\n" +
+	"\x13GetActivityResponse\x12\x17\n" +
+	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x19\n" +
+	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12$\n" +
+	"\x0eknown_since_ms\x18\x03 \x01(\x03R\fknownSinceMs\x12*\n" +
+	"\x05lanes\x18\x04 \x03(\v2\x14.rpp.v1.ActivityLaneR\x05lanes\"\xc0\x01\n" +
+	"\fActivityLane\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\tR\x06device\x12\x17\n" +
+	"\abusy_ms\x18\x02 \x03(\x11R\x06busyMs\x12*\n" +
+	"\x05marks\x18\x03 \x03(\v2\x14.rpp.v1.ActivityMarkR\x05marks\x12'\n" +
+	"\x04runs\x18\x04 \x03(\v2\x13.rpp.v1.ActivityRunR\x04runs\x12*\n" +
+	"\x05steps\x18\x05 \x03(\v2\x14.rpp.v1.ActivityStepR\x05steps\"\x9c\x01\n" +
+	"\vActivityRun\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\fR\x03job\x12\x12\n" +
+	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1d\n" +
+	"\n" +
+	"granted_ms\x18\x03 \x01(\x11R\tgrantedMs\x12\x19\n" +
+	"\bstart_ms\x18\x04 \x01(\x11R\astartMs\x12\x15\n" +
+	"\x06end_ms\x18\x05 \x01(\x11R\x05endMs\x12\x16\n" +
+	"\x06leases\x18\x06 \x01(\rR\x06leases\"T\n" +
+	"\fActivityStep\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x19\n" +
+	"\bstart_ms\x18\x02 \x01(\x11R\astartMs\x12\x15\n" +
+	"\x06end_ms\x18\x03 \x01(\x11R\x05endMs\"7\n" +
+	"\fActivityMark\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x13\n" +
+	"\x05at_ms\x18\x02 \x01(\x11R\x04atMs\"\x1e\n" +
 	"\fWatchRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\"J\n" +
 	"\rWatchResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xc9\x02\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\x82\x03\n" +
 	"\vListRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12&\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12\x16\n" +
@@ -2859,11 +3383,17 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\buntil_ms\x18\t \x01(\x03R\auntilMs\x12!\n" +
 	"\fwith_workers\x18\n" +
 	" \x01(\bR\vwithWorkers\x12\x16\n" +
-	"\x06worker\x18\v \x01(\tR\x06worker\"`\n" +
+	"\x06worker\x18\v \x01(\tR\x06worker\x12\x17\n" +
+	"\asort_by\x18\f \x01(\tR\x06sortBy\x12\x1e\n" +
+	"\n" +
+	"descending\x18\r \x01(\bR\n" +
+	"descending\"\x9e\x01\n" +
 	"\fListResponse\x12\x1f\n" +
 	"\x04jobs\x18\x01 \x03(\v2\v.rpp.v1.JobR\x04jobs\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12\x12\n" +
-	"\x04page\x18\x03 \x01(\tR\x04page\"`\n" +
+	"\x04page\x18\x03 \x01(\tR\x04page\x12\x16\n" +
+	"\x06sorted\x18\x04 \x01(\rR\x06sorted\x12$\n" +
+	"\x0eolder_left_out\x18\x05 \x01(\bR\folderLeftOut\"`\n" +
 	"\rCancelRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
@@ -2918,14 +3448,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x12JOB_STATE_RELEASED\x10\x04\x12\x14\n" +
 	"\x10JOB_STATE_FAILED\x10\x05\x12\x17\n" +
 	"\x13JOB_STATE_CANCELLED\x10\x06\x12\x19\n" +
-	"\x15JOB_STATE_QUARANTINED\x10\a2\xa6\x04\n" +
+	"\x15JOB_STATE_QUARANTINED\x10\a2\xf3\x04\n" +
 	"\n" +
 	"JobService\x127\n" +
 	"\x06Submit\x12\x15.rpp.v1.SubmitRequest\x1a\x16.rpp.v1.SubmitResponse\x123\n" +
 	"\x03Get\x12\x12.rpp.v1.GetRequest\x1a\x13.rpp.v1.GetResponse\"\x03\x90\x02\x01\x126\n" +
 	"\x05Watch\x12\x14.rpp.v1.WatchRequest\x1a\x15.rpp.v1.WatchResponse0\x01\x127\n" +
 	"\x06Attend\x12\x15.rpp.v1.AttendRequest\x1a\x16.rpp.v1.AttendResponse\x126\n" +
-	"\x04List\x12\x13.rpp.v1.ListRequest\x1a\x14.rpp.v1.ListResponse\"\x03\x90\x02\x01\x127\n" +
+	"\x04List\x12\x13.rpp.v1.ListRequest\x1a\x14.rpp.v1.ListResponse\"\x03\x90\x02\x01\x12K\n" +
+	"\vGetActivity\x12\x1a.rpp.v1.GetActivityRequest\x1a\x1b.rpp.v1.GetActivityResponse\"\x03\x90\x02\x01\x127\n" +
 	"\x06Cancel\x12\x15.rpp.v1.CancelRequest\x1a\x16.rpp.v1.CancelResponse\x12H\n" +
 	"\n" +
 	"FetchProof\x12\x19.rpp.v1.FetchProofRequest\x1a\x1a.rpp.v1.FetchProofResponse\"\x03\x90\x02\x01\x127\n" +
@@ -2945,40 +3476,46 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_rpp_v1_jobs_proto_goTypes = []any{
-	(JobState)(0),              // 0: rpp.v1.JobState
-	(*Spec)(nil),               // 1: rpp.v1.Spec
-	(*NamedValue)(nil),         // 2: rpp.v1.NamedValue
-	(*Values)(nil),             // 3: rpp.v1.Values
-	(*SubmitRequest)(nil),      // 4: rpp.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 5: rpp.v1.SubmitResponse
-	(*Job)(nil),                // 6: rpp.v1.Job
-	(*Progress)(nil),           // 7: rpp.v1.Progress
-	(*Violation)(nil),          // 8: rpp.v1.Violation
-	(*Feed)(nil),               // 9: rpp.v1.Feed
-	(*AttendRequest)(nil),      // 10: rpp.v1.AttendRequest
-	(*AttendResponse)(nil),     // 11: rpp.v1.AttendResponse
-	(*Subscription)(nil),       // 12: rpp.v1.Subscription
-	(*Receipt)(nil),            // 13: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 14: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 15: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 16: rpp.v1.Timeline
-	(*Span)(nil),               // 17: rpp.v1.Span
-	(*WatchRequest)(nil),       // 18: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 19: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 20: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 21: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 22: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 23: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 24: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 25: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 26: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 27: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 28: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 29: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),      // 30: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),        // 31: rpp.v1.ErrorDetail
+	(JobState)(0),               // 0: rpp.v1.JobState
+	(*Spec)(nil),                // 1: rpp.v1.Spec
+	(*NamedValue)(nil),          // 2: rpp.v1.NamedValue
+	(*Values)(nil),              // 3: rpp.v1.Values
+	(*SubmitRequest)(nil),       // 4: rpp.v1.SubmitRequest
+	(*SubmitResponse)(nil),      // 5: rpp.v1.SubmitResponse
+	(*Job)(nil),                 // 6: rpp.v1.Job
+	(*Progress)(nil),            // 7: rpp.v1.Progress
+	(*Violation)(nil),           // 8: rpp.v1.Violation
+	(*Feed)(nil),                // 9: rpp.v1.Feed
+	(*AttendRequest)(nil),       // 10: rpp.v1.AttendRequest
+	(*AttendResponse)(nil),      // 11: rpp.v1.AttendResponse
+	(*Subscription)(nil),        // 12: rpp.v1.Subscription
+	(*Receipt)(nil),             // 13: rpp.v1.Receipt
+	(*GetRequest)(nil),          // 14: rpp.v1.GetRequest
+	(*GetResponse)(nil),         // 15: rpp.v1.GetResponse
+	(*Timeline)(nil),            // 16: rpp.v1.Timeline
+	(*Span)(nil),                // 17: rpp.v1.Span
+	(*GetActivityRequest)(nil),  // 18: rpp.v1.GetActivityRequest
+	(*GetActivityResponse)(nil), // 19: rpp.v1.GetActivityResponse
+	(*ActivityLane)(nil),        // 20: rpp.v1.ActivityLane
+	(*ActivityRun)(nil),         // 21: rpp.v1.ActivityRun
+	(*ActivityStep)(nil),        // 22: rpp.v1.ActivityStep
+	(*ActivityMark)(nil),        // 23: rpp.v1.ActivityMark
+	(*WatchRequest)(nil),        // 24: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),       // 25: rpp.v1.WatchResponse
+	(*ListRequest)(nil),         // 26: rpp.v1.ListRequest
+	(*ListResponse)(nil),        // 27: rpp.v1.ListResponse
+	(*CancelRequest)(nil),       // 28: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),      // 29: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),   // 30: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil),  // 31: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),    // 32: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),   // 33: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),       // 34: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),      // 35: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),       // 36: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),         // 37: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -2995,38 +3532,44 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	6,  // 11: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
 	16, // 12: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
 	17, // 13: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	6,  // 14: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 15: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 16: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 17: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 18: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 19: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 20: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	30, // 21: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 22: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 23: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	14, // 24: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	18, // 25: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	10, // 26: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
-	20, // 27: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	22, // 28: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	24, // 29: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	28, // 30: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	26, // 31: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 32: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	15, // 33: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	19, // 34: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	11, // 35: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
-	21, // 36: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	23, // 37: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	25, // 38: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	29, // 39: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	27, // 40: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	32, // [32:41] is the sub-list for method output_type
-	23, // [23:32] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	20, // 14: rpp.v1.GetActivityResponse.lanes:type_name -> rpp.v1.ActivityLane
+	23, // 15: rpp.v1.ActivityLane.marks:type_name -> rpp.v1.ActivityMark
+	21, // 16: rpp.v1.ActivityLane.runs:type_name -> rpp.v1.ActivityRun
+	22, // 17: rpp.v1.ActivityLane.steps:type_name -> rpp.v1.ActivityStep
+	6,  // 18: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 19: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 20: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 21: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 22: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 23: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 24: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	36, // 25: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 26: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 27: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	14, // 28: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	24, // 29: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	10, // 30: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	26, // 31: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	18, // 32: rpp.v1.JobService.GetActivity:input_type -> rpp.v1.GetActivityRequest
+	28, // 33: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	30, // 34: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	34, // 35: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	32, // 36: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 37: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	15, // 38: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	25, // 39: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	11, // 40: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	27, // 41: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	19, // 42: rpp.v1.JobService.GetActivity:output_type -> rpp.v1.GetActivityResponse
+	29, // 43: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	31, // 44: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	35, // 45: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	33, // 46: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	37, // [37:47] is the sub-list for method output_type
+	27, // [27:37] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -3040,7 +3583,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   31,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

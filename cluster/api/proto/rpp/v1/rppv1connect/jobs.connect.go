@@ -43,6 +43,8 @@ const (
 	JobServiceAttendProcedure = "/rpp.v1.JobService/Attend"
 	// JobServiceListProcedure is the fully-qualified name of the JobService's List RPC.
 	JobServiceListProcedure = "/rpp.v1.JobService/List"
+	// JobServiceGetActivityProcedure is the fully-qualified name of the JobService's GetActivity RPC.
+	JobServiceGetActivityProcedure = "/rpp.v1.JobService/GetActivity"
 	// JobServiceCancelProcedure is the fully-qualified name of the JobService's Cancel RPC.
 	JobServiceCancelProcedure = "/rpp.v1.JobService/Cancel"
 	// JobServiceFetchProofProcedure is the fully-qualified name of the JobService's FetchProof RPC.
@@ -66,6 +68,8 @@ type JobServiceClient interface {
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
 	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
+	// GetActivity returns what each device has worked on during the last minutes. A tenant sees only its own jobs.
+	GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
@@ -121,6 +125,13 @@ func NewJobServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
+		getActivity: connect.NewClient[v1.GetActivityRequest, v1.GetActivityResponse](
+			httpClient,
+			baseURL+JobServiceGetActivityProcedure,
+			connect.WithSchema(jobServiceMethods.ByName("GetActivity")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
 		cancel: connect.NewClient[v1.CancelRequest, v1.CancelResponse](
 			httpClient,
 			baseURL+JobServiceCancelProcedure,
@@ -152,15 +163,16 @@ func NewJobServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...
 
 // jobServiceClient implements JobServiceClient.
 type jobServiceClient struct {
-	submit     *connect.Client[v1.SubmitRequest, v1.SubmitResponse]
-	get        *connect.Client[v1.GetRequest, v1.GetResponse]
-	watch      *connect.Client[v1.WatchRequest, v1.WatchResponse]
-	attend     *connect.Client[v1.AttendRequest, v1.AttendResponse]
-	list       *connect.Client[v1.ListRequest, v1.ListResponse]
-	cancel     *connect.Client[v1.CancelRequest, v1.CancelResponse]
-	fetchProof *connect.Client[v1.FetchProofRequest, v1.FetchProofResponse]
-	verify     *connect.Client[v1.VerifyRequest, v1.VerifyResponse]
-	getBundle  *connect.Client[v1.GetBundleRequest, v1.GetBundleResponse]
+	submit      *connect.Client[v1.SubmitRequest, v1.SubmitResponse]
+	get         *connect.Client[v1.GetRequest, v1.GetResponse]
+	watch       *connect.Client[v1.WatchRequest, v1.WatchResponse]
+	attend      *connect.Client[v1.AttendRequest, v1.AttendResponse]
+	list        *connect.Client[v1.ListRequest, v1.ListResponse]
+	getActivity *connect.Client[v1.GetActivityRequest, v1.GetActivityResponse]
+	cancel      *connect.Client[v1.CancelRequest, v1.CancelResponse]
+	fetchProof  *connect.Client[v1.FetchProofRequest, v1.FetchProofResponse]
+	verify      *connect.Client[v1.VerifyRequest, v1.VerifyResponse]
+	getBundle   *connect.Client[v1.GetBundleRequest, v1.GetBundleResponse]
 }
 
 // Submit calls rpp.v1.JobService.Submit.
@@ -186,6 +198,11 @@ func (c *jobServiceClient) Attend(ctx context.Context, req *connect.Request[v1.A
 // List calls rpp.v1.JobService.List.
 func (c *jobServiceClient) List(ctx context.Context, req *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error) {
 	return c.list.CallUnary(ctx, req)
+}
+
+// GetActivity calls rpp.v1.JobService.GetActivity.
+func (c *jobServiceClient) GetActivity(ctx context.Context, req *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error) {
+	return c.getActivity.CallUnary(ctx, req)
 }
 
 // Cancel calls rpp.v1.JobService.Cancel.
@@ -221,6 +238,8 @@ type JobServiceHandler interface {
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
 	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
+	// GetActivity returns what each device has worked on during the last minutes. A tenant sees only its own jobs.
+	GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
@@ -272,6 +291,13 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
+	jobServiceGetActivityHandler := connect.NewUnaryHandler(
+		JobServiceGetActivityProcedure,
+		svc.GetActivity,
+		connect.WithSchema(jobServiceMethods.ByName("GetActivity")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
 	jobServiceCancelHandler := connect.NewUnaryHandler(
 		JobServiceCancelProcedure,
 		svc.Cancel,
@@ -310,6 +336,8 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 			jobServiceAttendHandler.ServeHTTP(w, r)
 		case JobServiceListProcedure:
 			jobServiceListHandler.ServeHTTP(w, r)
+		case JobServiceGetActivityProcedure:
+			jobServiceGetActivityHandler.ServeHTTP(w, r)
 		case JobServiceCancelProcedure:
 			jobServiceCancelHandler.ServeHTTP(w, r)
 		case JobServiceFetchProofProcedure:
@@ -345,6 +373,10 @@ func (UnimplementedJobServiceHandler) Attend(context.Context, *connect.Request[v
 
 func (UnimplementedJobServiceHandler) List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.List is not implemented"))
+}
+
+func (UnimplementedJobServiceHandler) GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetActivity is not implemented"))
 }
 
 func (UnimplementedJobServiceHandler) Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error) {

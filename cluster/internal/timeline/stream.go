@@ -1,0 +1,162 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/scheduler"
+)
+
+const (
+	// StreamWindow is how long a Stream keeps the work of a job that has ended.
+	StreamWindow = 15 * time.Minute
+	// streamItemsMax bounds the runs, steps and marks in a Stream. They take about 16 MiB.
+	streamItemsMax = 200_000
+	// shortStepUs is the length below which a Stream leaves a step out. The step's run still covers its time.
+	shortStepUs = 20_000
+)
+
+// The kinds of marks.
+const (
+	markStolen = "stolen"
+	markMoved  = "moved"
+	markLost   = "lost"
+)
+
+// Work is what the devices have recently done for one job. It does not change.
+type Work struct {
+	Job   [32]byte
+	atUs  int64 // when it was taken
+	runs  []run
+	steps []interval
+	marks []interval // without a length
+}
+
+// interval is a named time of a device.
+type interval struct {
+	name, device   string
+	startUs, endUs int64
+}
+
+// run is a lease. Its name is its role, and it starts when its device begins to compute.
+type run struct {
+	interval
+	grantedUs int64
+}
+
+func (w *Work) items() int { return len(w.runs) + len(w.steps) + len(w.marks) }
+
+// Work returns the job's work during the last StreamWindow.
+func (r *Recorder) Work(job [32]byte, now time.Time) *Work {
+	w := &Work{Job: job, atUs: now.UnixMicro()}
+	since := now.Add(-StreamWindow).UnixMicro()
+	for _, s := range r.line.Spans {
+		switch s.Kind {
+		case Step:
+			w.addStep(piece{name: s.Name, device: s.Device, moved: s.Reason, startUs: s.StartUs, endUs: s.StartUs + s.DurationUs}, since)
+		case Lease:
+			state := r.leases[s]
+			if endUs(s, now) >= since {
+				w.addLease(s, state, now)
+			}
+			for p := range state.live.steps(s, now) {
+				w.addStep(p, since)
+			}
+		}
+	}
+	return w
+}
+
+func (w *Work) mark(kind, device string, atUs int64) {
+	w.marks = append(w.marks, interval{kind, device, atUs, atUs})
+}
+
+func (w *Work) addStep(p piece, sinceUs int64) {
+	if p.endUs < sinceUs || isWait(p.name) {
+		return
+	}
+	if p.moved == markStolen {
+		w.mark(markStolen, p.device, p.startUs)
+	} else if p.moved != "" {
+		w.mark(markMoved, p.device, p.startUs)
+	}
+	if p.endUs-p.startUs >= shortStepUs {
+		w.steps = append(w.steps, interval{p.name, p.device, p.startUs, p.endUs})
+	}
+}
+
+func (w *Work) addLease(lease *rppv1.Span, state *leaseState, now time.Time) {
+	end, began := endUs(lease, now), cmp.Or(state.beganUs, state.live.beganUs())
+	if began == 0 && lease.Outcome == HandedBack {
+		return
+	}
+	began = min(max(cmp.Or(began, end), lease.StartUs), end)
+	w.runs = append(w.runs, run{interval{lease.Name, lease.Device, began, end}, lease.StartUs})
+	// An older coordinator reports no stolen shards before its end, so the helper's arrival stands for them.
+	if strings.HasPrefix(lease.Reason, markStolen) || lease.Joined && state.live != nil && state.live.rough {
+		w.mark(markStolen, lease.Device, began)
+	}
+	if isLoss(lease.Outcome) {
+		w.mark(markLost, lease.Device, end)
+	}
+}
+
+// The outcomes of leases without a report.
+const (
+	// HandedBack is the outcome of a lease that its device had not begun.
+	HandedBack = "given back unstarted"
+	// NotReported is the outcome of a lease that was still active when its job ended.
+	NotReported = "not reported"
+)
+
+// isLoss reports whether a lease has ended without a result although its job still needed it.
+func isLoss(outcome string) bool {
+	harmless := []string{
+		scheduler.Proved.String(), scheduler.Helped.String(), HandedBack, NotReported,
+		"revoked: another attempt has proved the job", "revoked: the comparison is done",
+	}
+	return outcome != "" && !slices.ContainsFunc(harmless, func(prefix string) bool { return strings.HasPrefix(outcome, prefix) })
+}
+
+// Stream keeps the work of the jobs that have ended during the last StreamWindow, or less in a very busy cluster.
+type Stream struct {
+	ended   []*Work // oldest first; elements are only appended and dropped, so that Recent need not copy them
+	items   int
+	sinceUs int64
+}
+
+// NewStream returns a stream that knows nothing before now.
+func NewStream(now time.Time) *Stream { return &Stream{sinceUs: now.UnixMicro()} }
+
+// Add takes the work of a job that has just ended.
+func (s *Stream) Add(w *Work) {
+	s.ended = append(s.ended, w)
+	s.items += w.items() + 1
+	for oldest := s.ended[0]; s.items > streamItemsMax || oldest.atUs < w.atUs-StreamWindow.Microseconds(); oldest = s.ended[0] {
+		s.items -= oldest.items() + 1
+		s.sinceUs = max(s.sinceUs, oldest.atUs)
+		s.ended = s.ended[1:]
+	}
+}
+
+// Recent is the work of all jobs at one moment. Any goroutine may read it.
+type Recent struct {
+	Now         time.Time
+	ended, live []*Work
+	sinceUs     int64
+}
+
+// Recent adds the work of the live jobs to the stream's.
+func (s *Stream) Recent(now time.Time, live []*Work) Recent {
+	return Recent{Now: now, ended: s.ended, live: live, sinceUs: s.sinceUs}
+}
+
+// Only leaves out the jobs for which keep is false.
+func (r Recent) Only(keep func(job [32]byte) bool) Recent {
+	r.live = slices.DeleteFunc(slices.Concat(r.ended, r.live), func(w *Work) bool { return !keep(w.Job) })
+	r.ended = nil
+	return r
+}

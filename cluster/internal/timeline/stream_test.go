@@ -1,0 +1,71 @@
+package timeline
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/testenv"
+)
+
+func TestLanesShowRunsStepsStealsAndLosses(t *testing.T) {
+	var r Recorder
+	End(leaseAt(&r, 0, "prove", "idle/0"), at(1), HandedBack)
+	lease, helper := leaseAt(&r, 0, "conduct", "a/0"), leaseAt(&r, 3, "help", "b/0")
+	steps := tenSeconds()
+	steps.Ended[3].Moved = "stolen"
+	r.Heard(lease, beatAt(10), steps, twoSeats)
+	r.Heard(helper, beatAt(9), &internalv1.PartSteps{AgeUs: 6e6, Ended: []*internalv1.PartStep{stepAt(Wait, 0, 1, 0)}}, twoSeats)
+	End(helper, at(10), "lost: its worker is gone")
+	recent := NewStream(at(-5)).Recent(at(10), []*Work{r.Work([32]byte{7}, at(10))})
+	resp := recent.Lanes(at(10), 10*time.Second, []string{"b/0"})
+	var got string
+	for _, l := range resp.Lanes {
+		got += fmt.Sprint(l.Device, " ", l.BusyMs)
+		for _, m := range l.Marks {
+			got += fmt.Sprint(" ", m.Kind, "@", m.AtMs)
+		}
+		for _, run := range l.Runs {
+			got += fmt.Sprintf(" %s:%d:%d-%d-%d", run.Role, run.Job[0], run.GrantedMs, run.StartMs, run.EndMs)
+		}
+		for _, s := range l.Steps {
+			got += fmt.Sprintf(" %s:%d-%d", s.Name, s.StartMs, s.EndMs)
+		}
+		got += "; "
+	}
+	if want := "a/0 [1000 10000]; b/0 [4000 10000] stolen@4000 lost@10000 help:7:3000-4000-10000 commit-trace:4000-6000 evaluate:7000-10000; "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if hidden := recent.Only(func([32]byte) bool { return false }).Lanes(at(10), time.Minute, []string{"b/0"}); len(hidden.Lanes) > 0 {
+		t.Errorf("a hidden job has the lanes %v", hidden.Lanes)
+	}
+}
+
+// shortJob is a job of 50 ms that ends at a time.
+func shortJob(end time.Time) *Work {
+	var r Recorder
+	lease := r.Add(&rppv1.Span{Kind: Lease, Name: "prove", Device: "a/0", Outcome: "proved"}, end.Add(-50*time.Millisecond), end)
+	r.Reported(lease, end, &internalv1.PartReport{WallMs: 50, StagesMs: map[string]float64{"trace": 25, "open": 25}}, nil)
+	return r.Work([32]byte{}, end)
+}
+
+func TestStreamAndLanesStayBounded(t *testing.T) {
+	testenv.Long(t)
+	for _, every := range []time.Duration{time.Millisecond, 50 * time.Millisecond} {
+		s, now := NewStream(at(0)), at(0)
+		for range streamItemsMax / 3 {
+			now = now.Add(every)
+			s.Add(shortJob(now))
+		}
+		resp := s.Recent(now, nil).Lanes(now, StreamWindow, []string{"a/0"})
+		known := now.Sub(time.UnixMilli(resp.KnownSinceMs))
+		if s.items > streamItemsMax || known > StreamWindow+time.Second || known >= now.Sub(at(0)) {
+			t.Errorf("a job every %v: %d items for %v", every, s.items, known)
+		}
+		if l := resp.Lanes[0]; len(l.BusyMs) != 2 || len(l.Runs) > 2*fineParts || len(l.Steps) > 2*fineParts {
+			t.Errorf("a job every %v: %d times, %d runs and %d steps", every, len(l.BusyMs), len(l.Runs), len(l.Steps))
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package workerstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/timeline"
+)
+
+// partTimeline has a part's steps so far, with times since its grant. Neither it nor its steps change once it is
+// stored, because heartbeats read it without a lock. The books write it until the part runs, and then its runner does.
+type partTimeline struct {
+	ended, underWay []*internalv1.PartStep
+}
+
+// fencedPart is a part with the fence that it had when a snapshot was taken.
+type fencedPart struct {
+	*Part
+	fence Fence
+}
+
+func (p *Part) sinceGrant(t time.Time) uint64 { return uint64(max(t.Sub(p.granted).Microseconds(), 0)) }
+
+// noteWaits records that the part has its inputs, or that it has begun.
+func (p *Part) noteWaits() {
+	fetched := p.sinceGrant(p.fetchedAt)
+	t := &partTimeline{ended: []*internalv1.PartStep{{Name: timeline.Fetch, TookUs: fetched}}}
+	wait := &internalv1.PartStep{Name: timeline.Wait, StartUs: fetched}
+	if p.state == waiting {
+		t.underWay = append(t.underWay, wait)
+	} else {
+		wait.TookUs = max(p.sinceGrant(p.began), fetched) - fetched
+		t.ended = append(t.ended, wait)
+	}
+	p.timeline.Store(t)
+}
+
+// AddSteps takes over a report of the part's device. Only the goroutine that runs the part may call it.
+func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
+	if p.taskOffsetUs == nil { // All reports use one offset, so that steps which touch on the device also touch here.
+		age := p.sinceGrant(now)
+		p.taskOffsetUs = new(age - min(m.AgeUs, age))
+	}
+	for _, steps := range [][]*internalv1.PartStep{m.Ended, m.UnderWay} {
+		for _, s := range steps {
+			s.StartUs += *p.taskOffsetUs
+		}
+	}
+	ended := p.timeline.Load().ended
+	ended = append(ended, m.Ended[:min(len(m.Ended), maxPartSteps-len(ended))]...)
+	p.timeline.Store(&partTimeline{ended, m.UnderWay})
+}
+
+// fetching is the timeline of every part that waits for its inputs.
+var fetching = &partTimeline{underWay: []*internalv1.PartStep{{Name: timeline.Fetch}}}
+
+// addSteps gives a heartbeat the steps that the leader has not taken yet, as far as they fit. It returns how many
+// steps of each part the leader has after that heartbeat.
+func (s *snapshot) addSteps(h *internalv1.Heartbeat, taken map[Fence]int, now time.Time) map[Fence]int {
+	if len(s.parts) == 0 {
+		return nil
+	}
+	sent, room := make(map[Fence]int, len(s.parts)), maxBeatSteps
+	for _, p := range s.parts {
+		t := p.timeline.Load()
+		if t == nil {
+			t = fetching
+		}
+		first := min(taken[p.fence], len(t.ended))
+		last := min(first+room, len(t.ended))
+		h.Parts = append(h.Parts, &internalv1.PartSteps{
+			Fence: p.fence.Message(), AgeUs: p.sinceGrant(now), First: uint32(first),
+			Ended: t.ended[first:last:last], UnderWay: t.underWay, More: last < len(t.ended),
+		})
+		sent[p.fence] = last
+		room -= last - first
+	}
+	return sent
+}

@@ -1,0 +1,112 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/worker"
+)
+
+// The device reports more steps than one heartbeat carries, and then stays silent.
+func TestLiveStepsReachOnlyTheirTenantAlsoAfterAChangeOfLeader(t *testing.T) {
+	const count = 600
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		w.setRule(func(ctx context.Context, _ string, task *worker.Task) (*worker.Result, error) {
+			time.Sleep(time.Second)
+			report := &internalv1.PartSteps{AgeUs: 1e6, UnderWay: []*internalv1.PartStep{{Name: "open", StartUs: 1e6}}}
+			for i := range uint64(count) {
+				report.Ended = append(report.Ended, &internalv1.PartStep{Name: "trace", StartUs: 1000 * i, TookUs: 1000})
+			}
+			task.Steps(report)
+			<-ctx.Done()
+			return nil, ctx.Err()
+		})
+		acme, rival := w.validator("acme"), w.validator("rival")
+		submitted, err := submit(ctx, acme, w.witness(), "")
+		check(t, err)
+		lanes := func(c *caller.Caller, devices ...string) []*rppv1.ActivityLane {
+			resp, err := c.Jobs.GetActivity(ctx, connect.NewRequest(&rppv1.GetActivityRequest{Devices: devices}))
+			check(t, err)
+			return resp.Msg.Lanes
+		}
+		wantSteps := func() {
+			t.Helper()
+			resp, err := acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: submitted.Job.Id, Timeline: true}))
+			check(t, err)
+			names := map[string]int{}
+			for _, s := range resp.Msg.Timeline.Spans {
+				names[s.Name]++
+			}
+			if names["trace"] != count || names["open"] != 1 || names["unreported"] > 0 {
+				t.Errorf("the timeline has %v", names)
+			}
+			device := resp.Msg.Job.Device
+			if own := lanes(acme, device); len(own) != 1 || len(own[0].Runs) != 1 || !bytes.Equal(own[0].Runs[0].Job, submitted.Job.Id) || len(own[0].Steps) == 0 {
+				t.Errorf("the job's tenant sees %v", own)
+			}
+			if foreign := lanes(rival, device); len(foreign) > 0 {
+				t.Errorf("another tenant sees %v", foreign)
+			}
+		}
+		time.Sleep(6 * time.Second)
+		wantSteps()
+		w.kill(w.leader().Name())
+		time.Sleep(8 * time.Second)
+		wantSteps()
+	})
+}
+
+func TestJobsAreSortedAcrossPages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		w.held()
+		acme := w.validator("acme")
+		var ids [][]byte
+		for range 5 {
+			resp, err := submit(ctx, acme, w.witness(), "")
+			check(t, err)
+			ids = append(ids, resp.Job.Id)
+			time.Sleep(100 * time.Millisecond)
+		}
+		_, err := acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: ids[3]}))
+		check(t, err)
+		time.Sleep(time.Second)
+		order := func(c *caller.Caller, req *rppv1.ListRequest) (numbers []int) {
+			for req.Limit = 2; ; {
+				resp, err := c.Jobs.List(ctx, connect.NewRequest(req))
+				check(t, err)
+				for _, j := range resp.Msg.Jobs {
+					numbers = append(numbers, slices.IndexFunc(ids, func(id []byte) bool { return bytes.Equal(id, j.Id) }))
+				}
+				if req.Page = resp.Msg.NextPage; req.Page == "" {
+					return numbers
+				}
+			}
+		}
+		if got := order(acme, &rppv1.ListRequest{SortBy: "accepted"}); !slices.Equal(got, []int{0, 1, 2, 3, 4}) {
+			t.Errorf("by acceptance: %v", got)
+		}
+		if got := order(acme, &rppv1.ListRequest{SortBy: "duration", Descending: true}); !slices.Equal(got, []int{0, 1, 2, 4, 3}) {
+			t.Errorf("by duration: %v", got)
+		}
+		if got := order(acme, &rppv1.ListRequest{SortBy: "state", Descending: true}); len(got) != 5 || got[0] != 3 {
+			t.Errorf("by state: %v", got)
+		}
+		if got := order(acme, &rppv1.ListRequest{SortBy: "accepted", State: rppv1.JobState_JOB_STATE_RUNNING}); len(got) == 0 || got[0] != 0 || slices.Contains(got, 3) {
+			t.Errorf("running: %v", got)
+		}
+		if got := order(w.validator("rival"), &rppv1.ListRequest{SortBy: "tenant"}); len(got) > 0 {
+			t.Errorf("another tenant sees %v", got)
+		}
+	})
+}
