@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"flag"
 	"os"
+	"syscall"
 	"testing"
 	"time"
 
@@ -24,7 +25,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// BenchmarkFindings compares the check of a circuit with its proof, both on one thread. -log-rows gives the height of H.
+// BenchmarkFindings compares the CPU time of a circuit's check with that of its proof. -log-rows gives the height of H.
 func BenchmarkFindings(b *testing.B) {
 	var files [3][]byte
 	if *read == "" {
@@ -37,15 +38,26 @@ func BenchmarkFindings(b *testing.B) {
 	cpu := device.NewCPU(1)
 	c := must(decode.File(files[0]))
 	st := must(decode.Statement(files[1], c))
+	start := cpuTime(b)
 	for b.Loop() {
 		if report := c.Findings(custom.Knowledge{Statement: st}); len(report.Findings)+len(report.Unchecked) > 0 {
 			b.Fatal(report)
 		}
 	}
+	check := (cpuTime(b) - start) / time.Duration(b.N)
 	key := must(c.NewKey(driver.KeyOrdinary, cpu))
 	defer key.Release()
 	traces := must(st.ReadTraces(custom.TraceFile{Data: bytes.NewReader(files[2]), Size: int64(len(files[2]))}, cpu))
-	start := time.Now()
+	start = cpuTime(b)
 	must(key.Prove(driver.Plan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
-	b.ReportMetric(b.Elapsed().Seconds()/float64(b.N)/time.Since(start).Seconds(), "of-proof")
+	b.ReportMetric(1000*check.Seconds(), "cpu-ms/op")
+	b.ReportMetric(100*check.Seconds()/(cpuTime(b)-start).Seconds(), "%-of-proof")
+}
+
+func cpuTime(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
