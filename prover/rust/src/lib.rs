@@ -167,6 +167,15 @@
 //! let proof = circuit.prove(&trace, &public_values)?;
 //! ```
 //!
+//! # Checking a circuit
+//!
+//! `check` looks for mistakes that let a prover prove a false statement, such as an assertion that
+//! applies to no row. It needs no trace, so call it in a test:
+//!
+//! ```text
+//! rpp_p3::v08::check(&config, &[air], &[]).unwrap();
+//! ```
+//!
 //! # Typed errors
 //!
 //! The methods of `Prover` never fall back, and return an [`Error`] instead.
@@ -225,6 +234,7 @@
 
 mod api;
 mod call;
+mod check;
 mod deadlock;
 mod debug_text;
 mod driver;
@@ -273,6 +283,7 @@ pub mod v08;
 #[cfg(feature = "v09")]
 pub mod v09;
 
+pub use check::CheckError;
 pub use error::Error;
 pub use limits::{Cancellation, stop_engine};
 pub use pending::{Pending, Ticket};

@@ -21,6 +21,7 @@ pub use api::{
     PreparedBatch, PreparedCircuit, Prover, prove, prove_batch, prove_with_preprocessed,
     set_stand_in,
 };
+pub use body::check::check;
 
 /// Whether the hiding PCS holds a lock across parallel work.
 const CAN_DEADLOCK: bool = true;

@@ -6,6 +6,7 @@
 
 pub(super) mod batch;
 mod bowers;
+pub(super) mod check;
 mod commitment;
 pub(super) mod config;
 mod constants;

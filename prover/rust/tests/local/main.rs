@@ -7,6 +7,7 @@
 
 #[cfg(all(feature = "v08-blake3", feature = "v08-sha256"))]
 mod byte_hashes;
+mod check_08;
 mod cluster;
 #[cfg(feature = "v06")]
 mod conversion;
@@ -40,6 +41,7 @@ macro_rules! release {
         mod $module {
             use rpp_p3::$module as rpp;
 
+            mod check;
             pub mod circuits;
             mod consistency;
             pub mod goldilocks;
