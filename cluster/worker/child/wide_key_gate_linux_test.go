@@ -28,7 +28,9 @@ func TestWideKeyMemoryGate(t *testing.T) {
 	demand := driver.Mebibytes(must(registered.Estimate(s, statement)).FrugalBytes) << 20
 	for _, limit := range []int64{shapetest.WideKeyLimit, demand} {
 		r := open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
-		result, err := r.Run(t.Context(), registeredTask(t, s, statement, traces.Bytes()), nil)
+		task := seatInFile(t, registeredTask(t, s, statement, traces.Bytes()), device.Whole, nil) // as a worker passes a witness of this size
+		task.Links = nil
+		result, err := r.Run(t.Context(), task, nil)
 		if limit < demand {
 			if e, ok := errors.AsType[*device.Error](err); !ok || e.Outcome != device.Declined {
 				t.Errorf("under %d MiB: %v, want a device that declines", limit>>20, err)
