@@ -243,14 +243,14 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
-gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console
-	@.ci/gate $@ console ./cluster/console TestConsoleGate
+gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost, and watch real proofs being split; writes screenshots to artifacts/console
+	@.ci/gate $@ console ./cluster/console TestConsoleGate console-live ./cluster/console TestLiveGate
 
 gate-site: site ## check every link of the manual's site, and search the site in Chromium without a network
 	@.ci/gate $@ site ./cmd/tools/site TestSiteGate
 
 .PHONY: console-images
-console-images: $(web)/node_modules ## take the manual's screenshots of the console again, into docs/images (needs Chromium)
+console-images: $(web)/node_modules ## take the manual's screenshots of the console again, into docs/images (needs Chromium; starts a cluster)
 	go test -vet=off -count=1 ./cluster/console -run TestManualImagesShowThisPage -update-images
 
 GPU ?= opencl

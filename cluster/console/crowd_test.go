@@ -26,15 +26,19 @@ func jobID(n int64) []byte {
 }
 
 func crowd(context.Context) (*rppv1.StatusResponse, error) {
+	return crowdOf(crowdWorkers, crowdJobs), nil
+}
+
+func crowdOf(workers int64, jobs uint32) *rppv1.StatusResponse {
 	now := time.Now().UnixMilli()
 	rng := rand.New(rand.NewPCG(uint64(now), 0))
 	s := &rppv1.StatusResponse{
 		Cluster: "example", Leader: "voter-1", Health: "healthy", NowMs: now, CommitIndex: uint64(now),
-		Queue:    &rppv1.Queue{Waiting: crowdJobs - crowdWorkers, Running: crowdWorkers, OldestUnprovenMs: rng.Int64N(9e4)},
+		Queue:    &rppv1.Queue{Waiting: jobs - uint32(workers), Running: uint32(workers), OldestUnprovenMs: rng.Int64N(9e4)},
 		Capacity: &rppv1.Capacity{WindowMs: 9e5, ProofsPerHour: 57e3 + 600*rng.Float64(), MostPerHour: 58e3, Utilisation: 0.98},
 	}
 	held := map[string]string{}
-	for i := range int64(3 + crowdWorkers) {
+	for i := range 3 + workers {
 		m := &rppv1.Member{Name: fmt.Sprint("voter-", i+1), Role: "voter", Liveness: "alive", Health: "healthy", SeenMs: now, CertificateEndMs: (now/1e8+2)*1e8 + i}
 		m.ApiAddress, m.Version, m.DiskFreeBytes = fmt.Sprintf("10.0.0.%d:7400", i+1), "1.0.0", uint64(400e9+i*1e9)
 		if at := now + 61*i; i >= 3 {
@@ -47,17 +51,17 @@ func crowd(context.Context) (*rppv1.StatusResponse, error) {
 			// A mean over 900 s moves by a per cent in 9 s at most.
 			s.Capacity.Workers = append(s.Capacity.Workers, &rppv1.WorkerCapacity{Name: m.Name, Utilisation: 0.9 + float64((now/1000+i)%90)/900, ProofsPerHour: 900, AnotherPerHour: 900})
 			s.Decisions = append(s.Decisions, &rppv1.Decision{
-				AtMs: now, Kind: "steal", Job: jobID(i), Device: m.Name + "/0", From: fmt.Sprintf("worker-%d/0", 1+rng.IntN(crowdWorkers)), Reason: "of tenant acme",
+				AtMs: now, Kind: "steal", Job: jobID(i), Device: m.Name + "/0", From: fmt.Sprintf("worker-%d/0", 1+rng.Int64N(workers)), Reason: "of tenant acme",
 			})
 		}
 		s.Members, held[m.Name] = append(s.Members, m), "ready"
 	}
-	s.Members = append(s.Members, &rppv1.Member{Name: fmt.Sprint("worker-", crowdWorkers+1), Role: "worker", Liveness: "left", SeenMs: now/36e5*36e5 - 6e5})
+	s.Members = append(s.Members, &rppv1.Member{Name: fmt.Sprint("worker-", workers+1), Role: "worker", Liveness: "left", SeenMs: now/36e5*36e5 - 6e5})
 	for _, f := range circuit.Families() {
-		s.Keys = append(s.Keys, &rppv1.KeyCoverage{Family: f.Name, Nodes: held})
+		s.Keys = append(s.Keys, &rppv1.KeyCoverage{Family: f.Name, Nodes: held, LoadsReported: true})
 		s.Queue.Classes = append(s.Queue.Classes, &rppv1.ClassQueue{Class: f.Name, Waiting: 1900 + rng.Uint32N(200), WaitP50Ms: 2e4 * rng.Float64(), WaitP95Ms: 3e4})
 	}
-	return s, nil
+	return s
 }
 
 // crowdList is a page of its jobs. Each changes its state every four seconds. One job has failed.

@@ -53,7 +53,7 @@ func TestManualImagesShowThisPage(t *testing.T) {
 // takeImages replaces the manual's screenshots.
 func takeImages(t *testing.T) {
 	const shots = "../../artifacts/console"
-	run(t, browserEnv(t, "../"+shots), "npm", "run", "--silent", "--prefix", "web", "images")
+	run(t, append(browserEnv(t, "../"+shots), clusterEnv(t, t.TempDir())...), "npm", "run", "--silent", "--prefix", "web", "images")
 	taken, err := filepath.Glob(shots + "/console-*.png")
 	if err != nil || len(taken) == 0 {
 		t.Fatalf("no screenshot was taken: %v", err)

@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/health"
+	"rpp-node/cluster/keys"
 )
 
 const (
@@ -114,8 +115,8 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 		n.State = "drained"
 	}
 	for _, k := range s.Keys {
-		if i := slices.Index(families, k.Family); i >= 0 && (n.Keys[i] == "" || n.Keys[i] == "ready") {
-			n.Keys[i] = keyState(k, m.Name)
+		if i := slices.Index(families, k.Family); i >= 0 {
+			n.Keys[i] = worseKey(n.Keys[i], keyState(k, m.Name))
 		}
 	}
 	for _, d := range m.Devices {
@@ -133,12 +134,33 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 	return n
 }
 
-// keyState says whether a node has a key on its disk, unless one of its devices has failed to load the key.
+// keyState has the words of the commands: a stored key is on the node's disk, and a ready key is also in all its devices.
 func keyState(k *rppv1.KeyCoverage, node string) string {
-	if slices.ContainsFunc(k.Loads, func(l *rppv1.KeyLoad) bool { return l.Node == node && l.State == "failed" }) {
-		return "failed"
+	state := cmp.Or(k.Nodes[node], "unknown")
+	if state != "ready" {
+		return state
 	}
-	return cmp.Or(k.Nodes[node], "unknown")
+	if !k.LoadsReported {
+		state = "stored"
+	}
+	for _, l := range k.Loads {
+		switch {
+		case l.Node != node || l.State == keys.Loaded:
+		case l.State == keys.NotLoaded || l.State == keys.LoadUnknown:
+			state = worseKey(state, "stored")
+		default:
+			state = worseKey(state, l.State)
+		}
+	}
+	return state
+}
+
+// worseKey returns the state that needs more attention. The empty state needs none.
+func worseKey(a, b string) string {
+	if a == "" || a == "ready" || a == "stored" && b != "ready" {
+		return b
+	}
+	return a
 }
 
 // deviceState calls a device idle only if it could take a job now.

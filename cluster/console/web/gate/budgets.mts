@@ -54,18 +54,14 @@ async function referenceUpdate() {
   return ms;
 }
 
-/** Returns the median first paint of new tabs, and the mean CPU time of an update in the most expensive view. */
-export async function underLoad(address: string) {
-  const paints: number[] = [], referencePaints: number[] = [], updates: Record<string, number> = {};
-  for (let i = 0; i < (full ? 5 : 1); i++) {
-    paints.push(await firstPaint(await open(address)));
-    referencePaints.push(await firstPaint(await openReference()));
-  }
+/** Returns the mean CPU time of an update in each view. */
+async function updatesOf(address: string, views: string[]): Promise<Record<string, number>> {
+  const updates: Record<string, number> = {};
   const page = await open(address), { tools, spent } = await meter(page);
   let count = 0;
   tools.on("Network.eventSourceMessageReceived", () => count++);
   await tools.send("Network.enable");
-  for (const view of ["Now", "Cluster", "Jobs", "Tenants", "Capacity", ...(full ? ["Aggregation"] : [])]) {
+  for (const view of views) {
     await page.setViewportSize(desk);
     await (view === "Aggregation" ? openTree(page, 1024) : go(page, view));
     await sleep(full ? 3e3 : 500);
@@ -75,6 +71,18 @@ export async function underLoad(address: string) {
     await shot(page, `load-${view.toLowerCase()}`);
   }
   await page.close();
+  return updates;
+}
+
+/** Returns the median first paint of new tabs, and the mean CPU time of an update in the most expensive view. */
+export async function underLoad(address: string, fleetAddress: string) {
+  const paints: number[] = [], referencePaints: number[] = [];
+  for (let i = 0; i < (full ? 5 : 1); i++) {
+    paints.push(await firstPaint(await open(address)));
+    referencePaints.push(await firstPaint(await openReference()));
+  }
+  const views = ["Now", "Cluster", "Jobs", "Tenants", "Capacity", ...(full ? ["Aggregation"] : [])];
+  const updates = { ...(await updatesOf(address, views)), ...(await updatesOf(fleetAddress, ["Fleet"])) };
   console.log("ms of an update:", updates, "of first paints:", paints, "of the reference's first paints:", referencePaints);
   return [median(paints), median(referencePaints), Math.max(...Object.values(updates)), await referenceUpdate()];
 }

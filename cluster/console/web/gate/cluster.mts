@@ -11,25 +11,42 @@ process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
 export const run = (...args: string[]) => execFileSync(program, args, { ...options, encoding: "utf8", stdio: "pipe" }).trim();
 export const operator = (...args: string[]) => run(...args, "--data", "voter-1");
 
-/** Starts a command that goes on, and returns what it says first. */
-export async function start(...args: string[]) {
-  const child = spawn(program, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", "ignore"] });
+/** Starts a command of a program that goes on, and returns what it says first. */
+export async function startProgram(path: string, ...args: string[]) {
+  const child = spawn(path, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", "ignore"] });
   children.push(child);
   const [said] = await once(child.stdout, "data", { signal: AbortSignal.timeout(60e3) });
   return { child, said: JSON.parse(String(said)) as Record<string, string> };
 }
 
+export const start = (...args: string[]) => startProgram(program, ...args);
+
 export const nodes = new Map<string, Awaited<ReturnType<typeof start>>>();
 
-/** Three voters and two workers, each a process with a loopback address of its own; two validators, an auditor. */
+const hosts = new Map<string, string>();
+
+/** Gives a new voter or worker, as its name says, a loopback address of its own. The first node founds the cluster. */
+export function enrol(name: string, path = program): void {
+  hosts.set(name, `127.74.${process.pid % 250}.${hosts.size + 1}`);
+  const command = hosts.size === 1 ? ["init"] : ["join", operator("cluster", "token", "create", name.split("-")[0]!)];
+  execFileSync(path, [...command, "--data", name, "--name", name, "--listen", `${hosts.get(name)}:7400`], { ...options, stdio: "pipe" });
+}
+
+export async function startNode(name: string, path = program): Promise<void> {
+  if (!hosts.has(name)) enrol(name, path);
+  nodes.set(name, await startProgram(path, name.startsWith("voter") ? "start" : "worker", "--data", name, "--threads", "1"));
+}
+
+export async function stopNode(name: string, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
+  const { child } = nodes.get(name)!;
+  child.kill(signal);
+  await once(child, "exit");
+  nodes.delete(name);
+}
+
+/** Three voters and two workers, each a process; two validators, an auditor. */
 export async function found() {
-  for (const [i, name] of ["voter-1", "voter-2", "voter-3", "worker-1", "worker-2"].entries()) {
-    const role = name.slice(0, -2), host = `127.74.${process.pid % 250}.${i + 1}`;
-    const flags = ["--data", name, "--name", name, "--listen", `${host}:7400`];
-    if (i === 0) run("init", ...flags);
-    else flags.push("--join", operator("cluster", "token", "create", role));
-    nodes.set(name, await start(role === "voter" ? "start" : "worker", ...flags, "--threads", "1"));
-  }
+  for (const name of ["voter-1", "voter-2", "voter-3", "worker-1", "worker-2"]) await startNode(name);
   for (const tenant of ["acme", "rival"]) run("join", operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant);
   run("join", operator("cluster", "token", "create", "auditor"), "--data", "auditor");
 }

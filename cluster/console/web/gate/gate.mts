@@ -8,6 +8,7 @@ import type { Page } from "playwright-core";
 import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, seen, sees, shot } from "./browser.mjs";
 import { idleUse, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
+import { checkFleet } from "./fleet.mjs";
 import { checkGroups } from "./groups.mjs";
 import { checkNodePages, checkPlan } from "./operations.mjs";
 import { takePictures } from "./pictures.mjs";
@@ -18,7 +19,7 @@ const markup = `<img src=x onerror="document.title='owned'">`;
 const consoleOf = async (...flags: string[]) => open((await start("console", "--no-browser", ...flags)).said.address!);
 const pageOf = (node: string) => `http://${nodes.get(node)!.said.http}/`;
 const figure = (page: Page) => page.locator(".figures dd").first();
-const cardOf = (page: Page, node: string) => page.getByRole("listitem", { name: node, exact: true });
+const rowOf = (page: Page, worker: string) => card(page, "Workers").getByRole("row", { name: new RegExp(`^${worker} `) });
 
 async function dropFile(page: Page, file: string, key: string) {
   await go(page, "Jobs");
@@ -42,7 +43,8 @@ async function download(page: Page, button: string): Promise<string> {
   return join(folder, file.suggestedFilename());
 }
 
-const costs = await underLoad(process.env.SIMULATED!);
+const costs = await underLoad(process.env.SIMULATED!, process.env.FLEET!);
+await checkFleet(process.env.FLEET!);
 await checkTrees(process.env.SIMULATED!);
 await checkGroups(process.env.SIMULATED!);
 await checkManyTenants(process.env.SIMULATED!);
@@ -102,6 +104,10 @@ await go(op, "Jobs");
 await sees(op, "secret-1");
 await inspect(op, "jobs", "tbody tr:nth-child(3)");
 assert.match(await op.locator('td[data-head="Duration"]').first().innerText(), /^[\d.]+ m?s$/);
+await op.getByRole("button", { name: "Tenant", exact: true }).press("Enter");
+await op.locator("tbody tr:first-child", { hasText: "acme" }).waitFor();
+await op.keyboard.press("Enter");
+await op.locator("tbody tr:first-child", { hasText: "rival" }).waitFor();
 await op.getByLabel("Job or idempotency key").fill(own.slice(0, 10).toUpperCase());
 await op.getByText("secret-1").waitFor({ state: "detached" });
 await sees(op, markup);
@@ -181,6 +187,10 @@ await acme.getByRole("row", { name: /attached/ }).getByRole("link").first().clic
 await sees(acme, /attached: the caller sends them/);
 await go(acme, markup);
 await sees(acme, mine);
+for (const kind of ["Statement", "Traces"]) await acme.getByLabel(`${kind} file`).setInputFiles(join(folder, `hostile.${kind.toLowerCase()}`));
+await acme.getByRole("button", { name: "Submit", exact: true }).click();
+await sees(acme, /stored by the voters$/);
+await figure(acme).getByText("released").waitFor();
 await acme.evaluate((id) => (location.hash = `circuit/acme/${id}`), theirs);
 await sees(acme, "C412");
 await go(op, "Circuits");
@@ -211,8 +221,10 @@ await checkNodePages(op, acme, foreign, pageOf("voter-2"));
 
 // An operator drains a worker, and finds that in the audit log.
 await go(op, "Cluster");
-await cardOf(op, "worker-1").getByText(/iB free$/).waitFor();
-assert.match(await cardOf(op, "worker-1").innerText(), /Address\s+127\.74\.\S+:7400\s+Version\s+(?!unknown)\S+[^]*Last contact\s+just now/);
+const voter = op.getByRole("listitem", { name: "voter-1", exact: true });
+await voter.getByText(/iB free$/).waitFor();
+assert.match(await voter.innerText(), /Address\s+127\.74\.\S+:7400\s+Version\s+(?!unknown)\S+[^]*Last contact\s+just now/);
+await rowOf(op, "worker-1").getByText(/^1 × cpu/).waitFor();
 await go(op, "worker-1");
 assert.match(await confirm(op, "Drain"), /^rpp-node cluster drain worker-1 --data \S*voter-1$/);
 await go(op, "Audit and incidents");
@@ -302,9 +314,9 @@ await removal.click();
 await sees(op, "The cluster has no node of this name.");
 await op.keyboard.press("Escape");
 await go(op, "Cluster");
-await cardOf(op, "worker-1").getByText("dead", { exact: true }).waitFor();
-assert.doesNotMatch(await cardOf(op, "worker-1").innerText(), /idle|just now|busy/);
-assert.equal(await cardOf(op, "worker-2").count(), 0);
+await rowOf(op, "worker-1").getByText("dead", { exact: true }).waitFor();
+assert.doesNotMatch(await rowOf(op, "worker-1").innerText(), /idle|%/);
+assert.equal(await rowOf(op, "worker-2").count(), 0);
 await shot(op, "dead");
 await go(op, "worker-1");
 await card(op, "Health").getByText(/worker-1/).first().waitFor();
@@ -322,7 +334,7 @@ await go(op, "Now");
 await op.locator(".figures > div", { hasText: "Jobs waiting" }).getByText("unknown").waitFor();
 await op.locator(".figures > div", { hasText: "Nodes alive" }).getByText("unknown").waitFor();
 await shot(op, "no-quorum-now");
-for (const view of ["Cluster", "Capacity"]) {
+for (const view of ["Fleet", "Cluster", "Capacity"]) {
   await go(op, view);
   await op.getByText(/^Unknown[:,] /).first().waitFor();
   assert.doesNotMatch(await op.locator("main").innerText(), /No device is available|Nothing is in quarantine|No job was stolen|No node is known/);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { desk, inspect, judge, open, sees, shot } from "./browser.mjs";
+import { dragOver } from "./fleet.mjs";
 
 /** Checks the timeline of 16 devices and 32 shards, without and with a comparison. The simulated cluster has both. */
 export async function checkGroups(address: string) {
@@ -38,6 +39,13 @@ async function checkRunningJob(address: string): Promise<void> {
   await page.getByRole("row", { name: "commit-trace, shards 0–2 worker-2/0 2 min 5.5 s 30 s stolen" }).waitFor();
   await shot(page, "job-running");
   await judge(page, "job-running");
+  await dragOver(page, ".lane", 0.7, 0.92);
+  await page.locator(".axis").getByText("2 min 10 s").waitFor();
+  assert.ok((await page.locator(".lane .stolen").boundingBox())!.width > desk.width / 2, "the selection fills the lanes");
+  await page.getByRole("button", { name: "Whole job" }).press("Enter");
+  await page.locator(".axis").getByText("1 min", { exact: true }).waitFor();
+  await page.getByRole("button", { name: "Zoom in" }).press("Enter");
+  await page.locator(".axis").getByText("1 min 30 s").waitFor();
   await page.close();
 }
 

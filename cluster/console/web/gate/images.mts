@@ -1,8 +1,11 @@
-// This script runs only the part of the gate that takes the manual's screenshots. 'make console-images' starts it.
+// This script takes the screenshots of the manual and of the README. 'make console-images' starts it.
 import assert from "node:assert/strict";
 import { browser, faults } from "./browser.mjs";
 import { takePictures } from "./pictures.mjs";
+import { takeShowcase } from "./showcase.mjs";
 
 await takePictures(process.env.SIMULATED!);
+await takeShowcase();
 await browser.close();
 assert.deepEqual(faults, []);
+process.exit();

@@ -5,7 +5,7 @@ import { card, checkBothSizes, checkTitle, desk, drawn, go, inspect, open, sees 
 import { openTree } from "./trees.mjs";
 
 /** Saves a screenshot for the manual, from the top of the page to the end of an element. */
-async function picture(page: Page, name: string, last: Locator): Promise<void> {
+export async function picture(page: Page, name: string, last: Locator): Promise<void> {
   await page.setViewportSize({ width: desk.width, height: 2000 });
   await page.evaluate("document.activeElement.blur(), scrollTo(0, 0)");
   await drawn(page);

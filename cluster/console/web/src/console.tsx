@@ -12,6 +12,7 @@ import { Capacity } from "./views/capacity";
 import { Circuit } from "./views/circuit";
 import { Circuits } from "./views/circuits";
 import { Cluster } from "./views/cluster";
+import { Fleet } from "./views/fleet";
 import { Job } from "./views/job";
 import { Jobs } from "./views/jobs";
 import { Node } from "./views/node";
@@ -31,6 +32,7 @@ const short = (id: string): string => id.slice(0, 12);
 
 const views: Page[] = [
   { path: "now", title: "Now", needs: "Console/Viewer", View: Now },
+  { path: "fleet", title: "Fleet", needs: "Console/Viewer", View: Fleet },
   { path: "cluster", title: "Cluster", needs: "Console/Viewer", View: Cluster },
   { path: "node", title: "Node", needs: "Console/Viewer", detail: { parent: "cluster", name: String }, View: Node },
   { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs },

@@ -55,6 +55,18 @@ export const tenantsOf = (job: Job) => [...new Set(job.subscriptions.map((s) => 
 /** In UTC, like the logs. */
 export const moment = (ms: string | number) => (+ms ? `${new Date(+ms).toISOString().slice(0, 19).replace("T", " ")}Z` : "");
 
+/** In UTC, and also in the browser's time zone if that differs. */
+export function bothMoments(ms: string): string {
+  const behind = 6e4 * new Date(+ms).getTimezoneOffset();
+  return +ms && behind ? `${moment(ms)} (${moment(+ms - behind).slice(0, -1)} local time)` : moment(ms);
+}
+
+/** Compares names so that worker-9 precedes worker-10. */
+export const byName: (a: string, b: string) => number = new Intl.Collator("en", { numeric: true }).compare;
+
+/** Names a priority class as the commands do. */
+export const className = (name: string): string => (name === "transaction" ? "transaction and own circuits" : name);
+
 /** Escapes characters that are invisible or that change the direction of the text. */
 export const visible = (text: string) => text.replace(/[\p{Cc}\p{Cf}]/gu, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);
 

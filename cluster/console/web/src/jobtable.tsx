@@ -3,7 +3,7 @@ import type { Job } from "./contracts";
 import { brief, clock, hex, lasted, stateName, tenantsOf, visible } from "./format";
 import { circuitOf, JobLink, Mark, NodeLink } from "./parts";
 import { progressText } from "./progress";
-import { Table } from "./table";
+import { type Sorting, Table } from "./table";
 
 /** A list names this many workers of a split job, and counts the rest. */
 const workersNamed = 2;
@@ -45,8 +45,8 @@ const JobName = ({ id, keys }: { id: string; keys: string }): VNode => (
   <><JobLink id={id} />{keys && <div class="quiet clipped" title={`Idempotency key: ${visible(keys)}`}>{visible(keys)}</div>}</>
 );
 
-export const JobTable = ({ jobs, nowMs, none }: { jobs?: Job[]; nowMs: string; none: string }): VNode => (
-  <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Workers", "Tenant", "Accepted"]} none={none}
+export const JobTable = ({ jobs, nowMs, none, sorting }: { jobs?: Job[]; nowMs: string; none: string; sorting?: Sorting }): VNode => (
+  <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Workers", "Tenant", "Accepted"]} none={none} sorting={sorting}
     rows={jobs?.map((j) => [
       <JobName id={j.id} keys={chosenKeys(j)} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, nowMs)}</div>, circuitAndProgress(j),
       <Workers names={workersOf(j).join(" ")} split={j.workers > 1} />, tenantsOf(j), clock(j.acceptedMs, nowMs),
@@ -58,11 +58,13 @@ interface JobPagesProps {
   pages: string[];
   next?: string;
   set: (pages: string[]) => void;
+  /** The list is not in the order of time. */
+  sorted?: boolean;
 }
 
-export const JobPages = ({ pages, next, set }: JobPagesProps): VNode => (
+export const JobPages = ({ pages, next, set, sorted }: JobPagesProps): VNode => (
   <div class="row">
-    <button disabled={!pages.length} onClick={() => set(pages.slice(0, -1))}>Newer</button>
-    <button disabled={!next} onClick={() => set([...pages, next!])}>Older</button>
+    <button disabled={!pages.length} onClick={() => set(pages.slice(0, -1))}>{sorted ? "Previous" : "Newer"}</button>
+    <button disabled={!next} onClick={() => set([...pages, next!])}>{sorted ? "Next" : "Older"}</button>
   </div>
 );

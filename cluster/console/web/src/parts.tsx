@@ -12,7 +12,7 @@ export const Card = ({ title, wide, children }: { title: string; wide?: boolean;
 const tones: Record<string, string> = Object.fromEntries(
   Object.entries({
     good: "healthy alive active ready released",
-    busy: "note accepted running assembled fetching",
+    busy: "note accepted running assembled fetching stored loading",
     none: "waiting expired unstarted",
     bad: "unhealthy dead failed quarantined corrupt frozen suspended",
   }).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone])),
@@ -75,13 +75,17 @@ export const TenantLink = ({ name }: { name: string }) => <a href={`#tenant/${na
 export const pageRows = 20;
 
 /** Turns the pages of a list of count rows. A list that fits on one page has no buttons. */
-export const Pages = ({ first, count, set }: { first: number; count: number; set: (first: number) => void }) =>
-  first || count > pageRows ? (
+export const Pages = ({ first, count, set, rows = pageRows }: { first: number; count: number; set: (first: number) => void; rows?: number }) =>
+  first || count > rows ? (
     <div class="row">
-      <button disabled={!first} onClick={() => set(first - pageRows)}>Previous</button>
-      <button disabled={first + pageRows >= count} onClick={() => set(first + pageRows)}>Next</button>
+      <button disabled={!first} onClick={() => set(Math.max(first - rows, 0))}>Previous</button>
+      <button disabled={first + rows >= count} onClick={() => set(first + rows)}>Next</button>
+      <p class="quiet">{first + 1}–{Math.min(first + rows, count)} of {count}</p>
     </div>
   ) : null;
+
+/** Moves the first row of a page back if the list has become shorter. */
+export const firstWithin = (first: number, count: number, rows: number): number => Math.min(first, Math.max(Math.ceil(count / rows) - 1, 0) * rows);
 
 interface FieldProps {
   label: string;

@@ -1,6 +1,7 @@
 import { type ComponentChildren as Children, isValidElement, type VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { visible } from "./format";
+import { Field } from "./parts";
 
 /** Whether two cells are the same text, or the same element with the same properties. */
 function same(a: Children, b: Children): boolean {
@@ -25,15 +26,59 @@ function drawRow(row: Children[], heads: string[], before?: DrawnRow): DrawnRow 
   return before?.cells.length === cells.length && cells.every((cell, i) => cell === before.cells[i]) ? before : { row, cells, element: <tr>{cells}</tr> };
 }
 
+/** The order of a table. */
+export interface Order {
+  column: string;
+  descending: boolean;
+}
+
+export interface Sorting {
+  order: Order;
+  /** The columns that can be sorted. The value is true if the first click sorts downwards. */
+  columns: Record<string, boolean>;
+  /** It must be the same function in every update. */
+  set: (order: Order) => void;
+}
+
+function Head({ name, sorting }: { name: string; sorting?: Sorting }): VNode {
+  if (!sorting || !(name in sorting.columns)) return <th scope="col">{name}</th>;
+  const { order, columns, set } = sorting, chosen = order.column === name;
+  return (
+    <th scope="col" aria-sort={!chosen ? "none" : order.descending ? "descending" : "ascending"}>
+      <button onClick={() => set({ column: name, descending: chosen ? !order.descending : columns[name]! })}>{name}</button>
+    </th>
+  );
+}
+
+/** Replaces the heads of a sortable table on a phone, which does not show them. */
+export function SortField({ order, columns, set }: Sorting): VNode {
+  const options = Object.keys(columns).flatMap((name) => [`${name} ↑`, `${name} ↓`]);
+  return (
+    <div class="narrow">
+      <Field label="Sort by" options={options} value={`${order.column} ${order.descending ? "↓" : "↑"}`}
+        set={(text) => set({ column: text.slice(0, -2), descending: text.endsWith("↓") })} />
+    </div>
+  );
+}
+
+interface TableProps {
+  heads: string[];
+  rows?: Children[][];
+  none: string;
+  layout?: "jobs" | "workers" | "audit" | "grid" | "tiled" | "steps" | "failures";
+  sorting?: Sorting;
+}
+
 /** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
-export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" | "tiled" | "steps" | "failures" }) {
-  const kept = useRef<{ names: string; head: VNode; rows: DrawnRow[] }>(undefined), names = heads.join("\n");
+export function Table({ heads, rows, none, layout, sorting }: TableProps) {
+  const kept = useRef<{ names: string; head: VNode; rows: DrawnRow[] }>(undefined);
+  const names = [...heads, sorting?.order.column, sorting?.order.descending].join("\n");
   if (!rows?.length) {
     kept.current = undefined;
     return <p class="quiet">{rows ? visible(none) : "Unknown until the cluster responds."}</p>;
   }
   const before = kept.current?.names === names ? kept.current : undefined;
-  const head = before?.head ?? <thead><tr>{heads.map((name) => <th scope="col">{name}</th>)}</tr></thead>;
+  const head = before?.head ?? <thead><tr>{heads.map((name) => <Head name={name} sorting={sorting} />)}</tr></thead>;
   kept.current = { names, head, rows: rows.map((row, i) => drawRow(row, heads, before?.rows[i])) };
   return <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>{head}<tbody>{kept.current.rows.map((row) => row.element)}</tbody></table>;
 }

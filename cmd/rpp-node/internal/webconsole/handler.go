@@ -58,6 +58,7 @@ func (v *viewer) handler() console.Door {
 		"Job/Submit":              console.Pass(v.submit),
 		"Job/Get":                 console.Pass(prompt(v.job)),
 		"Job/List":                console.Pass(prompt(v.Jobs.List)),
+		"Job/GetActivity":         console.Pass(prompt(v.Jobs.GetActivity)),
 		"Job/Cancel":              console.Pass(v.Jobs.Cancel),
 		"Circuit/List":            console.Pass(prompt(v.Circuits.List)),
 		"Circuit/Get":             console.Pass(prompt(v.Circuits.Get)),

@@ -1,9 +1,10 @@
 import { useCall } from "../client";
 import { bits, fromHex, hasProof, lasted, moment, size, stateName, typicalDuration, unknown } from "../format";
-import { jobStamp, type Live, stateStamp } from "../live";
+import { jobStamp, type Live, may, stateStamp } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
 import { Table } from "../table";
 import { useItemName } from "../title";
+import { SubmitTraces } from "./submit";
 
 const limit = 20;
 
@@ -51,6 +52,7 @@ export function Circuit({ live, id }: { live: Live; id: string }) {
           ])} />
         <p><a href={`#jobs/${text}`}>All jobs of this circuit</a></p>
       </Card>
+      {may(live, "Job/Submit") && <SubmitTraces live={live} tenant={circuit.tenant} fingerprint={fingerprint} />}
     </>
   );
 }

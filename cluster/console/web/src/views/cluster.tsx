@@ -1,20 +1,26 @@
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
 import { duration, moment, person, unknown, visible } from "../format";
 import { type Live, may, stateStamp, whyUnknown } from "../live";
-import { Card, Mark, Trouble } from "../parts";
+import { Card, firstWithin, Mark, pageRows, Pages, Trouble } from "../parts";
 import { Table } from "../table";
-import { Nodes } from "./nodes";
+import { Voters } from "./nodes";
+import { Workers } from "./workers";
 
 const certificatesShown = 5;
 
 function Keys({ live }: { live: Live }) {
-  const why = whyUnknown(live, "keys"), { viewer } = live, nodes = why ? [] : live.nodes;
+  const why = whyUnknown(live, "keys"), { viewer } = live, count = why ? 0 : live.nodes.length;
+  const [wanted, setFirst] = useState(0);
+  const first = firstWithin(wanted, count, pageRows), nodes = why ? [] : live.nodes.slice(first, first + pageRows);
   return useMemo(() => (
-    <Table heads={["Node", ...viewer.families]} none={why || "No node is known."}
-      rows={nodes.map((n) => [n.name, ...n.keys.map((state) => (state ? <Mark is={state} /> : "–"))])} />
-  ), [why, nodes.map((n) => n.name + n.keys.join()).join()]);
+    <>
+      <Table heads={["Node", ...viewer.families]} none={why || "No node is known."}
+        rows={nodes.map((n) => [n.name, ...n.keys.map((state) => (state ? <Mark is={state} /> : "–"))])} />
+      <Pages first={first} count={count} set={setFirst} />
+    </>
+  ), [why, count, nodes.map((n) => n.name + n.keys.join()).join()]);
 }
 
 function Quarantine({ live }: { live: Live }) {
@@ -37,10 +43,11 @@ export function Cluster({ live }: { live: Live }) {
   const ending = nodes.filter((n) => +n.certificateEndMs).sort((a, b) => +a.certificateEndMs - +b.certificateEndMs);
   return (
     <>
-      <Card title="Nodes and devices" wide>
-        {noMembers && <p>{visible(noMembers)} The list below may be incomplete or out of date.</p>}
-        <Nodes live={live} />
+      <Card title="Voters" wide>
+        {noMembers && <p>{visible(noMembers)} The lists below may be incomplete or out of date.</p>}
+        <Voters live={live} />
       </Card>
+      <Workers live={live} rows={pageRows} />
       <Card title="Steals, hedges and splits">
         <Table heads={["Time", "Decision", "From", "To"]} none={noDecisions || "No job was stolen, hedged or split recently."}
           rows={status.decisions.map((d) => [moment(d.atMs).slice(11), d.kind, d.from || (d.kind === "split" ? "the queue" : unknown), d.device || "the queue"])} />
@@ -53,7 +60,7 @@ export function Cluster({ live }: { live: Live }) {
       {may(live, "Cluster/ListQuarantine") && <Quarantine live={live} />}
       <Card title="Circuit keys" wide>
         <Keys live={live} />
-        <p class="quiet">A ready key is on the node's disk. <code>rpp-node keys coverage</code> also shows which devices have loaded it.</p>
+        <p class="quiet">A stored key is on the node's disk. A ready key is also in the memory of all its devices.</p>
       </Card>
     </>
   );

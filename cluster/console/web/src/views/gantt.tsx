@@ -1,28 +1,30 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Timeline } from "../contracts";
-import { exact, tickSteps } from "../format";
+import { exact, visible } from "../format";
 import { Field } from "../parts";
+import { kindOf, Legend, wordFor } from "../steps";
 import { Table } from "../table";
-import { activitiesOf, type Activity, isPause, merge, shardRanges, summarise } from "../timeline";
+import { activitiesOf, type Activity, isPause, merge, shardCount, shardRanges, sharesOf, summarise } from "../timeline";
+import { type Range, rangeOf, ticksOf, useSelection, type Zoom, ZoomButtons } from "../zoom";
 
 /** With more devices than this, the lanes are narrow, and the steps are listed for one device at a time. */
 const roomyDevices = 4;
+const leastMs = 5;
 
-/** The words for those names of spans that do not explain themselves. */
-const words: Record<string, string> = { conduct: "coordinator", help: "helper", prove: "whole proof", unreported: "no report", coordinate: "between steps" };
-const wordFor = (a: Activity): string => words[a.name] ?? a.name;
-
-const what = (a: Activity) => wordFor(a) + (a.shards.length ? `, ${shardRanges(a.shards)}` : "");
-const why = (a: Activity) => [a.reason, a.outcome.replace(/^given back unstarted$/, "handed over before it began")].filter(Boolean).join(" → ");
+const what = (a: Activity): string => wordFor(a.name) + (a.shards.length ? `, ${shardRanges(a.shards)}` : "");
+function why(a: Activity): string {
+  const end = a.unfinished ? "unfinished" : a.outcome.replace(/^given back unstarted$/, "handed over before it began");
+  return [a.reason, end].filter(Boolean).join(" → ");
+}
 
 /** The outcomes of a lease that the job no longer needed. They are not failures. */
 const relieved = /^(given back unstarted|revoked: (another attempt has proved the job|the comparison is done))/;
 const isSteal = (a: Activity): boolean => a.reason.startsWith("stolen");
 
 /** The styles of bars that the legend explains. */
-const legend: Record<string, string> = {
-  step: "computing", waiting: "waiting or not reported", stolen: "stolen from a busier device", moved: "taken over from a late or lost device",
+const styles: Record<string, string> = {
+  unfinished: "unfinished", stolen: "stolen from a busier device", moved: "taken over from a late or lost device",
   relieved: "no longer needed", lost: "ended without a result",
 };
 
@@ -32,68 +34,97 @@ function look(a: Activity, dense: boolean): [style: string, label: string] {
   if (a.kind === "lease" && !/^(proved|helped|not reported|$)/.test(a.outcome)) return ["lost", `✕ ${a.outcome}`];
   if (isSteal(a)) return ["stolen", dense ? "✓ stolen" : `✓ stole ${a.shards.length ? shardRanges(a.shards) : "the job"}`];
   if (a.kind === "step" && a.reason) return ["moved", dense ? a.reason : `${a.reason}: ${what(a)}`];
-  if (dense && a.kind === "lease") return [a.kind, ""];
-  if (a.kind === "step" && a.name === "coordinate") return ["waiting", ""];
-  return [a.kind === "step" && /^(network|fetch|wait|unreported)$/.test(a.name) ? "waiting" : a.kind, dense ? wordFor(a) : what(a)];
+  if (dense && a.kind === "lease" || a.name === "coordinate") return ["", ""];
+  return ["", dense ? wordFor(a.name) : what(a)];
 }
 
-/** Says what each device has stolen, and explains the styles that the lanes use. */
-function Caption({ all, dense }: { all: Activity[]; dense: boolean }): VNode {
-  const stolen = new Map<string, number[]>(), styles = new Set(all.map((a) => look(a, dense)[0]));
+/** A bar of several short steps has the colour of its first step. */
+const kindOfBar = (a: Activity): string => kindOf(a.name.split(" + ")[0]!);
+
+/** Says what each device has stolen. An older coordinator names no shards before it ends, so only their number is known then. */
+function stealsOf(all: Activity[]): string[] {
+  const stolen = new Map<string, number[]>();
   for (const a of all.filter(isSteal)) stolen.set(a.device, [...(stolen.get(a.device) ?? []), ...a.shards]);
-  const steals = [...stolen].map(([device, shards]) => `${device} stole ${shards.length ? shardRanges(shards) : "the job"}`);
+  const joiners = all.filter((a) => a.joined && !a.outcome && a.plannedShards && !stolen.has(a.device));
+  return [
+    ...[...stolen].map(([device, shards]) => `${device} stole ${shards.length ? shardRanges(shards) : "the job"}`),
+    ...joiners.map((a) => `${a.device} has joined to steal ${shardCount(a.plannedShards)}`),
+  ];
+}
+
+function Caption({ all, dense, shares }: { all: Activity[]; dense: boolean; shares: Map<string, string> }): VNode {
+  const steals = stealsOf(all);
+  const shown = new Set(all.flatMap((a) => [look(a, dense)[0], a.kind === "step" ? kindOf(a.name) : "", a.unfinished ? "unfinished" : ""]));
   return (
     <>
-      <div class="legend" aria-hidden="true">
-        {Object.entries(legend).map(([style, text]) => styles.has(style) && <span><i class={`swatch ${style}`} />{text}</span>)}
-      </div>
-      {steals.length > 0 && <p><b class="success">✓ Work stealing:</b> {steals.join("; ")}.</p>}
+      <Legend shown={shown} styles={styles} />
+      {steals.length > 0 && <p><b class="success">✓ Work stealing:</b> {visible(steals.join("; "))}.</p>}
+      {/* The lanes show the same figures, but are hidden from screen readers. */}
+      {shares.size > 0 && <p class="unseen">Shares of the work: {visible([...shares].map((share) => share.join(" ")).join("; "))}.</p>}
     </>
   );
 }
 
-/** At most four round times. The end of the axis stays free for the last label. */
-function ticksOf(wholeMs: number): number[] {
-  const step = tickSteps.find((ms) => 4 * ms >= wholeMs) ?? wholeMs / 4;
-  return [0, 1, 2, 3].map((i) => i * step).filter((ms) => ms < 0.85 * wholeMs);
+interface LanesProps {
+  all: Activity[];
+  devices: string[];
+  dense: boolean;
+  shares: Map<string, string>;
+  range: Range;
+  zoom: (zoom: Zoom) => void;
 }
 
-function Lanes({ all, devices, dense }: { all: Activity[]; devices: string[]; dense: boolean }) {
-  const whole = all.reduce((most, a) => Math.max(most, a.start + a.took), 1);
-  const share = (us: number) => `${(100 * us) / whole}%`;
+function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode {
+  const { track, handlers, band } = useSelection(range, leastMs, zoom);
+  const from = 1e3 * range[0], until = 1e3 * range[1], length = until - from;
+  const share = (us: number): string => `${(100 * us) / length}%`;
+  const lanes = useMemo(() => devices.map((device) => (
+    <>
+      <span>{device || "voters"} {shares.has(device) && <small>{shares.get(device)}</small>}</span>
+      <div class={device ? "lane two" : "lane"}>
+        {merge(all.filter((a) => a.device === device && a.start <= until && a.start + a.took >= from && !(dense && isPause(a))), length).map((a) => {
+          const [style, label] = look(a, dense), start = Math.max(a.start, from), took = Math.min(a.start + a.took, until) - start;
+          const paint = a.kind === "step" ? `kind-${kindOfBar(a)}${a.unfinished ? " unfinished" : ""}` : "";
+          return (
+            <i class={`${a.kind} ${paint} ${style}`} style={{ left: share(start - from), width: share(took) }}
+              title={`${what(a)}: ${exact(a.took / 1e3)} ${why(a)}`}>{took > length / 25 && <span>{label}</span>}</i>
+          );
+        })}
+      </div>
+    </>
+  )), [all, from, until]);
   return (
-    <div class={dense ? "gantt dense" : "gantt"} aria-hidden="true">
-      {devices.map((device) => (
-        <>
-          <span>{device || "voters"}</span>
-          <div class={device ? "lane two" : "lane"}>
-            {merge(all.filter((a) => a.device === device && !(dense && isPause(a))), whole).map((a) => {
-              const [style, label] = look(a, dense);
-              return (
-                <i class={`${a.kind} ${style}`} style={{ left: share(a.start), width: share(a.took) }}
-                  title={`${what(a)}: ${exact(a.took / 1e3)} ${why(a)}`}>{a.took > whole / 25 && label}</i>
-              );
-            })}
-          </div>
-        </>
-      ))}
-      <div class="axis">{ticksOf(whole / 1e3).map((ms) => <span style={{ left: share(1e3 * ms) }}>{ms ? exact(ms) : "0"}</span>)}</div>
+    <div class={dense ? "gantt dense" : "gantt"} aria-hidden="true" {...handlers}>
+      {lanes}
+      <div class="axis">{ticksOf(range, 4).map((ms) => <span style={{ left: share(1e3 * ms - from) }}>{ms ? precise(ms, length / 1e3) : "0"}</span>)}</div>
+      <div class="track" ref={track}>{band}</div>
     </div>
   );
 }
 
-export function Gantt({ of }: { of?: Timeline | null }) {
+/** Writes a tick of an axis. A short range needs milliseconds. */
+const precise = (ms: number, rangeMs: number): string => (rangeMs < 400 && ms >= 1e3 ? `${(ms / 1e3).toFixed(3)} s` : exact(ms));
+
+export function Gantt({ of, running }: { of?: Timeline | null; running: boolean }): VNode {
   const [every, setEvery] = useState(false);
   const [chosen, choose] = useState("");
+  const [zoom, setZoom] = useState<Zoom>({ length: Infinity });
+  const all = useMemo(() => activitiesOf(of?.spans ?? []), [of]);
   return useMemo(() => {
     if (!of?.spans.length) return <p class="quiet">The job has no timeline yet, or the voter that stores the timeline is unreachable.</p>;
-    const all = activitiesOf(of.spans), lanes = [...new Set(all.map((a) => a.device))];
+    const lanes = [...new Set(all.map((a) => a.device))], shares = sharesOf(all);
     const devices = lanes.filter(Boolean), dense = devices.length > roomyDevices, device = chosen || devices[0]!;
     const rows = every ? all.filter((a) => !dense || a.device === device) : summarise(all);
+    const bounds: Range = [0, all.reduce((most, a) => Math.max(most, a.start + a.took), 1) / 1e3], range = rangeOf(zoom, bounds);
     return (
       <>
-        <Lanes all={all} devices={lanes} dense={dense} />
-        <Caption all={all} dense={dense} />
+        <div class="tools">
+          <span class="quiet hint">Drag over the lanes to zoom.</span>
+          <ZoomButtons range={range} bounds={bounds} least={leastMs} growing={running} set={setZoom} />
+          <button disabled={zoom.length === Infinity} onClick={() => setZoom({ length: Infinity })}>Whole job</button>
+        </div>
+        <Lanes all={all} devices={lanes} dense={dense} shares={shares} range={range} zoom={setZoom} />
+        <Caption all={all} dense={dense} shares={shares} />
         {of.dropped > 0 && <p class="quiet">The timeline is full, so {of.dropped} spans are missing.</p>}
         <div class="row">
           <button aria-pressed={every} onClick={() => setEvery(!every)}>List every step</button>
@@ -103,5 +134,5 @@ export function Gantt({ of }: { of?: Timeline | null }) {
           rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), why(a)])} />
       </>
     );
-  }, [of, every, chosen]);
+  }, [of, every, chosen, zoom, running]);
 }

@@ -3,7 +3,7 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import type { Problem } from "../contracts";
 import { Download } from "../download";
-import { bits, fromHex, hasProof, lasted, moment, size, stateName, unfinished, unknown } from "../format";
+import { bits, bothMoments, fromHex, hasProof, lasted, size, stateName, unfinished, unknown } from "../format";
 import { NodeLinks, workersOf } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
 import { Card, circuitOf, Facts, Mark, Trouble } from "../parts";
@@ -50,7 +50,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         )}
       </div>
       <Card title="Timeline" wide>
-        <Gantt of={answer.timeline} />
+        <Gantt of={answer.timeline} running={unfinished(job.state)} />
         {answer.timeline && may(live, "Console/Trace") && (
           <div class="row">
             <Download {...saved} label="Download timeline" name="Console/Trace" file={`${stem}.timeline.json`} />
@@ -67,7 +67,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       </Card>
       <Card title={proved ? "Request and soundness" : "Request"}>
         <Facts of={[
-          ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Deadline", moment(job.deadlineMs)], ["Priority", job.priority || ""],
+          ["Job", text], ["Accepted", bothMoments(job.acceptedMs)], ["Deadline", bothMoments(job.deadlineMs)], ["Priority", job.priority || ""],
           ["Scheduler", job.decision], ["Device", unfinished(job.state) ? job.device : ""],
           ["Workers", workers.length > 1 ? <NodeLinks names={workers.join(" ")} /> : ""], ["Voters that verified it", job.receipts.length || ""],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),

@@ -1,13 +1,17 @@
+import type { VNode } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
 import { fromHex, hex, stateOf, unfinished, visible } from "../format";
 import { JobPages, JobTable } from "../jobtable";
-import { jobStamp, type Live, may } from "../live";
-import { Card, Field, Trouble } from "../parts";
+import { jobStamp, type Live, may, slowJobStamp } from "../live";
+import { Card, Field, pageRows, Trouble } from "../parts";
+import { type Order, SortField, type Sorting } from "../table";
 import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
-const limit = 20;
+const sortable = { State: false, Duration: true, Circuit: false, Tenant: false, Accepted: true };
+/** The cluster's records do not tell these states apart, so only a sorted list has full pages of them. */
+const liveStates = states.slice(0, 3);
 // If this many rows arrive at once, the list moves too fast to read. It then stops adding rows, and only the job states are updated.
 const rushing = 5;
 
@@ -17,10 +21,27 @@ const between = "between two times";
 /** Reads the value of a time field as UTC. An empty field gives 0, which sets no limit. */
 const timeOf = (text: string): number => Math.max(Date.parse(`${text}Z`) || 0, 0);
 
-/** The ID, if there is one, is the fingerprint of the circuit whose jobs are listed at first. */
-export function Jobs({ live, id }: { live: Live; id: string }) {
+interface JobListProps {
+  live: Live;
+  /** The fingerprint of the circuit whose jobs are listed at first, or an empty string. */
+  id: string;
+  /** The list is a part of another view. It is then short, is read less often, and always has the newest jobs. */
+  brief?: boolean;
+}
+
+export function JobList({ live, id, brief }: JobListProps): VNode {
+  const limit = brief ? pageRows / 2 : pageRows;
   const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "", circuit: id, period: "", from: "", to: "" });
   const [pages, setPages] = useState<string[]>([]);
+  const [order, setOrder] = useState<Order>({ column: "Accepted", descending: true });
+  const sorting = useMemo((): Sorting => ({
+    order, columns: sortable,
+    set: (next) => {
+      setOrder(next);
+      setPages([]);
+    },
+  }), [order]);
+  const newestFirst = order.column === "Accepted" && order.descending, sorted = !newestFirst || liveStates.includes(filter.state);
   const bind = (name: keyof typeof filter) => ({
     value: filter[name],
     set: (value: string) => {
@@ -36,14 +57,17 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
   const { answer, problem } = useCall("Job/List", {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
     circuitFingerprint: fromHex(filter.circuit), state: stateOf(filter.state), sinceMs: String(since), untilMs: String(until), withWorkers: true,
-  }, jobStamp(live));
+    sortBy: sorted ? order.column.toLowerCase() : "", descending: order.descending,
+  }, sorted || brief ? slowJobStamp(live) : jobStamp(live));
+  // The table stays while another order or page is read, so that its head keeps the focus.
+  const latest = useRef(answer);
+  const shown = (latest.current = problem ? undefined : (answer ?? latest.current));
   const before = useRef(answer);
   useEffect(() => {
     const known = before.current?.jobs.map((j) => j.id);
-    if (known && answer?.page && !pages.length && answer.jobs.filter((j) => !known.includes(j.id)).length >= rushing) setPages([answer.page]);
+    if (!brief && known && answer?.page && !pages.length && answer.jobs.filter((j) => !known.includes(j.id)).length >= rushing) setPages([answer.page]);
     before.current = answer;
   }, [answer]);
-  const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
   const circuits = useCall("Circuit/List", may(live, "Circuit/List") && {}).answer?.circuits;
   const labels = useMemo(() => {
     const all: Record<string, string> = id ? { [id]: id.slice(0, 12) } : {};
@@ -59,22 +83,29 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
       {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
       <Field label="Accepted" options={[...Object.keys(periodsMs), between]} empty="at any time" {...bind("period")} />
       {filter.period === between && <><Field label="From (UTC)" time {...bind("from")} /><Field label="Before (UTC)" time {...bind("to")} /></>}
+      <SortField {...sorting} />
     </search>
-  ), [filter, labels, live.viewer]);
+  ), [filter, labels, sorting, live.viewer]);
   const table = useMemo(() => (
     // A leader of an older version ignores the period in the request.
-    <JobTable jobs={answer?.jobs.filter((j) => +j.acceptedMs >= since && (!until || +j.acceptedMs < until))} nowMs={live.status.nowMs}
-      none={answer?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."} />
-  ), [answer, answer?.jobs.some((j) => unfinished(j.state)) && Math.floor(+live.status.nowMs / 5e3)]);
+    <JobTable jobs={shown?.jobs.filter((j) => +j.acceptedMs >= since && (!until || +j.acceptedMs < until))} nowMs={live.status.nowMs} sorting={sorting}
+      none={shown?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."} />
+  ), [shown, sorting, shown?.jobs.some((j) => unfinished(j.state)) && Math.floor(+live.status.nowMs / 5e3)]);
+  const title = !newestFirst ? `Jobs by ${order.column.toLowerCase()}` : pages.length ? "Jobs, newest first (newer jobs exist)" : "Jobs, newest first";
   return (
-    <>
-      <Card title={pages.length ? "Jobs, newest first (newer jobs exist)" : "Jobs, newest first"} wide>
-        {filters}
-        <Trouble problem={problem} />
-        {table}
-        <JobPages pages={pages} next={answer?.nextPage} set={setPages} />
-      </Card>
-      {submit}
-    </>
+    <Card title={title} wide>
+      {filters}
+      <Trouble problem={problem} />
+      {!newestFirst && !!answer?.jobs.length && !answer.sorted && <p>The leader runs an older version, which cannot sort jobs. The newest jobs come first.</p>}
+      {answer?.olderLeftOut && <p>Only the newest {answer.sorted.toLocaleString("en")} matching jobs are sorted. Use the filters to reach older jobs.</p>}
+      {table}
+      <JobPages pages={pages} next={answer?.nextPage} set={setPages} sorted={!newestFirst} />
+    </Card>
   );
+}
+
+/** The ID, if there is one, is the fingerprint of the circuit whose jobs are listed at first. */
+export function Jobs({ live, id }: { live: Live; id: string }): VNode {
+  const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
+  return <><JobList live={live} id={id} />{submit}</>;
 }

@@ -10,6 +10,7 @@ import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
 import { Table } from "../table";
 import { Findings } from "./findings";
 import { contactOf, outdated, stateOf } from "./nodes";
+import { isProver } from "./workers";
 
 const limit = 10;
 
@@ -74,7 +75,7 @@ export function Node({ live, id }: { live: Live; id: string }): VNode {
   const noMembers = whyUnknown(live, "members"), noKeys = whyUnknown(live, "keys");
   const found = live.nodes.find(({ name }) => name === id);
   if (!found) return <p class="card wide">{visible(noMembers) || "The cluster has no node of this name. The node may have been removed."}</p>;
-  const n = live.stale ? outdated(found) : found, proves = n.role === "worker" || n.devices.length > 0;
+  const n = live.stale ? outdated(found) : found, proves = isProver(n);
   const findings = live.stale ? [] : live.findings.filter((f) => f.node === id);
   return (
     <>

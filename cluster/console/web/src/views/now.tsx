@@ -1,4 +1,4 @@
-import { duration, percent, timeLeft, unknown, visible } from "../format";
+import { className, duration, percent, timeLeft, unknown, visible } from "../format";
 import { NodeLinks } from "../jobtable";
 import { type Live, may, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark } from "../parts";
@@ -40,12 +40,12 @@ export function Now({ live }: { live: Live }) {
       {may(live, "Console/History") && <LastHour nowMs={nowMs} />}
       <Card title="Queue">
         <Table heads={["Priority class", "Waiting", "Median wait", "p95 wait"]} none={noQueue}
-          rows={queue?.classes.map((c) => [c.class, c.waiting, ...[c.waitP50Ms, c.waitP95Ms].map((ms) => (c.waitP95Ms ? duration(ms) : "–"))]) ?? []} />
+          rows={queue?.classes.map((c) => [className(c.class), c.waiting, ...[c.waitP50Ms, c.waitP95Ms].map((ms) => (c.waitP95Ms ? duration(ms) : "–"))]) ?? []} />
       </Card>
       <Card title="Running">
         <Table heads={["Device", "Job", "Time left"]} none={noQueue || "No job is running."}
           rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? timeLeft(d.leftMs) : unknown])} />
-        {running.length > runningShown && <p><a href="#cluster">{running.length - runningShown} more</a></p>}
+        {running.length > runningShown && <p><a href="#fleet">{running.length - runningShown} more</a></p>}
       </Card>
       {may(live, "Job/List") && <NewestJobs live={live} />}
     </>

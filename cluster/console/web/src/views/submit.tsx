@@ -1,3 +1,4 @@
+import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, problemOf, Refusal } from "../client";
 import type { Problem } from "../contracts";
@@ -66,6 +67,40 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
         <output>{state.busy}</output>
         <Trouble problem={state.problem} />
       </div>
+    </Card>
+  );
+}
+
+/** Submits a job of a registered circuit. The cluster stores its traces. */
+export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: Live; tenant: string; fingerprint: string }): VNode {
+  const [files, setFiles] = useState<{ statement?: File; traces?: File }>({});
+  const [state, set] = useState<{ busy?: boolean; problem?: Problem }>({});
+  const submit = async (statement: File, traces: File): Promise<void> => {
+    set({ busy: true });
+    try {
+      if (statement.size + traces.size > viewer.witnessBytes) {
+        throw refuse("E200-usage", `The files exceed ${viewer.witnessBytes >> 20} MiB. Send larger traces with the command rpp-node submit.`);
+      }
+      const seed = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))));
+      const { job } = await call("Job/Submit", { tenant, circuitFingerprint: fingerprint, statement: await base64Of(statement), traces: await base64Of(traces), seed });
+      location.hash = `job/${hex(job!.id)}`;
+    } catch (error) {
+      set({ problem: problemOf(error) });
+    }
+  };
+  const field = (name: keyof typeof files, label: string): VNode => (
+    <label class="drop">{label}<input type="file" onChange={(e) => setFiles({ ...files, [name]: e.currentTarget.files?.[0] })} /></label>
+  );
+  const { statement, traces } = files;
+  return (
+    <Card title="Submit a job" wide>
+      <div class="row">
+        {field("statement", "Statement file")}
+        {field("traces", "Traces file")}
+        <button class="primary" disabled={!statement || !traces || state.busy} onClick={() => void submit(statement!, traces!)}>Submit</button>
+      </div>
+      <p class="quiet">The voters store the traces and can read them, even if the circuit hides. To avoid that, use <code>rpp-node submit --attach</code>.</p>
+      <Trouble problem={state.problem} />
     </Card>
   );
 }

@@ -1,0 +1,162 @@
+// This script watches real proofs in Chromium while a second worker steals their shards. TestLiveGate starts it.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Page } from "playwright-core";
+import { browser, card, faults, judge, open, sees, shot } from "./browser.mjs";
+import { enrol, folder, nodes, operator, program, run, start, startNode, stopNode } from "./cluster.mjs";
+import { pointAtRun } from "./fleet.mjs";
+
+const older = process.env.OLDER!;
+const voters = ["voter-1", "voter-2", "voter-3"];
+const state = (page: Page) => page.locator(".figures dd").first().innerText();
+const lane = (page: Page, worker: string) => page.locator(`.gantt > span:has-text("${worker}/0") + .lane`);
+const signalDevices = (name: string, workers: string[]) => spawnSync("pkill", [name, "-P", workers.map((w) => nodes.get(w)!.child.pid).join()]);
+
+/** Lets the devices of some workers run for only a tenth of the time, so that their proof outlasts an action on a machine of any speed. */
+async function slowly(workers: string[], action: () => Promise<void>): Promise<void> {
+  const over = new AbortController();
+  const brake = async (): Promise<void> => {
+    while (!over.signal.aborted) {
+      signalDevices("-STOP", workers);
+      await sleep(900);
+      signalDevices("-CONT", workers);
+      await sleep(100);
+    }
+  };
+  await Promise.all([brake(), action().finally(() => over.abort())]);
+}
+
+async function until(what: string, met: () => boolean): Promise<void> {
+  for (const end = Date.now() + 180e3; ; await sleep(500)) {
+    try {
+      if (met()) return;
+    } catch (error) {
+      if (Date.now() > end) throw error;
+    }
+    assert.ok(Date.now() < end, what);
+  }
+}
+
+const asAcme = (...args: string[]) => run(...args, "--as", "acme");
+const leader = (): string => JSON.parse(asAcme("cluster", "status", "--json")).leader;
+
+/** Kills the leader, waits for its successor, and starts it again. The page then has nothing from the former leader. */
+async function changeLeader(page: Page): Promise<void> {
+  const former = leader();
+  await stopNode(former, "SIGKILL");
+  await until("another voter leads", () => voters.includes(leader()) && leader() !== former);
+  await startNode(former);
+  await page.reload();
+}
+
+/** Submits a proof of tens of seconds, and shows its page once it has a step. */
+async function watchProof(page: Page, name: string, seed: number): Promise<string> {
+  run("circuits", "sample", name, "--log-rows", "19", "--columns", "30", "--seed", String(seed));
+  const id = /"id": "(\w{64})"/.exec(asAcme("submit", name, "--store", "--detach", "--retry", "--timeout", "5m", "--json"))![1]!;
+  await page.evaluate(`location.hash = "job/${id}"`);
+  await page.locator(".lane .kind-trace").first().waitFor({ timeout: 180e3 });
+  return id;
+}
+
+async function awaitRelease(page: Page): Promise<void> {
+  await page.locator(".figures").getByText("released").waitFor({ timeout: 600e3 });
+  await sees(page, "split over 2");
+  assert.equal(await page.locator(".lane :is(.unfinished, .lost)").count(), 0);
+}
+
+/** Workers of this version report the shards that a second worker has stolen, also to a new leader. Returns the time until the page showed them. */
+async function watchSteal(page: Page, rival: Page): Promise<number> {
+  await startNode("worker-1");
+  const id = await watchProof(page, "first", 1), began = Date.now();
+  const seesSteal = async (): Promise<void> => {
+    await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
+    await sees(page, /Work stealing: worker-2\/0 stole shards? \d/);
+    await page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ }).waitFor();
+    await lane(page, "worker-1").locator(".kind-trace").first().waitFor();
+    assert.equal(await state(page), "running");
+  };
+  await slowly(["worker-1"], async () => {
+    await startNode("worker-2");
+    await lane(page, "worker-2").waitFor({ timeout: 180e3 });
+  });
+  await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
+  const took = Date.now() - began;
+  await slowly(["worker-1", "worker-2"], async () => {
+    await seesSteal();
+    assert.match(asAcme("jobs", "show", id), /state +running[^]*worker-2\/0 +helper +\S+( \S+)* +[1-9]\d? % +\d/);
+    await changeLeader(page);
+    await seesSteal();
+    await shot(page, "live-job");
+    await judge(page, "live-job");
+
+    await page.evaluate("location.hash = 'fleet'");
+    await sees(page, "stole work");
+    await pointAtRun(page, "worker-2/0", `Job ${id.slice(0, 12)}`);
+    await shot(page, "live-fleet");
+    await pointAtRun(page, "worker-2/0", "helper");
+    await page.mouse.down();
+    await page.mouse.up();
+    await page.waitForURL(new RegExp(`#job/${id}$`));
+
+    const answer = await (await rival.waitForResponse("**/call/Job/GetActivity")).json();
+    assert.deepEqual(answer.lanes, [], "a tenant sees the work of another tenant");
+    await card(rival, "Workers").getByText("running").first().waitFor({ state: "attached" });
+    assert.doesNotMatch(await rival.content(), new RegExp(`acme|${id.slice(0, 12)}`));
+  });
+  await awaitRelease(page);
+  await stopNode("worker-1");
+  await stopNode("worker-2");
+  return took;
+}
+
+/** Workers of 0.6.0 name their shards only at the end. Until then, the page has their stages and the number of shards that the second worker steals. */
+async function watchOlderSteal(page: Page): Promise<void> {
+  await startNode("worker-3", older);
+  await watchProof(page, "second", 2);
+  const seesSteal = async (): Promise<void> => {
+    await page.getByText(/Work stealing: worker-4\/0 has joined to steal \d+ shards/).waitFor({ timeout: 180e3 });
+    await lane(page, "worker-3").locator(".step.unfinished").waitFor();
+    assert.equal(await state(page), "running");
+  };
+  await slowly(["worker-3"], async () => {
+    await startNode("worker-4", older);
+    await seesSteal();
+    await changeLeader(page);
+    await seesSteal();
+    await shot(page, "live-job-older");
+  });
+  await awaitRelease(page);
+  await sees(page, /Work stealing: worker-4\/0 stole shards? \d/);
+}
+
+/** Enrols a voter whose elections tolerate a machine that is busy with proofs. */
+function enrolVoter(name: string, path: string): void {
+  enrol(name, path);
+  const file = join(folder, name, "config.toml");
+  writeFileSync(file, readFileSync(file, "utf8").replace(/^raft_election_timeout = .*$/m, "raft_election_timeout = '3s'"));
+}
+
+// The older release founds the cluster, because its workers can join only until an upgrade is finalised.
+enrolVoter("voter-1", older);
+await startNode("voter-1", older);
+operator("cluster", "circuits", "enable");
+await stopNode("voter-1");
+await startNode("voter-1");
+for (const name of voters.slice(1)) {
+  enrolVoter(name, program);
+  await startNode(name);
+}
+for (const tenant of ["acme", "rival"]) run("join", operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant);
+const consoleOf = async (tenant: string) => open((await start("console", "--no-browser", "--as", tenant)).said.address!);
+const acme = await consoleOf("acme"), rival = await consoleOf("rival");
+await rival.evaluate("location.hash = 'fleet'");
+const stealMs = await watchSteal(acme, rival);
+await rival.close();
+await watchOlderSteal(acme);
+await browser.close();
+assert.deepEqual(faults, []);
+console.log(`console-live proofs=2 leader_changes=2 start_to_steal_ms=${stealMs}`);
+process.exit();
