@@ -67,7 +67,7 @@ func goldilocksPoseidon2Operations() (list []operation) {
 		hash := func() { p.SpongeRows(digests, stateWidth-poseidon2.DigestLen, leaves) }
 		names := []string{"sbox", fmt.Sprint("internal", stateWidth)}
 		if kernels.Active() == kernels.NEON {
-			names = []string{fmt.Sprint("permuteOne", stateWidth)}
+			names = []string{fmt.Sprint("permuteTwo", stateWidth)}
 		}
 		list = append(list, goldilocksOp("poseidon2", hash, names...))
 	}

@@ -24,6 +24,8 @@ func BenchmarkPermutations(b *testing.B) {
 		}
 		search := p.NewSearch(values[:width], 0, 60)
 		run("one", 1, func() { p.PermuteOne(values[:width]) })
+		var two twoStates
+		run("two", 2, func() { p.permuteTwo(&two) })
 		run("pairs", rows, func() { p.CompressPairs(digests, values) })
 		run("rows", rows*columns/rate, func() { p.SpongeRows(digests, rate, []Segment{{values, columns, columns}}) })
 		run("search", rows, func() { search.First(0, rows) })

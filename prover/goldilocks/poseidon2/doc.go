@@ -2,9 +2,9 @@
 // widths 8 and 12, with the default round constants or with any others.
 //
 // SpongeRows, CompressPairs and Search permute up to 128 states at a time with the vector kernels from
-// internal/gen. They are fastest for multiples of 128. Permute takes one state, as do those functions for
-// their last few states and on processors without vector kernels. On arm64, a scalar kernel permutes every
-// state, in Montgomery form.
+// internal/gen. They are fastest for multiples of 128. Permute takes one state. Those functions take two states
+// at a time for their last few states, and on processors without vector kernels. On arm64, a scalar kernel in
+// Montgomery form interleaves the partial rounds of the two states, because one state would leave the processor waiting.
 //
 // # Design of the vector kernels
 //

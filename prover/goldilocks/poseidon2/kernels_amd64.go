@@ -29,6 +29,9 @@ func (p *Perm) permuteLazily(state []field.Elem) {
 	}
 }
 
+// permuteTwo permutes both states.
+func (p *Perm) permuteTwo(s *twoStates) { p.permuteEach(s) }
+
 //go:noescape
 func loadAVX2(row *plan.Row, column *field.Elem, stride, size int)
 

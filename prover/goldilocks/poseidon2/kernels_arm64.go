@@ -5,7 +5,7 @@ import (
 	"rpp-node/prover/kernels"
 )
 
-// kernelSets is empty, because the kernels permute one state at a time.
+// kernelSets is empty, because the kernels permute at most two states at a time.
 var kernelSets map[kernels.Set]map[int]*kernelSet
 
 // permuteLazily is permutePortable on the fastest code.
@@ -19,6 +19,24 @@ func (p *Perm) permuteLazily(state []field.Elem) {
 		permuteOne12NEON(&state[0], &p.negated[0], p.FullRoundsHalf(), p.PartialRounds())
 	}
 }
+
+// permuteTwo permutes both states.
+func (p *Perm) permuteTwo(s *twoStates) {
+	switch {
+	case kernels.Active() == kernels.Portable:
+		p.permuteEach(s)
+	case p.width == 8:
+		permuteTwo8NEON(s, &p.negated[0], p.FullRoundsHalf(), p.PartialRounds())
+	default:
+		permuteTwo12NEON(s, &p.negated[0], p.FullRoundsHalf(), p.PartialRounds())
+	}
+}
+
+//go:noescape
+func permuteTwo8NEON(states *twoStates, constants *field.Elem, full, partial int)
+
+//go:noescape
+func permuteTwo12NEON(states *twoStates, constants *field.Elem, full, partial int)
 
 //go:noescape
 func permuteOne8NEON(state, constants *field.Elem, full, partial int)

@@ -10,3 +10,6 @@ import (
 var kernelSets map[kernels.Set]map[int]*kernelSet
 
 func (p *Perm) permuteLazily(state []field.Elem) { p.permutePortable(state) }
+
+// permuteTwo permutes both states.
+func (p *Perm) permuteTwo(s *twoStates) { p.permuteEach(s) }

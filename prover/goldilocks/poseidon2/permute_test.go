@@ -70,6 +70,14 @@ func checkDefinition(t *testing.T, input []field.Elem, full, partial int, consta
 	if p.PermuteOne(got); !slices.Equal(got, want) {
 		t.Fatalf("%d and %d rounds turn %x into %x, want %x", full, partial, input, got, want)
 	}
+	for j := range 2 {
+		var two twoStates
+		copy(two[j][:], input)
+		p.permuteTwo(&two)
+		if !slices.Equal(two[j][:width], want) {
+			t.Fatalf("%d and %d rounds turn %x, as state %d of two, into %x, want %x", full, partial, input, j, two[j], want)
+		}
+	}
 	digests := make([]field.Elem, minBatch*DigestLen)
 	if p.SpongeRows(digests, width, []Segment{{input, width, 0}}); !slices.Equal(digests, slices.Repeat(want[:DigestLen], minBatch)) {
 		t.Fatalf("%d and %d rounds hash %x to %x, want %x", full, partial, input, digests, want[:DigestLen])

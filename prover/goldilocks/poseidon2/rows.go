@@ -16,7 +16,11 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		}
 		return true
 	})
-	p.spongeEach(dst, rate, segments, int(done), n)
+	row := int(done)
+	for ; row+1 < n; row += 2 {
+		p.spongeTwo(dst, rate, segments, row)
+	}
+	p.spongeEach(dst, rate, segments, row, n)
 }
 
 // absorb leaves the states of the sponges that have absorbed the rows from first on.

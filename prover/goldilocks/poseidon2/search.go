@@ -48,12 +48,14 @@ func (s *Search) First(from, to uint64) (witness uint64, found bool) {
 		}
 		return !found
 	})
-	for x := from + done; x < to && !found; x++ {
-		state := s.state
-		state[s.at] = field.Elem(x)
-		p.Permute(state[:p.width])
-		if s.accepts(state[drawn]) {
-			return x, true
+	for x := from + done; x < to && !found; x += 2 {
+		states := twoStates{s.state, s.state}
+		states[0][s.at], states[1][s.at] = field.Elem(x), field.Elem(min(x+1, to-1))
+		p.permuteTwo(&states)
+		for j := range states {
+			if s.accepts(states[j][drawn]) {
+				return x + uint64(j), true
+			}
 		}
 	}
 	return witness, found
