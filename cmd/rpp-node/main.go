@@ -36,6 +36,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/poseidon2"
 )
 
 //go:generate go run . keys manifest --update ../../docs/keys-manifest.json
@@ -47,7 +48,7 @@ type commands struct {
 
 	ShowVersion versionFlag `name:"version" help:"Print the version and the device, as 'rpp-node version' does."`
 
-	Device string `name:"device" default:"cpu" help:"Hardware to compute on. Default: cpu, which uses the fastest instruction set of this CPU, or the set that RPP_KERNELS names (avx512, avx2, neon or portable). To choose a set here, use cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. For a GPU, use cuda, opencl, a numbered GPU such as cuda:1, or a UUID that 'gpu list' shows. Every choice gives the same proof."`
+	Device string `name:"device" default:"cpu" help:"Hardware to compute on. Default: cpu, which uses the fastest instruction set of this CPU, or the set that RPP_KERNELS names (avx512, avx2, neon or portable). With AVX-512, a measurement chooses between two kernels for Poseidon2, unless RPP_KERNELS is avx512-float or avx512-integer. To choose a set here, use cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. For a GPU, use cuda, opencl, a numbered GPU such as cuda:1, or a UUID that 'gpu list' shows. Every choice gives the same proof."`
 
 	Init      serve.InitCmd      `cmd:"" group:"run" help:"Create a cluster and the data directory of its first voter."`
 	Join      serve.JoinCmd      `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a user."`
@@ -115,6 +116,7 @@ func main() {
 	crash.Protect()
 	cli.DefaultGCPercent(gcPercent)
 	memory.UseClock(time.Now)
+	poseidon2.UseClock(time.Now)
 	os.Exit(run(os.Args[1:], &cli.Env{Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}))
 }
 

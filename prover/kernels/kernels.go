@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -18,27 +19,27 @@ const (
 	NEON                // arm64, 4 lanes; Keccak also uses the SHA-3 instructions if the CPU has them
 )
 
-// Variable is the environment variable that forces a set, by its name.
+// Variable is the environment variable that forces a set, by its name. For AVX-512, the name of an Arithmetic also forces that.
 const Variable = "RPP_KERNELS"
 
 var names = [...]string{"portable", "avx2", "avx512", "neon"}
 
 func (s Set) String() string { return names[s] }
 
-var active, errVariable = initial(os.Getenv(Variable))
+var active, forced, errVariable = initial(os.Getenv(Variable))
 
 // initial is the best set, or the one that the environment asks for. A set that cannot
 // run here would end the process at its first instruction, so the best one runs instead
 // until someone has read Err.
-func initial(name string) (Set, error) {
+func initial(name string) (Set, Arithmetic, error) {
 	if name == "" {
-		return best(), nil
+		return best(), Fastest, nil
 	}
-	s, err := ByName(name)
+	s, a, err := parse(name)
 	if err != nil {
-		return best(), fmt.Errorf("environment variable %s: %w", Variable, err)
+		return best(), Fastest, fmt.Errorf("environment variable %s: %w", Variable, err)
 	}
-	return s, nil
+	return s, a, nil
 }
 
 // Err is what is wrong with the environment variable, if anything: commands and tests
@@ -60,6 +61,23 @@ func Use(s Set) Set {
 	return old
 }
 
+// Select applies a value of Variable: it uses that set, and forces that arithmetic or none.
+func Select(name string) error {
+	s, a, err := parse(name)
+	if err == nil {
+		active, forced = s, a
+	}
+	return err
+}
+
+// Selected returns the value of Variable that selects the present kernels.
+func Selected() string {
+	if active == AVX512 {
+		return forced.String()
+	}
+	return active.String()
+}
+
 // Supported lists the sets that this processor can run, slowest first.
 func Supported() []Set {
 	sets := []Set{Portable}
@@ -77,15 +95,24 @@ func Supported() []Set {
 
 // ByName returns the set of that name if this processor can run it; "auto" is the best.
 func ByName(name string) (Set, error) {
+	s, _, err := parse(name)
+	return s, err
+}
+
+func parse(name string) (Set, Arithmetic, error) {
 	if name == "auto" {
-		return best(), nil
+		return best(), Fastest, nil
 	}
 	var can []string
 	for _, s := range Supported() {
-		if s.String() == name {
-			return s, nil
+		spellings := []string{s.String()}
+		if s == AVX512 {
+			spellings = arithmeticNames[:]
 		}
-		can = append(can, s.String())
+		if i := slices.Index(spellings, name); i >= 0 {
+			return s, Arithmetic(i), nil
+		}
+		can = append(can, spellings...)
 	}
-	return 0, fmt.Errorf("kernel set %q cannot run on this CPU; use one of: auto, %s", name, strings.Join(can, ", "))
+	return 0, Fastest, fmt.Errorf("kernel set %q cannot run on this CPU; use one of: auto, %s", name, strings.Join(can, ", "))
 }

@@ -29,12 +29,12 @@ func TestVariable(t *testing.T) {
 		t.Error(err)
 	}
 	for _, name := range []string{"sse2", "cpu", "AVX512"} {
-		if s, err := initial(name); err == nil || s != best() {
+		if s, _, err := initial(name); err == nil || s != best() {
 			t.Errorf("%q: %v, %v", name, s, err)
 		}
 	}
 	for _, name := range []string{"", "auto", "portable"} {
-		if _, err := initial(name); err != nil {
+		if _, _, err := initial(name); err != nil {
 			t.Errorf("%q: %v", name, err)
 		}
 	}
@@ -64,5 +64,21 @@ func TestUse(t *testing.T) {
 	}
 	if !slices.Contains(Supported(), old) {
 		t.Errorf("%s runs but is not supported", old)
+	}
+}
+
+func TestSelectForcesAnArithmetic(t *testing.T) {
+	defer func(before string) { _ = Select(before) }(Selected())
+	for _, a := range []Arithmetic{Integer, Float, Fastest} {
+		before := Selected()
+		err := Select(a.String())
+		switch {
+		case !slices.Contains(Supported(), AVX512):
+			if err == nil || Selected() != before {
+				t.Errorf("%s without AVX-512: the error is %v, and %s is selected", a, err, Selected())
+			}
+		case err != nil || Active() != AVX512 || Forced() != a || Selected() != a.String():
+			t.Errorf("%s: the error is %v, the set is %s and the arithmetic is %s", a, err, Active(), Forced())
+		}
 	}
 }

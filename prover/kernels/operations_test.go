@@ -101,15 +101,23 @@ func byteHashOperations() (list []operation) {
 func poseidon2Operations(t *testing.T) (list []operation) {
 	const width = 64
 	rows, digests := make([]field.Elem, size*4), make([]field.Elem, size*4/width*poseidon2.DigestLen)
-	// AVX-512 has two kinds of kernels. Those for IFMA serve only the default numbers of rounds.
-	hash := func(p *poseidon2.Perm, ifma bool) operation {
+	// AVX-512 has three kinds of kernels. Those for IFMA and floating point serve only the default numbers of rounds.
+	hash := func(p *poseidon2.Perm, a kernels.Arithmetic, defaultRounds bool) operation {
 		leaves := []poseidon2.Segment{{Values: rows, Width: width, Stride: width}}
-		name := "permute"
-		if kernels.Active() == kernels.AVX512 && !ifma {
-			name = "permuteNarrow"
+		name, setting := "permuteNarrow", a.String()
+		switch {
+		case kernels.Active() != kernels.AVX512:
+			name, setting = "permute", kernels.Selected()
+		case defaultRounds && a == kernels.Float:
+			name = "permuteFloat"
+		case defaultRounds && cpu.X86.HasAVX512IFMA:
+			name = "permute"
 		}
-		name = fmt.Sprint(name, shortName[p.Field()], p.Width())
-		return op("poseidon2", func() { p.SpongeRows(digests, p.Width()-poseidon2.DigestLen, leaves) }, name)
+		return op("poseidon2", func() {
+			defer func(before string) { _ = kernels.Select(before) }(kernels.Selected())
+			_ = kernels.Select(setting)
+			p.SpongeRows(digests, p.Width()-poseidon2.DigestLen, leaves)
+		}, fmt.Sprint(name, shortName[p.Field()], p.Width()))
 	}
 	for f := range shortName {
 		for _, stateWidth := range []int{16, 24} {
@@ -120,7 +128,7 @@ func poseidon2Operations(t *testing.T) (list []operation) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			list = append(list, hash(standard, cpu.X86.HasAVX512IFMA), hash(shorter, false))
+			list = append(list, hash(standard, kernels.Integer, true), hash(standard, kernels.Float, true), hash(shorter, kernels.Float, false))
 		}
 	}
 	return list

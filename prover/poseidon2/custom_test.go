@@ -63,7 +63,7 @@ func with(t testing.TB, p *Perm, c Constants) *Perm {
 	return q
 }
 
-// checkStates compares the three ways to permute with the definition, on Lanes states.
+// checkStates compares all ways to permute with the definition, on Lanes states.
 func checkStates(t *testing.T, p *Perm, states [][]field.Elem) {
 	t.Helper()
 	var want [][]field.Elem
@@ -84,6 +84,7 @@ func checkStates(t *testing.T, p *Perm, states [][]field.Elem) {
 	if p.PermuteLanes(got); !slices.Equal(got, sideBySide(p, want)) {
 		t.Fatalf("constants %d, states %d: PermuteLanes gives %d, want %d", p.constants, states, got, sideBySide(p, want))
 	}
+	checkBatch(t, p, got, sideBySide(p, states))
 }
 
 // checkSearch compares the witnesses that a search finds with those that Permute confirms.
@@ -122,7 +123,7 @@ func checkEntries(t *testing.T, p *Perm, rng *rand.Rand) {
 	checkRows(t, p, rng, Lanes+1, p.width-plan.Capacity, []int{2*p.width + 1, 3})
 	checkRows(t, p, rng, 1, p.width-plan.Capacity, []int{p.width})
 	if p.width == 2*DigestLen {
-		checkPairs(t, p, rng, Lanes+1+rng.IntN(Lanes-1), guard.Sides[0], false)
+		checkPairs(t, p, rng, 2*Lanes+1+rng.IntN(Lanes-1), guard.Sides[0], false)
 	}
 	checkSearch(t, p, rng)
 }

@@ -86,7 +86,7 @@ func TestFenced(t *testing.T) {
 		rng := rand.New(rand.NewPCG(6, 1))
 		for _, p := range perms {
 			for _, side := range guard.Sides {
-				for _, n := range []int{1, 3, Lanes - 1, Lanes, Lanes + 1, 2*Lanes + 3} {
+				for _, n := range []int{1, 3, Lanes - 1, Lanes, Lanes + 1, 2*Lanes + 3, 5*Lanes + 1} {
 					for _, widths := range [][]int{{1}, {7}, {8}, {9}, {15}, {16}, {17}, {33}, {5, 19}, {16, 1, 23}} {
 						checkFenced(t, p, rng, n, p.width-8, widths, side)
 					}
@@ -111,9 +111,9 @@ func FuzzLanes(f *testing.F) {
 			for _, p := range perms {
 				checkLanes(t, p, rng)
 				widths := []int{int(width0) % 70, int(width1) % 70, int(width2) % 70}[:1+seed%3]
-				checkFenced(t, p, rng, int(n)%40, 1+int(rate)%p.width, widths, side)
+				checkFenced(t, p, rng, int(n)%100, 1+int(rate)%p.width, widths, side)
 				if p.width == 2*DigestLen {
-					checkPairs(t, p, rng, int(n)%40, side, inPlace)
+					checkPairs(t, p, rng, int(n)%100, side, inPlace)
 				}
 			}
 		})

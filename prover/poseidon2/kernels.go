@@ -16,6 +16,7 @@ type kernelSet struct {
 	few       func(words *uint32, table *uint64, want uint64) // of ifma, for fewLanes states
 	narrow    narrowKernel                                    // AVX2 or NEON
 	narrow512 narrowKernel                                    // AVX-512 without IFMA
+	float     floatKernel                                     // AVX-512
 }
 
 // vectorised reports whether any kernels run.

@@ -19,10 +19,10 @@ func ifma() bool { return avx512() && hasIFMA }
 
 func kernelsOf(name plan.Name) kernelSet {
 	return map[plan.Name]kernelSet{
-		"KB16": {permuteKB16AVX512, permuteFewKB16AVX512, permuteKB16AVX2, permuteNarrowKB16AVX512},
-		"KB24": {permuteKB24AVX512, permuteFewKB24AVX512, permuteKB24AVX2, permuteNarrowKB24AVX512},
-		"BB16": {permuteBB16AVX512, permuteFewBB16AVX512, permuteBB16AVX2, permuteNarrowBB16AVX512},
-		"BB24": {permuteBB24AVX512, permuteFewBB24AVX512, permuteBB24AVX2, permuteNarrowBB24AVX512},
+		"KB16": {permuteKB16AVX512, permuteFewKB16AVX512, permuteKB16AVX2, permuteNarrowKB16AVX512, permuteFloatKB16AVX512},
+		"KB24": {permuteKB24AVX512, permuteFewKB24AVX512, permuteKB24AVX2, permuteNarrowKB24AVX512, permuteFloatKB24AVX512},
+		"BB16": {permuteBB16AVX512, permuteFewBB16AVX512, permuteBB16AVX2, permuteNarrowBB16AVX512, permuteFloatBB16AVX512},
+		"BB24": {permuteBB24AVX512, permuteFewBB24AVX512, permuteBB24AVX2, permuteNarrowBB24AVX512, permuteFloatBB24AVX512},
 	}[name]
 }
 
@@ -75,6 +75,21 @@ func permuteNarrowBB16AVX512(words, constants *uint32, count int, want uint64, f
 func permuteNarrowBB24AVX512(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
+func permuteFloatKB16AVX512(words *uint32, table *float64, blocks, first, groups int)
+
+//go:noescape
+func permuteFloatKB24AVX512(words *uint32, table *float64, blocks, first, groups int)
+
+//go:noescape
+func permuteFloatBB16AVX512(words *uint32, table *float64, blocks, first, groups int)
+
+//go:noescape
+func permuteFloatBB24AVX512(words *uint32, table *float64, blocks, first, groups int)
+
+// swapControlAVX512 sets MXCSR. Only tests call it.
+func swapControlAVX512(control uint32) (old uint32)
+
+//go:noescape
 func loadRows16AVX512(words, rows *uint32, stride uintptr)
 
 //go:noescape
@@ -96,12 +111,12 @@ func fetchBlockAVX2(at uintptr)
 //go:noescape
 func fetchBlockAVX512(at uintptr)
 
-// fetchNext prefetches, of the Lanes rows after those from row on, as much as a block of each has: in the
+// fetch prefetches, of the Lanes rows from row on, as much as a block of each has: in the
 // order of memory, and as far into them as used is into a row. The loads' own prefetching comes too late for
-// the first lines of a row, and short rows have no others. The IFMA kernels are left to theirs.
-func (s *Segment) fetchNext(row, used int) {
-	next := (row+Lanes)*s.Stride + used*Lanes
-	if next >= len(s.Values) || ifma() {
+// the first lines of a row, and short rows have no others.
+func (s *Segment) fetch(row, used int) {
+	next := row*s.Stride + used*Lanes
+	if next >= len(s.Values) {
 		return
 	}
 	if at := uintptr(unsafe.Pointer(&s.Values[next])); avx512() {

@@ -1,7 +1,9 @@
 package poseidon2
 
 import (
+	"math/rand/v2"
 	"reflect"
+	"runtime"
 	"testing"
 
 	"rpp-node/prover/kernels"
@@ -13,6 +15,24 @@ func withoutIFMA(work func()) {
 		hasIFMA = false
 		defer func() { hasIFMA = true }()
 		work()
+	}
+}
+
+// A library in the process may have changed the rounding mode of a thread. The kernel must neither depend on it nor change it.
+func TestFloatIgnoresTheRoundingMode(t *testing.T) {
+	useKernel(t, kernels.Float)
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	const masked, down, up, towardZero, flushToZero, flags = 0x1f80, 0x2000, 0x4000, 0x6000, 0x8040, 0x3f
+	defer swapControlAVX512(swapControlAVX512(masked))
+	for _, mode := range []uint32{down, up, towardZero, flushToZero} {
+		for _, p := range perms {
+			swapControlAVX512(masked | mode)
+			checkBlock(t, p, rand.New(rand.NewPCG(uint64(mode), 18)))
+			if got := swapControlAVX512(masked) &^ flags; got != masked|mode {
+				t.Errorf("MXCSR is %#x after the kernel, want %#x", got, masked|mode)
+			}
+		}
 	}
 }
 

@@ -10,14 +10,15 @@ import (
 	"rpp-node/prover/kernels"
 )
 
-// eachKernel calls work with each set of kernels active. A processor with IFMA runs both kinds of
-// AVX-512 kernels.
+// eachKernel calls work with each set of kernels active. AVX-512 runs with both kinds of arithmetic, and a
+// processor with IFMA runs each of them also as if it had none.
 func eachKernel(work func(name string)) {
-	defer kernels.Use(kernels.Active())
-	for _, set := range kernels.Supported() {
-		kernels.Use(set)
-		work(set.String())
-		withoutIFMA(func() { work(set.String() + "-without-ifma") })
+	defer func(before string) { _ = kernels.Select(before) }(kernels.Selected())
+	for _, name := range []string{"portable", "avx2", "neon", kernels.Integer.String(), kernels.Float.String()} {
+		if kernels.Select(name) == nil {
+			work(name)
+			withoutIFMA(func() { work(name + "-without-ifma") })
+		}
 	}
 }
 

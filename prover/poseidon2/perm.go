@@ -5,6 +5,7 @@ package poseidon2
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2/internal/plan"
@@ -36,6 +37,9 @@ type Perm struct {
 	table     []uint64  // constants of the IFMA kernel
 	flat      []uint32  // constants of the narrow kernels
 	kernels   kernelSet // those that support the numbers of rounds
+
+	floatTable func() []float64 // makes the constants of the floating-point kernel when they are first needed
+	choice     *choice          // shared by the permutations of one field and width
 }
 
 var perms = []*Perm{
@@ -59,8 +63,9 @@ func New(f *field.Field, width int) *Perm {
 // the given round constants, which it copies. If they are the default constants, it
 // returns the instance that New returns. All errors wrap ErrConstants.
 //
-// All kernels serve any constants with the default numbers of rounds, which are also the
-// numbers that Plonky3 chooses for 128 bits of security. Other numbers of rounds run on the
+// The integer kernels serve any constants with the default numbers of rounds, which are also the
+// numbers that Plonky3 chooses for 128 bits of security. The floating-point kernels serve those
+// constants for which they are proved to be exact, which are nearly all. Other numbers of rounds run on the
 // kernels for 32-bit words, even where the processor has IFMA. A permutation without partial
 // rounds runs on the portable code.
 func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
@@ -74,7 +79,7 @@ func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
 	if c.equal(standard.constants) {
 		return standard, nil
 	}
-	return build(f, standard.arranged, standard.kernels, c.clone()), nil
+	return build(f, standard.arranged, standard.kernels, standard.choice, c.clone()), nil
 }
 
 // lookup returns the default instance of that field and width, or nil if there is none.
@@ -88,7 +93,7 @@ func lookup(f *field.Field, width int) *Perm {
 }
 
 func newPerm(f *field.Field, rc *roundConstants, name plan.Name) *Perm {
-	return build(f, plan.Instances[name], kernelsOf(name), Constants{
+	return build(f, plan.Instances[name], kernelsOf(name), new(choice), Constants{
 		Initial:  elems(f, slices.Concat(rc.initial[:]...)),
 		Internal: elems(f, rc.internal),
 		Terminal: elems(f, slices.Concat(rc.final[:]...)),
@@ -96,8 +101,8 @@ func newPerm(f *field.Field, rc *roundConstants, name plan.Name) *Perm {
 }
 
 // build makes a permutation from valid constants, which it keeps.
-func build(f *field.Field, arranged *plan.Plan, k kernelSet, c Constants) *Perm {
-	p := &Perm{f: f, width: arranged.Width, arranged: arranged, constants: c, internal: c.Internal}
+func build(f *field.Field, arranged *plan.Plan, k kernelSet, faster *choice, c Constants) *Perm {
+	p := &Perm{f: f, width: arranged.Width, arranged: arranged, constants: c, internal: c.Internal, choice: faster}
 	p.external[0] = slices.Collect(slices.Chunk(c.Initial, p.width))
 	p.external[1] = slices.Collect(slices.Chunk(c.Terminal, p.width))
 	p.diagonal = make([]field.Elem, p.width)
@@ -107,10 +112,11 @@ func build(f *field.Field, arranged *plan.Plan, k kernelSet, c Constants) *Perm 
 	if p.PartialRounds() > 0 {
 		p.kernels, p.flat = kernelSet{narrow: k.narrow, narrow512: k.narrow512}, narrowConstants(p)
 	}
-	// The IFMA kernels leave some sums unreduced through all partial rounds, so their
-	// bounds only hold for the default numbers of rounds.
+	// The IFMA and floating-point kernels leave some sums unreduced through the partial rounds,
+	// so their bounds only hold for the default numbers of rounds.
 	if p.FullRoundsHalf() == fullRoundsHalf && p.PartialRounds() == arranged.Rounds {
 		p.kernels, p.table = k, newTable(p)
+		p.floatTable = sync.OnceValue(func() []float64 { return newFloatTable(p) })
 	}
 	p.digest = p.computeDigest()
 	return p

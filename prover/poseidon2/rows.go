@@ -21,68 +21,91 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		p.spongeEach(dst, rate, segments, 0, n)
 		return
 	}
-	s, buffer := getStates()
-	spare, spareBuffer := getStates()
-	for at := 0; at < n; at += Lanes {
-		count := min(Lanes, n-at)
-		if count < Lanes && n > Lanes && p.kernels.loads(rate) {
-			at, count = n-Lanes, Lanes // some rows once more: whole blocks are loaded faster
-		}
-		if count == 1 && p.kernels.wide() { // costs less than sixteen states side by side
-			p.spongeEach(dst, rate, segments, at, n)
-			break
-		}
-		p.spongeLanes(s, spare, rate, segments, at, count)
-		s.digests(dst[at*DigestLen:], count)
+	if n == 1 && p.kernels.wide() { // One state costs less than sixteen side by side.
+		p.spongeEach(dst, rate, segments, 0, n)
+		return
 	}
-	spareBuffer.Put()
-	buffer.Put()
+	b := p.batchFor(n, (totalWidth(segments)+rate-1)/rate)
+	b.spongeRows(dst, rate, segments)
+	b.buffer.Put()
 }
 
-// spongeLanes leaves in s the states that have absorbed count rows, up to Lanes.
-func (p *Perm) spongeLanes(s, spare *states, rate int, segments []Segment, row, count int) {
-	clear(s[:p.width*Lanes])
-	fast := count == Lanes && p.kernels.loads(rate)
-	whole := everything // that is wanted of full blocks
-	if rate == p.width-plan.Capacity {
-		whole = capacityOnly
+func totalWidth(segments []Segment) (total int) {
+	for k := range segments {
+		total += segments[k].Width
 	}
-	at := 0 // elements of the current block that are absorbed
+	return total
+}
+
+// A run is the rows that a batch hashes together.
+type run struct {
+	first, blocks int
+	lanes         int // the rows of a block, which are Lanes unless there are fewer rows in all
+	last          int // the first row of the last block
+}
+
+// start is the first row of a block. The last block may repeat rows, because whole blocks are loaded faster.
+func (r run) start(block int) int { return min(r.first+block*Lanes, r.last) }
+
+func (b *batch) spongeRows(dst []field.Elem, rate int, segments []Segment) {
+	n := len(dst) / DigestLen
+	r := run{lanes: min(n, Lanes), last: max(n-Lanes, 0)}
+	for ; r.first < n; r.first += b.capacity() {
+		r.blocks = (min(b.capacity(), n-r.first) + Lanes - 1) / Lanes
+		b.absorb(r, rate, segments)
+		for k := range r.blocks {
+			b.block(k).digests(dst[r.start(k)*DigestLen:], r.lanes)
+		}
+	}
+}
+
+// absorb leaves the digests of some rows in the states.
+func (b *batch) absorb(r run, rate int, segments []Segment) {
+	width, left := b.perm.width, totalWidth(segments)
+	for k := range r.blocks {
+		clear(b.block(k)[min(left, rate)*Lanes : width*Lanes])
+	}
+	at := 0 // the elements of the rate that have been overwritten
 	for k := range segments {
 		seg := &segments[k]
-		_ = seg.row(row + count - 1) // what the kernels load lies within the segment
-		used := 0
-		for used < seg.Width {
-			if fast {
-				seg.fetchNext(row, used)
-			}
-			if at == 0 && fast && seg.Width-used >= rate {
-				p.kernels.load(s, rate, &seg.Values[row*seg.Stride+used], seg.Stride)
-				used += rate
-				if seg.Width-used >= rate {
-					p.permute(s, count, whole)
-				} else {
-					p.permute(s, count, everything)
-				}
-				continue
-			}
+		_ = seg.row(r.start(r.blocks-1) + r.lanes - 1) // what the kernels load lies within the segment
+		for used := 0; used < seg.Width; {
 			n := min(rate-at, seg.Width-used)
-			if first := row*seg.Stride + used; fast && first+(Lanes-1)*seg.Stride+rate <= len(seg.Values) {
-				// A whole block is loaded faster than a few elements.
-				p.kernels.load(spare, rate, &seg.Values[first], seg.Stride)
-				copy(s[at*Lanes:], spare[:n*Lanes])
-			} else {
-				s.set(at, seg, row, count, used, n)
-			}
-			used += n
-			if at += n; at == rate {
-				p.permute(s, count, everything)
-				at = 0
+			b.overwrite(r, rate, at, seg, used, n)
+			used, at, left = used+n, (at+n)%rate, left-n
+			switch count := r.blocks * r.lanes; {
+			case left == 0:
+				b.permute(count, 0, DigestLen)
+			case at > 0:
+			case left >= rate && rate == width-plan.Capacity:
+				b.permute(count, rate, width)
+			default:
+				b.permute(count, 0, width)
 			}
 		}
 	}
-	if at > 0 {
-		p.permute(s, count, everything)
+}
+
+// overwrite sets n elements of the states from at, to the elements from used of a segment's rows.
+func (b *batch) overwrite(r run, rate, at int, seg *Segment, used, n int) {
+	set := &b.perm.kernels
+	fast := r.lanes == Lanes && set.loads(rate)
+	for k := range r.blocks {
+		s, row := b.block(k), r.start(k)
+		// The IFMA kernels are left to the loads' own prefetching.
+		if fast && (b.table != nil || !ifma()) {
+			seg.fetch(row+b.capacity(), used)
+		}
+		switch first := row*seg.Stride + used; {
+		case fast && n == rate:
+			set.load(s, rate, &seg.Values[first], seg.Stride)
+		case fast && first+(Lanes-1)*seg.Stride+rate <= len(seg.Values):
+			// A whole block is loaded faster than a few elements.
+			set.load(b.spare(), rate, &seg.Values[first], seg.Stride)
+			copy(s[at*Lanes:], b.spare()[:n*Lanes])
+		default:
+			s.set(at, seg, row, r.lanes, used, n)
+		}
 	}
 }
 
@@ -123,18 +146,22 @@ func (p *Perm) CompressPairs(dst, src []field.Elem) {
 		p.spongeEach(dst, pair, []Segment{seg}, 0, n)
 		return
 	}
-	s, buffer := getStates()
-	for at := 0; at < n; at += Lanes {
-		count := min(Lanes, n-at)
-		if count < Lanes {
-			p.compressTail(s, dst[at*DigestLen:][:count*DigestLen], src[at*pair:])
-			break
+	whole := n - n%Lanes
+	b := p.batchFor(whole, 1)
+	for at := 0; at < whole; at += b.capacity() {
+		count := min(b.capacity(), whole-at)
+		for k := range count / Lanes {
+			p.kernels.load(b.block(k), pair, &src[(at+k*Lanes)*pair], pair)
 		}
-		p.kernels.load(s, pair, &src[at*pair], pair)
-		p.permute(s, count, everything)
-		s.digests(dst[at*DigestLen:], count)
+		b.permute(count, 0, DigestLen)
+		for k := range count / Lanes {
+			b.block(k).digests(dst[(at+k*Lanes)*DigestLen:], Lanes)
+		}
 	}
-	buffer.Put()
+	if whole < n {
+		p.compressTail(b.block(0), dst[whole*DigestLen:n*DigestLen], src[whole*pair:])
+	}
+	b.buffer.Put()
 }
 
 // compressTail compresses fewer pairs than there are lanes: it makes them a block.

@@ -10,7 +10,7 @@ import (
 )
 
 // rowCounts surround multiples of the number of lanes.
-var rowCounts = []int{0, 1, 2, Lanes - 1, Lanes, Lanes + 1, 2*Lanes - 1, 2 * Lanes, 3*Lanes + 5}
+var rowCounts = []int{0, 1, 2, Lanes - 1, Lanes, Lanes + 1, 2*Lanes - 1, 2 * Lanes, 3*Lanes - 1, 3*Lanes + 5, 4 * Lanes, 4*Lanes + 1, 6*Lanes + 3}
 
 // someElems are n elements: extreme ones and random ones.
 func someElems(p *Perm, rng *rand.Rand, n int) []field.Elem {

@@ -10,4 +10,4 @@ func (s *states) loadWide(int, *field.Elem, int) {}
 
 func (s *states) storeWide([]field.Elem) {}
 
-func (s *Segment) fetchNext(_, _ int) {}
+func (s *Segment) fetch(_, _ int) {}

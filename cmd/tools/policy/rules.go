@@ -166,6 +166,7 @@ var timeImporters = []exception{
 	{"prover/custom/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
 	{"prover/split", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
+	{"prover/poseidon2", "time", "uses the caller's clock to choose between two kernels that compute the same bytes"},
 	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
 	{"prover/span/threadclock", "time", "is the clock that commands and tests pass to the recorder of work and span"},
 }

@@ -6,5 +6,5 @@
 // is written once, with File.V (a vector register), Lanes and the arithmetic in field.go. Code that
 // NEON shares with AVX2 or AVX-512 is written as a Flow, which schedules the instructions and
 // allocates the registers. Goldilocks is a Flow with the arithmetic of the 64-bit field. Scalar has that
-// arithmetic for arm64, mostly in general registers.
+// arithmetic for arm64, mostly in general registers. A Graph is AVX-512 code on doubles.
 package asm

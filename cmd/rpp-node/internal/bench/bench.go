@@ -66,6 +66,7 @@ type Result struct {
 	Profile    string             `json:"profile"`
 	Hash       string             `json:"hash"`
 	Device     string             `json:"device"`
+	Poseidon2  *poseidon2Kernels  `json:"poseidon2_kernels,omitempty"`
 	Threads    int                `json:"threads"`
 	KeyMS      float64            `json:"key_ms"` // circuit and proving key, once a process
 	TraceMS    float64            `json:"trace_generation_ms"`
@@ -154,6 +155,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 		}
 		e.GPU.Usage()
 	}
+	chosen := choosePoseidon2(f, hash)
 	start := time.Now()
 	built := b.Build(f)
 	s, err := system.New(&built, x, hash, key.Params(profile), nil)
@@ -193,7 +195,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	r.Proven = report.Proven().Bits()
 	plan := shard.DefaultPlan()
 	plan.LogShards = c.Shards
-	r.KeyMS, r.Predicted = keyMS, predicted.Peak
+	r.KeyMS, r.Predicted, r.Poseidon2 = keyMS, predicted.Peak, chosen
 	watch := offline.NewStages(e.Err, "bench")
 	if c.JSON {
 		watch.Out = nil
@@ -239,6 +241,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	fmt.Fprintf(e.Out, "%s 2^%d x %d, %s, %s, %s tree, %s: prove %.0f ms (%.2f CPU s), verify %.1f ms, %d bytes, peak %d MiB\n",
 		r.Circuit, r.LogRows, r.Columns, r.Field, r.Profile, r.Hash, output.Count(r.Threads, "thread"), r.ProveMS, r.ProveCPU, r.VerifyMS, r.ProofBytes, r.PeakBytes>>20)
+	r.Poseidon2.print(e.Out)
 	if c.Span {
 		return r.Span.print(e.Out, fmt.Sprintf("%s 2^%d", r.Circuit, r.LogRows))
 	}

@@ -64,7 +64,7 @@ func ourBuild(name, path string, decoding bool) contender {
 			args = []string{"bench", "--profile", "bench", "--circuit", c.Circuit, "--log-rows", strconv.Itoa(c.LogRows),
 				"--hash", c.Tree, "--field", c.Field, "--threads", n, "--json"}
 			// The garbage collector gets no more cores than the prover.
-			return args, []string{"GOMAXPROCS=" + n, kernels.Variable + "=" + kernels.Active().String()}
+			return args, []string{"GOMAXPROCS=" + n, kernels.Variable + "=" + kernels.Selected()}
 		},
 		read: func(c benchCell, stdout []byte) (*benchRun, error) {
 			var r Result

@@ -18,6 +18,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
@@ -80,6 +81,8 @@ type familiesResult struct {
 	Profile  string           `json:"profile"`
 	Hash     string           `json:"hash"`
 	Families []*familyFigures `json:"families"`
+
+	Poseidon2 *poseidon2Kernels `json:"poseidon2_kernels,omitempty"`
 }
 
 func (c *benchFamiliesCmd) Run(e *cli.Env) error {
@@ -116,6 +119,7 @@ func (c *benchFamiliesCmd) Run(e *cli.Env) error {
 	_, on := e.Prover(dev)
 	r := familiesResult{
 		Date: time.Now().UTC().Format(time.DateOnly), Revision: buildinfo.Revision(), Device: on, Threads: dev.Workers(), Profile: c.Profile, Hash: c.Hash,
+		Poseidon2: choosePoseidon2(field.KoalaBear, hash),
 	}
 	notes := terminal.NewNotes(e.Err)
 	for _, f := range families {
@@ -221,6 +225,7 @@ func familyProof(family string, witness []byte, keys *proving.Keys, floor float6
 
 func (r *familiesResult) print(e *cli.Env) error {
 	fmt.Fprintf(e.Out, "%s, revision %s, %s, %s, %s, %s tree; times in ms\n", r.Date, r.Revision, r.Device, output.Count(r.Threads, "thread"), r.Profile, r.Hash)
+	r.Poseidon2.print(e.Out)
 	if others := len(r.Families[0].Helpers); others > 0 {
 		fmt.Fprintf(e.Out, "%d participants; the threads and the peak memory are those of the first participant\n", 1+others)
 	}

@@ -21,13 +21,14 @@ import (
 // UseDevice selects the CPU kernels with the given name. The name "cpu" selects the kernels that
 // the environment variable requests, or else the fastest kernels that this CPU supports.
 func UseDevice(name string) error {
+	// That package read the variable before NormaliseVariables ran. A named set overrides the variable's set, but not its arithmetic.
+	var refused error
+	if kernels.Err() != nil {
+		refused = kernels.Select(cmp.Or(os.Getenv(kernels.Variable), "auto"))
+	}
 	if name == "cpu" || gpu.Name(name) != "" {
-		if kernels.Err() != nil { // that package read the variable before NormaliseVariables ran
-			set, err := kernels.ByName(cmp.Or(os.Getenv(kernels.Variable), "auto"))
-			if err != nil {
-				return exit.UsageError(kernels.Err())
-			}
-			kernels.Use(set)
+		if refused != nil {
+			return exit.UsageError(kernels.Err())
 		}
 		return nil
 	}

@@ -18,7 +18,7 @@ var synonyms = map[string]map[string]string{
 	LogLevelVariable:   {"on": "info", "trace": "debug", "warn": "off", "warning": "off", "error": "off"},
 	GPUVariable:        {"off": "", "cpu": ""},
 	"RPP_MEMORY_LIMIT": {"off": "", "unlimited": "", "max": ""},
-	kernels.Variable:   {"on": "auto", "off": "portable", "avx-2": "avx2", "avx-512": "avx512"},
+	kernels.Variable:   {"on": "auto", "off": "portable", "avx-2": "avx2", "avx-512": "avx512", "avx-512-float": "avx512-float", "avx-512-integer": "avx512-integer"},
 	"RPP_NTT_TILES":    {"on": "on", "always": "on", "never": "off"},
 	memory.HugePages:   {"on": "on", "always": "on", "never": "off"},
 }

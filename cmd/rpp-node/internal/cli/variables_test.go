@@ -8,7 +8,7 @@ import (
 func TestNormaliseVariables(t *testing.T) {
 	for name, values := range map[string]map[string]string{
 		"RPP_LOG_LEVEL":    {"": "", " INFO\r": "info", "warn": "off", "0": "off", "True": "info", "'trace'": "debug", "loud": "loud"},
-		"RPP_KERNELS":      {"Portable": "portable", "AVX-512": "avx512", " ": ""},
+		"RPP_KERNELS":      {"Portable": "portable", "AVX-512": "avx512", "AVX-512-Float": "avx512-float", " ": ""},
 		"RPP_GPU":          {"CPU": "", "Off": "", "0": "", "1": "1", "CUDA:1 ": "cuda:1"},
 		"RPP_NTT_TILES":    {"1": "on", "no": "off"},
 		"RPP_HUGE_PAGES":   {"ON": "on", "1": "on", "no": "off"},

@@ -1,4 +1,5 @@
-// Command gen writes the kernels of package poseidon2. Run it by "go generate" there.
+// Command gen writes the kernels of package poseidon2, and proves that those in floating point are exact.
+// Run it by "go generate" there.
 package main
 
 import (
@@ -22,6 +23,7 @@ func main() {
 		k.permute("Few" + string(name))
 	}
 	f.Write("kernels_few_avx512_amd64.s")
+	writeFloat("kernels_float_avx512_amd64.s")
 	for isa, path := range map[asm.ISA]string{
 		asm.AVX2:   "kernels_avx2_amd64.s",
 		asm.AVX512: "kernels_narrow_avx512_amd64.s",
