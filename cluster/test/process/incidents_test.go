@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"rpp-node/cluster/test/poll"
 )
 
 // incident is one that docs/runbook.md resolves: made before its section's commands, and over
@@ -52,6 +54,12 @@ func evictKeys(o *operator) error {
 	}
 	if n, err := o.counter("w1", misses); err != nil || n == 0 {
 		return fmt.Errorf("%v keys were not there, %v", n, err)
+	}
+	// The audit log was in the same store. If the worker had run long enough for its log to be anchored, it reports the loss.
+	const accept = "rpp-node audit accept w1"
+	health, _ := w.run(o.ctx, "rpp-node validator health --http 127.0.0.1:7402") // fails if the worker is unhealthy
+	if strings.Contains(health, accept) {
+		poll.Until(o.ctx, o.t, "the loss to be accepted", poll.DefaultLimit, func() error { return o.does(accept+" --reason 'the store was deleted'", nil) })
 	}
 	return nil
 }
