@@ -239,6 +239,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		heavy-faults ./cluster/test/process TestHeavyFaultsGate \
 		join ./cluster/test/process TestJoinGate \
 		large-key ./cluster/test/process TestLargeKeyGate \
+		handle ./cluster/test/process TestHandleGate \
 		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
 		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof

@@ -187,6 +187,10 @@ func readValues(read func()) error {
 	return nil
 }
 
+// LacksValues reports whether the circuit has preprocessed columns, but not their values. Its jobs fail with
+// fault.CodeNoCircuit unless the cluster has the circuit.
+func (c *Circuit) LacksValues() bool { return len(c.values) == 0 && c.decoded.ValuesBytes() > 0 }
+
 // SlowToRegister reports whether the preprocessed values may take longer to check and send than an ordinary call may take.
 func (c *Circuit) SlowToRegister() bool { return len(c.values) >= askFirstBytes }
 

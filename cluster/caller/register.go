@@ -198,6 +198,9 @@ func (j *CircuitJob) registration(ctx context.Context, patience time.Duration) (
 
 // register registers the job's circuit, unless the job is below the cluster's floor.
 func (j *CircuitJob) register(ctx context.Context) error {
+	if j.request.Circuit.LacksValues() {
+		return fault.New(fault.CodeNoCircuit, "the cluster does not have the circuit, and this caller lacks its preprocessed values")
+	}
 	j.announce("registering the circuit")
 	if err := j.checkFloors(ctx); err != nil {
 		return err

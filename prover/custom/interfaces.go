@@ -51,6 +51,8 @@ type Circuit interface {
 	// ExportKey is NewKey for an ordinary or compact key of a circuit that does not hide. It passes the LDEs and the Merkle
 	// tree to write, as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
 	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
+	// ExportCommitment is driver.KeyPlan.ExportCommitment.
+	ExportCommitment(cpu *CPU, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error
 	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with
 	// ImportedNodes nodes (see driver.Importing).
 	ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)

@@ -53,8 +53,8 @@ func NewCompactKey(p KeyPlan, dev device.Device) *CompactKey {
 				place = 0
 			}
 			steps[m].Rows = k.Prep.LDE[m].Rows(place, place+1<<t.logHeight)
-			steps[m].Shift = f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, b))))
-			leaves = k.appendSalted(leaves, t, steps[m].Rows, coset<<t.logHeight)
+			steps[m].Shift = t.shift(s, coset)
+			leaves = t.appendSalted(s, leaves, steps[m].Rows, coset<<t.logHeight)
 		}
 		dev.Extend(f, steps)
 		k.subtrees[coset] = dev.Tree(s.Suite(), nil, leaves, topWidth)
@@ -84,11 +84,17 @@ func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
 	return stored
 }
 
+// shift returns the first point of a coset of the table's LDE.
+func (t keyTable) shift(s *system.System, coset int) field.Elem {
+	f := s.Ext.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, s.FRI.LogBlowup))))
+}
+
 // appendSalted appends rows of a table's LDE, which begin at row first, and their salts if there are any.
-func (k *CompactKey) appendSalted(leaves []matrix.Matrix, t keyTable, rows matrix.Matrix, first int) []matrix.Matrix {
+func (t keyTable) appendSalted(s *system.System, leaves []matrix.Matrix, rows matrix.Matrix, first int) []matrix.Matrix {
 	leaves = append(leaves, rows)
-	if salt := k.Sys.Hiding().Salt; salt > 0 {
-		leaves = append(leaves, matrix.Matrix{Width: salt, Values: k.Sys.PrepSalts[t.index]}.Rows(first, first+rows.Height()))
+	if salt := s.Hiding().Salt; salt > 0 {
+		leaves = append(leaves, matrix.Matrix{Width: salt, Values: s.PrepSalts[t.index]}.Rows(first, first+rows.Height()))
 	}
 	return leaves
 }
@@ -115,7 +121,7 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 			at, _ := slices.BinarySearch(wanted, leaf>>shorter)
 			opened[leaf] = append(opened[leaf], slices.Clone(rows.Row(at)))
 			if first := at &^ (n - 1); n > 1 {
-				groups[q] = k.appendSalted(groups[q], t, rows.Rows(first, first+n), wanted[first])
+				groups[q] = t.appendSalted(k.Sys, groups[q], rows.Rows(first, first+n), wanted[first])
 			}
 		}
 	}

@@ -117,6 +117,7 @@ type heavyRun struct {
 	id     []byte
 	sent   int64 // by the caller's processes
 	leases []*rppv1.Span
+	output string // of the user's program
 }
 
 // prove runs the user's program to its end. meanwhile, if it is not nil, is called once the job exists.
@@ -142,6 +143,7 @@ func (h *heavyFleet) prove(meanwhile func(id []byte)) (r heavyRun) {
 	if !cmd.ProcessState.Success() || r.id == nil || strings.Contains(out.String(), "on this machine") {
 		h.t.Fatalf("the cluster has made no proof: %s%s", out, caller.lastWords())
 	}
+	r.output = out.String()
 	poll.Holds(15*time.Second, func() bool { // a helper may report after the release
 		r.leases = h.leases(r.id)
 		return !slices.ContainsFunc(r.leases, func(l *rppv1.Span) bool { return l.Outcome == "" })

@@ -3,6 +3,7 @@
 package driver
 
 import (
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -20,19 +21,20 @@ import (
 // from the last coset to the first, and then for the levels above those trees.
 type exporter struct {
 	device.Device
-	write func(part int, offset int64, data []byte)
-	width int             // of the widest level of the whole tree
-	roots []merkle.Digest // of the trees over the cosets
-	left  int             // the leaves that have not been written, which are the first leaves
+	write  func(part int, offset int64, data []byte)
+	salted bool            // each matrix is followed by its salts, which are not written
+	width  int             // of the widest level of the whole tree
+	roots  []merkle.Digest // of the trees over the cosets
+	left   int             // the leaves that have not been written, which are the first leaves
 }
 
-// Exporting returns a device for building one key of a circuit that does not hide. The device passes the whole
-// preprocessed commitment to write, including the rows and the levels that the key does not keep.
+// Exporting returns a device for building one key. The device passes the whole preprocessed commitment to
+// write, apart from the salts, but including the rows and the levels that the key does not keep.
 //
 // The parts are the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
 // the leaves to the root. Each byte is written once. Calls of write do not overlap, and must not keep the data.
 func (p KeyPlan) Exporting(dev device.Device, write func(part int, offset int64, data []byte)) device.Device {
-	return &exporter{Device: dev, write: write, width: p.leaves(), left: p.leaves()}
+	return &exporter{Device: dev, write: write, salted: p.Sys.Hiding().Salt > 0, width: p.leaves(), left: p.leaves()}
 }
 
 // Tree implements device.Device.
@@ -44,18 +46,21 @@ func (e *exporter) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matr
 	e.left -= width
 	coset := e.left / width
 
+	ldes := mats
+	if e.salted {
+		ldes = nil
+		for pair := range slices.Chunk(mats, 2) {
+			ldes = append(ldes, pair[0])
+		}
+	}
+
 	// The reader takes the rows while they are hashed.
 	var rows sync.WaitGroup
-	rows.Go(func() {
-		for part, m := range mats {
-			data := field.Bytes(m.Values)
-			e.write(part, int64(coset)*int64(len(data)), data)
-		}
-	})
+	rows.Go(func() { e.writeRows(ldes, coset) })
 	defer rows.Wait()
 	t := tree.BuildVisited(s, e.For, mats, stop, func(level []merkle.Digest) {
 		rows.Wait()
-		e.writeLevel(len(mats)+ntt.Log(width/len(level)), coset*len(level), level)
+		e.writeLevel(len(ldes)+ntt.Log(width/len(level)), coset*len(level), level)
 		if len(level) == 1 {
 			e.roots = append([]merkle.Digest{level[0]}, e.roots...)
 		}
@@ -66,10 +71,29 @@ func (e *exporter) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matr
 			parents := make([]merkle.Digest, len(level)/2)
 			s.CompressPairs(parents, level)
 			level = parents
-			e.writeLevel(len(mats)+ntt.Log(e.width/len(level)), 0, level)
+			e.writeLevel(len(ldes)+ntt.Log(e.width/len(level)), 0, level)
 		}
 	}
 	return t
+}
+
+// writeRows writes one coset of each LDE. The matrices take turns, so that a reader which hashes their rows together
+// need not hold a whole coset.
+func (e *exporter) writeRows(ldes []matrix.Matrix, coset int) {
+	const turnCells = 1 << 18
+	columns := 0
+	for _, m := range ldes {
+		columns += m.Width
+	}
+	turn := max(1, turnCells/columns)
+	for from := 0; from < tallest(ldes); from += turn {
+		for part, m := range ldes {
+			if from < m.Height() {
+				offset := field.WordBytes * int64(m.Width) * int64(coset*m.Height()+from)
+				e.write(part, offset, field.Bytes(m.Rows(from, min(from+turn, m.Height())).Values))
+			}
+		}
+	}
 }
 
 func (e *exporter) writeLevel(part, first int, nodes []merkle.Digest) {

@@ -35,10 +35,11 @@ macro_rules! declare {
         };
 
         use super::body::batch::Batch;
-        use super::body::like;
+        use super::body::{light, light_commit, like};
         use super::body::uni::Uni;
         use super::symbolic::QuotientAir;
         use $crate::call::{Verified, release};
+        use $crate::format::handle::Record;
         use $crate::limits::{Deadline, Limits};
         use $crate::prepared::Exports;
         use $crate::reading::Reading;
@@ -163,14 +164,8 @@ macro_rules! declare {
             let call = Batch { config, instances, prover_data, reading: like::reading(config) };
             driver::offer(&call).map($success).unwrap_or_else(|fallback| {
                 let upstream = || p3::batch_stark::prove_batch(config, instances, prover_data);
-                let risk = call.deadlock_risk().zip(fallback.error.as_deref());
-                let output = if risk.is_some_and(|(risk, error)| risk.needs_one_thread(error)) {
-                    // SAFETY: Inside a pool, this branch needs a configuration of upstream's own types, which are
-                    // `Sync` and give a proof that is `Send`. The bounds make the other arguments `Sync`.
-                    unsafe { $crate::one_thread::run(upstream) }
-                } else {
-                    upstream()
-                };
+                // SAFETY: The bounds make the arguments other than the configuration `Sync`.
+                let output = unsafe { call.run_upstream(&fallback, upstream) };
                 $finish(fallback, output, &|proof| call.verify(proof).is_ok())
             })
         }
@@ -188,6 +183,7 @@ macro_rules! declare {
 
         crate::prover::declare!($field $(, $challenger, $pcs_error)?);
         crate::prepared::declare!($field $(, $challenger)?);
+        crate::light::declare!($field $(, $challenger, $pcs_error)?);
 
         impl<SC, A> Verified for Uni<'_, SC, A>
         where

@@ -6,8 +6,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::format::definition::{Circuit, Encoded, Outline, Table, encode};
+use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode};
 use crate::format::scheme::Hashing;
+use crate::handle::{stale, words_checksum};
 use crate::masking::Masking;
 use crate::prepared::Export;
 use crate::reading::{Accuracy, Reading};
@@ -114,12 +115,13 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
             commitment: call.commitment()?,
         };
         let evaluate = || {
-            let tables = outline.preprocessed_shapes().map(|(table, _)| table);
-            let checksums = Vec::from_iter(tables.map(|table| call.preprocessed_checksum(table)));
-            return_freed_columns(outline);
+            let values_checksum = match call.reading().handle() {
+                Some(handle) => handle.record.values,
+                None => values_checksum(call, outline),
+            };
             Ok(Export {
                 tables: call.tables()?,
-                values_checksum: checksum(&checksums),
+                values_checksum,
             })
         };
         let export = match &call.reading().prepared {
@@ -133,7 +135,18 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
             export.values_checksum,
         ))
     })
-    .map_err(|panic| Error::invalid(format!("evaluating the AIR panicked: {panic}")))?
+    .map_err(air_panicked)?
+}
+
+pub(crate) fn air_panicked(panic: String) -> Error {
+    Error::invalid(format!("evaluating the AIR panicked: {panic}"))
+}
+
+fn values_checksum(call: &dyn Call, outline: &Outline<'_>) -> u64 {
+    let tables = outline.preprocessed_shapes().map(|(table, _)| table);
+    let checksums = Vec::from_iter(tables.map(|table| call.preprocessed_checksum(table)));
+    return_freed_columns(outline);
+    checksum(&checksums)
 }
 
 /// Returns freed copies of the preprocessed columns to the system, so that the engine can use the memory.
@@ -172,6 +185,30 @@ pub(crate) fn check_committed(call: &dyn Call, outline: &Outline<'_>) -> Result<
     }
 }
 
+/// Returns the rows of every table that has preprocessed columns.
+pub(crate) fn preprocessed_rows(
+    call: &dyn Call,
+    outline: &Outline<'_>,
+) -> Result<Vec<Vec<u32>>, Error> {
+    let words = outline.parameters.prime.words();
+    let rows = |(table, shape): (usize, &Shape<'_>)| match call.preprocessed(table)? {
+        Some((width, rows))
+            if width == shape.preprocessed_width
+                && rows.len() == (words * width) << shape.log_height =>
+        {
+            Ok(rows)
+        }
+        _ if call.reading().handle().is_some() => Err(stale(format!(
+            "the preprocessed columns of table {table} have another size"
+        ))),
+        _ => Err(Error::unsupported(format!(
+            "the AIR of table {table} does not return the preprocessed columns \
+             of the prover's data"
+        ))),
+    };
+    outline.preprocessed_shapes().map(rows).collect()
+}
+
 /// Returns the rows of every table that has preprocessed columns, and then their salts, if any.
 ///
 /// The engine remembers them under the commitment and their checksum, so it asks only at the first call.
@@ -181,22 +218,11 @@ pub(crate) fn preprocessed_values(
 ) -> Result<Vec<Vec<u32>>, Error> {
     let parameters = &outline.parameters;
     let (words, shapes) = (parameters.prime.words(), outline.preprocessed_shapes());
-    let mut values = (outline.preprocessed_shapes())
-        .map(|(table, shape)| match call.preprocessed(table)? {
-            Some((width, rows))
-                if width == shape.preprocessed_width
-                    && rows.len() == (words * width) << shape.log_height =>
-            {
-                Ok(rows)
-            }
-            _ => Err(Error::unsupported(format!(
-                "the AIR of table {table} does not return the preprocessed columns \
-                 of the prover's data"
-            ))),
-        })
-        .collect::<Result<Vec<_>, _>>()?;
-
-    if parameters.salt() > 0 {
+    let mut values = preprocessed_rows(call, outline)?;
+    if let Some(handle) = call.reading().handle() {
+        handle.check_values(words_checksum(&values))?;
+        values.extend(handle.key.draw_salts());
+    } else if parameters.salt() > 0 {
         // Upstream panics unless the parameters are those of the prover's data.
         call.reading().require(Accuracy::Exact);
         let salts = guarded(|| call.preprocessed_salts()).unwrap_or(Ok(Vec::new()))?;

@@ -13,7 +13,7 @@ use crate::reading::Accuracy;
 use crate::replay::Replay;
 use crate::settings::{self, FallbackMode};
 use crate::statistics::{Outcome, record};
-use crate::{Error, engine, masking, rejections, threshold, warning, weakness};
+use crate::{Error, engine, handle, masking, rejections, threshold, warning, weakness};
 
 /// Offers a call to the cluster of `RPP_AS` and to the engine, under the policy of `RPP_FALLBACK`.
 #[track_caller]
@@ -28,6 +28,7 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
     if mode == FallbackMode::On
         && cluster.is_none()
         && !call.is_hiding_batch()
+        && call.reading().handle().is_none()
         && let Some(estimate) = faster_upstream(call, call.hides())
         && call.upstream_defect().is_none()
     {
@@ -46,6 +47,7 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
     };
     match result {
         Ok(proof) => Ok(proof),
+        Err(error) if handle::is_stale(&error) => Err(Fallback::impossible(error)),
         Err(error) => {
             let fallback = Fallback::failed(dump, call.hides(), mode, &error);
             warn_about_defect(call);
@@ -203,7 +205,8 @@ fn prove<C: Verified>(
             bytes = engine::convert(cluster, &encoded, &bytes, deadline)?;
         }
         accept(&bytes, &|proof| call.verify(proof))
-    })?;
+    })
+    .map_err(|error| handle::explain(call, error))?;
     record(cluster.map_or(Outcome::Engine, |_| Outcome::Cluster));
     Ok(proof)
 }

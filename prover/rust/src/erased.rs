@@ -1,7 +1,7 @@
 //! Downcasts a reference whose type has no `'static` bound, which `std::any::Any` would need.
 
 use std::alloc::Layout;
-use std::any::{TypeId, type_name};
+use std::any::{Any, TypeId, type_name};
 use std::fmt::Debug;
 use std::marker::PhantomData;
 
@@ -99,5 +99,13 @@ pub(crate) fn cast<T: 'static, U>(value: T) -> Option<U> {
         // SAFETY: Both types are the same, because no type that this crate casts has a lifetime
         // argument. The original is not dropped.
         unsafe { std::mem::transmute_copy(&std::mem::ManuallyDrop::new(value)) }
+    })
+}
+
+/// Is like `cast` for a value in a box.
+pub(crate) fn unbox<U>(value: Box<dyn Any>) -> Option<U> {
+    (Type::of::<U>().id == (*value).type_id()).then(|| {
+        // SAFETY: The value is a `U`, because no type that this crate casts has a lifetime argument.
+        *unsafe { Box::from_raw(Box::into_raw(value).cast::<U>()) }
     })
 }

@@ -41,6 +41,17 @@ impl Fallback {
         }
     }
 
+    /// Carries the error of a call with a stale handle, which upstream cannot prove either.
+    pub(crate) fn impossible(error: Error) -> Self {
+        Self {
+            dump: None,
+            verified: false,
+            doubts_key: false,
+            exposure: None,
+            error: Some(Box::new(error)),
+        }
+    }
+
     /// Hands over a call for which upstream is faster. Unless the proof is large, verifying it could take
     /// as long as making it.
     pub(crate) fn small(dump: Option<Dump>, hides: bool, large: bool) -> Self {

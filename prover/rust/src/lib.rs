@@ -176,6 +176,26 @@
 //! rpp_p3::v08::check(&config, &[air], &[]).unwrap();
 //! ```
 //!
+//! # Heavy circuits
+//!
+//! Upstream's prover data holds the whole extension of the preprocessed columns. A *light set-up* holds none of it:
+//! this machine's engine commits one coset at a time, also with hiding, and the crate checks the rows as they arrive.
+//! The result has upstream's verifying data, and is a *handle* that proves and that a later process can load.
+//!
+//! ```text
+//! let set_up = LightSetUp::new().with_salts(|| StdRng::seed_from_u64(PUBLIC_SEED));
+//! let batch = set_up.batch(&config, &airs, &degree_bits)?;   // or circuit(&config, &air, degree_bits)
+//! std::fs::write(path, batch.to_bytes())?;
+//!
+//! let batch = set_up.load_batch(&config, &airs, &std::fs::read(path)?)?;
+//! let proof = batch.prove(&traces, &public_values)?;
+//! verify_batch(&config, &airs, &proof, &public_values, batch.common())?;
+//! ```
+//!
+//! A call computes and sends the preprocessed values only if the engine or the cluster lacks them. A call that falls
+//! back needs upstream's data after all, so it takes the time and the memory of upstream's set-up in addition to
+//! those of upstream's proof. It frees that data afterwards.
+//!
 //! # Typed errors
 //!
 //! The methods of `Prover` never fall back, and return an [`Error`] instead.
@@ -251,7 +271,9 @@ mod erased;
 mod error;
 mod fallback;
 mod format;
+mod handle;
 mod kernels;
+mod light;
 mod limits;
 mod list_lengths;
 mod masking;

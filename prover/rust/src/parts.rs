@@ -10,6 +10,27 @@ use serde::{Deserialize, forward_to_deserialize_any};
 /// The size of a digest in every supported tree.
 pub(crate) const DIGEST_BYTES: usize = 32;
 
+/// Reads the contents of a piece frame, which have the given length.
+pub(crate) type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
+
+/// Reads the start of a piece frame with `len` bytes, and returns the part, the offset and the length of its data.
+pub(crate) fn read_place(stream: &mut dyn Read, len: usize) -> io::Result<(usize, usize, usize)> {
+    let mut header = [0; 12];
+    let len = len
+        .checked_sub(header.len())
+        .ok_or(ErrorKind::InvalidData)?;
+    stream.read_exact(&mut header)?;
+    let [a, b, c, d, offset @ ..] = header;
+    let offset = usize::try_from(u64::from_le_bytes(offset)).unwrap_or(usize::MAX);
+    Ok((u32::from_le_bytes([a, b, c, d]) as usize, offset, len))
+}
+
+/// Returns the place of a piece, unless the piece lies outside its part.
+pub(crate) fn place(part: Option<&mut [u8]>, offset: usize, len: usize) -> io::Result<&mut [u8]> {
+    let place = part.and_then(|part| part.get_mut(offset..)?.get_mut(..len));
+    Ok(place.ok_or(ErrorKind::InvalidData)?)
+}
+
 /// Reads the contents of a piece frame, which have `len` bytes, straight into their part.
 #[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) fn read_piece(
@@ -17,16 +38,12 @@ pub(crate) fn read_piece(
     stream: &mut dyn Read,
     len: usize,
 ) -> io::Result<()> {
-    let mut header = [0; 12];
-    let len = len
-        .checked_sub(header.len())
-        .ok_or(ErrorKind::InvalidData)?;
-    stream.read_exact(&mut header)?;
-    let [a, b, c, d, offset @ ..] = header;
-    let offset = usize::try_from(u64::from_le_bytes(offset)).ok();
-    let part = parts.get_mut(u32::from_le_bytes([a, b, c, d]) as usize);
-    let place = part.and_then(|part| part.get_mut(offset?..)?.get_mut(..len));
-    stream.read_exact(place.ok_or(ErrorKind::InvalidData)?)
+    let (part, offset, len) = read_place(stream, len)?;
+    stream.read_exact(place(
+        parts.get_mut(part).map(|part| &mut **part),
+        offset,
+        len,
+    )?)
 }
 
 /// A value in serde's data model. A struct is the list of its fields.

@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use crate::Error;
 use crate::debug_text::Fields;
+use crate::handle::Handle;
 use crate::prepared::Exports;
 use crate::stand_in::StandIn;
 
@@ -73,6 +74,17 @@ impl Reading {
             stand_in: Some(stand_in),
             ..Self::default()
         }
+    }
+
+    /// Returns this reading for a call of a prepared circuit.
+    pub(crate) fn of(self, exports: &Arc<Exports>) -> Self {
+        let prepared = Some(exports.clone());
+        Self { prepared, ..self }
+    }
+
+    /// Returns the handle of a circuit that has a light set-up.
+    pub(crate) fn handle(&self) -> Option<&Handle> {
+        self.prepared.as_ref()?.handle()
     }
 
     /// Raises the accuracy of the fields that this call gets from now on.

@@ -32,6 +32,11 @@ pub(crate) fn fall_back(error: &Error) {
     warning::once_for("set-up", &warning::without_numbers(&message), &message);
 }
 
+/// Says that the engine's commitment has failed its check.
+pub(crate) fn wrong_commitment() -> Error {
+    Error::rejected("the engine's commitment differs from that of your configuration")
+}
+
 /// Declares the set-up with the signatures of one release, in a module inside that release's `api`.
 ///
 /// `success` turns the engine's result into the output, and `map` changes the value in upstream's output.

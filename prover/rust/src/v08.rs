@@ -17,8 +17,8 @@ mod symbolic;
 
 pub use api::set_up::{ProverData, setup_preprocessed};
 pub use api::{
-    PreparedBatch, PreparedCircuit, Prover, prove, prove_batch, prove_with_preprocessed,
-    set_stand_in,
+    BatchHandle, CircuitHandle, LightSetUp, PreparedBatch, PreparedCircuit, Prover, prove,
+    prove_batch, prove_with_preprocessed, set_stand_in,
 };
 pub use body::check::check;
 

@@ -84,12 +84,12 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	if q.seed != nil {
 		defer clear(q.seed[:])
 	}
-	if (q.action == actionSubmit || q.action == actionCollect) && c.Cluster == nil {
+	if (q.submits() || q.action == actionCollect) && c.Cluster == nil {
 		return 0, nil, fmt.Errorf("%w: this engine was started without the identity of a cluster", errProtocol)
 	}
 	c.report(stageSetUp)
 	switch q.action {
-	case actionSubmit:
+	case actionSubmit, actionSubmitRegistered:
 		answer, err = c.submit(q)
 		return frameJob, answer, err
 	case actionCollect:
@@ -99,6 +99,8 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 		answer, err = convert(q)
 	case actionCommit:
 		err = c.commit(q)
+	case actionCommitLightly:
+		err = c.commitLightly(q)
 	default:
 		if answer, err = c.proveOrCheck(q); err == nil {
 			c.returnTraces()

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"runtime"
 	"slices"
 
@@ -12,13 +13,15 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/stark"
 )
 
 // maxPieceBytes bounds the data in one frame of a commitment.
 const maxPieceBytes = 1 << 20
 
-// errKeyExists ends the building of a key that the cache already has. The client has received its commitment.
-var errKeyExists = errors.New("the key exists")
+// errNoKey ends a set-up that adds no key to the cache. The client has received its commitment.
+var errNoKey = errors.New("the set-up leaves no key")
 
 // commit sends the client the LDEs and the Merkle tree of a definition's preprocessed columns. The resulting key
 // stays in the cache, under the ID that a request for a proof will have once its body contains the commitment.
@@ -36,31 +39,76 @@ func (c *call) commit(q *request) error {
 		d.modes = []int64{0}
 		return d, c.fits(baseBytes + d.key + d.building)
 	}
-	var failed error
-	write := func(part int, offset int64, data []byte) {
-		for piece := range slices.Chunk(data, maxPieceBytes) {
-			if failed == nil {
-				place := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(nil, uint32(part)), uint64(offset))
-				failed = writeFrame(c.socket, framePiece, place, piece)
-			}
-			offset += int64(len(piece))
-		}
-	}
+	out := pieceWriter{socket: c.socket}
 	_, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) {
-		key, commitment, err := s.ExportKey(c.usualKey(s), c.dev, write)
+		key, commitment, err := s.ExportKey(c.usualKey(s), c.dev, out.write)
 		if err != nil {
 			return nil, err
 		}
 		if !c.budget.rename(c.claim, keyID{digest: digestWith(q.body, commitment), values: q.valuesChecksum}) {
 			key.Release()
-			return nil, errKeyExists
+			return nil, errNoKey
 		}
 		return key, nil
 	})
-	if errors.Is(err, errKeyExists) {
+	if errors.Is(err, errNoKey) {
 		err = nil
 	}
-	return cmp.Or(err, failed)
+	return cmp.Or(err, out.failed)
+}
+
+// commitLightly sends the same parts as commit, also for a hiding circuit. It holds one coset at a time, and keeps no key.
+func (c *call) commitLightly(q *request) error {
+	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
+	plan := func(s custom.Circuit) (demand, error) {
+		if !s.LacksCommitment() {
+			return demand{}, fmt.Errorf("%w: a set-up needs a definition that has preprocessed columns and lacks their commitment", errProtocol)
+		}
+		d := keyDemand(q.body, s.KeyMemory(driver.KeyDivided, c.dev.Workers()))
+		d.building += cosetTreeBytes(s)
+		d.modes = []int64{0}
+		return d, c.fits(baseBytes + d.key + d.building)
+	}
+	out := pieceWriter{socket: c.socket}
+	_, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) {
+		return nil, cmp.Or(s.ExportCommitment(c.dev, out.write, func(done, cosets int) error {
+			c.report(stageSetUp + stark.Stage(fmt.Sprintf(": coset %d of %d", done+1, cosets)))
+			return out.failed
+		}), errNoKey)
+	})
+	returnMemory()
+	if errors.Is(err, errNoKey) {
+		err = nil
+	}
+	return cmp.Or(err, out.failed)
+}
+
+// cosetTreeBytes is the memory of all levels of the Merkle tree over one coset.
+func cosetTreeBytes(s custom.Circuit) int64 {
+	logRows := 0
+	for _, t := range s.Tables() {
+		logRows = max(logRows, t.PrepLogHeight)
+	}
+	if s.Scheme().Hides() {
+		logRows++
+	}
+	return 2 * digestBytes << logRows
+}
+
+// pieceWriter sends the parts of a commitment, until its first error.
+type pieceWriter struct {
+	socket io.Writer
+	failed error
+}
+
+func (w *pieceWriter) write(part int, offset int64, data []byte) {
+	for piece := range slices.Chunk(data, maxPieceBytes) {
+		if w.failed == nil {
+			place := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(nil, uint32(part)), uint64(offset))
+			w.failed = writeFrame(w.socket, framePiece, place, piece)
+		}
+		offset += int64(len(piece))
+	}
 }
 
 // digestWith returns the digest that a body has after a commitment has replaced its last field, which is empty.

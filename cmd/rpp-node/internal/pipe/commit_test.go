@@ -39,7 +39,11 @@ func wantedParts(j *job) [][]byte {
 	defer prep.Tree.Release()
 	lde, suite := prep.LDE[0], j.sys.Suite()
 	parts, level := [][]byte{field.Bytes(lde.Values)}, make([]merkle.Digest, lde.Height())
-	suite.HashRows(level, merkle.Rows(lde))
+	rows := []merkle.Rows{merkle.Rows(lde)}
+	if salt := j.sys.Hiding().Salt; salt > 0 {
+		rows = append(rows, merkle.Rows{Width: salt, Values: j.sys.PrepSalts[0]})
+	}
+	suite.HashRows(level, rows...)
 	for {
 		parts = append(parts, must(binary.Append(nil, binary.LittleEndian, level)))
 		if len(level) == 1 {
@@ -92,6 +96,57 @@ func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
 				t.Errorf("the key is compact: %v", compact)
 			}
 		})
+	}
+}
+
+// withSalts returns a hiding job whose preprocessed rows have salts.
+func withSalts(logRows, prepWidth, logBlowup int) *job {
+	const salt = 5
+	j := newJobWithKey(logRows, 3, prepWidth, 0, logBlowup, system.Hiding{RandomCodewords: 4})
+	protocol := j.sys.Protocol()
+	protocol.Hiding.Salt, protocol.Hiding.FoldSalt = salt, salt
+	j.sys = must(system.NewCustom(j.sys.Circuit, j.sys.Ext, j.sys.Hash, j.sys.FRI, protocol))
+	salts := make([]field.Elem, j.sys.PrepSaltElements(0))
+	for i := range salts {
+		salts[i] = field.Elem(i)
+	}
+	j.sys.PrepSalts, j.values = system.Salts{salts}, append(j.values, field.Bytes(salts)...)
+	return j
+}
+
+func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
+	c := start(t)
+	c.version = version11
+	for name, j := range map[string]*job{
+		"one row":       newJob(0, 3, 0),
+		"several turns": newJobWithKey(10, 3, 300, 0, 1, system.Hiding{}),
+		"no salts":      newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4}),
+		"salts":         withSalts(6, 9, 3),
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkParts(t, c.call(j, withoutCommitment(j, actionCommitLightly)), wantedParts(j))
+		})
+	}
+	c.awaitStates()
+	c.server.budget.mu.Lock()
+	defer c.server.budget.mu.Unlock()
+	if n := len(c.server.budget.ledger.keys); n != 0 {
+		t.Errorf("the cache holds %d keys", n)
+	}
+}
+
+func TestLightSetUpNeedsTheMemoryOfOneCoset(t *testing.T) {
+	testenv.Long(t)
+	j := newJobWithKey(12, 3, 32, 0, 6, system.Hiding{}) // the LDE has 32 MiB
+	for limit, want := range map[int64]frameType{24 << 20: frameProof, baseBytes + 1<<20: frameError} {
+		c := startWith(t, limit, 0)
+		c.version = version11
+		if a := c.call(j, withoutCommitment(j, actionCommitLightly)); a.last != want || a.neededValues != (want == frameProof) {
+			t.Errorf("with a limit of %d MiB, the call ends with frame %d: %q", limit>>20, a.last, a.payload)
+		}
+	}
+	if _, err := decodeRequest(withoutCommitment(j, actionCommitLightly), version10); err == nil {
+		t.Error("version 10 has the action")
 	}
 }
 

@@ -114,6 +114,8 @@ const (
 	actionCollect
 	actionConvert
 	actionCommit
+	actionCommitLightly
+	actionSubmitRegistered
 )
 
 // request is the first frame of a call, unless an outline precedes it.
@@ -128,6 +130,14 @@ type request struct {
 	proof           []byte           // to convert
 	valuesChecksum  uint64           // of the preprocessed values, by any function that the client chooses
 }
+
+// submits reports whether the request hands a job to the cluster.
+func (q *request) submits() bool {
+	return q.action == actionSubmit || q.action == actionSubmitRegistered
+}
+
+// commits reports whether the request is a set-up.
+func (q *request) commits() bool { return q.action == actionCommit || q.action == actionCommitLightly }
 
 // cutBytes splits off a field that begins with its length. It reports whether b holds the whole field.
 func cutBytes(b []byte) (field, rest []byte, ok bool) {
@@ -187,6 +197,9 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		}
 		q.valuesChecksum, b = binary.LittleEndian.Uint64(b), b[8:]
 		lastAction = actionCommit
+	}
+	if version >= version11 {
+		lastAction = actionSubmitRegistered
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

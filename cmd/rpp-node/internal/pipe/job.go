@@ -63,7 +63,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 		_, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: fingerprint[:]}))
 		return err
 	})
-	if err != nil && !fault.Is(err, fault.CodeNoCircuit) {
+	if err != nil && (!fault.Is(err, fault.CodeNoCircuit) || circuit.LacksValues()) {
 		return nil, err
 	}
 	traces, unmap, err := c.mapTraces()
@@ -85,15 +85,16 @@ func (c *call) submit(q *request) ([]byte, error) {
 }
 
 // circuit returns the circuit of a definition. If the cache lacks the circuit, it receives the preprocessed values.
-// The circuit keeps these values, because the cluster may drop its registration.
+// The circuit keeps these values, because the cluster may drop its registration. The request for a registered
+// circuit gets a circuit without values instead.
 func (c *call) circuit(q *request) (*caller.Circuit, error) {
 	defer c.giveBack() // a call must not delay other calls while it waits for the cluster
 	plan := func(s custom.Circuit) (demand, error) {
-		size := decodedBytes(q.body) + int64(len(q.body)) + s.ValuesBytes()
+		size := decodedBytes(q.body) + int64(len(q.body)) + q.valuesBytes(s)
 		return demand{key: size, building: size, modes: []int64{0}}, nil
 	}
 	g, err := c.acquireWith(q, plan, func(s custom.Circuit, size int64) (cachedKey, error) {
-		if size != s.ValuesBytes() {
+		if size != q.valuesBytes(s) {
 			return nil, fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", errProtocol, size, s.ValuesBytes())
 		}
 		if c.version < version9 { // Such a crate has not compared the values with their commitment.

@@ -38,7 +38,7 @@ type keyReader func(s custom.Circuit, size int64) (cachedKey, error)
 
 // acquireWith is acquire for a function that reads the values itself.
 func (c *call) acquireWith(q *request, plan func(custom.Circuit) (demand, error), build keyReader) (grant, error) {
-	id := keyID{blake3.Sum256(q.body), q.valuesChecksum, q.action == actionSubmit, c.leanKey}
+	id := keyID{blake3.Sum256(q.body), q.valuesChecksum, q.submits(), q.action == actionSubmitRegistered, c.leanKey}
 	c.claim = &claim{id: id, bytes: int64(len(q.body) + 2*len(q.statement))} // the statement is also held decoded
 	grants := c.budget.join(c.claim)
 	for {
@@ -69,10 +69,10 @@ func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit)
 	if err != nil {
 		return g, err
 	}
-	if s.LacksCommitment() && q.action != actionCommit { // the cache could not tell these values from others
+	if s.LacksCommitment() && !q.commits() { // the cache could not tell these values from others
 		return g, fmt.Errorf("%w: the definition lacks its preprocessed commitment", errProtocol)
 	}
-	size, err := c.askForValues(s)
+	size, err := c.askForValues(q, s)
 	if err != nil {
 		return g, err
 	}
@@ -93,9 +93,17 @@ func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit)
 	return g, err
 }
 
+// valuesBytes is the size of the preprocessed values that the request needs, unless the cache has its key.
+func (q *request) valuesBytes(s custom.Circuit) int64 {
+	if q.action == actionSubmitRegistered {
+		return 0
+	}
+	return s.ValuesBytes()
+}
+
 // askForValues returns the size of the preprocessed values, as soon as the client begins to send them.
-func (c *call) askForValues(s custom.Circuit) (int64, error) {
-	if s.ValuesBytes() == 0 {
+func (c *call) askForValues(q *request, s custom.Circuit) (int64, error) {
+	if q.valuesBytes(s) == 0 {
 		return 0, nil
 	}
 	if err := writeFrame(c.socket, frameNeedValues, nil); err != nil {

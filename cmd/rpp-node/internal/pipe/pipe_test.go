@@ -77,7 +77,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0a" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0b" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -333,7 +333,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version10 + 1}))
+	must(c.control.Write([]byte{version11 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}
@@ -351,7 +351,7 @@ func FuzzRequest(f *testing.F) {
 	// Each version appends its fields, if it has new fields, and all of them may be zero.
 	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8}
 	seed := plain
-	for version := byte(version1); version <= version10; version++ {
+	for version := byte(version1); version <= version11; version++ {
 		seed = slices.Concat(seed, make([]byte, addedBytes[version]))
 		if _, err := decodeRequest(seed, version); err != nil {
 			f.Fatalf("the seed of version %d: %v", version, err)
@@ -359,7 +359,7 @@ func FuzzRequest(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for version := byte(version1); version <= version10; version++ {
+		for version := byte(version1); version <= version11; version++ {
 			q, err := decodeRequest(b, version)
 			if err != nil {
 				continue

@@ -22,7 +22,7 @@ import (
 // deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
 // version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
 // preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
-// Version 10 adds the nodes of a key.
+// Version 10 adds the nodes of a key, and version 11 the light set-up and the job of a registered circuit.
 const (
 	version1  = 1
 	version2  = 2
@@ -34,6 +34,7 @@ const (
 	version8  = 8
 	version9  = 9
 	version10 = 10
+	version11 = 11
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
@@ -78,7 +79,7 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version10)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version11)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()

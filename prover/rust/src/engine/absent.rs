@@ -72,6 +72,17 @@ pub(crate) fn commit(
     absent()
 }
 
+pub(crate) fn commit_lightly(
+    _: Option<&Path>,
+    _: &Encoded,
+    _: usize,
+    _: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+    _: &crate::parts::ReadPiece<'_>,
+    _: &Deadline,
+) -> Result<(), Error> {
+    absent()
+}
+
 pub(crate) fn stop(_: impl FnOnce()) {}
 
 pub(crate) fn check_file_size(_: u64) -> std::io::Result<()> {

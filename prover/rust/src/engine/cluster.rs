@@ -13,6 +13,13 @@ use crate::format::prime::Prime;
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
 use crate::pending::JobId;
+use crate::prepared::Exports;
+
+/// The code of the cluster's error for a circuit that is not registered.
+const NO_CIRCUIT: &str = "C412-no-such-circuit";
+
+/// The words of a worker whose preprocessed values contradict the circuit's commitment.
+const WRONG_VALUES: &str = "do not match the preprocessed commitment";
 
 /// Returns the cluster's proof, which is not yet verified, and the export of the call.
 pub(crate) fn prove_in_cluster(
@@ -22,8 +29,19 @@ pub(crate) fn prove_in_cluster(
     threads: usize,
     deadline: &Deadline,
 ) -> Result<(Vec<u8>, Encoded), Error> {
+    let prepared = call.reading().prepared.as_deref();
+    let trusted = prepared.filter(|prepared| prepared.is_registered());
     let (job, encoded) = submit(identity, call, outline, threads, deadline)?;
-    match collect(identity, &job, deadline) {
+    let mut answer = collect(identity, &job, deadline);
+    if let (Some(prepared), Err(Error::Unsatisfied { reason, .. })) = (trusted, &answer)
+        && reason.contains(WRONG_VALUES)
+    {
+        // Someone has registered the circuit with damaged values. A request with the right values replaces them.
+        prepared.set_registered(false);
+        let (job, _) = submit(identity, call, outline, threads, deadline)?;
+        answer = collect(identity, &job, deadline);
+    }
+    match answer {
         // The cluster names a table, but several tables can have the same name.
         Err(vague @ Error::Unsatisfied { table: None, .. }) => {
             match ask_about(None, Action::Check, call, outline, threads, deadline) {
@@ -120,11 +138,19 @@ fn ask_about(
     let engine = running(identity, deadline)?;
     exchange::check_conversion(&engine, call.converts())?;
     exchange::check_scheme(&engine, &outline.parameters)?;
+    let prepared = call.reading().prepared.as_deref();
+    let is_registered = prepared.is_some_and(Exports::is_registered);
+    let omits_values = is_registered
+        && matches!(action, Action::Submit)
+        && outline.preprocessed_shapes().next().is_some()
+        && engine.version() >= exchange::LIGHT_VERSION;
     drop(engine);
     let traces = Traces::new(outline.parameters.prime, &outline.shapes);
     let checked_export = || {
         let encoded = export(call, outline)?;
-        check_committed(call, outline)?;
+        if !is_registered && call.reading().handle().is_none() {
+            check_committed(call, outline)?;
+        }
         Ok(encoded)
     };
     let transfer = Transfer::new(&traces, threads)?;
@@ -143,7 +169,18 @@ fn ask_about(
         deadline,
     };
     let values = || preprocessed_values(call, outline);
-    Ok((ask(identity, &request, memory, &values)?, encoded))
+    if omits_values && let Ok(memory) = memory.try_clone() {
+        let action = Action::SubmitRegistered;
+        match ask(identity, &Request { action, ..request }, memory, &values) {
+            Err(Error::Refused { reason, .. }) if reason.contains(NO_CIRCUIT) => {}
+            answer => return Ok((answer?, encoded)),
+        }
+    }
+    let answer = ask(identity, &request, memory, &values)?;
+    if let Some(prepared) = prepared {
+        prepared.set_registered(true);
+    }
+    Ok((answer, encoded))
 }
 
 /// Makes a request, and repeats it once if the engine had died while it was idle.

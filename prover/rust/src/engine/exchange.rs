@@ -11,8 +11,9 @@ use crate::call::Call;
 use crate::format::definition::{Encoded, Outline};
 use crate::format::prime::Prime;
 use crate::format::scheme::Parameters;
-use crate::format::{Put, as_bytes};
+use crate::format::{Cursor, Put, as_bytes};
 use crate::limits::Deadline;
+use crate::parts::ReadPiece;
 use crate::pending::JobId;
 use crate::{Error, warning};
 
@@ -62,6 +63,9 @@ pub(super) const SET_UP_VERSION: u8 = 9;
 /// From this version of the protocol on, an outline can precede a request.
 pub(super) const OUTLINE_VERSION: u8 = 9;
 
+/// From this version of the protocol on, the engine has the light set-up, and submits a job without the preprocessed values.
+pub(super) const LIGHT_VERSION: u8 = 11;
+
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
 #[derive(Clone, Copy)]
@@ -72,10 +76,9 @@ pub(super) enum Action {
     Collect = 3,
     Convert = 4,
     Commit = 5,
+    CommitLightly = 6,
+    SubmitRegistered = 7,
 }
-
-/// Reads the contents of a piece frame, which have the given length.
-type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
 
 /// Returns the level of the preprocessed Merkle tree at the given distance from the root.
 type ReadNodes<'a> = dyn Fn(usize) -> Option<Vec<u32>> + 'a;
@@ -142,7 +145,28 @@ pub(super) fn check_cap(
     }
 }
 
-impl Request<'_> {
+impl<'a> Request<'a> {
+    /// Returns the request for a set-up.
+    pub(super) fn for_pieces(
+        action: Action,
+        threads: usize,
+        encoded: &'a Encoded,
+        pieces: &'a ReadPiece<'a>,
+        deadline: &'a Deadline,
+    ) -> Self {
+        Self {
+            action,
+            threads,
+            encoded,
+            seed: None,
+            job: None,
+            proof: &[],
+            pieces: Some(pieces),
+            nodes: None,
+            deadline,
+        }
+    }
+
     fn encode(&self, version: u8, memory: &Memory<'_>) -> Result<Vec<u8>, Error> {
         let mut frame = Vec::new();
         frame.word(self.action as u32);
@@ -166,7 +190,7 @@ impl Request<'_> {
             frame.word(u32::from(matches!(memory, Memory::Deferred(_))));
         }
         let (left_ms, priority, max_workers) = match self.action {
-            Action::Submit => self.deadline.urgency(),
+            Action::Submit | Action::SubmitRegistered => self.deadline.urgency(),
             _ => (0, 0, 0),
         };
         if version >= URGENCY_VERSION {
@@ -329,24 +353,15 @@ fn read_frame(mut stream: impl Read, pieces: Option<&ReadPiece<'_>>) -> io::Resu
     Ok((kind, contents))
 }
 
-/// The unread part of an error frame.
-struct Cursor<'a>(&'a [u8]);
-
+/// The fields of an error frame.
 impl Cursor<'_> {
-    fn word(&mut self) -> Option<u32> {
-        let (word, rest) = self.0.split_first_chunk()?;
-        self.0 = rest;
-        Some(u32::from_le_bytes(*word))
-    }
-
     fn position(&mut self) -> Option<Option<usize>> {
         self.word()
             .map(|word| (word != u32::MAX).then_some(word as usize))
     }
 
     fn string(&mut self) -> Option<String> {
-        let len = self.word()? as usize;
-        Some(String::from_utf8_lossy(self.0.split_off(..len)?).into_owned())
+        Some(String::from_utf8_lossy(self.bytes()?).into_owned())
     }
 }
 

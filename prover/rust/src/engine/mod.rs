@@ -18,6 +18,7 @@ mod supervisor;
 mod transfer;
 
 use std::cell::RefCell;
+use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
 pub(crate) use cluster::{collect, convert, prove_in_cluster, submit};
@@ -31,7 +32,7 @@ use crate::call::{Call, export, guarded, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
-use crate::parts::read_piece;
+use crate::parts::{ReadPiece, read_piece};
 use crate::replay::Replay;
 
 /// Small traces are not worth a round trip, and a descriptor for as long as their call waits.
@@ -166,18 +167,28 @@ pub(crate) fn commit(
         ));
     }
     let _in_flight = InFlight::begin();
-    let request = Request {
-        action: Action::Commit,
-        threads,
-        encoded,
-        seed: None,
-        job: None,
-        proof: &[],
-        pieces: Some(&|stream, len| read_piece(&mut parts.borrow_mut(), stream, len)),
-        nodes: None,
-        deadline,
-    };
+    let pieces: &ReadPiece<'_> = &|stream, len| read_piece(&mut parts.borrow_mut(), stream, len);
+    let request = Request::for_pieces(Action::Commit, threads, encoded, pieces, deadline);
     cluster::ask_without_traces(None, &request, values).map(drop)
+}
+
+/// Is like `commit`, but the engine holds one coset at a time. The engine of an identity works on this machine too.
+pub(crate) fn commit_lightly(
+    identity: Option<&Path>,
+    encoded: &Encoded,
+    threads: usize,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+    pieces: &ReadPiece<'_>,
+    deadline: &Deadline,
+) -> Result<(), Error> {
+    if running(identity, deadline)?.version() < exchange::LIGHT_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for a light set-up, which needs version 11 of the protocol",
+        ));
+    }
+    let _in_flight = InFlight::begin();
+    let request = Request::for_pieces(Action::CommitLightly, threads, encoded, pieces, deadline);
+    cluster::ask_without_traces(identity, &request, values).map(drop)
 }
 
 /// Draws the secret from which the engine derives the masks of one hiding proof.

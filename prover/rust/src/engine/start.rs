@@ -15,7 +15,7 @@ use super::{host, socket};
 use crate::{Error, warning};
 
 /// The highest version of the protocol that this crate speaks. It speaks all earlier ones too.
-const VERSION: u8 = 10;
+const VERSION: u8 = 11;
 
 /// Calls wait this long for the greeting. An engine that takes longer still serves later calls.
 const SLOW_START: Duration = Duration::from_secs(10);

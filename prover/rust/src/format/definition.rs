@@ -32,10 +32,7 @@ impl<'a> Outline<'a> {
 
     /// Returns the positions of the tables whose extension has fewer rows than the Merkle cap has digests.
     pub(crate) fn tables_below_cap(&self, cap_height: u32) -> impl Iterator<Item = usize> {
-        let parameters = &self.parameters;
-        let log_cosets = parameters
-            .log_blowup
-            .saturating_add(parameters.log_masking());
+        let log_cosets = self.parameters.log_cosets();
         let tallest = self.shapes.iter().map(|shape| shape.log_height).max();
         let least = cap_height
             .saturating_sub(log_cosets)

@@ -3,6 +3,7 @@
 
 pub(crate) mod definition;
 pub(crate) mod graph;
+pub(crate) mod handle;
 pub(crate) mod prime;
 pub(crate) mod scheme;
 pub(crate) mod traces;
@@ -48,6 +49,31 @@ impl Put for Vec<u8> {
     fn bytes(&mut self, bytes: &[u8]) {
         self.size(bytes.len());
         self.extend_from_slice(bytes);
+    }
+}
+
+/// The unread part of a file or a frame.
+pub(crate) struct Cursor<'a>(pub &'a [u8]);
+
+impl<'a> Cursor<'a> {
+    fn take<const N: usize>(&mut self) -> Option<[u8; N]> {
+        self.0.split_off(..N)?.try_into().ok()
+    }
+
+    /// Reads a `u32`.
+    pub(crate) fn word(&mut self) -> Option<u32> {
+        self.take().map(u32::from_le_bytes)
+    }
+
+    /// Reads a `u64`.
+    pub(crate) fn long(&mut self) -> Option<u64> {
+        self.take().map(u64::from_le_bytes)
+    }
+
+    /// Reads a `bytes` or a `string`.
+    pub(crate) fn bytes(&mut self) -> Option<&'a [u8]> {
+        let len = self.word()? as usize;
+        self.0.split_off(..len)
     }
 }
 

@@ -23,6 +23,11 @@ impl Prime {
         }
     }
 
+    /// Returns the logarithm of the size of the largest domain.
+    pub(crate) const fn two_adicity(self) -> u32 {
+        (self as u64 - 1).trailing_zeros()
+    }
+
     /// Converts integers to the words of the elements that they stand for.
     pub(crate) fn encode(self, values: &[u64]) -> Vec<u32> {
         let modulus = self as u64;

@@ -105,6 +105,11 @@ impl Parameters {
         self.hiding.is_some().into()
     }
 
+    /// Returns the logarithm of the number of committed rows for each row of a table.
+    pub(crate) fn log_cosets(&self) -> u32 {
+        self.log_blowup.saturating_add(self.log_masking())
+    }
+
     /// Returns the number of salt elements in each leaf.
     pub(crate) fn salt(&self) -> u32 {
         self.hiding.map_or(0, |hiding| hiding.salt)

@@ -62,3 +62,8 @@ pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
 pub(super) fn committed<T>(output: T) -> Option<T> {
     Some(output)
 }
+
+/// Returns the result of upstream's prover, which cannot fail.
+fn proved<P>(output: P) -> Result<P, Error> {
+    Ok(output)
+}

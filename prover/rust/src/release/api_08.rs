@@ -91,3 +91,8 @@ pub(super) const fn hides<SC: StarkGenericConfig>() -> bool {
 pub(super) fn committed<T, E>(output: Result<T, E>) -> Option<T> {
     output.ok()
 }
+
+/// Returns the result of upstream's prover, with this crate's type of error.
+fn proved<P>(output: Result<P, impl std::fmt::Debug>) -> Result<P, Error> {
+    output.map_err(|error| Error::invalid(format!("Plonky3's prover has failed: {error:?}")))
+}

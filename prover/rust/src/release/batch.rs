@@ -14,6 +14,7 @@ use super::{CAN_DEADLOCK, config, copies, p3, preprocessed};
 use crate::call::{Call, guarded};
 use crate::deadlock::Risk;
 use crate::erased::Erased;
+use crate::fallback::Fallback;
 use crate::format::definition::{Outline, Table};
 use crate::format::scheme::{Hashing, Kind};
 use crate::masking::Masking;
@@ -41,8 +42,28 @@ impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
             .unzip()
     }
 
+    /// Runs upstream's prover after a fallback, on one thread if it could otherwise deadlock.
+    ///
+    /// # Safety
+    ///
+    /// Everything that `prove` uses, apart from this call's configuration, must be `Sync`.
+    pub(crate) unsafe fn run_upstream<T>(
+        &self,
+        fallback: &Fallback,
+        prove: impl FnOnce() -> T,
+    ) -> T {
+        let risk = self.deadlock_risk().zip(fallback.error.as_deref());
+        if risk.is_some_and(|(risk, error)| risk.needs_one_thread(error)) {
+            // SAFETY: Inside a pool, this branch needs a configuration of upstream's own types, which are
+            // `Sync` and give a proof that is `Send`. The caller vouches for the other arguments.
+            unsafe { one_thread::run(prove) }
+        } else {
+            prove()
+        }
+    }
+
     /// Returns the risk that upstream's prover deadlocks in this call, if there is one.
-    pub(crate) fn deadlock_risk(&self) -> Option<Risk> {
+    fn deadlock_risk(&self) -> Option<Risk> {
         let locks = CAN_DEADLOCK && self.config.is_zk() != 0;
         if !locks || config::pool_size()? == 1 {
             return None;
@@ -62,9 +83,12 @@ impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
         if tables == 0 {
             return Err(Error::invalid("the batch has no tables"));
         }
-        let preprocessed_fits = common.preprocessed.as_ref().is_none_or(|global| {
-            global.instances.len() == tables && prover_only.preprocessed_prover_data.is_some()
-        });
+        let has_key =
+            prover_only.preprocessed_prover_data.is_some() || self.reading.handle().is_some();
+        let preprocessed_fits = common
+            .preprocessed
+            .as_ref()
+            .is_none_or(|global| global.instances.len() == tables && has_key);
         if common.lookups.len() != tables || !preprocessed_fits {
             return Err(Error::invalid(
                 "the prover's data does not belong to this batch",

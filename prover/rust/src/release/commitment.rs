@@ -33,6 +33,7 @@ use crate::erased::{Erased, Type, cast};
 use crate::format::prime::Prime;
 use crate::format::scheme::{Permutation, Suite};
 use crate::parts::DIGEST_BYTES;
+use crate::set_up::wrong_commitment;
 
 /// The caller's PCS hashes so many leaves again.
 const SAMPLED_LEAVES: usize = if cfg!(test) { 16 } else { 4096 };
@@ -44,7 +45,7 @@ const BLOCK_ROWS: usize = if cfg!(test) { 16 } else { 1 << 16 };
 const TASK_NODES: usize = if cfg!(test) { 8 } else { 256 };
 const TASK_CELLS: usize = 1 << 16;
 
-type Commitment<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
+pub(super) type Commitment<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
     <SC as StarkGenericConfig>::Challenge,
     <SC as StarkGenericConfig>::Challenger,
 >>::Commitment;
@@ -90,11 +91,36 @@ impl Layout<'_> {
 
     /// Returns the extension of one column, in the order of the committed rows.
     fn extend<F: TwoAdicField + Ord>(self, column: Vec<F>) -> Vec<F> {
-        let dft = Radix2DFTSmallBatch::default();
-        let column = RowMajorMatrix::new_col(column);
-        let extension = dft.coset_lde_batch(column, self.log_blowup, F::GENERATOR);
-        extension.bit_reverse_rows().to_row_major_matrix().values
+        extend(
+            RowMajorMatrix::new_col(column),
+            self.log_blowup,
+            F::GENERATOR,
+        )
+        .values
     }
+}
+
+/// Returns the extension of a matrix to a coset, in the order of the committed rows.
+pub(super) fn extend<F: TwoAdicField + Ord>(
+    matrix: RowMajorMatrix<F>,
+    log_blowup: usize,
+    shift: F,
+) -> RowMajorMatrix<F> {
+    let extension = Radix2DFTSmallBatch::default().coset_lde_batch(matrix, log_blowup, shift);
+    extension.bit_reverse_rows().to_row_major_matrix()
+}
+
+/// Returns numbers that the engine cannot know.
+pub(super) fn random_numbers() -> impl Iterator<Item = u64> {
+    let state = RandomState::new();
+    (0u64..).map(move |i| state.hash_one(i))
+}
+
+/// Returns the leaves that are hashed again, in ascending order. If there are so many, it returns at least `least` leaves.
+pub(super) fn sample_leaves(leaves: usize, least: usize) -> Vec<usize> {
+    let stride = leaves.div_ceil(SAMPLED_LEAVES.max(least));
+    let sample = (0..leaves).step_by(stride).zip(random_numbers());
+    Vec::from_iter(sample.map(|(first, number)| first + number as usize % stride))
 }
 
 /// Returns the function for a configuration, if its prover's data is a plain binary Merkle tree.
@@ -150,7 +176,7 @@ where
     fill(&mut parts.collect::<Result<Vec<_>, _>>()?)?;
 
     let tree = tracing::info_span!("decode")
-        .in_scope(|| assemble::<F, W, DIGEST>(matrices, levels))
+        .in_scope(|| assemble::<F, W, _, DIGEST>(matrices, levels))
         .map_err(|error| {
             Error::rejected(format!(
                 "the engine's commitment cannot be decoded: {error}"
@@ -159,9 +185,7 @@ where
     let is_right = tracing::info_span!("verify")
         .in_scope(|| guarded(|| check(config, layout, values, &tree)) == Ok(Some(())));
     let result = is_right.then(|| cast(layout.cap(&tree)).zip(cast(tree)));
-    result.flatten().ok_or_else(|| {
-        Error::rejected("the engine's commitment differs from that of your configuration")
-    })
+    result.flatten().ok_or_else(wrong_commitment)
 }
 
 /// Returns `None` if the tree is not the caller's commitment to these values.
@@ -179,8 +203,7 @@ where
     Trees<F, W, DIGEST>: Mmcs<F, ProverData<RowMajorMatrix<F>> = Tree<F, W, DIGEST>>,
 {
     let (pcs, trees) = (config.pcs(), Trees::<F, W, DIGEST>::new(NoHash, NoHash, 0));
-    let state = RandomState::new();
-    let mut random = (0u64..).map(|i| state.hash_one(i));
+    let mut random = random_numbers();
 
     // The caller's PCS must extend a column in the way that the next step assumes.
     let line = RowMajorMatrix::new_col(vec![Val::<SC>::ONE, Val::<SC>::TWO]);
@@ -213,9 +236,7 @@ where
 
     let mut children = leaves_of(tree);
     let height = children.roots().len();
-    let stride = height.div_ceil(SAMPLED_LEAVES.max(blowup));
-    let sample = (0..height).step_by(stride).zip(random);
-    let sample = Vec::from_iter(sample.map(|(first, number)| first + number as usize % stride));
+    let sample = sample_leaves(height, blowup);
     let (cap, trial) = commit_rows(height, &sample)?;
     let trial: &Tree<F, W, DIGEST> = Erased::new(&trial).downcast()?;
     let cap: &MerkleCap<F, [W; DIGEST]> = Erased::new(&cap).downcast()?;
@@ -226,7 +247,7 @@ where
     // The rebuilt function must be that of the caller's PCS.
     let compress = <[W; DIGEST]>::compression(layout.suite, layout.node_constants)?;
     if trial.num_layers() > 1 {
-        are_parents(&compress, trial.cap(0).roots(), trial.cap(1).roots(), &[]).then_some(())?;
+        (parents(&compress, trial.cap(1).roots(), &[]) == trial.cap(0).roots()).then_some(())?;
     }
 
     for level in (0..tree.num_layers() - 1).rev() {
@@ -238,33 +259,28 @@ where
                 entering.extend_from_slice(leaves_of(Erased::new(&block).downcast()?).roots());
             }
         }
-        let parents = tree.cap(level);
-        are_parents(&compress, parents.roots(), children.roots(), &entering).then_some(())?;
-        children = parents;
+        let nodes = tree.cap(level);
+        (parents(&compress, children.roots(), &entering) == nodes.roots()).then_some(())?;
+        children = nodes;
     }
     Some(())
 }
 
-/// Checks one level of a tree. `entering` has the digests of the rows that enter the tree there, if any.
-fn are_parents<D: Digest>(
-    compress: &Compress<D>,
-    parents: &[D],
-    children: &[D],
-    entering: &[D],
-) -> bool {
+/// Returns the next level of a tree. `entering` has the digests of the rows that enter the tree there, if any.
+pub(super) fn parents<D: Digest>(compress: &Compress<D>, children: &[D], entering: &[D]) -> Vec<D> {
     let (pairs, _) = children.as_chunks();
+    let mut parents = children[..pairs.len()].to_vec();
+    let tasks = parents.par_chunks_mut(TASK_NODES).enumerate();
+    tasks.for_each(|(task, parents)| {
+        let first = task * TASK_NODES;
+        let mut nodes = compress(&pairs[first..][..parents.len()]);
+        if !entering.is_empty() {
+            let pairs = nodes.iter().zip(&entering[first..]);
+            nodes = compress(&Vec::from_iter(pairs.map(|(&node, &row)| [node, row])));
+        }
+        parents.copy_from_slice(&nodes);
+    });
     parents
-        .par_chunks(TASK_NODES)
-        .enumerate()
-        .all(|(task, parents)| {
-            let first = task * TASK_NODES;
-            let mut nodes = compress(&pairs[first..][..parents.len()]);
-            if !entering.is_empty() {
-                let pairs = nodes.iter().zip(&entering[first..]);
-                nodes = compress(&Vec::from_iter(pairs.map(|(&node, &row)| [node, row])));
-            }
-            nodes == parents
-        })
 }
 
 /// Copies some rows of a matrix.
@@ -277,7 +293,7 @@ fn select<F: Field>(matrix: &RowMajorMatrix<F>, rows: &[usize]) -> RowMajorMatri
 }
 
 /// Returns the weighted sum of a matrix's columns.
-fn combine<F: Field>(matrix: &RowMajorMatrix<F>, weights: &[F]) -> Vec<F> {
+pub(super) fn combine<F: Field>(matrix: &RowMajorMatrix<F>, weights: &[F]) -> Vec<F> {
     let (packed_weights, last_weights) = F::Packing::pack_slice_with_suffix(weights);
     let combine = |row: &[F]| {
         let (packed, last) = F::Packing::pack_slice_with_suffix(row);

@@ -181,7 +181,14 @@ fn copy_level<F: Field, W: Packable, M: Matrix<F>, const DIGEST: usize>(
     depth: usize,
 ) -> Option<Copies> {
     let level = (depth < tree.num_layers()).then(|| tree.cap(depth))?;
-    let any: &dyn Any = &level;
+    Some(vec![RowMajorMatrix::new_col(cap_words(&level)?)])
+}
+
+/// Returns the words of a level's digests, as the engine has them.
+pub(super) fn cap_words<F: Field, W: Packable, const DIGEST: usize>(
+    level: &MerkleCap<F, [W; DIGEST]>,
+) -> Option<Vec<u32>> {
+    let any: &dyn Any = level;
     let words = if let Some(level) = any.downcast_ref::<MerkleCap<F, [u64; 4]>>() {
         let halves = |&lane: &u64| [lane as u32, (lane >> 32) as u32];
         level
@@ -196,7 +203,7 @@ fn copy_level<F: Field, W: Packable, M: Matrix<F>, const DIGEST: usize>(
     } else {
         words(level.roots().as_flattened()).ok()?
     };
-    Some(vec![RowMajorMatrix::new_col(words)])
+    Some(words)
 }
 
 /// Meets the bounds on the hashes of Merkle trees with any type of digest.

@@ -1,5 +1,7 @@
 //! The prover's data of a hiding commitment up to Plonky3 0.7, which is the Merkle tree itself.
 
+use std::any::Any;
+
 use p3::field::Field;
 
 use super::body::copies::{Copier, Copies, Part, Salted};
@@ -14,4 +16,13 @@ where
     T: Copier<F, ProverData<Salted<F>>: 'static>,
 {
     trees.copy(data.downcast::<T::ProverData<Salted<F>>>()?, part)
+}
+
+/// Returns the prover's data of preprocessed columns that have this tree.
+pub(super) fn wrap<F: Field, T: Copier<F>>(
+    _: T,
+    tree: Box<dyn Any>,
+    _: &Parameters,
+) -> Option<Box<dyn Any>> {
+    Some(tree)
 }

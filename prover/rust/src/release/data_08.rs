@@ -2,8 +2,10 @@
 //!
 //! The data's Merkle tree is private, and its `Debug` text contains the whole low-degree extension.
 //! But `HidingFriPcs` passes the tree to its MMCS when it looks up a committed matrix. This module
-//! builds a PCS over an MMCS that copies a part of the tree at that moment.
+//! builds a PCS over an MMCS that copies a part of the tree at that moment. To build such data,
+//! the same MMCS answers a commitment with a finished tree.
 
+use std::any::Any;
 use std::cell::Cell;
 
 use p3::challenger::{HashChallenger, SerializingChallenger64};
@@ -13,6 +15,7 @@ use p3::field::coset::TwoAdicMultiplicativeCoset;
 use p3::field::{Field, PrimeField64, TwoAdicField};
 use p3::fri::{FriParameters, HidingFriPcs, HidingFriPcsProverData};
 use p3::keccak::Keccak256Hash;
+use p3::matrix::dense::RowMajorMatrix;
 use p3::matrix::{Dimensions, Matrix};
 use rand::SeedableRng;
 use rand::distr::{Distribution, StandardUniform};
@@ -20,7 +23,7 @@ use rand::rngs::StdRng;
 
 use super::body::copies::{Copier, Copies, Part, Salted, not_needed};
 use super::p3;
-use crate::erased::Erased;
+use crate::erased::{Erased, unbox};
 use crate::format::scheme::Parameters;
 
 type AnyChallenger<F> = SerializingChallenger64<F, HashChallenger<u8, Keccak256Hash, 32>>;
@@ -43,12 +46,9 @@ where
         trees,
         part,
         copies,
+        finished: &Cell::new(None),
     };
-    let mut fri = FriParameters::new_testing(collector.clone(), 0);
-    fri.log_blowup = parameters.log_blowup as usize;
-    let codewords = parameters.hiding?.random_codewords as usize;
-    let unused = StdRng::from_seed([0; 32]);
-    let pcs = HidingFriPcs::<F, _, _, _, _>::new(NaiveDft, collector, fri, codewords, unused);
+    let pcs = collector.into_pcs::<F>(parameters)?;
     // The evaluations on this domain are the first committed row, so nothing is computed.
     let domain = TwoAdicMultiplicativeCoset::new(F::GENERATOR, 0)?;
     UnivariateStarkPcs::<F, AnyChallenger<F>>::get_evaluations_on_domain_no_random(
@@ -57,12 +57,54 @@ where
     copies.take()
 }
 
-/// An MMCS whose prover's data is that of hiding trees. It can only look up matrices.
+/// Returns the prover's data of preprocessed columns that have this tree, whose digests are those of the plain trees.
+pub(super) fn wrap<F, T>(
+    trees: T,
+    tree: Box<dyn Any>,
+    parameters: &Parameters,
+) -> Option<Box<dyn Any>>
+where
+    F: TwoAdicField + PrimeField64,
+    StandardUniform: Distribution<F>,
+    T: Copier<F, ProverData<Salted<F>>: 'static>,
+{
+    /// The PCS refuses a shorter column for its queries.
+    const LOG_ROWS: usize = 3;
+    let collector = Collector {
+        trees,
+        part: Part::Salts,
+        copies: &Cell::new(None),
+        finished: &Cell::new(Some(tree)),
+    };
+    let pcs = collector.into_pcs::<F>(parameters)?;
+    let domain = TwoAdicMultiplicativeCoset::new(F::ONE, LOG_ROWS + 1)?;
+    let ignored = [(domain, RowMajorMatrix::new_col(F::zero_vec(1 << LOG_ROWS)))];
+    let (_, data) =
+        UnivariateStarkPcs::<F, AnyChallenger<F>>::commit_preprocessing(&pcs, ignored).ok()?;
+    let data: HidingFriPcsProverData<T::ProverData<Salted<F>>> = data;
+    Some(Box::new(data))
+}
+
+/// An MMCS whose prover's data is that of hiding trees. It can only look up matrices, and hand out one finished tree.
 #[derive(Clone)]
 struct Collector<'a, T> {
     trees: T,
     part: Part,
     copies: &'a Cell<Option<Copies>>,
+    finished: &'a Cell<Option<Box<dyn Any>>>,
+}
+
+impl<T: Clone> Collector<'_, T> {
+    fn into_pcs<F>(
+        self,
+        parameters: &Parameters,
+    ) -> Option<HidingFriPcs<F, NaiveDft, Self, Self, StdRng>> {
+        let mut fri = FriParameters::new_testing(self.clone(), 0);
+        (fri.log_blowup, fri.num_queries) = (parameters.log_blowup as usize, 1);
+        let codewords = parameters.hiding?.random_codewords as usize;
+        let unused = StdRng::from_seed([0; 32]);
+        Some(HidingFriPcs::new(NaiveDft, self, fri, codewords, unused))
+    }
 }
 
 impl<F: Field, T: Copier<F>> Mmcs<F> for Collector<'_, T> {
@@ -79,7 +121,8 @@ impl<F: Field, T: Copier<F>> Mmcs<F> for Collector<'_, T> {
     }
 
     fn commit<M: Matrix<F>>(&self, _: Vec<M>) -> (F, Self::ProverData<M>) {
-        not_needed()
+        let tree = self.finished.take().and_then(unbox);
+        (F::ZERO, tree.unwrap_or_else(|| not_needed()))
     }
 
     fn open_batch<M: Matrix<F>>(&self, _: usize, _: &Self::ProverData<M>) -> BatchOpening<F, Self> {
@@ -123,7 +166,6 @@ mod tests {
     use p3::commit::{ExtensionMmcs, Pcs};
     use p3::field::PrimeCharacteristicRing;
     use p3::field::extension::BinomialExtensionField;
-    use p3::matrix::dense::RowMajorMatrix;
     use p3::merkle_tree::{MerkleTree, MerkleTreeHidingMmcs};
     use p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
     use p3::uni_stark::{StarkConfig, StarkGenericConfig, Val};

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use p3::baby_bear::BabyBear;
+use p3::field::Field;
 use p3::field::extension::{
     BinomialExtensionField, CubicTrinomialExtensionField, QuinticTrinomialExtensionField,
 };
@@ -86,6 +87,15 @@ pub(super) fn are_reduced<F>(values: &[F]) -> bool {
 /// Returns the words of field elements as the files hold them.
 pub(super) fn words<F>(values: &[F]) -> Result<Vec<u32>, Error> {
     Ok(reduced(prime(Type::of::<F>())?, in_memory(values)?))
+}
+
+/// Returns the elements that have these words, which are as the files hold them. The field must be supported.
+pub(super) fn elements<F: Field>(words: &[u32]) -> Vec<F> {
+    let mut elements = F::zero_vec(size_of_val(words) / size_of::<F>());
+    if let Ok(bytes) = bytes_mut(&mut elements) {
+        bytes.copy_from_slice(as_bytes(words));
+    }
+    elements
 }
 
 fn reduced(prime: Prime, words: &[u32]) -> Vec<u32> {

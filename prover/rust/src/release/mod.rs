@@ -4,6 +4,7 @@
 //! release's crates, `api` has its signatures and its particular facts, `data` knows the prover's
 //! data of its hiding commitments, and `symbolic` knows how it describes an AIR.
 
+mod audit;
 pub(super) mod batch;
 mod bowers;
 pub(super) mod check;
@@ -16,11 +17,14 @@ mod fields;
 mod hiding;
 mod known;
 mod lengths;
+pub(super) mod light;
+pub(super) mod light_commit;
 pub(super) mod like;
 mod nodes;
 mod pcs;
 mod preprocessed;
 mod printable;
+mod rebuilt;
 pub(super) mod set_up;
 mod table;
 mod tree;

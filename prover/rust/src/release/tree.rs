@@ -17,7 +17,7 @@ use super::{bowers, p3};
 use crate::parts::Value;
 
 pub(super) type Tree<F, W, const DIGEST: usize> = MerkleTree<F, W, RowMajorMatrix<F>, 2, DIGEST>;
-type Twin<F, W, const DIGEST: usize> = MerkleTree<F, W, Moved<RowMajorMatrix<F>>, 2, DIGEST>;
+type Twin<F, W, M, const DIGEST: usize> = MerkleTree<F, W, Moved<M>, 2, DIGEST>;
 
 thread_local! {
     /// The matrices of the tree that this thread decodes, with the next matrix at the end.
@@ -41,14 +41,16 @@ impl<'de, T: 'static> Deserialize<'de> for Moved<T> {
 }
 
 /// Returns the tree whose levels, from the leaves to the root, have these bytes.
-pub(super) fn assemble<F: 'static, W, const DIGEST: usize>(
-    matrices: Vec<RowMajorMatrix<F>>,
+pub(super) fn assemble<F, W, M: 'static, const DIGEST: usize>(
+    matrices: Vec<M>,
     levels: Vec<Vec<u8>>,
-) -> Result<Tree<F, W, DIGEST>, Malformed>
+) -> Result<MerkleTree<F, W, M, 2, DIGEST>, Malformed>
 where
     [W; DIGEST]: DeserializeOwned,
 {
-    if !bowers::READABLE || !bowers::same_size::<Tree<F, W, DIGEST>, Twin<F, W, DIGEST>>() {
+    if !bowers::READABLE
+        || !bowers::same_size::<MerkleTree<F, W, M, 2, DIGEST>, Twin<F, W, M, DIGEST>>()
+    {
         return Err(Malformed::custom("this build reorders struct fields"));
     }
     let places = Value::List(matrices.iter().map(|_| Value::Unit).collect());
@@ -61,8 +63,12 @@ where
             .map(|matrix| Box::new(matrix) as _)
             .collect(),
     );
-    let twin =
-        Twin::<F, W, DIGEST>::deserialize(Value::List(vec![places, levels, arities, Value::Unit]));
+    let twin = Twin::<F, W, M, DIGEST>::deserialize(Value::List(vec![
+        places,
+        levels,
+        arities,
+        Value::Unit,
+    ]));
     WAITING.take();
     // SAFETY: The two types differ only in a transparent wrapper, and the checks above have passed.
     // The twin is not dropped.

@@ -13,7 +13,7 @@ use p3::uni_stark::{
 
 use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Constraints, Trace, encode_commitment};
-use super::{config, copies, p3, preprocessed};
+use super::{config, copies, light, p3, preprocessed};
 use crate::Error;
 use crate::call::Call;
 use crate::erased::Erased;
@@ -35,6 +35,9 @@ pub(crate) struct Uni<'a, SC: StarkGenericConfig, A> {
 
 impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
     pub(crate) fn verifier_key(&self) -> Option<PreprocessedVerifierKey<SC>> {
+        if let Some(handle) = self.reading.handle() {
+            return light::verifier_key(handle);
+        }
         self.preprocessed.map(|data| PreprocessedVerifierKey {
             width: data.width,
             degree_bits: data.degree_bits,
@@ -48,7 +51,7 @@ impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
             air: self.air,
             trace: Trace::of(self.trace),
             public_values: self.public_values,
-            preprocessed: self.preprocessed.map(|data| (data.width, data.degree_bits)),
+            preprocessed: self.verifier_key().map(|key| (key.width, key.degree_bits)),
             lookups: &[],
         }
     }
@@ -71,7 +74,10 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
 
     fn commitment(&self) -> Result<Vec<u8>, Error> {
         let parameters = || config::parameters(self.config, &self.reading, Kind::Uni);
-        encode_commitment(self.preprocessed.map(|data| &data.commitment), parameters)
+        encode_commitment(
+            self.verifier_key().as_ref().map(|key| &key.commitment),
+            parameters,
+        )
     }
 
     fn masking(&self) -> Option<Masking> {

@@ -146,8 +146,8 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
     assert_mismatch(
-        r"printf 'RPPPIPE\013\014' >&0",
-        "it speaks versions 11 to 12",
+        r"printf 'RPPPIPE\014\015' >&0",
+        "it speaks versions 12 to 13",
     );
 }
 

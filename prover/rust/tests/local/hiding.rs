@@ -65,6 +65,17 @@ pub fn setup(
     data.unwrap().unwrap()
 }
 
+/// Returns upstream's key for trees whose generator has this seed. Cloning the trees would advance that generator.
+pub fn key_with_seed(seed: u64) -> PreprocessedVerifierKey<Config> {
+    let trees = || {
+        let (leaves, nodes) = (Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash));
+        SaltedTrees::new(leaves, nodes, 0, StdRng::seed_from_u64(seed))
+    };
+    let fri = FriParameters::new_testing(ExtensionMmcs::new(trees()), 0);
+    let pcs = HidingFriPcs::new(Radix2Bowers, trees(), fri, 4, StdRng::seed_from_u64(1));
+    setup(&Config::new(pcs, challenger())).1
+}
+
 /// Makes a tiny hiding proof with the free function.
 pub fn prove_hiding() {
     prove(&config(4, 2), &PLAIN, Counter::trace(), &[F::ZERO]).unwrap();

@@ -17,6 +17,7 @@ mod errors;
 mod fallback;
 mod go_library;
 mod goldilocks_calls;
+mod handles;
 mod hiding;
 mod isolation;
 mod lifetime;
@@ -45,6 +46,8 @@ macro_rules! release {
             pub mod circuits;
             mod consistency;
             pub mod goldilocks;
+            #[cfg(feature = "rand_chacha")]
+            mod light;
             $(#[cfg(feature = "rand_chacha")] mod $masks;)?
             #[allow(unused_imports)]
             #[path = $crates]

@@ -1,11 +1,18 @@
 //! One AIR whose options give the circuits that the provers treat differently.
 
+use std::cell::Cell;
+
 use super::p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
 use super::p3::field::PrimeCharacteristicRing;
 use super::p3::lookup::InteractionBuilder;
 use super::p3::matrix::dense::RowMajorMatrix;
 use super::circuits::F;
 use super::symbolic::Periodic;
+
+thread_local! {
+    /// How often this thread has computed the preprocessed column of a `Power`.
+    pub static COMPUTED: Cell<usize> = const { Cell::new(0) };
+}
 
 /// Counts up from `first` in column 0, and has a power plus an offset in column 1. It reads no next row.
 ///
@@ -84,6 +91,7 @@ impl<const BATCH: bool> BaseAir<F> for Power<BATCH> {
     }
 
     fn preprocessed_trace(&self) -> Option<RowMajorMatrix<F>> {
+        COMPUTED.set(COMPUTED.get() + usize::from(self.preprocessed));
         (self.preprocessed).then(|| RowMajorMatrix::new_col(self.numbers().collect()))
     }
 }

@@ -14,6 +14,7 @@ use p3_field_08::extension::BinomialExtensionField;
 use p3_fri_08::{FriParameters, TwoAdicFriPcs};
 use p3_goldilocks_08::{Goldilocks, Poseidon2Goldilocks};
 use p3_keccak_08::{Keccak256Hash, KeccakF};
+use p3_koala_bear_08::{default_koalabear_poseidon2_16, default_koalabear_poseidon2_24};
 use p3_merkle_tree_08::MerkleTreeMmcs;
 use p3_symmetric_08::{
     CompressionFunctionFromHasher, PaddingFreeSponge, SerializingHasher, TruncatedPermutation,
@@ -22,7 +23,9 @@ use p3_uni_stark_08::{PreprocessedProverData, StarkConfig, verify_with_preproces
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rpp_p3::statistics;
-use rpp_p3::v08::{ProverData, prove_batch, prove_with_preprocessed, setup_preprocessed};
+use rpp_p3::v08::{
+    LightSetUp, ProverData, prove_batch, prove_with_preprocessed, setup_preprocessed,
+};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Metadata, Subscriber};
 
@@ -152,8 +155,11 @@ macro_rules! check_hashes {
         let pcs = TwoAdicFriPcs::<$field, _, _, _>::new(Radix2Bowers, trees, fri);
         let config = StarkConfig::<_, Challenge, _>::new(pcs, $challenger);
         let before = statistics().set_ups;
-        setup_preprocessed(&config, &PREPROCESSED, BITS).unwrap();
-        assert_eq!(statistics().set_ups, before + 1);
+        let whole = setup_preprocessed(&config, &PREPROCESSED, BITS).unwrap();
+        let light = LightSetUp::new().circuit(&config, &PREPROCESSED, BITS);
+        let keys = [light.unwrap().verifier_key(), whole.map(|(_, key)| key)];
+        let [light, whole] = keys.map(|key| key.unwrap().commitment);
+        assert_eq!((light, statistics().set_ups), (whole, before + 2));
     }};
 }
 
@@ -166,6 +172,11 @@ fn the_nodes_of_other_hashes_and_constants_pass_the_check() {
         let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(permutation());
         let challenger = DuplexChallenger::<BabyBear, _, 16, 8>::new(permutation());
         check_hashes!(BabyBear, 4, BabyBear, 8, leaves, nodes, challenger);
+
+        let leaves = PaddingFreeSponge::<_, 24, 16, 8>::new(default_koalabear_poseidon2_24());
+        let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(default_koalabear_poseidon2_16());
+        let challenger = DuplexChallenger::<F, _, 16, 8>::new(default_koalabear_poseidon2_16());
+        check_hashes!(F, 4, F, 8, leaves, nodes, challenger);
 
         let mut permutation = || Poseidon2Goldilocks::<12>::new_from_rng_128(&mut random);
         let leaves = PaddingFreeSponge::<_, 12, 8, 4>::new(permutation());

@@ -16,7 +16,7 @@ use p3_uni_stark_08::{StarkConfig, setup_preprocessed};
 use rand::rngs::StdRng;
 use rand::{SeedableRng, TryCryptoRng, TryRng};
 use rpp_p3::Error;
-use rpp_p3::v08::{Prover, prove, set_stand_in};
+use rpp_p3::v08::{LightSetUp, Prover, prove, set_stand_in};
 
 use crate::cluster::{Dev, remove_floor};
 use crate::hiding;
@@ -350,5 +350,48 @@ fn a_circuit_whose_proof_was_rejected_does_not_go_to_the_engine_again() {
         set_stand_in(&own_config(), &circuits::config());
         assert_drop_in_proves();
         assert_outcomes([1, 0, 2]);
+    });
+}
+
+#[test]
+fn a_light_set_up_checks_its_stand_in() {
+    Isolated::new().warns(&[], || {
+        let bits = ROWS.ilog2() as usize;
+        let own = || {
+            let trees = (salted::<Own<StdRng>, 5>(), salted::<Own<StdRng>, 5>());
+            hiding_config::<_, _, Own<StdRng>>(trees, 4, 2)
+        };
+        let (_, key) = setup_preprocessed(&own(), &PREPROCESSED, bits)
+            .unwrap()
+            .unwrap();
+        let (config, set_up) = (
+            own(),
+            LightSetUp::new().with_salts(|| Own::<StdRng>::seed_from_u64(1)),
+        );
+        let code = |set_up: &LightSetUp| {
+            set_up
+                .circuit(&config, &PREPROCESSED, bits)
+                .err()
+                .map(|error| error.code())
+        };
+        assert_eq!(code(&set_up), Some("unsupported"));
+        for wrong in [
+            Prover::local()
+                .unwrap()
+                .like(&hiding::config_with_blowup(4, 2, 3)),
+            Prover::local().unwrap().like(&circuits::config()),
+        ] {
+            assert_eq!(code(&set_up.clone().with_prover(&wrong)), Some("invalid"));
+        }
+
+        set_stand_in(&config, &hiding::config(4, 2));
+        let circuit = set_up.circuit(&config, &PREPROCESSED, bits).unwrap();
+        assert_eq!(circuit.verifier_key().unwrap().commitment, key.commitment);
+        circuit.prove(&Counter::trace(), PUBLICS).unwrap();
+        circuit
+            .prepared()
+            .prove(&Counter::trace(), PUBLICS)
+            .unwrap();
+        assert_outcomes([2, 0, 0]);
     });
 }

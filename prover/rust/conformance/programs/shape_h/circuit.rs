@@ -33,12 +33,17 @@ pub const QUERIES: usize = 128;
 const CAP_HEIGHT: usize = 6;
 const RANDOM_CODEWORDS: usize = 4;
 
+/// Returns the generator of the trees over the traces, whose first salts are those of the key.
+pub fn key_salts() -> StdRng {
+    StdRng::seed_from_u64(2)
+}
+
 /// The seeds are fixed, so the first set-up of every configuration gives the same key.
 pub fn config(pow_bits: usize) -> Config {
     let permutation = default_goldilocks_poseidon2_8;
-    let trees = |seed| {
+    let trees = |salts| {
         let (leaves, nodes) = (Leaves::new(permutation()), Nodes::new(permutation()));
-        Trees::new(leaves, nodes, CAP_HEIGHT, StdRng::seed_from_u64(seed))
+        Trees::new(leaves, nodes, CAP_HEIGHT, salts)
     };
     let fri = FriParameters {
         log_blowup: LOG_BLOWUP,
@@ -48,12 +53,12 @@ pub fn config(pow_bits: usize) -> Config {
         batch_proof_of_work_bits: 0,
         commit_proof_of_work_bits: 0,
         query_proof_of_work_bits: pow_bits,
-        mmcs: ExtensionMmcs::new(trees(1)),
+        mmcs: ExtensionMmcs::new(trees(StdRng::seed_from_u64(1))),
     };
     let masks = StdRng::seed_from_u64(3);
     let pcs = Pcs::new(
         Radix2DitParallel::default(),
-        trees(2),
+        trees(key_salts()),
         fri,
         RANDOM_CODEWORDS,
         masks,
@@ -64,7 +69,7 @@ pub fn config(pow_bits: usize) -> Config {
 const SBOXES: usize = 47;
 const WIRES: usize = 23;
 const WIDTH: usize = 2 * SBOXES;
-const PREPROCESSED: usize = SBOXES + WIRES;
+pub const PREPROCESSED: usize = SBOXES + WIRES;
 const BUSES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
 /// A row has the inputs and then the outputs of 47 S-boxes of degree 7, whose constants are preprocessed.
@@ -73,6 +78,8 @@ const BUSES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 #[derive(Clone, Copy)]
 pub struct SboxAir {
     pub log_rows: usize,
+    /// No constraint reads the columns after the first 70. With no columns, all constants and weights are 1.
+    pub preprocessed: usize,
 }
 
 /// Returns an endless sequence of values that do not compress.
@@ -81,17 +88,20 @@ fn noise(start: u64) -> impl Iterator<Item = F> {
 }
 
 impl SboxAir {
-    fn constants(&self) -> RowMajorMatrix<F> {
-        RowMajorMatrix::new(
-            noise(1).take(PREPROCESSED << self.log_rows).collect(),
-            PREPROCESSED,
-        )
+    /// Returns the constants and the weights of each row.
+    fn constants(&self) -> impl Iterator<Item = [F; PREPROCESSED]> {
+        let mut values = (self.preprocessed > 0)
+            .then(|| noise(1))
+            .into_iter()
+            .flatten();
+        (0..1 << self.log_rows)
+            .map(move |_| std::array::from_fn(|_| values.next().unwrap_or(F::ONE)))
     }
 
     pub fn trace(&self) -> RowMajorMatrix<F> {
         let mut cells = Vec::from_iter(noise(2).take(WIDTH << self.log_rows));
         let mut wires = [F::ZERO; WIRES];
-        for (row, constants) in cells.chunks_mut(WIDTH).zip(self.constants().row_slices()) {
+        for (row, constants) in cells.chunks_mut(WIDTH).zip(self.constants()) {
             let (inputs, outputs) = row.split_at_mut(SBOXES);
             inputs[..WIRES].copy_from_slice(&wires);
             for (i, output) in outputs.iter_mut().enumerate() {
@@ -110,11 +120,17 @@ impl BaseAir<F> for SboxAir {
     }
 
     fn preprocessed_width(&self) -> usize {
-        PREPROCESSED
+        self.preprocessed
     }
 
     fn preprocessed_trace(&self) -> Option<RowMajorMatrix<F>> {
-        Some(self.constants())
+        let (further, mut values) = (self.preprocessed.checked_sub(PREPROCESSED)?, noise(3));
+        let mut cells = Vec::with_capacity(self.preprocessed << self.log_rows);
+        for constants in self.constants() {
+            cells.extend(constants);
+            cells.extend(values.by_ref().take(further));
+        }
+        Some(RowMajorMatrix::new(cells, self.preprocessed))
     }
 
     fn preprocessed_next_row_columns(&self) -> Vec<usize> {
@@ -127,12 +143,16 @@ impl<AB: InteractionBuilder<F = F>> Air<AB> for SboxAir {
         let main = builder.main();
         let (inputs, outputs) = main.current_slice().split_at(SBOXES);
         let (next_inputs, next_outputs) = main.next_slice().split_at(SBOXES);
+        let constant = |builder: &AB, column: usize| match self.preprocessed {
+            0 => AB::Expr::ONE,
+            _ => builder.preprocessed().current_slice()[column].into(),
+        };
         for i in 0..SBOXES {
-            let constant = builder.preprocessed().current_slice()[i];
+            let constant = constant(builder, i);
             builder.assert_eq((inputs[i] + constant).exp_const_u64::<7>(), outputs[i]);
         }
         for i in 0..WIRES {
-            let weight = builder.preprocessed().current_slice()[SBOXES + i];
+            let weight = constant(builder, SBOXES + i);
             let wire = outputs[i] * weight + outputs[WIRES + i];
             builder.when_transition().assert_eq(wire, next_inputs[i]);
         }

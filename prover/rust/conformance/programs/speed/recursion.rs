@@ -120,6 +120,7 @@ fn set_up_h(cell: Cell, side: Side, what: Timed) -> Run {
     let config = shape_h::config(cell.pow_bits);
     let airs = [shape_h::SboxAir {
         log_rows: H_LOG_ROWS,
+        preprocessed: shape_h::PREPROCESSED,
     }];
     let traces = airs.map(|air| air.trace());
     run!(config, airs, traces, side, what)
