@@ -24,7 +24,7 @@ export async function takeShowcase(): Promise<void> {
   await page.locator(".figures > div", { hasText: "Workers alive" }).getByText(`${workers} of ${workers}`).waitFor();
   // Only a proof of some seconds admits further workers, so the proofs grow until they are long enough for this machine.
   let began = 0;
-  for (let logRows = 17; !(await page.getByText("stole work").count()); logRows++) {
+  for (let logRows = 18; !(await page.getByText("stole work").count()); logRows++) {
     assert.ok(logRows < 22, "no worker has stolen shards");
     began = Date.now();
     for (const smaller of [3, 4, 3, 5, 4]) submit(logRows - smaller, "--max-workers", "1");
