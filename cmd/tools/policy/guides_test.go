@@ -85,6 +85,36 @@ func TestGuidesOpenWithTheirMainPath(t *testing.T) {
 	}
 }
 
+// unclosedCodeBlock returns the line on which a code block opens that the page does not close, or 0.
+func unclosedCodeBlock(page string) int {
+	opened := 0
+	for i, line := range strings.Split(page, "\n") {
+		language, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
+		switch {
+		case !isFence:
+		case opened == 0:
+			opened = i + 1
+		case language == "":
+			opened = 0
+		default: // The next block begins.
+			return opened
+		}
+	}
+	return opened
+}
+
+// A block without its closing fence shows the following prose as code, and hides that prose from the other tests.
+func TestCodeBlocksAreClosed(t *testing.T) {
+	if line := unclosedCodeBlock("```\nls\n```\n```sh\nls\n\nProse.\n```go\nf()\n```\n"); line != 4 {
+		t.Errorf("found the unclosed block on line %d, want 4", line)
+	}
+	for _, name := range manualPages(t) {
+		if line := unclosedCodeBlock(readPage(t, name)); line != 0 {
+			t.Errorf("%s:%d: the code block is not closed", name, line)
+		}
+	}
+}
+
 // Messages, alerts, comments and deployment files name pages of the manual. Each of these pages and sections exists.
 func TestSourcesNameExistingPages(t *testing.T) {
 	mention := regexp.MustCompile(`(?:^|[^\w/]|\.\./)(docs/[\w./-]+\.md)(?:#([\w-]+))?`)

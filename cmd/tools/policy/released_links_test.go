@@ -98,8 +98,9 @@ func TestLinksOfReleasesStillWork(t *testing.T) {
 	}
 }
 
-// Every link to a section names a heading that exists, and no link leads to a forwarding page.
-func TestLinksLeadToTheirSections(t *testing.T) {
+// manualPages returns the pages below docs, and the READMEs that belong to the manual.
+func manualPages(t *testing.T) []string {
+	t.Helper()
 	pages := []string{"README.md", "prover/README.md", "prover/gpu/README.md", "prover/rust/README.md", "cluster/test/README.md"}
 	err := fs.WalkDir(os.DirFS(repository), "docs", func(name string, _ fs.DirEntry, err error) error {
 		if path.Ext(name) == ".md" {
@@ -110,8 +111,13 @@ func TestLinksLeadToTheirSections(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return pages
+}
+
+// Every link to a section names a heading that exists, and no link leads to a forwarding page.
+func TestLinksLeadToTheirSections(t *testing.T) {
 	sections, moved := map[string]map[string]bool{}, map[string]bool{}
-	for _, name := range pages {
+	for _, name := range manualPages(t) {
 		for _, link := range localLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(readPage(t, name), ""), -1) {
 			target, anchor := name, link[2]
 			if link[1] != "" {
