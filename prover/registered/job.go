@@ -26,6 +26,10 @@ type Job struct {
 	FrugalBytes int64
 	// Split says how the work and the memory divide among devices.
 	Split driver.Split
+	// KeyCells is the part of Cost.Cells that a device saves if it has the circuit's key.
+	KeyCells uint64
+	// DividesKey says that each device of a split builds only its own part of that key.
+	DividesKey bool
 	// WitnessBytes is the exact size of the witness.
 	WitnessBytes int64
 	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.

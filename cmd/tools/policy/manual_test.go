@@ -74,11 +74,15 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	untuned, tuned := projects("default", "default, two threads"), projects("tuned", "tuned, two threads")
 	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
 	on16 := func(shape string) string { return row(shape + `.* / (\S+) \|$`)[0] }
+	caller := func(setUp string) []string { return row(setUp + ` set-up \| (\S+) \| (\S+ GiB) \| (\S+) \|`) }
+	light := caller("light")
 	for _, want := range []string{
 		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(untuned), slices.Max(untuned)),
 		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(tuned), slices.Max(tuned)),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
-		fmt.Sprintf("recursion proof takes %s of the time", on16("H, ")),
+		fmt.Sprintf("recursion proof takes %s of the time", light[2]),
+		fmt.Sprintf("a first proof with its set-up takes %s.", light[0]),
+		fmt.Sprintf("needs %s, or %s with Plonky3's set-up", light[1], caller("Plonky3's")[1]),
 		fmt.Sprintf("blow-up 2 takes %s times as long", on16("Keccak AIR, Keccak trees")),
 		fmt.Sprintf("needed %s of one worker's time", row(`two workers, first proof \| (\S+) \|`)[0]),
 	} {

@@ -106,7 +106,7 @@ var homes = map[string][]string{
 // any machine. Their tests may read files and draw random numbers.
 var pureFolders = []string{
 	"prover", "scheduler", "cluster/internal/leaderstate", "cluster/internal/workerstate", "cluster/load", "cmd/rpp-node/internal/capacity",
-	"cmd/rpp-node/internal/capacitypage",
+	"cmd/rpp-node/internal/capacitypage", "cmd/rpp-node/internal/callercost",
 }
 
 // impureImports bring in the outside world. An entry covers the packages below

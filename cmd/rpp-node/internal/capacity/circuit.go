@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
+	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -45,6 +46,8 @@ type Circuit struct {
 	Link float64 `json:"link_bits_per_second"`
 	// Feed is the time for which a device waits for the traces of one job.
 	Feed float64 `json:"feed_ms"`
+	// Caller is nil unless the costs of the program that submits the jobs are wanted.
+	Caller *callercost.Circuit `json:"-"`
 }
 
 // AddTo adds jobs to a load at random moments, at a rate such as "40/m". Without a load, it returns a new load that
@@ -107,8 +110,13 @@ func (c *Circuit) completeAll(d *demand) {
 
 func (c *Circuit) settleFeed() {
 	if c.Attached && c.Link > 0 {
-		c.Feed = 1000 * c.traceBits() / min(feedShare*c.Link, connectionBitsMax)
+		c.Feed = c.sendingMS()
 	}
+}
+
+// sendingMS is the time in which the traces cross the caller's link.
+func (c *Circuit) sendingMS() float64 {
+	return 1000 * c.traceBits() / min(feedShare*c.Link, connectionBitsMax)
 }
 
 func (c *Circuit) traceBits() float64 { return 8 * float64(c.TraceBytes) }
@@ -125,6 +133,22 @@ func (c *Circuit) slow(m *model, shapes []shape) error {
 		}
 	}
 	return nil
+}
+
+// callerOf predicts what a job costs its caller, whose machine is assumed to have the CPU of a device of this model.
+func (c *Circuit) callerOf(m *model, t timing, workers int, latencyMS float64) []callercost.Figures {
+	if c.Caller == nil {
+		return nil
+	}
+	machine := callercost.Machine{Threads: m.threads, ProofMS: 1000 * t.mean}
+	if scheduler.IsGPU(m.kernels) { // Its time says nothing about the CPU.
+		machine.ProofMS = 0
+	}
+	if !c.Attached && c.Link > 0 && latencyMS > 0 { // The latency begins after the upload of stored traces.
+		latencyMS += c.sendingMS()
+	}
+	link := min(feedShare*c.Link, connectionBitsMax)
+	return c.Caller.OnCluster(machine, callercost.Cluster{Workers: workers, LatencyMS: latencyMS, LinkBits: link})
 }
 
 // note says what the simulation assumes about the traces.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/prover/spec"
 )
 
@@ -24,6 +25,8 @@ type Simulation struct {
 	Notes   []string  `json:"notes"`
 	Circuit *Circuit  `json:"circuit,omitempty"`
 	Losses  *Losses   `json:"losses,omitempty"` // nil if the fleet's devices stay
+	// Caller adds the program that submits a job of Circuit to the p95 of the job's class, for each set-up.
+	Caller []callercost.Figures `json:"caller,omitempty"`
 }
 
 // Time is what one kind takes for one proof.
@@ -90,9 +93,23 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 	}
 	if s.Circuit != nil {
 		out.Notes = append(out.Notes, s.Circuit.note())
+		out.Caller = s.caller(counts, out.Fleet)
 	}
 	out.Model = backtest(s.ctx, s.Rates, s.measured, s.Chance)
 	return out
+}
+
+// caller predicts the costs of a caller of the circuit, with a machine like the fleet's most numerous kind. A first
+// proof is assumed to build its key on as few devices as hold the job.
+func (s *study) caller(counts []int, f *Forecast) []callercost.Figures {
+	job, m := s.Circuit.Job(), s.models[slices.Index(counts, slices.Max(counts))]
+	number := slices.Index(s.demand.shapes, shapeOf(job))
+	class := slices.IndexFunc(f.Classes, func(c Class) bool { return c.Class == job.Class })
+	if number < 0 || class < 0 { // The rate is so low that no job has arrived.
+		return nil
+	}
+	devices := max(m.need(s.limits(), schedulerJob(job)).Devices, 1)
+	return s.Circuit.callerOf(m, m.times[number], devices, f.Classes[class].P95.Value)
 }
 
 // memoryNote says what the largest job needs, if it fits no single device of a kind.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/scheduler"
 )
 
@@ -56,6 +57,8 @@ type OneProof struct {
 	Meets   bool    `json:"meets"`
 	// Losses is nil if the workers stay, or if the job does not fit. Otherwise its P95 decides Meets.
 	Losses *ProofLosses `json:"losses,omitempty"`
+	// Caller adds the program that asks for the proof to Latency, for each set-up. It is empty if the job does not fit.
+	Caller []callercost.Figures `json:"caller,omitempty"`
 }
 
 // Obstacle is the reason why no number of workers of a kind meets the target.
@@ -110,7 +113,11 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 		q.Circuit.fitMemory(&c.job, m.need(limits, c.job))
 		points := c.points()
 		for n := range points {
-			revise(i, &points[n], targetMS)
+			p := &points[n]
+			revise(i, p, targetMS)
+			if p.Used > 0 {
+				p.Caller = q.Circuit.callerOf(m, c.time, p.Used, p.Latency)
+			}
 		}
 		answer := c.size(&k, points)
 		answer.Losses = s.lossesOf(&k)

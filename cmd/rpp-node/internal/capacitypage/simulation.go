@@ -77,7 +77,7 @@ func misses(list []capacity.Miss) string {
 func (p *Page) details(s *capacity.Simulation, comparisons ...Section) *Page {
 	p.add(comparisons...)
 	if s.Circuit != nil {
-		p.add(ownCircuit(s.Circuit))
+		p.add(caller(s.Caller, "the p95 of its class of jobs"), ownCircuit(s.Circuit))
 	}
 	return p.add(figures(s), model(s.Model), times(s.Times))
 }

@@ -58,7 +58,7 @@ func OfSizing(s *capacity.Sizing) *Page {
 	for _, k := range s.Kinds {
 		tables = append(tables, workersWithLosses(k, s))
 	}
-	return p.add(Section{Text: append(text, s.Notes...)}).add(tables...).add(ownCircuit(s.Circuit), times(s.Times))
+	return p.add(Section{Text: append(text, s.Notes...)}).add(tables...).add(callerOfSizing(s), ownCircuit(s.Circuit), times(s.Times))
 }
 
 // whyMissed names a kind's obstacle, and the best latency that the kind reaches.

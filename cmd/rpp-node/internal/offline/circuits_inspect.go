@@ -86,7 +86,8 @@ type inspection struct {
 	FrugalBytes   int64            `json:"frugal_memory_bytes"`
 	ProofBytes    int64            `json:"expected_proof_bytes"`
 	Cluster       inspectedCluster `json:"cluster"`
-	Split         *inspectedSplit  `json:"split,omitempty"` // absent if a cluster would not split the proof
+	Split         *inspectedSplit  `json:"split,omitempty"`  // absent if a cluster would not split the proof
+	Caller        inspectedCaller  `json:"caller,omitempty"` // absent if a cluster would refuse the job
 	Warnings      []string         `json:"warnings"`
 
 	lint.Report
@@ -152,6 +153,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	} else {
 		r.ExpectedMS = float64(took.Microseconds()) / 1000
 	}
+	r.Caller = inspectCaller(s, st, r)
 	if r.Fingerprint, err = fingerprintOf(s, largeValues, dev); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The fingerprint cannot be computed: %v.", err))
 	}

@@ -2,9 +2,11 @@ package offline
 
 import (
 	"fmt"
+	"io"
 	"time"
 
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/driver"
@@ -27,6 +29,8 @@ type inspectedCluster struct {
 	CPUSeconds  float64 `json:"cpu_seconds,omitempty"` // of one AVX2 core
 	MemoryBytes int64   `json:"memory_bytes,omitempty"`
 	FrugalBytes int64   `json:"frugal_memory_bytes,omitempty"`
+
+	job *registered.Job // nil with a refusal
 }
 
 // inspectCluster makes the predictions of a cluster's leader, for devices with so many threads.
@@ -44,7 +48,7 @@ func inspectCluster(s custom.Circuit, st custom.Statement, threads int) (inspect
 	}
 	return inspectedCluster{
 		Cells: job.Cost.Cells, CPUSeconds: float64(job.Cost.Cells) * driver.CellCost / 1e9,
-		MemoryBytes: onDevice(job.Cost.PeakBytes), FrugalBytes: onDevice(job.FrugalBytes),
+		MemoryBytes: onDevice(job.Cost.PeakBytes), FrugalBytes: onDevice(job.FrugalBytes), job: &job,
 	}, inspectSplit(job, threads)
 }
 
@@ -64,4 +68,40 @@ func inspectSplit(job registered.Job, threads int) *inspectedSplit {
 	}
 	each := func(workers int) int64 { return int64(h.SeatBytesOf(h.EvenCut(workers), threads)) }
 	return &inspectedSplit{Blocks: h.Blocks, Repeated: h.Repeated, BytesOf4: each(4), BytesOf16: each(16)}
+}
+
+// inspectedCaller says what a proof costs a Rust program on this machine. All figures are predictions.
+type inspectedCaller []callercost.Figures
+
+// inspectCaller predicts the figures for the program's own engine, and for one worker like this machine. It returns nil
+// for a job beyond a cluster's limits, whose work is not counted.
+func inspectCaller(s custom.Circuit, st custom.Statement, r *inspection) inspectedCaller {
+	if r.Cluster.job == nil {
+		return nil
+	}
+	c, m := callercost.Of(s, st, *r.Cluster.job), callercost.Machine{Threads: r.Threads, ProofMS: r.ExpectedMS}
+	return append(c.Locally(m, r.ExpectedBytes), c.OnCluster(m, callercost.Cluster{Workers: 1, LatencyMS: r.ExpectedMS})...)
+}
+
+func (list inspectedCaller) print(w io.Writer) error {
+	if len(list) == 0 {
+		return nil
+	}
+	fmt.Fprintln(w, "\nPredicted for a Rust program and its engine, from the call to the verified proof, without the network:")
+	describe := func(p callercost.Proof) string {
+		memory := fmt.Sprintf("%d MiB", driver.Mebibytes(p.MemoryBytes))
+		if p.MS == 0 {
+			return memory
+		}
+		return fmt.Sprintf("%s, %s", twoDigits(time.Duration(p.MS*float64(time.Millisecond))), memory)
+	}
+	table := output.NewTable(w, "PROVER", "SET-UP", "FIRST PROOF", "LATER PROOF")
+	for _, f := range list {
+		prover := "this machine"
+		if f.Workers > 0 {
+			prover = "one such worker"
+		}
+		table.Row(prover, f.SetUp.Label(), describe(f.First), describe(f.Later))
+	}
+	return table.Flush()
 }

@@ -80,6 +80,9 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 		fmt.Fprintf(e.Out, "Computed split: %d blocks, %.0f %% repeated work; each of 4 workers needs %d MiB, and each of 16 needs %d MiB\n",
 			h.Blocks, 100*h.Repeated, proving.Mebibytes(h.BytesOf4), proving.Mebibytes(h.BytesOf16))
 	}
+	if err := r.Caller.print(e.Out); err != nil {
+		return err
+	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
 	}

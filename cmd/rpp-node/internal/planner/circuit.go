@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -89,7 +90,7 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
 		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached, Link: f.Link.bitsPerSecond,
-		Threads: s.ModelThreads(st.LogHeights(), job.WitnessBytes), Hides: scheme.Hides(),
+		Threads: s.ModelThreads(st.LogHeights(), job.WitnessBytes), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
 	}, nil
 }
 

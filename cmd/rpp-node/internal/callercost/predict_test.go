@@ -1,0 +1,88 @@
+package callercost
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/decode"
+	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/shapetest"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// shapeH returns shape H with so many preprocessed columns, of which its constraints read 70.
+func shapeH(t *testing.T, logRows, columns int) Circuit {
+	system := shapetest.H.WithLogRows(logRows).Body(t)
+	system.Circuit.Tables[0].PrepWidth = columns
+	s := must(decode.Body(definition.EncodeBody(system)))
+	st := must(s.ZeroStatement([]int{logRows}))
+	return Of(s, st, must(s.Estimate(st.Encode())))
+}
+
+// The manual's table adds the caller to the modelled proof of the row above it.
+func TestBenchmarksHaveTheFiguresOfTheModel(t *testing.T) {
+	const localMS, share, link = 8900, 0.13, 8e9
+	page := string(must(os.ReadFile("../../../../docs/reference/benchmarks.md")))
+	c, m := shapeH(t, 17, 70), Machine{Threads: 16, ProofMS: localMS}
+	local := c.Locally(m, 0)
+	first, later := min(local[0].First.MS, local[1].First.MS), min(local[0].Later.MS, local[1].Later.MS)
+	rows := []string{"| H, 2^17 rows, cached key | 8.9 |", " / 0.13 |"}
+	for _, f := range c.OnCluster(m, Cluster{Workers: 16, LatencyMS: share * localMS, LinkBits: link}) {
+		rows = append(rows, fmt.Sprintf("| %s set-up | %.2f | %.1f GiB | %.2f | %.1f GiB |", f.SetUp.Label(),
+			f.First.MS/first, float64(f.First.MemoryBytes)/(1<<30), f.Later.MS/later, float64(f.Later.MemoryBytes)/(1<<30)))
+	}
+	for _, row := range rows {
+		if !strings.Contains(page, row) {
+			t.Errorf("the benchmarks lack %q", row)
+		}
+	}
+}
+
+func TestLaterProofWithAHandleCostsNothingForItsColumns(t *testing.T) {
+	m, cluster := Machine{Threads: 4}, Cluster{Workers: 2, LatencyMS: 1000}
+	c := shapeH(t, 15, 200)
+	bare := Circuit{traceBytes: c.traceBytes, proofBytes: c.proofBytes}.OnCluster(m, cluster)
+	if len(bare) != 1 || bare[0].SetUp != None || bare[0].First != bare[0].Later {
+		t.Fatalf("without preprocessed columns: %+v", bare)
+	}
+	if light := c.OnCluster(m, cluster)[1]; light.Later != bare[0].Later || light.First.MS <= light.Later.MS {
+		t.Errorf("the light set-up gives %+v, but a circuit without the columns gives %+v", light, bare[0])
+	}
+}
+
+func TestUnknownProofTimeGivesOnlyMemory(t *testing.T) {
+	c, m := shapeH(t, 10, 70), Machine{Threads: 1}
+	for _, f := range append(c.Locally(m, 1<<30), c.OnCluster(m, Cluster{Workers: 1})...) {
+		if f.First.MS != 0 || f.Later.MS != 0 || f.Later.MemoryBytes == 0 || f.First.MemoryBytes < f.Later.MemoryBytes {
+			t.Errorf("got %+v", f)
+		}
+	}
+}
+
+// The peaks were measured for a recursion circuit with 200 preprocessed columns and the parameters of shape H, as the sum
+// of the program and its engine. Its traces are somewhat wider than those of H.
+func TestMemoryAgreesWithMeasurements(t *testing.T) {
+	for logRows, measuredMiB := range map[int]int64{14: 956 + 140, 15: 1907 + 199} {
+		got := shapeH(t, logRows, 200).OnCluster(Machine{Threads: 1}, Cluster{Workers: 2})[0].First.MemoryBytes >> 20
+		if got < measuredMiB*9/10 || got > measuredMiB*11/10 {
+			t.Errorf("2^%d rows with Plonky3's set-up: predicted %d MiB, measured %d MiB", logRows, got, measuredMiB)
+		}
+	}
+}
+
+// The benchmarks of the caller give 420 MiB for this light set-up, and 0.99 of the CPU time of Plonky3's set-up.
+func TestLightSetUpAgreesWithMeasurements(t *testing.T) {
+	c, m := shapeH(t, 15, 200), Machine{Threads: 1}
+	light, plonky3 := c.ownPart(Light, m), c.ownPart(Plonky3, m)
+	if memory, time := float64(light.setUpBytes>>20)/420, light.first.MS/plonky3.first.MS/0.99; min(memory, time) < 0.9 || max(memory, time) > 1.1 {
+		t.Errorf("the predictions are %.2f of the measured memory, and %.2f of the measured ratio of times", memory, time)
+	}
+}
