@@ -164,7 +164,7 @@ func printMembers(w io.Writer, members []*rppv1.Member, confirmed bool) error {
 	for _, m := range members {
 		state := m.Liveness
 		if m.Draining {
-			state += ", draining"
+			state += ", drained"
 		}
 		if m.Quarantined {
 			state += ", quarantined"

@@ -12,9 +12,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// Ready is the state that a node reports for a key that it has on its disk.
-const Ready = "ready"
-
 // PrintCoverage prints which node holds which key.
 func PrintCoverage(w io.Writer, list []*rppv1.KeyCoverage) error {
 	nodes := map[string]bool{}
@@ -31,7 +28,7 @@ func PrintCoverage(w io.Writer, list []*rppv1.KeyCoverage) error {
 			name += " until " + output.Timestamp(k.GraceUntilMs)
 		}
 		cells := []any{name, k.Epoch, output.Bytes(k.Bytes), output.ShortHex(k.Fingerprint)}
-		states := nodeStates(k)
+		states := keys.NodeStates(k)
 		for _, n := range names {
 			cells = append(cells, states[n])
 		}
@@ -46,29 +43,6 @@ func keyTitle(k *rppv1.KeyCoverage) string {
 		name += fmt.Sprintf(" (version %d)", k.Version)
 	}
 	return name
-}
-
-// stored is shown for a key that is on a node's disk, but is not known to be in the memory of all its devices.
-const stored = "stored"
-
-// nodeStates returns the state of a key for each node. The key is ready only if every device of the node has loaded it.
-func nodeStates(k *rppv1.KeyCoverage) map[string]string {
-	states := maps.Clone(k.Nodes)
-	for node, state := range states {
-		if state == Ready && !k.LoadsReported {
-			states[node] = stored
-		}
-	}
-	for _, l := range k.Loads {
-		switch state := states[l.Node]; {
-		case state != Ready && state != stored, l.State == keys.Loaded:
-		case l.State == keys.NotLoaded || l.State == keys.LoadUnknown:
-			states[l.Node] = stored
-		default:
-			states[l.Node] = l.State
-		}
-	}
-	return states
 }
 
 // Gap is a set of keys that some devices of one node lack for the same reason.

@@ -98,7 +98,7 @@ func printFamilies(w io.Writer, m *rppv1.CoverageResponse) error {
 			s := held[k.Family][name]
 			s.wanted++
 			switch state {
-			case Ready:
+			case keys.OnDisk:
 				s.ready++
 			case "unknown":
 				s.unknown++

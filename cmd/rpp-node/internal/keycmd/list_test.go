@@ -11,8 +11,8 @@ import (
 func TestKeysOfASilentNodeAreNotCounted(t *testing.T) {
 	var out strings.Builder
 	err := printFamilies(&out, &rppv1.CoverageResponse{Keys: []*rppv1.KeyCoverage{
-		{Family: "pruning", Nodes: map[string]string{"a": Ready, "b": Ready, "c": "unknown"}},
-		{Family: "pruning", Nodes: map[string]string{"a": Ready, "b": "missing", "c": "unknown"}},
+		{Family: "pruning", Nodes: map[string]string{"a": "ready", "b": "ready", "c": "unknown"}},
+		{Family: "pruning", Nodes: map[string]string{"a": "ready", "b": "missing", "c": "unknown"}},
 	}})
 	if err != nil || !regexp.MustCompile(`(?m)^pruning .* 2/2 +1/2 +unknown *$`).MatchString(out.String()) {
 		t.Errorf("error %v, table:\n%s", err, &out)

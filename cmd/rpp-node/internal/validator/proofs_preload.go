@@ -136,7 +136,7 @@ func count(list []*rppv1.KeyCoverage) (ready, wanted, loading int) {
 	for _, k := range list {
 		for _, state := range k.Nodes {
 			wanted++
-			if state == keycmd.Ready {
+			if state == keys.OnDisk {
 				ready++
 			}
 		}

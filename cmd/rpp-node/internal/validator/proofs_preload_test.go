@@ -24,7 +24,7 @@ func TestPreloadIsReadyOnlyIfEveryDeviceHasTheKey(t *testing.T) {
 		{&rppv1.KeyLoad{State: keys.LoadFailed, Reason: "it crashed"}, "failed", "w/1: failed to load state/small//: it crashed", true},
 		{nil, "stored", "the leader runs an older version", false},
 	} {
-		k := &rppv1.KeyCoverage{Family: "state", Variant: "small", Nodes: map[string]string{"w": keycmd.Ready}}
+		k := &rppv1.KeyCoverage{Family: "state", Variant: "small", Nodes: map[string]string{"w": "ready"}}
 		if c.second != nil {
 			c.second.Node, c.second.Devices = "w", []uint32{1}
 			k.LoadsReported, k.Loads = true, []*rppv1.KeyLoad{{Node: "w", State: keys.Loaded, Devices: []uint32{0}}, c.second}
