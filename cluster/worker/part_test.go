@@ -106,6 +106,22 @@ func TestFailuresAreReported(t *testing.T) {
 	}
 }
 
+// The leader grants a retry before it takes the report of the failure. That failure must not be reported twice.
+func TestARetryRunsAgain(t *testing.T) {
+	bubble(t, func(r *rig) {
+		r.dev.fails = &device.Error{Outcome: device.Crashed, Code: fault.CodeAttempts, Reason: "why"}
+		c := r.connect()
+		c.grant(grant(1))
+		time.Sleep(time.Second)
+		c.report(t, fence(1), internalv1.Outcome_OUTCOME_CRASHED)
+		r.dev.set(func() { r.dev.fails = nil })
+		c.grant(under(1, fence(2)))
+		c.taken(fence(1))
+		time.Sleep(time.Second)
+		c.report(t, fence(2), proved)
+	})
+}
+
 func TestInputs(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(r *rig, g *internalv1.Grant)

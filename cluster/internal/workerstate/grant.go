@@ -143,6 +143,10 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 			b.giveUp(p)
 			break
 		}
+		if p.report != nil && p.report.Outcome != internalv1.Outcome_OUTCOME_PROVED {
+			b.giveUp(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
+			break
+		}
 		p.deadline = b.cfg.Now().Add(lease)
 		b.refence(p, f)
 		if p.report != nil {
