@@ -310,8 +310,8 @@ gate-prediction: ## compare a cluster's CPU time for users' circuits with local 
 	@.ci/gate $@ overhead ./cluster/test/prediction TestOverheadGate \
 		prediction ./cluster/test/prediction TestPredictionGate
 
-gate-monitoring: ## check with a real Prometheus that every panel has data, and that every alert fires and clears
-	@.ci/gate $@ monitoring ./cluster/local TestMonitoringGate
+gate-monitoring: ## cause the event behind every metric and alert, and check the counts, the logs and the panels
+	@.ci/gate $@ monitoring ./cluster/test/process TestMonitoringGate
 
 gate-slow: ## make one of four workers ten times slower; the jobs may take at most 1.5 times as long
 	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate

@@ -22,11 +22,14 @@ type Decision struct {
 type decisions struct {
 	ring []Decision
 	next int
+	// untaken counts the decisions since the last call of TakeDecisions.
+	untaken int
 }
 
 func (s *Scheduler) note(d Decision) {
 	d.At = s.now
 	r := &s.decisions
+	r.untaken = min(r.untaken+1, s.config.DecisionsMax)
 	if len(r.ring) < s.config.DecisionsMax {
 		r.ring = append(r.ring, d)
 		return
@@ -45,6 +48,17 @@ func (r *decisions) newestFirst() []Decision {
 		out = append(out, r.ring[(r.next+i)%len(r.ring)])
 	}
 	return out
+}
+
+// TakeDecisions returns the decisions since its previous call, oldest first and at most Config.DecisionsMax, and the
+// present counters. It has no effect on later decisions.
+func (s *Scheduler) TakeDecisions() ([]Decision, Counters) {
+	r := &s.decisions
+	var taken []Decision
+	for ; r.untaken > 0; r.untaken-- {
+		taken = append(taken, r.ring[(r.next+len(r.ring)-r.untaken)%len(r.ring)])
+	}
+	return taken, s.counters
 }
 
 // Counters only grow.

@@ -17,6 +17,7 @@ type View struct {
 	// count the jobs.
 	Queued, Leased, Assembled, Disputed, Ended int
 	Reserved                                   int // admitted, not yet accepted
+	Leases                                     int // including those of helpers and hedges
 	// CallerAbsent counts the queued attached jobs whose caller is absent, and Unfed the leases that wait
 	// for a witness.
 	CallerAbsent, Unfed int
@@ -134,7 +135,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 func (s *Scheduler) View() View {
 	v := View{
 		Term: s.term, Now: s.now, HeldOff: s.now.Before(s.holdUntil),
-		Reserved: s.reservations.count(), Backlog: s.backlog(classCount - 1),
+		Reserved: s.reservations.count(), Leases: len(s.leases), Backlog: s.backlog(classCount - 1),
 		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.fairness.view(),
 	}
 	oldest, unserved := s.now, s.now

@@ -32,8 +32,15 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	if err := s.serve(w, r, c); err != nil {
 		s.refuse(w, r, err)
 	}
+	if c.caller.Forwarded { // The voter that the client has called records the request.
+		return
+	}
+	code := cmp.Or(c.ended, w.code, "ok")
 	if s.Observer != nil {
-		s.Observer.Requested(r.URL.Path, cmp.Or(c.ended, w.code, "ok"), time.Since(started))
+		s.Observer.Requested(r.URL.Path, code, time.Since(started))
+	}
+	if code != "ok" {
+		s.Log.Debug("a call ended with an error", "route", r.URL.Path, "code", code)
 	}
 }
 

@@ -125,8 +125,7 @@ func (c *Cache) stored(fingerprint fsm.Digest, kind keycache.Kind) ([]byte, erro
 	if err == nil {
 		c.cfg.Observer.Hit(e.Family)
 	} else {
-		c.held.drop()
-		c.cfg.Observer.Miss(e.Family)
+		c.held.drop() // The pull that follows counts the miss.
 	}
 	return b, err
 }

@@ -3,6 +3,7 @@ package keys
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/zeebo/blake3"
 
@@ -40,11 +41,12 @@ func entryOf(k fsm.Key, b blob) keycache.Entry {
 // first.
 func (c *Cache) pull(ctx context.Context, k fsm.Key) error {
 	return c.flights.do(ctx, "pull "+k.Fingerprint.String(), func(ctx context.Context) error {
+		miss := sync.OnceFunc(func() { c.cfg.Observer.Miss(k.Family) }) // for both blobs
 		for _, b := range blobsOf(k) {
 			if e, err := c.cfg.Index.ByFingerprint(keycache.Fingerprint(k.Fingerprint), b.kind); err == nil && fsm.Digest(e.Blob) == b.digest {
 				continue
 			}
-			c.cfg.Observer.Miss(k.Family)
+			miss()
 			if err := c.pullBlob(ctx, k, b); err != nil {
 				return fmt.Errorf("%s key of %s: %w", kindName(b.kind), k.VariantID, err)
 			}

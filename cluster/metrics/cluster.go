@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -43,21 +44,21 @@ type queue struct {
 	absent, unfed   prometheus.Gauge
 }
 
-// waitSeconds has edges at the goals: 1, 10 and 30 seconds.
-var waitSeconds = []float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300}
+// waitSeconds has edges at the goals: 1, 10 and 30 seconds. A job behind long proofs waits for hours.
+var waitSeconds = slices.Concat([]float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300, 600, 1800}, multiples(3600, 1, 2, 4, 8, 24, 96))
 
 func (m *Metrics) newQueue() queue {
 	q := queue{
 		waiting: m.gauges("rpp_cluster_queue_jobs", "Number of accepted jobs that are not yet assigned to a device.", "class"),
 		running: m.gauge("rpp_cluster_running_jobs", "Number of jobs that are assigned to a device."),
-		leases:  m.gauge("rpp_cluster_leases", "Number of active leases."),
+		leases:  m.gauge("rpp_cluster_leases", "Number of active leases. A split has one for each participant."),
 		oldest:  m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
 		work:    m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs, except stranded jobs. To autoscale, add workers for it to rpp_cluster_busy_workers."),
 		wait:    m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
-		jobs:    m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome.", "state"),
+		jobs:    m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome. Every voter exports the totals of the whole cluster while it has a leader, so do not add voters up.", "state"),
 		unserved: m.gauge("rpp_cluster_oldest_unserved_seconds",
 			"Age of the oldest accepted job without a proof, apart from the jobs of a tenant's own circuits while a device works for that tenant."),
-		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
+		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions that this node has made as the leader, by kind.", "event"),
 		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
 		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
 		busy:     m.gauge("rpp_cluster_busy_workers", "Number of workers that have a job and are not shutting down. A helper counts only if its group needs its memory. An autoscaler must keep at least this many."),
@@ -121,12 +122,9 @@ func (m *Metrics) Jobs(state string, total uint64) {
 	m.queue.jobs.WithLabelValues(j).Add(m.totals.grown("jobs", j, float64(total)))
 }
 
-// LeaseEvents says how often the scheduler has decided so since it began: grant, adoption,
-// steal, steal-abandoned, hedge, expiry, suspicion, dispute, device-quarantined, spec-quarantined,
-// feed, feed-failed, caller-absent, pause or preemption. A new leader's scheduler begins at zero; the metric goes on.
-func (m *Metrics) LeaseEvents(event string, total uint64) {
-	e := leaseEvents.of(event)
-	m.queue.events.WithLabelValues(e).Add(m.totals.grown("lease", e, float64(total)))
+// LeaseEvents counts new decisions of the scheduler.
+func (m *Metrics) LeaseEvents(event string, count uint64) {
+	m.queue.events.WithLabelValues(leaseEvents.of(event)).Add(float64(count))
 }
 
 // ReceiptCame counts a voter's answer: signed, rejected or unavailable.
@@ -232,8 +230,8 @@ type request struct {
 
 func (m *Metrics) newRequest() request {
 	return request{
-		total:   m.counters("rpp_api_requests_total", "Number of requests, by route and result: ok or an error code.", "route", "code"),
-		latency: m.histograms("rpp_api_request_latency_ms", "Request duration in milliseconds. A stream is measured until it ends.", latencyMillis, "route"),
+		total:   m.counters("rpp_api_requests_total", "Number of requests, by route and result: ok or an error code. Only the node that the client has called counts a request.", "route", "code"),
+		latency: m.histograms("rpp_api_request_latency_ms", "Request duration in milliseconds. A stream is measured until it ends.", longMillis, "route"),
 		bodies:  m.gauge("rpp_api_body_bytes", "Bytes of request bodies held in memory."),
 	}
 }

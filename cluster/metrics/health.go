@@ -70,8 +70,11 @@ func (m *Metrics) SubmissionRefused(code string) {
 	m.assessment.refused.WithLabelValues(m.outcomes.of(code)).Inc()
 }
 
-// ForgetState withdraws the gauges that are read from the replicated state, while this voter's copy may be out of date.
+// ForgetState withdraws the figures that are read from the replicated state, while this voter's copy may be out of date.
+// If a starting voter exported its totals of jobs as 0, Prometheus would count all earlier jobs again.
 func (m *Metrics) ForgetState() {
+	m.queue.jobs.Reset()
+	m.totals.forget("jobs")
 	m.assessment.frozen.Reset()
 	m.members.quarantined.Reset()
 	m.aggregations.retained.Reset()

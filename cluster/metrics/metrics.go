@@ -1,6 +1,10 @@
 package metrics
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
 
 // Options say what a node is.
 type Options struct {
@@ -13,12 +17,14 @@ type Options struct {
 	Causes []string
 
 	// Refresh, if there is one, is called before every collection: it sets the gauges that
-	// are read rather than counted. It may run concurrently with itself.
+	// are read rather than counted. Collections take turns, because a total that arrived late would look like a restart.
 	Refresh func(*Metrics)
 }
 
 // Metrics holds every metric of a node. It is a prometheus.Collector.
 type Metrics struct {
+	collecting sync.Mutex // held during a collection
+
 	refresh func(*Metrics)
 	all     []prometheus.Collector // fixed by New
 
@@ -74,6 +80,8 @@ func (m *Metrics) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m *Metrics) Collect(out chan<- prometheus.Metric) {
+	m.collecting.Lock()
+	defer m.collecting.Unlock()
 	if m.refresh != nil {
 		m.refresh(m)
 	}

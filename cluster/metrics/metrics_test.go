@@ -50,9 +50,10 @@ func touch(m *Metrics) {
 	m.Verified(at, "pruning", 3*time.Millisecond, "V051-constraints")
 	m.TamperRejected("vrf")
 	m.TamperAccepted()
-	m.CacheHit("pruning")
-	m.CacheMiss("pruning")
-	m.CacheEvicted("pruning")
+	m.DeviceKeyLookups("pruning", 0, 1)
+	m.DeviceKeyLookups("pruning", 1, 1)
+	m.CacheEvicted(DeviceKeys, "pruning")
+	m.SetMachineLoad(0.5)
 	m.DeviceCrashed("out of memory")
 	m.SetGPU("0", 0.5)
 	m.GPUWork("0", 30, 1)
@@ -71,8 +72,7 @@ func touch(m *Metrics) {
 	m.Granted("consensus", time.Second)
 	m.Jobs("released", 1)
 	m.LeaseEvents("steal", 3)
-	m.LeaseEvents("steal", 5)
-	m.LeaseEvents("steal", 2) // another leader
+	m.LeaseEvents("steal", 4)
 	m.ReceiptCame("signed")
 	m.SetMembers("alive", 9)
 	m.SetCoverage("pruning", 0.75)
@@ -130,6 +130,33 @@ func TestPromisedMetrics(t *testing.T) {
 	for _, f := range all["rpp_runtime_proof_cache_hits_total"].Metric {
 		if v := valueOf(f, "cache"); v != "circuit-keys" {
 			t.Errorf("cache=%q", v)
+		}
+	}
+}
+
+// Later releases may only add buckets. Proofs of days, and the jobs that wait behind them, have a bucket below +Inf.
+func TestBuckets(t *testing.T) {
+	m := fresh()
+	touch(m)
+	all := gathered(t, m)
+	const days = 72 * time.Hour
+	released := []float64{1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 3200, 4000, 5500, 6000, 8000, 10_000, 20_000, 30_000, 60_000, 120_000}
+	for name, want := range map[string]struct {
+		edges []float64
+		reach float64
+	}{
+		"rpp_runtime_proof_generation_latency_ms":   {released, millis(days)},
+		"rpp_runtime_proof_verification_latency_ms": {released, 120_000},
+		"rpp_api_request_latency_ms":                {released, millis(days)},
+		"rpp_cluster_queue_wait_seconds":            {[]float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300}, days.Seconds()},
+		"rpp_runtime_proof_generation_proof_bytes":  {[]float64{16 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20}, 4 << 20},
+	} {
+		var edges []float64
+		for _, b := range all[name].Metric[0].Histogram.Bucket {
+			edges = append(edges, b.GetUpperBound())
+		}
+		if slices.ContainsFunc(want.edges, func(e float64) bool { return !slices.Contains(edges, e) }) || slices.Max(edges) < want.reach {
+			t.Errorf("%s has the edges %v; want %v, and an edge from %v on", name, edges, want.edges, want.reach)
 		}
 	}
 }
@@ -272,9 +299,9 @@ func TestLabelsAreClosed(t *testing.T) {
 		m.ProofFailed(at, s, s)
 		m.Verified(at, s, 0, s)
 		m.TamperRejected(s)
-		m.CacheHit(s)
-		m.CacheMiss(s)
-		m.CacheEvicted(s)
+		m.CacheHit(DeviceKeys, s)
+		m.CacheMiss(DeviceKeys, s)
+		m.CacheEvicted(DeviceKeys, s)
 		m.DeviceCrashed(s)
 		m.SetGPU(s, 1)
 		m.CPUTime(s, 1)
@@ -357,6 +384,9 @@ const preface = "# Metrics\n" +
 	"Each label has a fixed set of values, and any other value is counted as `other`. Jobs and nodes are never labels, and tenants only in `rpp_tenant_*`.\n" +
 	"\n" +
 	"- `proof` is a circuit family. All registered circuits share the value `registered`, and all nodes of aggregations share `aggregate`.\n" +
+	"- `cache` is `circuit-keys` for the proving keys in the memory of devices, or `node-keys` for a node's own store of built-in keys.\n" +
+	"- `class` is a priority class. Users' own circuits share the class `transaction` with that family.\n" +
+	"- `tamper` is `vrf` or `quorum` for a consensus witness, `witness` for another built-in family, `key` or `proof` for a file, or `worker` for a worker's result.\n" +
 	"- `backend` is always `plonky3`.\n" +
 	"- `reason` is the verifier's error code in the metrics of verification.\n" +
 	"- `code` is `ok` or an [error code](api.md#errors) in the metrics of requests.\n" +

@@ -15,6 +15,17 @@ var latencyMillis = []float64{
 	10_000, 20_000, 30_000, 60_000, 120_000,
 }
 
+// longMillis continues latencyMillis up to four days, for proofs and for the streams that watch them.
+var longMillis = slices.Concat(latencyMillis,
+	multiples(time.Minute.Seconds()*1000, 3, 5, 10, 15, 20, 30, 45), multiples(time.Hour.Seconds()*1000, 1, 1.5, 2, 3, 4, 6, 8, 12, 24, 48, 96))
+
+func multiples(unit float64, counts ...float64) (edges []float64) {
+	for _, n := range counts {
+		edges = append(edges, n*unit)
+	}
+	return edges
+}
+
 // proofBytes has edges at the goal of 512 KiB and at the bound of 4 MiB. Proofs of one variant
 // have nearly one size, so a quantile is only as exact as that size's bucket is narrow: in the usual
 // range each doubling has eight buckets.
@@ -38,31 +49,38 @@ type proofs struct {
 	gpu, gpuAside                    *prometheus.GaugeVec
 	gpuTasks, gpuFallbacks           *prometheus.CounterVec
 	cpu                              *prometheus.CounterVec
+	load                             prometheus.Gauge
 }
 
-// cacheName is the only cache whose hits are counted: expanded proving keys in memory.
-const cacheName = "circuit-keys"
+// A Cache is a value of the label "cache".
+type Cache string
+
+// The caches whose lookups are counted.
+const (
+	DeviceKeys Cache = "circuit-keys" // the proving keys in the memory of devices
+	NodeKeys   Cache = "node-keys"    // a node's own copies of the keys of built-in circuits
+)
 
 func (m *Metrics) newProofs() proofs {
 	p := proofs{
 		latency: m.histograms("rpp_runtime_proof_generation_latency_ms",
-			"Proving time in milliseconds.", latencyMillis, "backend", "proof"),
+			"Proving time in milliseconds. The node that makes or coordinates a proof counts it.", longMillis, "backend", "proof"),
 		verification: m.histograms("rpp_runtime_proof_verification_latency_ms",
 			"Verification time in milliseconds, for valid and invalid proofs.", latencyMillis, "backend", "proof"),
 		failures: m.counters("rpp_runtime_proof_generation_failures_total",
-			"Number of failed attempts to generate a proof, by reason.", "backend", "proof", "reason"),
+			"Number of failed attempts to generate a proof, by reason. Only the node of the device counts an attempt.", "backend", "proof", "reason"),
 		verificationFailures: m.counters("rpp_runtime_proof_verification_failures_total",
 			"Number of proofs that the verifier rejected, by error code.", "backend", "proof", "reason"),
 		bytes: m.histograms("rpp_runtime_proof_generation_proof_bytes",
 			"Proof size in bytes.", proofBytes, "backend", "proof"),
 		tamperRejected: m.counters("rpp_runtime_proof_generation_tamper_rejected_total",
-			"Number of inputs that were rejected as tampered, by kind of input.", "tamper"),
+			"Number of inputs that were rejected as tampered, by kind of input. Malformed witness files and mistakes in a user's traces are not counted.", "tamper"),
 		tamperUnexpected: m.counter("rpp_runtime_proof_generation_tamper_unexpected_total",
-			"Number of invalid proofs that were released. Any value above 0 is an incident."),
+			"Number of released proofs that this node has found invalid. Any value above 0 is an incident."),
 		cacheHits: m.counters("rpp_runtime_proof_cache_hits_total",
-			"Number of key lookups that found the key in memory.", "cache", "proof"),
+			"Number of key lookups that found the key in the cache.", "cache", "proof"),
 		cacheMisses: m.counters("rpp_runtime_proof_cache_misses_total",
-			"Number of key lookups that had to load or derive the key.", "cache", "proof"),
+			"Number of key lookups that had to load, fetch or derive the key.", "cache", "proof"),
 		cacheOut: m.counters("rpp_runtime_proof_cache_evictions_total",
 			"Number of keys that were evicted from memory to make room.", "cache", "proof"),
 		lastSuccess: m.gauge("rpp_runtime_proof_generation_last_success_ms",
@@ -80,11 +98,13 @@ func (m *Metrics) newProofs() proofs {
 		gpuFallbacks: m.counters("rpp_cluster_gpu_fallbacks_total",
 			"Number of proofs that the CPU finished because a GPU failed.", "gpu"),
 		cpu: m.counters("rpp_cluster_cpu_seconds_total",
-			"CPU time used, by role.", "role"),
+			"CPU time used, by role. On Linux, the role device includes the running proofs.", "role"),
+		load: m.gauge("rpp_cluster_machine_load_ratio",
+			"Load average of the node's machine over one minute, divided by its cores."),
 	}
 	for _, f := range families {
 		for _, c := range []*prometheus.CounterVec{p.cacheHits, p.cacheMisses, p.cacheOut} {
-			c.WithLabelValues(cacheName, f)
+			c.WithLabelValues(string(DeviceKeys), f)
 		}
 		for _, reason := range failures {
 			p.failures.WithLabelValues(backend, f, reason)
@@ -142,19 +162,26 @@ func (m *Metrics) TamperRejected(kind string) {
 // TamperAccepted counts one that was not.
 func (m *Metrics) TamperAccepted() { m.proofs.tamperUnexpected.Inc() }
 
-// CacheHit counts a key found in memory.
-func (m *Metrics) CacheHit(family string) {
-	m.proofs.cacheHits.WithLabelValues(cacheName, families.of(family)).Inc()
+// CacheHit counts a key that was in a cache.
+func (m *Metrics) CacheHit(c Cache, family string) {
+	m.proofs.cacheHits.WithLabelValues(string(c), families.of(family)).Inc()
 }
 
-// CacheMiss counts a key that was not in memory.
-func (m *Metrics) CacheMiss(family string) {
-	m.proofs.cacheMisses.WithLabelValues(cacheName, families.of(family)).Inc()
+// CacheMiss counts a key that was not in a cache.
+func (m *Metrics) CacheMiss(c Cache, family string) {
+	m.proofs.cacheMisses.WithLabelValues(string(c), families.of(family)).Inc()
 }
 
 // CacheEvicted counts a key dropped from memory.
-func (m *Metrics) CacheEvicted(family string) {
-	m.proofs.cacheOut.WithLabelValues(cacheName, families.of(family)).Inc()
+func (m *Metrics) CacheEvicted(c Cache, family string) {
+	m.proofs.cacheOut.WithLabelValues(string(c), families.of(family)).Inc()
+}
+
+// DeviceKeyLookups takes the totals of the lookups in DeviceKeys since the node started.
+func (m *Metrics) DeviceKeyLookups(family string, hits, misses uint64) {
+	f := families.of(family)
+	m.proofs.cacheHits.WithLabelValues(string(DeviceKeys), f).Add(m.totals.grown("key hits", family, float64(hits)))
+	m.proofs.cacheMisses.WithLabelValues(string(DeviceKeys), f).Add(m.totals.grown("key misses", family, float64(misses)))
 }
 
 // DeviceCrashed counts a device process that ended without an answer.
@@ -190,5 +217,8 @@ func (m *Metrics) CPUTime(role string, total time.Duration) {
 	r := cpuRoles.of(role)
 	m.proofs.cpu.WithLabelValues(r).Add(m.totals.grown("cpu", r, total.Seconds()))
 }
+
+// SetMachineLoad sets the machine's load average for each core.
+func (m *Metrics) SetMachineLoad(perCore float64) { m.proofs.load.Set(perCore) }
 
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

@@ -1,6 +1,9 @@
 package metrics
 
-import "sync"
+import (
+	"maps"
+	"sync"
+)
 
 // totals turns totals that others count into what a counter is to grow by.
 type totals struct {
@@ -19,4 +22,11 @@ func (t *totals) grown(what, value string, total float64) float64 {
 		return total
 	}
 	return total - last
+}
+
+// forget makes the totals of a counter begin at zero again.
+func (t *totals) forget(what string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.last, func(key [2]string, _ float64) bool { return key[0] == what })
 }

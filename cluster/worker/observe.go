@@ -1,6 +1,10 @@
 package worker
 
-import "rpp-node/cluster/worker/device"
+import (
+	"time"
+
+	"rpp-node/cluster/worker/device"
+)
 
 // KeyHolder is a Device that can tell which keys it has in memory.
 type KeyHolder interface {
@@ -15,10 +19,21 @@ type KeyUse struct {
 	Lost []device.HeldKey
 	// Hits counts the tasks that found their key in memory, and Misses the tasks that waited for it.
 	Hits, Misses uint64
+	// ByFamily divides Hits and Misses by the tasks' family.
+	ByFamily map[string]Lookups
 	// Loads counts the keys that were loaded for tasks and by Keep.
 	Loads uint64
 	// Evictions counts the keys that were evicted for tasks.
 	Evictions uint64
+}
+
+// Lookups counts the tasks that found their key in memory, and the tasks that waited for it.
+type Lookups struct{ Hits, Misses uint64 }
+
+// Metered is a Device that measures the CPU time of its processes while they run.
+type Metered interface {
+	// CPUTime returns at once, and its result never falls.
+	CPUTime() time.Duration
 }
 
 // KeysOf returns the keys of a device. ok is false if the device cannot tell.

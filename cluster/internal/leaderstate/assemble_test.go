@@ -39,7 +39,7 @@ func TestQuorumOfReceiptsReleases(t *testing.T) {
 	if s := one(t, take[Shelve](r)); len(s.Timeline.Spans) != 3 {
 		t.Errorf("timeline: %v", s.Timeline)
 	}
-	for _, what := range []string{"granted consensus", "part pruning proved", "span queue", "span lease", "span release", "span job"} {
+	for _, what := range []string{"granted consensus", "decided grant", "counted a grant", "decided assembled", "span queue", "span lease", "span release", "span job"} {
 		r.wantObserved(what, 1)
 	}
 	if parts, proofs := r.Kept(); parts != 0 || proofs != 0 || r.Check() != nil {

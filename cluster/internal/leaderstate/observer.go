@@ -9,7 +9,8 @@ import (
 
 // Observer is told what happens, for metrics and health. Its methods must not block.
 type Observer interface {
-	Part(p Part)
+	// Decided tells what one step of the scheduler has decided, oldest first, and how its counters have changed.
+	Decided(decisions []scheduler.Decision, before, after scheduler.Counters)
 	// Granted tells how long a job waited for its first device.
 	Granted(class string, waited time.Duration)
 	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness", or the
@@ -34,18 +35,8 @@ const (
 	SpanJob     Span = "job"     // from its acceptance to its end
 )
 
-// Part is a part's end.
-type Part struct {
-	Family  string
-	Outcome scheduler.Outcome
-	Code    string
-	Wall    time.Duration
-	CPU     time.Duration
-	Bytes   int
-}
-
 type nobody struct{}
 
-func (nobody) Part(Part)                     {}
-func (nobody) Granted(string, time.Duration) {}
-func (nobody) Refused(string, *fsm.Job)      {}
+func (nobody) Decided([]scheduler.Decision, scheduler.Counters, scheduler.Counters) {}
+func (nobody) Granted(string, time.Duration)                                        {}
+func (nobody) Refused(string, *fsm.Job)                                             {}

@@ -34,6 +34,16 @@ func (t *Term) step(e scheduler.Event) {
 		for _, a := range t.scheduler.Step(t.cfg.Now(), t.events[0]) {
 			t.perform(a)
 		}
+		t.tellDecisions()
+	}
+}
+
+// tellDecisions passes the scheduler's new decisions and counts to the observer.
+func (t *Term) tellDecisions() {
+	decisions, counters := t.scheduler.TakeDecisions()
+	if len(decisions) > 0 || counters != t.counted {
+		t.cfg.Observer.Decided(decisions, t.counted, counters)
+		t.counted = counters
 	}
 }
 

@@ -51,11 +51,6 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", id, "fence", e.Fence, "epoch", epoch, "error", err)
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(err.Code), err.Error()
 	}
-	ended := Part{Outcome: e.Outcome, Code: e.Code, Wall: e.Wall, CPU: e.CPU, Bytes: len(file)}
-	if j != nil {
-		ended.Family = j.Family
-	}
-	t.cfg.Observer.Part(ended)
 	if p != nil && p.worker != s.worker {
 		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
 		t.send(s.worker, takenMessage(e.Fence))

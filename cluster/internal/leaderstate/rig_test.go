@@ -107,7 +107,14 @@ type observer struct{ r *rig }
 func (o observer) note(words ...any) {
 	o.r.observed = append(o.r.observed, string(bytes.TrimSpace(fmt.Appendln(nil, words...))))
 }
-func (o observer) Part(p Part)                                        { o.note("part", p.Family, p.Outcome) }
+func (o observer) Decided(list []scheduler.Decision, before, after scheduler.Counters) {
+	for _, d := range list {
+		o.note("decided", d.Kind)
+	}
+	for range after.Grants - before.Grants {
+		o.note("counted a grant")
+	}
+}
 func (o observer) Granted(class string, _ time.Duration)              { o.note("granted", class) }
 func (o observer) Refused(what string, _ *fsm.Job)                    { o.note("refused", what) }
 func (o observer) Span(_ fsm.JobID, s Span, _ time.Time, _ ...string) { o.note("span", s) }

@@ -20,6 +20,7 @@ type Scheduler interface {
 	Job(id scheduler.JobID) (scheduler.JobView, bool)
 	TakeDeviceTime() []scheduler.DeviceTime
 	View() scheduler.View
+	TakeDecisions() ([]scheduler.Decision, scheduler.Counters)
 }
 
 // Gather is what a leader uses of release.Gather.

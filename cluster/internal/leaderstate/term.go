@@ -44,10 +44,11 @@ type Term struct {
 	effects []Effect
 
 	scheduler  Scheduler
-	events     []scheduler.Event // the one that the scheduler is deciding about, and those that wait
-	wake       time.Time         // when the scheduler wants a tick, zero if it does not
-	awake      time.Time         // of the latest step
-	asking     time.Time         // when a voter is to be asked again, zero if none is
+	events     []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
+	wake       time.Time          // when the scheduler wants a tick, zero if it does not
+	awake      time.Time          // of the latest step
+	asking     time.Time          // when a voter is to be asked again, zero if none is
+	counted    scheduler.Counters // as the observer knows them
 	attempts   recent[int]
 	violations recent[*fsm.Violation]
 	threads    threadModels

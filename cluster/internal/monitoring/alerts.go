@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -29,7 +30,7 @@ type Alert struct {
 	Section string
 }
 
-// Pace is how many times shorter all windows are than on a cluster in service, where it is 1.
+// Pace is how many times shorter all windows and waits are than on a cluster in service, where it is 1.
 type Pace int
 
 func (p Pace) of(d time.Duration) time.Duration { return d / time.Duration(p) }
@@ -53,6 +54,12 @@ func hasCounted(counter, window string) string {
 		"or\n" +
 		"(" + counter + " > 0 unless " + counter + " offset " + window + ")"
 }
+
+// oldestUnserved is the age of the oldest job that is not meant to queue. Version 0.3.0 has only the second metric.
+const oldestUnserved = "max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)"
+
+// jobWaitLimit is the age from which such a job raises an alert.
+const jobWaitLimit = 5 * time.Minute
 
 // proofAlerts are those of prover and verifier.
 func proofAlerts(p Pace) []Alert {
@@ -84,7 +91,7 @@ func proofAlerts(p Pace) []Alert {
 		},
 		{
 			Name: "RppJobsWait", Severity: Warning, For: time.Minute, Section: "jobs-wait",
-			Expr:        "max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) > 300", // Version 0.3.0 has only the second metric.
+			Expr:        fmt.Sprintf("%s > %g", oldestUnserved, p.of(jobWaitLimit).Seconds()),
 			Summary:     "a job has waited too long for its proof",
 			Description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old.",
 		},

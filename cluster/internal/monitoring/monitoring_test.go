@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"regexp"
@@ -40,9 +41,9 @@ func TestMetricsExist(t *testing.T) {
 	}
 	for _, b := range Boards() {
 		for _, r := range b.Rows {
-			b.Panels = append(b.Panels, r.Panels...)
+			b.Figures = append(b.Figures, r.Panels...)
 		}
-		for _, p := range b.Panels {
+		for _, p := range b.Figures {
 			for _, q := range p.Queries {
 				all = append(all, q.Expr)
 			}
@@ -61,6 +62,40 @@ func TestMetricsExist(t *testing.T) {
 			if !names[name] {
 				t.Errorf("%s: no node exports %s", expr, name)
 			}
+		}
+	}
+}
+
+// The files that users import show a unit and a legend for every series, and open on all families.
+func TestDashboardsAreReadable(t *testing.T) {
+	for _, b := range Boards() {
+		text, err := os.ReadFile(root + "docs/dashboards/" + b.File + ".json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file struct {
+			Panels []struct {
+				Title, Type string
+				FieldConfig struct{ Defaults struct{ Unit string } }
+				Options     struct{ Legend struct{ ShowLegend bool } }
+				Targets     []struct{ LegendFormat string }
+			}
+		}
+		if err := json.Unmarshal(text, &file); err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range file.Panels {
+			if unit := p.FieldConfig.Defaults.Unit; p.Type != "row" && (unit == "" || unit == "short" || unit == "ops") {
+				t.Errorf("%s: the unit %q does not say what is shown", p.Title, unit)
+			}
+			for _, q := range p.Targets {
+				if p.Type == "timeseries" && (!p.Options.Legend.ShowLegend || q.LegendFormat == "") {
+					t.Errorf("%s: a series has no legend", p.Title)
+				}
+			}
+		}
+		if b.Proof && !bytes.Contains(text, []byte(`"$__all"`)) {
+			t.Errorf("%s does not open on all families", b.File)
 		}
 	}
 }
@@ -87,9 +122,9 @@ func TestSectionsExist(t *testing.T) {
 	}
 }
 
-// Another pace changes windows and nothing else.
+// Another pace changes windows and the limit on a wait, and nothing else.
 func TestPace(t *testing.T) {
-	window := regexp.MustCompile(`\[\w+\]|offset \w+`)
+	window := regexp.MustCompile(`\[\w+\]|offset \w+|_seconds\) > \d+`)
 	fast := Alerts(30)
 	for i, a := range Alerts(1) {
 		if want := a.For / 30; fast[i].For != want {

@@ -30,7 +30,7 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release
 			col.Signer.Observer.ReceiptCame("signed")
 		case errors.As(err, &rejection):
 			col.Signer.Observer.ReceiptCame("rejected")
-		default:
+		case !errors.Is(ctx.Err(), context.Canceled): // The leader no longer needs the answer to a cancelled request.
 			col.Signer.Observer.ReceiptCame("unavailable")
 		}
 	}()

@@ -7,7 +7,7 @@
 // partition the network, fill disks, flip bits and throttle CPUs. They then remove all faults and
 // check that the cluster has kept its guarantees.
 //
-// The gates of pools, of attached traces and of aggregation use plain processes on the loopback interface instead.
+// The gates of pools, attached traces, aggregation and monitoring use plain processes on the loopback interface instead.
 //
 // The other tests need root, Linux, network namespaces and TAP devices. Without these, they are reported
 // as skipped. They run in their own PID and mount namespaces (sandbox_test.go), so they leave no

@@ -25,7 +25,7 @@ var faults = []patch{
 
 // Only gates build patched programs, so this test notices a change that makes a patch stale.
 func TestPatchesApply(t *testing.T) {
-	for _, patches := range [][]patch{faults, failing, waiting} {
+	for _, patches := range [][]patch{faults, failing, waiting, ailments} {
 		if _, err := applyPatches(sourceRoot, patches); err != nil {
 			t.Error(err)
 		}

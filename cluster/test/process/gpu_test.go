@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -224,6 +225,11 @@ func TestGPUWorkerGate(t *testing.T) {
 		}
 		tasks = d.Tasks
 	}
+	counted := s.metricsOf(card)
+	if !strings.Contains(counted, fmt.Sprintf(`rpp_cluster_gpu_tasks_total{gpu="0"} %d`+"\n", tasks)) ||
+		!regexp.MustCompile(`rpp_cluster_gpu_utilisation_ratio\{gpu="0"\} (0\.|[1-9])`).MatchString(counted) {
+		t.Errorf("the metrics do not show the GPU's %d tasks and its utilisation: %s", tasks, regexp.MustCompile(`(?m)^rpp_cluster_gpu.*`).FindAllString(counted, -1))
+	}
 
 	s.only(1)
 	note("fail")
@@ -232,6 +238,9 @@ func TestGPUWorkerGate(t *testing.T) {
 	survived := len(leases) > 0 && len(leases) <= 2 && !strings.HasPrefix(leases[0].Outcome, "crashed") && leases[len(leases)-1].Outcome == "proved"
 	if !survived || !strings.Contains(s.metricsOf(card), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
 		t.Errorf("a failure: %+v, %v", s.gpuOf(card), leases)
+	}
+	if lines := strings.Count(card.words(), "the device has fallen back to the CPU"); lines != 1 {
+		t.Errorf("%d log lines are about the failure, want 1", lines)
 	}
 	s.awaitAside(card, true)
 	note("retest")

@@ -39,7 +39,8 @@ func incidentOf(section string) *incident {
 	return nil
 }
 
-const misses = "rpp_runtime_proof_cache_misses_total"
+// misses begins the series that count the keys which a node has had to fetch or derive.
+const misses = `rpp_runtime_proof_cache_misses_total{cache="node-keys",`
 
 // evictKeys has the worker lose its store of keys, as when somebody made room on its disk: a proof
 // has to wait for its key.
@@ -149,15 +150,15 @@ func (o *operator) submit(name string, size int, wait bool) error {
 	return nil
 }
 
-// counter sums a metric of a machine's node over its labels.
-func (o *operator) counter(machine, name string) (sum float64, err error) {
+// counter sums the series of a machine's node that begin with a prefix.
+func (o *operator) counter(machine, prefix string) (sum float64, err error) {
 	resp, err := o.machines[machine].pages.Get("http://127.0.0.1:7402/metrics")
 	if err != nil {
 		return 0, err
 	}
 	defer resp.Body.Close()
 	for lines := bufio.NewScanner(resp.Body); lines.Scan(); {
-		if strings.HasPrefix(lines.Text(), name+"{") || strings.HasPrefix(lines.Text(), name+" ") {
+		if strings.HasPrefix(lines.Text(), prefix) {
 			v, err := strconv.ParseFloat(lines.Text()[strings.LastIndexByte(lines.Text(), ' ')+1:], 64)
 			if err != nil {
 				return 0, err

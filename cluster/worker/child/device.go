@@ -72,6 +72,7 @@ type Device struct {
 	pid    atomic.Int64            // of current, 0 for none
 	fed    atomic.Pointer[process] // current, for Next
 	gone   evictions
+	cpu    cpuMeter
 	pauses pauses
 	stuck  stuckState
 	tests  sync.WaitGroup // of its GPU

@@ -36,7 +36,7 @@ func (p *process) loaded(t *worker.Task, spare bool, held []device.HeldKey) {
 		e.families, e.had = map[device.HeldKey]string{}, map[device.HeldKey]bool{}
 	}
 	if !spare {
-		e.use.Misses++
+		e.lookedUp(t.Spec.Family, worker.Lookups{Misses: 1})
 	}
 	if slices.Contains(held, key) {
 		e.use.Loads++
@@ -88,8 +88,19 @@ func (e *evictions) hit(t *worker.Task) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if jobspec.KindOf(t.Spec).Key != jobspec.NoKey {
-		e.use.Hits++
+		e.lookedUp(t.Spec.Family, worker.Lookups{Hits: 1})
 	}
+}
+
+// lookedUp adds to the counts of lookups. The caller holds mu.
+func (e *evictions) lookedUp(family string, more worker.Lookups) {
+	if e.use.ByFamily == nil {
+		e.use.ByFamily = map[string]worker.Lookups{}
+	}
+	former := e.use.ByFamily[family]
+	e.use.ByFamily[family] = worker.Lookups{Hits: former.Hits + more.Hits, Misses: former.Misses + more.Misses}
+	e.use.Hits += more.Hits
+	e.use.Misses += more.Misses
 }
 
 // Evicted implements worker.Device.
@@ -106,6 +117,7 @@ func (d *Device) Keys() worker.KeyUse {
 	d.gone.mu.Lock()
 	defer d.gone.mu.Unlock()
 	use := d.gone.use
+	use.ByFamily = maps.Clone(use.ByFamily)
 	if p := d.fed.Load(); p != nil && !p.exited() {
 		use.Held = slices.Clone(p.held)
 	}
@@ -204,6 +216,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 		return m, nil
 	}
 	p.loaded(t, spare, h.Keys)
+	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", spare, "keys_held", len(h.Keys))
 	values := map[device.HeldKey]valuesID{key: valuesOf(t)}
 	for _, k := range h.Keys {
 		if k != key {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -124,4 +125,14 @@ func resident(pid int) int64 {
 		return pages * int64(os.Getpagesize())
 	}
 	return 0
+}
+
+// cpuTimeOf returns the CPU time of a running process, or 0.
+func cpuTimeOf(pid int) time.Duration {
+	const processClock = 2 // the kernel's CPUCLOCK_SCHED, as clock_getcpuclockid(3) encodes it
+	var t unix.Timespec
+	if unix.ClockGettime(int32(^pid<<3|processClock), &t) != nil {
+		return 0
+	}
+	return time.Duration(t.Nano())
 }

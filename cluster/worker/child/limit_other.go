@@ -5,6 +5,7 @@ package child
 import (
 	"os"
 	"syscall"
+	"time"
 
 	"rpp-node/cluster/worker/rusage"
 )
@@ -33,3 +34,5 @@ func yield(pid int, o Options) error {
 func widen(*os.File)     {}
 func kills() uint64      { return 0 }
 func resident(int) int64 { return 0 }
+
+func cpuTimeOf(int) time.Duration { return 0 }

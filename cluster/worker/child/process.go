@@ -102,6 +102,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.in.Close(), p.out.Close(), p.files.Close(), profiles.Close())
 	}
+	d.cpu.add(p)
 	go func() {
 		p.cmd.Wait() // the state tells more than its error
 		p.state = p.cmd.ProcessState

@@ -1,6 +1,11 @@
 package rusage
 
-import "golang.org/x/sys/unix"
+import (
+	"encoding/binary"
+	"runtime"
+
+	"golang.org/x/sys/unix"
+)
 
 // MachineBytes returns the size of the machine's memory in bytes.
 func MachineBytes() (int64, error) {
@@ -9,3 +14,12 @@ func MachineBytes() (int64, error) {
 }
 
 func systemAvailable() int64 { return availablePages(unix.SysctlUint32, unix.Getpagesize()) }
+
+// LoadPerCore returns the machine's load average over one minute, divided by its cores, or 0 if that is unknown.
+func LoadPerCore() float64 {
+	b, err := unix.SysctlRaw("vm.loadavg") // three 32-bit averages, padding, and their 64-bit scale
+	if err != nil || len(b) < 24 {
+		return 0
+	}
+	return float64(binary.NativeEndian.Uint32(b)) / float64(max(binary.NativeEndian.Uint64(b[16:]), 1)) / float64(runtime.NumCPU())
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/circuit/witness"
 	"rpp-node/prover/plaintext"
 )
 
@@ -41,7 +42,7 @@ func (w *Witness) checked(loop gadget.Loop) (*Witness, error) {
 		v.Version = 1 // which the witness has all for
 	}
 	if w.applied, err = w.apply(v, loop); err != nil {
-		return nil, err
+		return nil, witness.False(err)
 	}
 	return w, nil
 }

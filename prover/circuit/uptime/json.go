@@ -99,7 +99,7 @@ func (w *Witness) checked() (*Witness, error) {
 		return nil, fmt.Errorf("%w: variant: %w", ErrWitness, err)
 	}
 	if err := w.Check(v); err != nil {
-		return nil, err
+		return nil, witness.False(err)
 	}
 	return w, nil
 }

@@ -55,7 +55,8 @@ type Host struct {
 
 	exclusive atomic.Int32 // the running tasks that need all slots of a GPU
 	gpus      gpuMeters
-	cpu       atomic.Int64           // the CPU time of all devices, in nanoseconds
+	recent    recentProofs
+	cpu       atomic.Int64           // the CPU time that the devices have reported for their tasks, in nanoseconds
 	turn      atomic.Uint64          // selects the voter that the next session is opened with
 	advised   atomic.Pointer[string] // the leader's address according to a voter; it is tried once
 }
@@ -189,9 +190,6 @@ func (dh *Host) Infos() []worker.Info {
 	}
 	return list
 }
-
-// CPUTime returns the CPU time that the devices have used.
-func (dh *Host) CPUTime() time.Duration { return time.Duration(dh.cpu.Load()) }
 
 // NotReady returns why the devices cannot take work yet, or "".
 func (dh *Host) NotReady() string {

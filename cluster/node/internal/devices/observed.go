@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 
+	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler"
 )
 
 // observed wraps a device to record metrics, traces and audit records for its tasks.
@@ -56,6 +58,9 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	case err == nil:
 		o.dh.Telemetry.Tracker.Proved(family, took-r.Paused, len(r.ProofFile))
 		o.dh.cpu.Add(int64(r.Usage.CPU))
+		if t.Role == 0 && r.Paused == 0 && !scheduler.IsGPU(o.Info().Kind) { // Other proofs also wait for helpers or a GPU.
+			o.dh.recent.add(r.Usage.CPU, r.Usage.Wall)
+		}
 		o.dh.Telemetry.TraceProof(t.Spec.ID(), o.Info().Name, began, began.Add(took), r.Usage.Stages)
 		o.dh.Recorder.RecordLater(o.dh.Self.Name, "proof.make", t.Spec.ID().String(), "family", family, "device", o.Info().Name)
 	case errors.As(err, &failed) && failed.Outcome == device.InvalidWitness:
@@ -72,8 +77,9 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 // countEvictions adds a device's latest evictions to the metrics.
 func (dh *Host) countEvictions(d worker.Device) {
 	for family, count := range d.Evicted() {
+		dh.Self.Log.Debug("keys evicted", "target", "plonky3", "device", d.Info().Name, "family", family, "count", count)
 		for range count {
-			dh.Telemetry.Metrics.CacheEvicted(family)
+			dh.Telemetry.Metrics.CacheEvicted(metrics.DeviceKeys, family)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/rusage"
 	"rpp-node/prover/plaintext"
 )
 
@@ -37,6 +38,7 @@ func (dh *Host) DevicesReport() *internalv1.DevicesReport {
 		return r
 	}
 	r.Prover = dh.gpuReport()
+	r.Prover.LoadPerCore, r.Prover.ProofCores = rusage.LoadPerCore(), dh.recent.cores()
 	r.Prover.ArtifactBytes = uint64(dh.Stores.Artifacts.Usage().HeldBytes)
 	devices := make([]deviceKeys, len(dh.preloaders))
 	for i, p := range dh.preloaders {

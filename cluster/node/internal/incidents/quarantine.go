@@ -12,6 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/scheduler"
 )
 
@@ -87,6 +88,7 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	if _, err := svc.Commit.Finish(ctx, caller, c, note, nil); err != nil {
 		return nil, err
 	}
+	svc.Self.Log.Warn("an operator has added a quarantine", "kind", req.Kind, "subject", resp.Subject, "by", commit.Actor(caller))
 	resp.Ended = max(uint32(ended()-before), svc.Commit.Outcome(caller).Count)
 	if w, ok := c.(*fsm.QuarantineWitness); ok {
 		svc.Machine.View(func(s *fsm.State) {

@@ -126,7 +126,7 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 		case errors.As(err, &rejection):
 			v.answers++
 			if v.suspect == nil {
-				svc.Telemetry.Metrics.TamperAccepted()
+				svc.Telemetry.FalseRelease(j, rejection.Code)
 				v.suspect = &rppv1.Suspect{
 					Job: j.ID[:], ProofDigest: d[:], Voter: svc.View.NameOf(voter.String()), Code: rejection.Code, Reason: rejection.Reason,
 					Assembler: svc.View.NameOf(j.Release.Assembler.String()),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"time"
@@ -162,6 +163,7 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // the decoders know every variant, even those that are not allowed yet
 		return nil, fault.New(fault.CodeNotFinalised, "%w", err)
 	case errors.As(err, &invalid):
+		js.Telemetry.WitnessRefused(req.Family, req.Tenant, err)
 		return nil, fault.New(fault.CodeWitness, "witness: %w", err)
 	case errors.Is(err, circuit.ErrUnknown):
 		return nil, fault.New(fault.CodeFamily, "family: %w", err)
@@ -187,9 +189,11 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	}
 	switch o.spec, o.witness, err = p.Spec(vk, js.Self.ChainID); {
 	case errors.Is(err, circuit.ErrChain):
-		return nil, fault.New(fault.CodeChain, "%w", err)
+		refusal := fault.New(fault.CodeChain, "%w", err)
+		refusal.Remedy = fmt.Sprintf("make the witness for chain %[1]d; for a sample, run 'rpp-node witness sample' with --chain-id %[1]d", js.Self.ChainID)
+		return nil, refusal
 	case err != nil:
-		js.Telemetry.Refused(telemetry.WitnessTamper(req.Family, err), req.Family, err.Error(), "epoch", k.Epoch)
+		js.Telemetry.Refused(telemetry.WitnessTamper(req.Family, err), req.Family, err.Error(), "tenant", req.Tenant, "epoch", k.Epoch)
 		return nil, fault.New(fault.CodeWitness, "witness: %w", err)
 	}
 	if o.cost, err = js.predictor.Cost(o.spec, max(1, runtime.GOMAXPROCS(0))); err != nil {

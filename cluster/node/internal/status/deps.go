@@ -15,6 +15,7 @@ import (
 // Devices is the part of devices.Host that this package uses.
 type Devices interface {
 	CPUTime() time.Duration
+	KeyLookups() map[string]worker.Lookups
 	DevicesReport() *internalv1.DevicesReport
 	Facts() []health.Device
 	Findings() (list []health.Finding)

@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/worker/rusage"
 )
 
 // refreshHealth sets the health gauges.
@@ -84,6 +85,10 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		return
 	}
 	m.CPUTime("device", cl.Devices.CPUTime())
+	m.SetMachineLoad(rusage.LoadPerCore())
+	for family, n := range cl.Devices.KeyLookups() {
+		m.DeviceKeyLookups(family, n.Hits, n.Misses)
+	}
 	m.CPUTime(cl.Self.Role.String(), processCPU())
 	if s, err := cl.Stores.Data.Space(); err == nil {
 		m.SetDisk(s.FreeBytes, uint64(cl.Stores.Artifacts.Usage().HeldBytes))
@@ -116,16 +121,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		m.LeadsNot()
 		return
 	}
-	k := v.Counters
-	for event, total := range map[string]uint64{
-		"grant": k.Grants, "adoption": k.Adoptions, "steal": k.Steals, "steal-abandoned": k.StealsAbandoned, "hedge": k.Hedges,
-		"expiry": k.Expiries, "suspicion": k.Suspicions, "dispute": k.Disputes, "split": k.Splits, "join": k.Joins, "recall": k.Recalls,
-		"device-quarantined": k.DevicesQuarantined, "spec-quarantined": k.SpecsQuarantined,
-		"feed": k.Feeds, "feed-failed": k.FailedFeeds, "caller-absent": k.AbsentCallers, "pause": k.Pauses, "preemption": k.Preemptions,
-	} {
-		m.LeaseEvents(event, total)
-	}
-	m.SetRunning(v.Leased, v.Leased, v.OldestUnproven)
+	m.SetRunning(v.Leased, v.Leases, v.OldestUnproven)
 	m.SetWaitingWork(v.WaitingWork)
 	m.SetUnserved(v.OldestUnserved)
 	m.SetBusyWorkers(v.BusyWorkers)

@@ -1,29 +1,32 @@
 package telemetry
 
 import (
+	"context"
+	"log/slog"
 	"time"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/scheduler"
 )
 
-// KeyObserver counts the hits, misses and evictions of the key cache.
+// KeyObserver counts the hits, misses and evictions of the node's own key store.
 type KeyObserver struct{ tel *Telemetry }
 
 // KeyObserver returns an observer that records in tel.
 func (tel *Telemetry) KeyObserver() KeyObserver { return KeyObserver{tel} }
 
 // Hit counts a key that was found in the cache.
-func (o KeyObserver) Hit(family string) { o.tel.Metrics.CacheHit(family) }
+func (o KeyObserver) Hit(family string) { o.tel.Metrics.CacheHit(metrics.NodeKeys, family) }
 
 // Miss counts a key that was not found in the cache.
-func (o KeyObserver) Miss(family string) { o.tel.Metrics.CacheMiss(family) }
+func (o KeyObserver) Miss(family string) { o.tel.Metrics.CacheMiss(metrics.NodeKeys, family) }
 
 // Evicted counts a key that was evicted from the cache.
-func (o KeyObserver) Evicted(family string) { o.tel.Metrics.CacheEvicted(family) }
+func (o KeyObserver) Evicted(family string) { o.tel.Metrics.CacheEvicted(metrics.NodeKeys, family) }
 
 // LeaderObserver records the leader's events in metrics, health and traces.
 type LeaderObserver struct{ tel *Telemetry }
@@ -31,11 +34,41 @@ type LeaderObserver struct{ tel *Telemetry }
 // LeaderObserver returns an observer that records in tel.
 func (tel *Telemetry) LeaderObserver() LeaderObserver { return LeaderObserver{tel} }
 
-// Part counts a part of a job that failed because of an invalid witness.
-func (o LeaderObserver) Part(p leaderstate.Part) {
-	if p.Outcome == scheduler.InvalidWitness {
-		o.tel.Tracker.WitnessRejected(p.Family)
+// Decided counts and logs what the scheduler has done in one step.
+func (o LeaderObserver) Decided(decisions []scheduler.Decision, before, after scheduler.Counters) {
+	former := leaseEvents(&before)
+	for i, e := range leaseEvents(&after) {
+		if grown := e.count - former[i].count; grown > 0 {
+			o.tel.Metrics.LeaseEvents(e.name, grown)
+		}
 	}
+	for _, d := range decisions {
+		level := slog.LevelInfo
+		if routineDecisions[d.Kind] {
+			level = slog.LevelDebug
+		}
+		if log, ctx := o.tel.Self.Log, context.Background(); log.Enabled(ctx, level) {
+			log.Log(ctx, level, "scheduler decision", "kind", d.Kind, "job", fsm.JobID(d.Job), "device", d.Device, "from", d.From, "reason", d.Reason)
+		}
+	}
+}
+
+// routineDecisions are made for every job, or very often under load.
+var routineDecisions = map[string]bool{"grant": true, "assembled": true, "discard": true, "refuse": true, "move": true, "steal-asked": true}
+
+// leaseEvents lists the scheduler's counters by their value of the label "event".
+func leaseEvents(k *scheduler.Counters) [18]leaseEvent {
+	return [...]leaseEvent{
+		{"grant", k.Grants}, {"adoption", k.Adoptions}, {"steal", k.Steals}, {"steal-abandoned", k.StealsAbandoned}, {"hedge", k.Hedges},
+		{"expiry", k.Expiries}, {"suspicion", k.Suspicions}, {"dispute", k.Disputes}, {"split", k.Splits}, {"join", k.Joins}, {"recall", k.Recalls},
+		{"device-quarantined", k.DevicesQuarantined}, {"spec-quarantined", k.SpecsQuarantined},
+		{"feed", k.Feeds}, {"feed-failed", k.FailedFeeds}, {"caller-absent", k.AbsentCallers}, {"pause", k.Pauses}, {"preemption", k.Preemptions},
+	}
+}
+
+type leaseEvent struct {
+	name  string
+	count uint64
 }
 
 // Refused counts and logs data that the cluster has rejected. j is nil if the job is unknown.
@@ -48,6 +81,10 @@ func (o LeaderObserver) Refused(what string, j *fsm.Job) {
 	if what == "child" {
 		o.tel.Metrics.VerifiersDisagreed()
 		o.tel.Self.Log.Error("a node of an aggregation refused a proof that the voters had verified", "target", "plonky3", "job", j.ID)
+		return
+	}
+	if what == "witness" && j.IsRegistered() { // Traces that break a user's own circuit are a mistake, and no forgery.
+		o.tel.Self.Log.Info("the traces of a job break its circuit", "target", "plonky3", "job", j.ID)
 		return
 	}
 	if what == "witness" {

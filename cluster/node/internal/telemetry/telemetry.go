@@ -21,6 +21,9 @@ type Telemetry struct {
 	Tracker *health.Tracker
 	Monitor health.Monitor
 	Traces  *tracing.Tracer // nil without a collector
+
+	loggedRefusals loggedRefusals
+	falseReleases  falseReleases
 }
 
 // New makes the metrics and the health tracker. refresh sets the gauges before each scrape.
@@ -62,5 +65,8 @@ func (tel *Telemetry) Close() error {
 // Recovered counts an artifact that was missing or damaged and was fetched from another node.
 func (tel *Telemetry) Recovered(kind, digest string) { tel.Tracker.Recovered(kind, digest) }
 
-// ReceiptCame counts a voter's answer to a request for a receipt.
-func (tel *Telemetry) ReceiptCame(outcome string) { tel.Metrics.ReceiptCame(outcome) }
+// ReceiptCame counts and logs a voter's answer to a request for a receipt.
+func (tel *Telemetry) ReceiptCame(outcome string) {
+	tel.Metrics.ReceiptCame(outcome)
+	tel.Self.Log.Debug("a voter has answered a request for a receipt", "outcome", outcome)
+}

@@ -26,11 +26,7 @@ func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.V
 		return ver.verifyAggregate(ctx, caller, req.ProofFile, req.MinVersion)
 	}
 	if bundle.Is(req.ProofFile) {
-		return jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
-			return bundle.Verify(req.ProofFile, each)
-		}, func(f *container.File) (*rppv1.VerifyResponse, error) {
-			return ver.verifyFile(ctx, caller, f, req.MinVersion)
-		})
+		return ver.verifyBundle(ctx, caller, req)
 	}
 	f, err := container.Decode(req.ProofFile)
 	if err != nil {
@@ -45,6 +41,22 @@ func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.V
 		return &rppv1.VerifyResponse{Spec: jobspec.OfFile(f), Code: string(proving.CodeStatement), Reason: err.Error()}, nil
 	}
 	return ver.verifyFile(ctx, caller, f, req.MinVersion)
+}
+
+// verifyBundle verifies the children of a bundle and the links between them.
+func (ver *Verifier) verifyBundle(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
+	childRefused := false // verifyFile has then counted the refusal
+	resp, err := jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
+		return bundle.Verify(req.ProofFile, each)
+	}, func(f *container.File) (*rppv1.VerifyResponse, error) {
+		child, err := ver.verifyFile(ctx, caller, f, req.MinVersion)
+		childRefused = !child.GetAccepted()
+		return child, err
+	})
+	if err == nil && !resp.Accepted && !childRefused {
+		ver.Telemetry.Refused("proof", "", resp.Reason)
+	}
+	return resp, err
 }
 
 // errRegistered refuses to give a verdict on the proof of a registered circuit. Voters do not recompute a tenant's

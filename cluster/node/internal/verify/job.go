@@ -50,8 +50,7 @@ func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte)
 	err := ver.verifyJob(ctx, j, file)
 	var rejection *release.Rejection
 	if errors.As(err, &rejection) {
-		ver.Telemetry.Metrics.TamperAccepted()
-		ver.Self.Log.Error("a job was released with an invalid proof; a voter is faulty or malicious", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "proof", p.proof, "code", rejection.Code, "receipts", len(j.Release.Receipts))
+		ver.Telemetry.FalseRelease(j, rejection.Code)
 		ver.Recorder.RecordAs(ver.Self.Name, "proof.false", j.ID.String(), "proof", p.proof.String(), "code", rejection.Code)
 		return fault.New(fault.CodeProofRejected, "job %s was released with an invalid proof: %s", j.ID, rejection.Reason)
 	}

@@ -1857,6 +1857,10 @@ type ProverReport struct {
 	GpuReason string `protobuf:"bytes,9,opt,name=gpu_reason,json=gpuReason,proto3" json:"gpu_reason,omitempty"`
 	// The resident memory of the devices' processes, without the memory of GPUs. It is 0 if it is not known.
 	ResidentBytes uint64 `protobuf:"varint,10,opt,name=resident_bytes,json=residentBytes,proto3" json:"resident_bytes,omitempty"`
+	// The machine's load average over one minute, divided by its cores. It is 0 if it is not known.
+	LoadPerCore float64 `protobuf:"fixed64,11,opt,name=load_per_core,json=loadPerCore,proto3" json:"load_per_core,omitempty"`
+	// CPU time divided by wall time, for the latest whole proofs on CPU devices. It is 0 if there was none.
+	ProofCores    float64 `protobuf:"fixed64,12,opt,name=proof_cores,json=proofCores,proto3" json:"proof_cores,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1957,6 +1961,20 @@ func (x *ProverReport) GetGpuReason() string {
 func (x *ProverReport) GetResidentBytes() uint64 {
 	if x != nil {
 		return x.ResidentBytes
+	}
+	return 0
+}
+
+func (x *ProverReport) GetLoadPerCore() float64 {
+	if x != nil {
+		return x.LoadPerCore
+	}
+	return 0
+}
+
+func (x *ProverReport) GetProofCores() float64 {
+	if x != nil {
+		return x.ProofCores
 	}
 	return 0
 }
@@ -5082,7 +5100,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06prover\x18! \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\x12/\n" +
 	"\x13unreachable_workers\x18\" \x03(\tR\x12unreachableWorkers\x12\x14\n" +
 	"\x05fault\x18# \x01(\tR\x05fault\x12\x17\n" +
-	"\ano_vote\x18$ \x01(\tR\x06noVote\"\xd2\x02\n" +
+	"\ano_vote\x18$ \x01(\tR\x06noVote\"\x97\x03\n" +
 	"\fProverReport\x12\x13\n" +
 	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x12\x19\n" +
 	"\bkey_hits\x18\x02 \x01(\x04R\akeyHits\x12\x1d\n" +
@@ -5096,7 +5114,10 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"gpu_reason\x18\t \x01(\tR\tgpuReason\x12%\n" +
 	"\x0eresident_bytes\x18\n" +
-	" \x01(\x04R\rresidentBytes\"\x99\x04\n" +
+	" \x01(\x04R\rresidentBytes\x12\"\n" +
+	"\rload_per_core\x18\v \x01(\x01R\vloadPerCore\x12\x1f\n" +
+	"\vproof_cores\x18\f \x01(\x01R\n" +
+	"proofCores\"\x99\x04\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +

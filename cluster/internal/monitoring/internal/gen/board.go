@@ -6,9 +6,6 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
-	"github.com/grafana/grafana-foundation-sdk/go/stat"
-	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"rpp-node/cluster/internal/monitoring"
 	"rpp-node/cluster/metrics"
@@ -16,6 +13,9 @@ import (
 
 // source is the Prometheus that the reader of a board has chosen.
 var source = common.DataSourceRef{Type: cog.ToPtr("prometheus"), Uid: cog.ToPtr("${datasource}")}
+
+// gridWidth is the number of columns of a dashboard.
+const gridWidth = 24
 
 // board is a board in Grafana's words: those of the format that every version of it imports.
 //
@@ -33,63 +33,36 @@ func board(b monitoring.Board) (dashboard.Dashboard, error) {
 	if b.Proof {
 		d.WithVariable(families())
 	}
-	for _, p := range b.Panels {
-		d.WithPanel(panel(p))
+	for _, p := range b.Figures {
+		d.WithPanel(figure(p).Span(uint32(gridWidth / len(b.Figures))))
 	}
 	for _, r := range b.Rows {
 		d.WithRow(dashboard.NewRowBuilder(r.Title))
-		for _, p := range r.Panels {
-			d.WithPanel(panel(p))
+		for i, p := range r.Panels {
+			width := gridWidth / 2
+			if i%2 == 0 && i == len(r.Panels)-1 { // It has no neighbour.
+				width = gridWidth
+			}
+			d.WithPanel(graph(p).Span(uint32(width)))
 		}
 	}
 	return d.Build()
 }
 
-// families lets the reader choose a circuit family; the default is consensus. Grafana reads the
+// families lets the reader choose circuit families; the default is all. Grafana reads the
 // list from Prometheus, so a new family needs no change to a dashboard.
 func families() *dashboard.QueryVariableBuilder {
-	first := dashboard.StringOrArrayOfString{String: cog.ToPtr("consensus")}
-	return dashboard.NewQueryVariableBuilder("proof").Label("Proof").Datasource(source).
+	one := func(s string) dashboard.StringOrArrayOfString {
+		return dashboard.StringOrArrayOfString{ArrayOfString: []string{s}}
+	}
+	return dashboard.NewQueryVariableBuilder("proof").Label("Family").Description("Users' own circuits are the family registered.").Datasource(source).
 		Query(dashboard.StringOrMap{String: cog.ToPtr("label_values(" + familySeries() + ", proof)")}).
 		Refresh(dashboard.VariableRefreshOnDashboardLoad).Sort(dashboard.VariableSortAlphabeticalAsc).
-		Current(dashboard.VariableOption{Selected: cog.ToPtr(true), Text: first, Value: first})
+		Multi(true).IncludeAll(true).AllValue(".*").
+		Current(dashboard.VariableOption{Selected: cog.ToPtr(true), Text: one("All"), Value: one("$__all")})
 }
 
 // familySeries selects series that every node exports from its start, one for each family.
 func familySeries() string {
 	return `rpp_runtime_proof_cache_hits_total{proof!~"` + strings.Join(metrics.ReservedFamilies(), "|") + `|other"}`
-}
-
-// limit colours values: red from a limit on, if there is one.
-func limit(from float64) *dashboard.ThresholdsConfigBuilder {
-	steps := []dashboard.Threshold{{Color: "green"}}
-	if from > 0 {
-		steps = append(steps, dashboard.Threshold{Value: &from, Color: "red"})
-	}
-	return dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(steps)
-}
-
-func panel(p monitoring.Panel) cog.Builder[dashboard.Panel] {
-	if p.Figure {
-		b := stat.NewPanelBuilder().Title(p.Title).Description(p.Description).Datasource(source).
-			Unit(p.Unit).Thresholds(limit(p.Limit)).Height(4).Span(6).Orientation(common.VizOrientationAuto).
-			ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"}))
-		for i, q := range p.Queries {
-			b.WithTarget(query(i, q))
-		}
-		return b
-	}
-	b := timeseries.NewPanelBuilder().Title(p.Title).Description(p.Description).Datasource(source).
-		Unit(p.Unit).Min(0).Thresholds(limit(p.Limit)).Height(8).Span(12)
-	if p.Limit > 0 {
-		b.ThresholdsStyle(common.NewGraphThresholdsStyleConfigBuilder().Mode(common.GraphThresholdsStyleModeDashed))
-	}
-	for i, q := range p.Queries {
-		b.WithTarget(query(i, q))
-	}
-	return b
-}
-
-func query(i int, q monitoring.Query) *prometheus.DataqueryBuilder {
-	return prometheus.NewDataqueryBuilder().Datasource(source).RefId(string(rune('A' + i))).Expr(q.Expr).LegendFormat(q.Legend).Range()
 }

@@ -1,0 +1,46 @@
+package child
+
+import (
+	"sync"
+	"time"
+
+	"rpp-node/cluster/worker"
+)
+
+// cpuMeter adds up the CPU time of all processes that a device has started.
+type cpuMeter struct {
+	mu      sync.Mutex
+	ended   time.Duration              // guarded by mu
+	running map[*process]time.Duration // guarded by mu; the latest reading of each process
+}
+
+func (m *cpuMeter) add(p *process) {
+	m.total() // forgets the processes that have ended
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.running == nil {
+		m.running = map[*process]time.Duration{}
+	}
+	m.running[p] = 0
+}
+
+func (m *cpuMeter) total() time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var running time.Duration
+	for p, former := range m.running {
+		if p.exited() {
+			m.ended += max(former, p.state.UserTime()+p.state.SystemTime())
+			delete(m.running, p)
+			continue
+		}
+		m.running[p] = max(former, cpuTimeOf(p.cmd.Process.Pid))
+		running += m.running[p]
+	}
+	return m.ended + running
+}
+
+// CPUTime implements worker.Metered. Outside Linux, it counts a process only after its end.
+func (d *Device) CPUTime() time.Duration { return d.cpu.total() }
+
+var _ worker.Metered = (*Device)(nil)
