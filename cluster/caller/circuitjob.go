@@ -9,6 +9,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/mask"
@@ -79,6 +80,9 @@ func (c *Caller) NewCircuitJob(r CircuitRequest) (j *CircuitJob, err error) {
 
 func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.decoded
+	if identity.ScopeOf(c.Identity.Role, identity.JobSubmit) == identity.None { // No tenant would help.
+		return nil, identity.Allow(c.Identity, identity.JobSubmit, tenant)
+	}
 	if tenant == "" {
 		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")
 	}

@@ -230,7 +230,7 @@ var codes = map[Code]struct {
 	CodeTooBig:     {Invalid, "bring the size or the count within the limit that the message names"},
 	CodeFamily:     {Invalid, "list the available families with 'rpp-node circuits list'"},
 	CodeWitness:    {Invalid, "check the file with 'rpp-node witness check'"},
-	CodeChain:      {Invalid, "submit with the cluster's chain ID, which 'rpp-node status' shows"},
+	CodeChain:      {Invalid, "use the cluster's chain ID, both in --chain-id and in the witness; 'rpp-node status' shows it"},
 	CodeFloor:      {Invalid, "choose the profile 'production', or use a cluster that was created with a lower --security-floor"},
 	CodeIdemKey:    {Conflict, "use a new idempotency key for each different job"},
 	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},

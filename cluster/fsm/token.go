@@ -126,9 +126,9 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	case s.revoked[newcomer] != nil:
 		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)
 	case k.Spent && k.SpentBy != newcomer:
-		return Token{}, fault.New(fault.CodeTokenSpent, "token %s does not exist", id)
+		return Token{}, fault.New(fault.CodeTokenSpent, "token %s has already been used", id)
 	case !k.Spent && max(s.nowMS, atMS) >= k.ExpiresMS:
-		return Token{}, fault.New(fault.CodeTokenExpired, "token %s does not exist", id)
+		return Token{}, fault.New(fault.CodeTokenExpired, "token %s has expired", id)
 	}
 	return *k, nil
 }

@@ -19,6 +19,13 @@ type logger struct{ to *slog.Logger }
 // followerBehind is the library's warning when a voter lacks entries, which is normal for a new or restarted voter.
 const followerBehind = "failed to get previous log"
 
+// peerFailures are the library's errors about a connection to another voter. They follow from every shutdown or
+// restart of that voter, and the library tries again. The cluster's health reports a voter that stays away.
+var peerFailures = []string{
+	"failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries", "failed to start pipeline replication to",
+	"failed to make requestVote RPC", "failed to decode incoming command", "failed to flush response", "peer has newer term, stopping replication",
+}
+
 func newLogger(to *slog.Logger) hclog.Logger { return logger{to} }
 
 func (l logger) Log(level hclog.Level, msg string, args ...any) {
@@ -35,6 +42,9 @@ func (l logger) Log(level hclog.Level, msg string, args ...any) {
 	}
 	if msg == followerBehind && slices.Contains(args, any(raft.ErrLogNotFound)) {
 		lv = slog.LevelDebug
+	}
+	if slices.Contains(peerFailures, msg) {
+		lv = min(lv, slog.LevelWarn)
 	}
 	if !l.to.Enabled(context.Background(), lv) {
 		return

@@ -18,9 +18,10 @@ func TestLogger(t *testing.T) {
 	l.Info("one", "list", hclog.Fmt("%d of %d", 1, 2))
 	l.Named("x").With("id", 7).Warn("two")
 	l.Error("three")
+	l.Error("failed to heartbeat to", "peer", "b")
 	l.Warn(followerBehind, "error", "hidden", "cause", raft.ErrLogNotFound)
 	l.Log(hclog.Off, "hidden")
-	for _, want := range []string{`level=INFO msg=one list="1 of 2"`, "level=WARN msg=two id=7", "level=ERROR msg=three"} {
+	for _, want := range []string{`level=INFO msg=one list="1 of 2"`, "level=WARN msg=two id=7", "level=ERROR msg=three", `level=WARN msg="failed to heartbeat to"`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in %s", want, out.String())
 		}

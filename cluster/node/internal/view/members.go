@@ -9,16 +9,20 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// idDigitsLeast is the length of an ID in tables.
-const idDigitsLeast = 16
+// IDs have idDigitsInTables digits in tables, and idDigitsLeast digits in messages.
+const idDigitsInTables, idDigitsLeast = 16, 8
 
 // Member finds a node or a user by its name, its ID, or the first digits of its ID. It refuses a text that can mean
 // several members. A whole ID comes before a name, so that every member can be selected.
 func (vw *View) Member(name string) (*fsm.Member, error) {
 	var found []*fsm.Member
 	vw.Machine.View(func(s *fsm.State) { found = s.Members() })
+	least := idDigitsLeast
+	if slices.ContainsFunc(found, func(m *fsm.Member) bool { return m.Name == name }) {
+		least = idDigitsInTables // A shorter beginning of an ID is cheap to choose, so it must not make a name ambiguous.
+	}
 	found = slices.DeleteFunc(found, func(m *fsm.Member) bool {
-		return m.Name != name && (len(name) < idDigitsLeast || !strings.HasPrefix(m.ID.String(), name))
+		return m.Name != name && (len(name) < least || !strings.HasPrefix(m.ID.String(), name))
 	})
 	if exact := slices.IndexFunc(found, func(m *fsm.Member) bool { return m.ID.String() == name }); exact >= 0 {
 		return found[exact], nil

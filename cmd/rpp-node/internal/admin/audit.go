@@ -33,7 +33,7 @@ type AuditCmd struct {
 
 type auditVerifyCmd struct {
 	auditSource
-	Anchor string `help:"A record that the log must contain, as SEQUENCE:HASH. Copy the node's audit_sequence and audit_head from 'cluster members --json' on another node. For a voter, the command also reads the anchor from that voter's copy of the Raft log." placeholder:"SEQUENCE:HEX"`
+	Anchor string `help:"A record that the log must contain, as SEQUENCE:HASH. Pass the head that an earlier run has printed, or copy the node's audit_sequence and audit_head from 'cluster members --json' on another node. For a voter, the command also reads the anchor from that voter's copy of the Raft log." placeholder:"SEQUENCE:HEX"`
 	Export string `help:"Verify this file, written by 'audit export', instead of a node's log." type:"path" placeholder:"FILE"`
 }
 
@@ -57,6 +57,11 @@ type auditResult struct {
 	Faults  []string `json:"faults"`
 	First   uint64   `json:"first"` // the number of the oldest record
 	Notes   []string `json:"notes"` // the deletions and losses that the log records
+}
+
+// asAnchor writes the log's head in the form that --anchor takes.
+func (r *auditResult) asAnchor() string {
+	return fmt.Sprintf("%d:%s", max(r.First+r.Records, 1)-1, r.Head)
 }
 
 func (c *auditVerifyCmd) Run(e *cli.Env) error {
@@ -107,7 +112,7 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 	if c.JSON {
 		err = output.WriteJSON(e.Out, r)
 	} else {
-		_, err = fmt.Fprintf(e.Out, "%s: %s, head %.16s\n", r.Verdict, output.Count(r.Records, "record"), r.Head)
+		_, err = fmt.Fprintf(e.Out, "%s: %s, head %s\n", r.Verdict, output.Count(r.Records, "record"), r.asAnchor())
 		if r.Anchor > 0 {
 			fmt.Fprintf(e.Out, "  compared with the anchor, record %d\n", r.Anchor)
 		} else {
@@ -143,7 +148,7 @@ func (c *auditVerifyCmd) named() (audit.Head, error) {
 	}
 	sequence, digest, _ := strings.Cut(strings.TrimSpace(c.Anchor), ":")
 	n, err := strconv.ParseUint(sequence, 10, 64)
-	head, hexErr := hex.DecodeString(digest)
+	head, hexErr := hex.DecodeString(cli.CleanID(digest))
 	if err != nil || hexErr != nil || n == 0 || len(head) != 32 {
 		return audit.Head{}, exit.UsageError(fmt.Errorf("--anchor: %q is invalid; expected a record number, a colon and 64 hexadecimal digits", c.Anchor))
 	}

@@ -13,7 +13,7 @@ import (
 
 type auditAcceptCmd struct {
 	remote.Flags
-	Node   string `arg:"" help:"Name or ID of the voter or worker."`
+	Node   string `arg:"" help:"Name or ID of the voter or worker." type:"id"`
 	Reason string `required:"" help:"The cause of the loss, for the audit log." placeholder:"TEXT"`
 }
 

@@ -30,7 +30,7 @@ import (
 // auditSource says whose log is read: each node has its own.
 type auditSource struct {
 	remote.Flags
-	Node string `help:"Name or ID of the voter whose audit log to read. Default: the node in --data, or else the node that answers." placeholder:"NAME"`
+	Node string `help:"Name or ID of the voter whose audit log to read. Default: the node in --data, or else the node that answers." placeholder:"NAME" type:"id"`
 }
 
 // choose makes the calls go to the node whose log is wanted, and returns what the cluster
@@ -52,7 +52,7 @@ func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Mem
 		return nil, err
 	}
 	for _, m := range resp.Msg.Members {
-		if m.Name != name && m.Id != name {
+		if !cli.NamesMember(name, m.Name, m.Id) {
 			continue
 		}
 		if m.Role != identity.Voter.String() {

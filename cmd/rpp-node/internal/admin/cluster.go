@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"encoding/hex"
 	"strings"
 	"time"
 
@@ -72,7 +73,7 @@ func (c *clusterMembersCmd) Run(e *cli.Env) error {
 
 type clusterDrainCmd struct {
 	remote.Flags
-	Node string `arg:"" help:"Name or ID of the node, as shown by 'cluster members'."`
+	Node string `arg:"" help:"Name or ID of the node, as shown by 'cluster members'." type:"id"`
 	Undo bool   `help:"End the drain, so that the node gets work again."`
 }
 
@@ -112,7 +113,7 @@ func revokedTokens(ids []string) string {
 
 type clusterTransferCmd struct {
 	remote.Flags
-	Node string `arg:"" optional:"" help:"Name of the voter that should become the leader. Default: the voter whose log is most up to date."`
+	Node string `arg:"" optional:"" help:"Name or ID of the voter that should become the leader. Default: the voter whose log is most up to date." type:"id"`
 }
 
 func (c *clusterTransferCmd) Help() string {
@@ -140,7 +141,7 @@ func (c *clusterTransferCmd) await(ctx context.Context, to *caller.Caller) (stri
 			return "", err
 		}
 		for _, m := range s.Members {
-			if m.Name == s.Leader && (c.Node == "" || c.Node == m.Name || c.Node == m.Id) {
+			if m.Name == s.Leader && (c.Node == "" || cli.NamesMember(c.Node, m.Name, m.Id)) {
 				return m.Name, nil
 			}
 		}
@@ -224,7 +225,7 @@ func (c *quarantineListCmd) Run(e *cli.Env) error {
 type quarantineLiftCmd struct {
 	remote.Flags
 	Kind    string `arg:"" help:"Kind of the quarantined subject: witness, spec, device, node or tenant." enum:"witness,spec,device,node,tenant"`
-	Subject string `arg:"" help:"The quarantined subject, as shown by 'cluster quarantine list'."`
+	Subject string `arg:"" help:"The quarantined subject, as shown by 'cluster quarantine list'." type:"id"`
 	Tenant  string `help:"Tenant (account) for which the spec is quarantined. Use it only with the kind spec."`
 }
 
@@ -234,10 +235,32 @@ func (c *quarantineLiftCmd) Help() string {
 
 func (c *quarantineLiftCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: c.Kind, Subject: c.Subject, Tenant: c.Tenant}))
+		subject, err := c.complete(ctx, to)
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s %s is no longer in quarantine", c.Kind, strings.TrimSpace(c.Subject))
+		resp, err := to.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: c.Kind, Subject: subject, Tenant: c.Tenant}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "%s %s is no longer in quarantine", c.Kind, subject)
 	})
+}
+
+// complete returns the whole subject. An entry can outlast the job of its witness or spec.
+func (c *quarantineLiftCmd) complete(ctx context.Context, from *caller.Caller) (string, error) {
+	if !cli.BeginsID(c.Subject) || len(c.Subject) == cli.IDDigits {
+		return c.Subject, nil
+	}
+	resp, err := from.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	if err != nil {
+		return "", err
+	}
+	var listed [][]byte
+	for _, q := range resp.Msg.Entries {
+		if digest, err := hex.DecodeString(q.Subject); err == nil && q.Kind == c.Kind {
+			listed = append(listed, digest)
+		}
+	}
+	return completeSubject(ctx, from, c.Kind, c.Subject, listed)
 }

@@ -75,7 +75,7 @@ func formatRequest(r *rppv1.Approval) string {
 
 type controlOnCmd struct {
 	remote.Flags
-	Approvers []string `arg:"" name:"approver" help:"Names of 2 to 16 operators or auditors who can approve requests, as shown by 'cluster dual-control show'."`
+	Approvers []string `arg:"" name:"approver" help:"Names or IDs of 2 to 16 operators or auditors who can approve requests, as shown by 'cluster dual-control show'." type:"id"`
 }
 
 func (c *controlOnCmd) Help() string {

@@ -2,13 +2,16 @@ package admin
 
 import (
 	"context"
+	"encoding/hex"
 	"fmt"
+	"math"
 	"strings"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -17,7 +20,7 @@ import (
 type quarantineAddCmd struct {
 	remote.Flags
 	Kind    string `arg:"" help:"Kind of the subject to quarantine: witness, spec, device or node." enum:"witness,spec,device,node"`
-	Subject string `arg:"" help:"The subject to quarantine: the digest of a witness, the ID of a job, the name of a device (such as worker-1/0) or the name of a worker."`
+	Subject string `arg:"" help:"The subject to quarantine: the digest of a witness, the ID of a job, the name of a device (such as worker-1/0), or the name or ID of a worker. The first 8 digits of an ID or a digest are enough." type:"id"`
 	Tenant  string `help:"Tenant (account) for which to quarantine the spec. Use it only with the kind spec."`
 	Reason  string `required:"" help:"Reason for the quarantine. Other operators see it in 'cluster quarantine list'." placeholder:"TEXT"`
 }
@@ -34,9 +37,9 @@ func (c *quarantineAddCmd) Help() string {
 
 func (c *quarantineAddCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		subject := strings.TrimSpace(c.Subject)
-		if c.Kind == "witness" || c.Kind == "spec" {
-			subject = strings.ToLower(subject)
+		subject, err := completeSubject(ctx, to, c.Kind, c.Subject, nil)
+		if err != nil {
+			return err
 		}
 		resp, err := to.Incidents.Quarantine(ctx, connect.NewRequest(&rppv1.QuarantineRequest{
 			Kind: c.Kind, Subject: subject, Tenant: c.Tenant, Reason: c.Reason,
@@ -55,4 +58,25 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 		}
 		return c.Show(e, resp.Msg, "%s %s is now in quarantine; this ended %s", c.Kind, subject, output.Count(resp.Msg.Ended, "job"))
 	})
+}
+
+// completeSubject returns the whole digest for the first digits of a witness or a spec, and any other subject as it is.
+// The digits may also begin one of the listed digests.
+func completeSubject(ctx context.Context, from *caller.Caller, kind, subject string, listed [][]byte) (string, error) {
+	if kind != "witness" && kind != "spec" || !cli.BeginsID(subject) || len(subject) == cli.IDDigits {
+		return subject, nil
+	}
+	jobs, err := remote.ListJobs(ctx, from, &rppv1.ListRequest{}, math.MaxInt)
+	if err != nil {
+		return "", err
+	}
+	what := "job"
+	for _, j := range jobs {
+		listed = append(listed, j.Id)
+		if kind == "witness" {
+			what, listed = "job or witness", append(listed, j.Spec.GetWitnessDigest())
+		}
+	}
+	whole, err := cli.CompleteID(what, subject, listed, fault.CodeNoJob)
+	return hex.EncodeToString(whole), err
 }

@@ -20,8 +20,8 @@ import (
 
 type clusterRemoveCmd struct {
 	remote.Flags
-	Node string   `arg:"" help:"Name or ID of the node or user. You can also revoke an ID that is not in the member list."`
-	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove."`
+	Node string   `arg:"" help:"Name or ID of the node or user. You can also revoke an ID that is not in the member list." type:"id"`
+	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove." type:"id"`
 
 	Force bool `help:"Remove a voter even if it may have the only copy of a proof, a witness or a circuit. Use this only if its disk is lost, or if the voter is compromised."`
 

@@ -117,7 +117,7 @@ func who(uri string) string {
 
 type tokenRevokeCmd struct {
 	remote.Flags
-	ID string `arg:"" name:"id" help:"ID of the token, as shown by 'tokens list'."`
+	ID string `arg:"" name:"id" help:"ID of the token, as shown by 'tokens list'." type:"id"`
 }
 
 func (c *tokenRevokeCmd) Help() string {

@@ -14,7 +14,7 @@ import (
 
 // requirements are the flags of every command that reads a backup.
 type requirements struct {
-	Digest string `help:"Accept the backup only if it has this digest, which 'cluster backup' printed. This detects tampering, because an attacker can also change the checksums inside the file." placeholder:"HEX"`
+	Digest string `help:"Accept the backup only if it has this digest, which 'cluster backup' printed. This detects tampering, because an attacker can also change the checksums inside the file." placeholder:"HEX" type:"id"`
 	Proofs bool   `help:"Accept the backup only if it contains every released proof and every registered circuit."`
 }
 

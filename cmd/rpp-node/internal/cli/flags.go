@@ -19,8 +19,8 @@ import (
 )
 
 // Mappers returns the parsers for flags, arguments and environment variables. Numbers are decimal
-// even with leading zeros, durations need a unit, negative values need the tag signed, and a
-// leading ~/ in a path is expanded.
+// even with leading zeros, durations need a unit, negative values need the tag signed, a
+// leading ~/ in a path is expanded, and an ID is cleaned.
 func Mappers() []kong.Option {
 	options := []kong.Option{
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), mapper("duration", func(_ *kong.Value, text string, to reflect.Value) error {
@@ -30,6 +30,7 @@ func Mappers() []kong.Option {
 		})),
 		kong.NamedMapper("path", mapper("path", setPath)),
 		kong.NamedMapper("output", mapper("path", setPath)),
+		kong.NamedMapper("id", kong.MapperFunc(decodeIDs)),
 	}
 	for _, k := range []reflect.Kind{reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64} {
 		options = append(options, kong.KindMapper(k, mapper("number", setInt)))

@@ -155,7 +155,8 @@ func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, cha
 // Signer identifies the user who signed a bundle.
 type Signer struct {
 	identity.Identity
-	Root [32]byte // SHA-256 of the cluster's root certificate
+	Root       [32]byte // SHA-256 of the cluster's root certificate
+	RootDigest [32]byte // the digest of that certificate which 'root show' prints
 }
 
 // VerifyBundle reads a bundle and checks its contents against the signed manifest. The caller must check
@@ -301,5 +302,5 @@ func (m *Manifest) signer(s *seal, signed []byte) (*Signer, error) {
 	if !ok || !ed25519.Verify(key, signed, s.Signature) {
 		return nil, errors.New("the signature does not match the manifest")
 	}
-	return &Signer{who, sha256.Sum256(root.Raw)}, nil
+	return &Signer{who, sha256.Sum256(root.Raw), identity.RootDigest(root)}, nil
 }

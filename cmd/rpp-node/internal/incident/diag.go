@@ -23,7 +23,7 @@ import (
 
 // DiagCmd is 'rpp-node diag', the group of commands that diagnose performance problems.
 type DiagCmd struct {
-	Latency diagLatencyCmd `cmd:"" help:"Find out why proofs are slow: check keys, witness sizes, disks, GPUs and device speeds."`
+	Latency diagLatencyCmd `cmd:"" help:"Find out why proofs are slow: check CPU load, keys, witness sizes, disks, GPUs and device speeds."`
 	Profile diagProfileCmd `cmd:"" help:"Fetch a CPU or heap profile of a node or a device."`
 }
 
@@ -32,7 +32,7 @@ type diagLatencyCmd struct{ remote.Flags }
 func (c *diagLatencyCmd) Help() string {
 	return "The command queries every voter, and waits for a new report from every node that has devices. It prints its findings first, starting with the most likely cause: " +
 		"health problems of the cluster (such as missing workers or a full disk), then nodes that did not " +
-		"answer, keys that were evicted or do not fit, devices that are slower than the others, and witnesses that " +
+		"answer, nodes that are short of CPU time, keys that were evicted or do not fit, devices that are slower than the others, and witnesses that " +
 		"have grown within one variant.\n\nExample:\n  rpp-node" +
 		" diag latency --data a"
 }
@@ -209,6 +209,11 @@ func (r *latencyReport) find(coverage []*rppv1.KeyCoverage) {
 			add("%s does not answer: %s", n.Node, n.Error)
 		} else if n.Error != "" {
 			add("the figures of %s are unknown: %s", n.Node, n.Error)
+		}
+	}
+	for _, n := range r.Nodes {
+		if shortage := n.cpuShortage(); shortage != "" {
+			add("%s", shortage)
 		}
 	}
 	for _, g := range keycmd.Gaps(coverage) {

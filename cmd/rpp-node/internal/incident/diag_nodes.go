@@ -45,6 +45,8 @@ type nodeLatency struct {
 	Artifacts       float64 `json:"artifact_bytes"`
 	GPU             string  `json:"gpu"`
 	VerifyP95       float64 `json:"verify_p95_ms"`   // 0 if the node has verified nothing recently
+	LoadPerCore     float64 `json:"load_per_core"`   // the machine's load average; 0 if it is unknown
+	ProofCores      float64 `json:"proof_cores"`     // CPU time divided by wall time of the latest proofs; 0 if it is unknown
 	Error           string  `json:"error,omitempty"` // why the figures are unknown
 
 	silent bool // The figures are unknown because the node did not answer.
@@ -126,6 +128,7 @@ func (n *nodeLatency) readReport(s *rppv1.StatusResponse, m *rppv1.Member, asked
 	}
 	n.Hits, n.Misses, n.Loads = float64(p.KeyHits), float64(p.KeyMisses), float64(p.KeyLoads)
 	n.Evictions, n.RecentEvictions = float64(p.KeyEvictions), float64(p.RecentKeyEvictions)
+	n.LoadPerCore, n.ProofCores = p.LoadPerCore, p.ProofCores
 	n.Free, n.Artifacts = float64(m.DiskFreeBytes), float64(p.ArtifactBytes)
 	switch {
 	case len(p.Gpus) == 0:
@@ -151,6 +154,7 @@ func (n *nodeLatency) askVoter(ctx context.Context, to *caller.Caller, address s
 	for name, to := range map[string]*float64{
 		"rpp_runtime_proof_cache_hits_total": &n.Hits, "rpp_runtime_proof_cache_misses_total": &n.Misses,
 		"rpp_runtime_proof_cache_evictions_total": &n.Evictions, "rpp_cluster_disk_free_bytes": &n.Free, "rpp_cluster_artifact_bytes": &n.Artifacts,
+		"rpp_cluster_machine_load_ratio": &n.LoadPerCore,
 	} {
 		*to = total(all[name])
 	}
@@ -178,12 +182,12 @@ func total(f *dto.MetricFamily) (t float64) {
 }
 
 func printNodes(w io.Writer, nodes []nodeLatency) error {
-	t := output.NewTable(w, "NODE", "ROLE", "KEY HITS", "MISSES", "EVICTED", "DISK FREE MIB", "STORED MIB", "VERIFY P95 MS", "GPU")
+	t := output.NewTable(w, "NODE", "ROLE", "KEY HITS", "MISSES", "EVICTED", "DISK FREE MIB", "STORED MIB", "VERIFY P95 MS", "LOAD/CORE", "CORES/PROOF", "GPU")
 	whole := func(x float64) string { return fmt.Sprintf("%.0f", x) }
 	for _, n := range nodes {
 		const unknown = "unknown"
 		if n.Error != "" {
-			t.Row(n.Node, n.Role, unknown, unknown, unknown, unknown, unknown, unknown, unknown)
+			t.Row(n.Node, n.Role, unknown, unknown, unknown, unknown, unknown, unknown, unknown, unknown, unknown)
 			continue
 		}
 		free, verify, gpu := unknown, "", ""
@@ -196,7 +200,37 @@ func printNodes(w io.Writer, nodes []nodeLatency) error {
 		if n.Devices > 0 {
 			gpu = n.GPU
 		}
-		t.Row(n.Node, n.Role, whole(n.Hits), whole(n.Misses), whole(n.Evictions), free, whole(n.Artifacts/(1<<20)), verify, gpu)
+		t.Row(n.Node, n.Role, whole(n.Hits), whole(n.Misses), whole(n.Evictions), free, whole(n.Artifacts/(1<<20)), verify, ifKnown(n.LoadPerCore), ifKnown(n.ProofCores), gpu)
 	}
 	return t.Flush()
+}
+
+// ifKnown writes a figure for which 0 means that it is unknown.
+func ifKnown(x float64) string {
+	if x == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.2f", x)
+}
+
+const (
+	// starvedCores is the CPU use below which a proof has waited for a core. Even a proof on one thread would use a whole core.
+	starvedCores = 0.7
+	// overloadedLoad is the load for each core above which processes wait longer than they run.
+	overloadedLoad = 2
+)
+
+// cpuShortage describes a node that gets too little CPU time. It is empty for any other node.
+func (n nodeLatency) cpuShortage() string {
+	var signs []string
+	if n.ProofCores > 0 && n.ProofCores < starvedCores {
+		signs = append(signs, fmt.Sprintf("its latest proofs got only %.0f %% of one core", 100*n.ProofCores))
+	}
+	if n.LoadPerCore > overloadedLoad {
+		signs = append(signs, fmt.Sprintf("its machine has a load of %.1f for each core", n.LoadPerCore))
+	}
+	if len(signs) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s is short of CPU time: %s; check what else is running on that machine, and the node's CPU quota", n.Node, strings.Join(signs, ", and "))
 }

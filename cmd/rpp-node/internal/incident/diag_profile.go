@@ -17,7 +17,7 @@ import (
 )
 
 type diagProfileCmd struct {
-	Target   string        `arg:"" help:"Name of a node, such as w1, or of a device, such as w1/0."`
+	Target   string        `arg:"" help:"Name or ID of a node, such as w1, or the name of a device, such as w1/0." type:"id"`
 	Out      string        `short:"o" required:"" help:"File to write the profile to." type:"output"`
 	Heap     bool          `help:"Fetch a profile of the Go heap instead of a CPU profile."`
 	Duration time.Duration `help:"How long to record the CPU profile, at most 5m. Default: 30s." default:"30s"`

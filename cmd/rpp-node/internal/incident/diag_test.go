@@ -36,3 +36,16 @@ func TestACPUIsNotSlowBesideGPUs(t *testing.T) {
 		t.Errorf("%q, want only the slow GPU", r.Findings)
 	}
 }
+
+// Devices that are all equally slow do not stand out by their speed.
+func TestAShortageOfCPUTimeIsFound(t *testing.T) {
+	r := latencyReport{Nodes: []nodeLatency{
+		{Node: "busy", LoadPerCore: 1.1, ProofCores: 14}, {Node: "old"}, {Node: "one-thread", LoadPerCore: 0.1, ProofCores: 0.97},
+		{Node: "quota", LoadPerCore: 0.1, ProofCores: 0.1}, {Node: "voter", LoadPerCore: 8},
+	}}
+	r.find(nil)
+	if len(r.Findings) != 2 || !strings.HasPrefix(r.Findings[0], "quota is short of CPU time: its latest proofs got only 10 % of one core;") ||
+		!strings.HasPrefix(r.Findings[1], "voter is short of CPU time: its machine has a load of 8.0 for each core;") {
+		t.Errorf("%q, want the nodes quota and voter", r.Findings)
+	}
+}

@@ -26,6 +26,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
 )
 
 // EvidenceCmd is 'rpp-node evidence', the group of commands that collect and verify signed bundles
@@ -208,18 +209,21 @@ func freeName(m *Manifest, name string) string {
 
 type evidenceVerifyCmd struct {
 	File string `arg:"" help:"Bundle to verify, written by 'evidence collect' or 'incident export'." type:"path"`
-	Root string `help:"SHA-256 digest of the root certificate that the signer's certificate must chain to. Default: accept any root, and print its digest." placeholder:"HEX"`
+	Root string `help:"Digest of the root certificate that the signer's certificate must chain to, as 'root show' prints it, or the SHA-256 of that certificate. Default: accept any root, and print its digest." placeholder:"HEX" type:"id"`
 	JSON bool   `help:"Print the result as JSON."`
 }
 
 func (c *evidenceVerifyCmd) Help() string {
 	return "The command works offline, and prints 'sound' if the bundle is intact. To confirm which cluster the " +
-		"bundle comes from, get the digest of the root certificate from that cluster's operator. Then pass it with" +
+		"bundle comes from, get the digest of the root certificate from that cluster's operator, who runs 'rpp-node root show'. Then pass it with" +
 		" --root, or compare it with the digest that the command prints.\n\nExample:\n  rpp-node evidence verify " +
 		"evidence.tar.gz"
 }
 
 func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
+	if c.Root != "" && (!cli.BeginsID(c.Root) || len(c.Root) != cli.IDDigits) {
+		return exit.UsageError(fmt.Errorf("--root: %s: expected all %d hexadecimal digits of the digest that 'rpp-node root show' prints", plaintext.Quote(c.Root), cli.IDDigits))
+	}
 	f, err := os.Open(c.File)
 	if err != nil {
 		return err
@@ -232,14 +236,15 @@ func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	root := fmt.Sprintf("%x", who.Root)
-	if want := strings.ToLower(strings.TrimSpace(c.Root)); want != "" && want != root {
+	root, sha := fmt.Sprintf("%x", who.RootDigest), fmt.Sprintf("%x", who.Root)
+	if c.Root != "" && c.Root != root && c.Root != sha {
 		return fmt.Errorf("%w: %s: the bundle was signed under a different root, %s", exit.ErrRejected, c.File, root)
 	}
 	if c.JSON {
-		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": root, "manifest": m, "missing": m.missingParts()})
+		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": sha, "root_digest": root, "manifest": m, "missing": m.missingParts()})
 	}
-	_, err = fmt.Fprintf(e.Out, "sound: %s of cluster %s, collected %s\n  signed by %s\n  root %s\n", output.Count(len(m.Files), "file"), m.Cluster, output.Timestamp(m.MadeMS), who.URI(), root)
+	_, err = fmt.Fprintf(e.Out, "sound: %s of cluster %s, collected %s\n  signed by %s\n  root %s\n  SHA-256 of its certificate %s\n",
+		output.Count(len(m.Files), "file"), m.Cluster, output.Timestamp(m.MadeMS), who.URI(), root, sha)
 	if missing := m.missingParts(); err == nil && len(missing) > 0 {
 		return output.Line(e.Out, 0, "  incomplete: it lacks %s", strings.Join(missing, ", "))
 	}

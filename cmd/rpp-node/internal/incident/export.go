@@ -169,7 +169,7 @@ func addTables(m *Manifest) error {
 type incidentReportCmd struct {
 	remote.Flags
 	ID  string `arg:"" name:"id" help:"ID of the incident, as shown by 'incident list'."`
-	Out string `short:"o" default:"-" help:"File to write the report to. Default: - (standard output)." type:"output"`
+	Out string `short:"o" help:"File to write the report to. Default: standard output." type:"output"`
 }
 
 func (c *incidentReportCmd) Help() string {
@@ -193,7 +193,7 @@ func (c *incidentReportCmd) Run(e *cli.Env) error {
 		if c.JSON {
 			return output.WriteJSON(e.Out, map[string]any{"incident": output.ProtoJSON(i), "report": string(text)})
 		}
-		if c.Out == "-" {
+		if c.Out == "" {
 			_, err := e.Out.Write(text)
 			return err
 		}

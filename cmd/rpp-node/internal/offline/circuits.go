@@ -22,7 +22,7 @@ import (
 
 // CircuitsCmd shows the circuits that the binary has, and those of users.
 type CircuitsCmd struct {
-	List    circuitsListCmd    `cmd:"" help:"List the circuit families, their variants and the benchmark circuits."`
+	List    circuitsListCmd    `cmd:"" help:"List the built-in circuits: families, their variants and benchmarks."`
 	Export  circuitsExportCmd  `cmd:"" help:"Write a built-in circuit to a file in the rpp-circuit-1 format."`
 	Inspect circuitsInspectCmd `cmd:"" help:"Show the tables, lookups, security bits, expected time and memory of your own circuit."`
 	Sample  circuitsSampleCmd  `cmd:"" help:"Write the definition, statement and traces of a small sample circuit."`
@@ -53,7 +53,7 @@ func DescribeSystem(c *air.Circuit) (info circuitInfo) {
 }
 
 func (c *circuitsListCmd) Help() string {
-	return "Example:\n  rpp-node circuits list --json"
+	return "To list your own circuits on a cluster, use 'rpp-node circuits registered'.\n\nExample:\n  rpp-node circuits list --json"
 }
 
 func (c *circuitsListCmd) Run(e *cli.Env) error {
@@ -82,7 +82,7 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 		}
 		fmt.Fprintf(e.Out, "%-20s %-10s %5d columns %6d constraints  %s%s\n", i.Name, i.Kind, i.Columns, i.Constraints, strings.Join(i.Tables, " "), note)
 	}
-	return nil
+	return output.Line(e.Err, 0, "note: these circuits are built in; 'rpp-node circuits registered' lists your own circuits on a cluster")
 }
 
 type circuitsExportCmd struct {

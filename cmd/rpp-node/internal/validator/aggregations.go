@@ -40,10 +40,10 @@ type aggregationFlags struct {
 // id returns the whole ID.
 func (f *aggregationFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) {
 	typed := []string{f.Aggregation}
-	if err := cleanIDs("aggregation", typed); err != nil {
+	if err := cli.CleanIDs("aggregation", typed); err != nil {
 		return nil, err
 	}
-	if len(typed[0]) == idDigits {
+	if len(typed[0]) == cli.IDDigits {
 		return hex.DecodeString(typed[0])
 	}
 	resp, err := from.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Limit: api.ListCountMax, IdPrefix: typed[0]}))
@@ -54,7 +54,7 @@ func (f *aggregationFlags) id(ctx context.Context, from *caller.Caller) ([]byte,
 	for _, a := range resp.Msg.Aggregations {
 		known = append(known, a.Id)
 	}
-	return completeID("aggregation", typed[0], known, fault.CodeNoAggregation)
+	return cli.CompleteID("aggregation", typed[0], known, fault.CodeNoAggregation)
 }
 
 // get finds the aggregation within the timeout.

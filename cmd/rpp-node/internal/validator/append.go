@@ -1,13 +1,16 @@
 package validator
 
 import (
+	"context"
 	"encoding/hex"
 	"fmt"
 
+	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/plaintext"
@@ -15,23 +18,54 @@ import (
 
 // headFlags make an append conditional on the head of its history.
 type headFlags struct {
-	ExpectHead *string `name:"expect-head" help:"With --history: append only if the head is this job (all 64 digits). The value any requires that the history exists, and none requires that it is new. Default: no condition." placeholder:"JOB|any|none"`
+	ExpectHead *string `name:"expect-head" help:"With --history: append only if the head is this job (all 64 hexadecimal digits, or at least the first 8). The value any requires that the history exists, and none requires that it is new. Default: no condition." placeholder:"JOB|any|none"`
 }
 
-// expectedHead returns nil if there is no condition.
-func (f *headFlags) expectedHead(line *kong.Context, history string) (*rppv1.ExpectedHead, error) {
+// expectedHead returns the cleaned value of the flag, which is empty if there is no condition.
+func (f *headFlags) expectedHead(line *kong.Context, history string) (string, error) {
 	if f.ExpectHead == nil || history == "" {
-		return nil, cli.RefuseFlags(line, "this flag needs --history", "expect-head")
+		return "", cli.RefuseFlags(line, "this flag needs --history", "expect-head")
 	}
-	typed := cleanID(*f.ExpectHead)
-	if typed == "any" || typed == "none" {
-		return &rppv1.ExpectedHead{Exists: typed == "any"}, nil
+	typed := cli.CleanID(*f.ExpectHead)
+	if typed != "any" && typed != "none" && !cli.BeginsID(typed) {
+		return "", exit.UsageError(fmt.Errorf("--expect-head: %s: expected any, none, or all %d hexadecimal digits of a job ID, or at least the first %d",
+			plaintext.Quote(typed), cli.IDDigits, cli.IDDigitsLeast))
 	}
-	job, err := hex.DecodeString(typed)
-	if err != nil || len(typed) != idDigits {
-		return nil, exit.UsageError(fmt.Errorf("--expect-head: %s: expected any, none, or all %d hexadecimal digits of a job ID", plaintext.Quote(typed), idDigits))
+	return typed, nil
+}
+
+// expectHead makes the append of a request depend on a result of expectedHead.
+func (r *aggregationRun) expectHead(ctx context.Context, req *rppv1.SubmitAggregationRequest, typed string) (err error) {
+	switch {
+	case typed == "":
+		return nil
+	case typed == "any" || typed == "none":
+		r.head = &rppv1.ExpectedHead{Exists: typed == "any"}
+		return nil
+	case len(typed) == cli.IDDigits:
+		r.head = &rppv1.ExpectedHead{Exists: true}
+		r.head.Job, err = hex.DecodeString(typed)
+		return err
 	}
-	return &rppv1.ExpectedHead{Exists: true, Job: job}, nil
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	resp, err := r.to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: req.Tenant, Name: req.History}))
+	if err != nil {
+		return err
+	}
+	noteCompleted(r.env.Err, typed)
+	r.head = &rppv1.ExpectedHead{Exists: true}
+	r.head.Job, err = completeHead(typed, resp.Msg.History)
+	return err
+}
+
+// completeHead returns the present or earlier head of a history that starts with the digits.
+func completeHead(digits string, h *rppv1.AggregateHistory) ([]byte, error) {
+	heads := [][]byte{h.GetHead().GetId()}
+	for _, head := range h.GetHeads() {
+		heads = append(heads, head.Job)
+	}
+	return cli.CompleteID("head", digits, heads, fault.CodeHistoryHead)
 }
 
 // appendResult says what an aggregation does to its history.

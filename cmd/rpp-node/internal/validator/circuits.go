@@ -147,13 +147,13 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) ([]*rppv1.
 
 // matches does the search of find. A whole fingerprint comes before a name, so that every circuit can be selected.
 func (f *circuitFlags) matches(circuits []*rppv1.Circuit) []*rppv1.Circuit {
-	digits := cleanID(f.Circuit)
+	digits := cli.CleanID(f.Circuit)
 	var exact, found []*rppv1.Circuit
 	for _, r := range circuits {
 		switch fingerprint := hex.EncodeToString(r.Fingerprint); {
 		case fingerprint == digits:
 			exact = append(exact, r)
-		case r.Name == f.Circuit, len(digits) >= idDigitsLeast && strings.HasPrefix(fingerprint, digits):
+		case r.Name == f.Circuit, len(digits) >= cli.IDDigitsLeast && strings.HasPrefix(fingerprint, digits):
 			found = append(found, r)
 		}
 	}

@@ -1,7 +1,6 @@
 package validator
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -159,7 +157,7 @@ func (c *historiesRewindCmd) Help() string {
 
 func (c *historiesRewindCmd) Run(e *cli.Env) error {
 	typed := []string{c.To}
-	if err := cleanIDs("--to", typed); err != nil {
+	if err := cli.CleanIDs("--to", typed); err != nil {
 		return err
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
@@ -167,13 +165,7 @@ func (c *historiesRewindCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		heads := [][]byte{former.Msg.History.GetHead().GetId()}
-		for _, head := range former.Msg.History.GetHeads() {
-			if !bytes.Equal(head.Job, heads[0]) {
-				heads = append(heads, head.Job)
-			}
-		}
-		head, err := completeID("head", typed[0], heads, fault.CodeHistoryHead)
+		head, err := completeHead(typed[0], former.Msg.History)
 		if err != nil {
 			return err
 		}

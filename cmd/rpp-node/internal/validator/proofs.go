@@ -51,13 +51,13 @@ type jobFlags struct {
 
 // check refuses what names no job, before anybody is asked.
 func (j *jobFlags) check() error {
-	switch j.Job = cleanID(j.Job); {
+	switch j.Job = cli.CleanID(j.Job); {
 	case (j.Job == "") == (j.Key == ""):
 		return exit.UsageError(fmt.Errorf("specify a job, by its ID or with --idempotency-key"))
 	case j.Job == "":
 		return nil
 	}
-	return cleanIDs("job", []string{j.Job})
+	return cli.CleanIDs("job", []string{j.Job})
 }
 
 // id finds the identifier; it is nil if the job is named by its key.

@@ -89,13 +89,16 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 		return err
 	}
 	return runAggregation(e, &c.Flags, c.Retry, func(ctx context.Context, r *aggregationRun) error {
+		if err := r.expectHead(ctx, req, head); err != nil {
+			return err
+		}
 		preparing, cancel := context.WithTimeout(ctx, c.Timeout)
 		defer cancel()
 		if req.Inputs, err = c.inputs(preparing, r.to, imported); err != nil {
 			return err
 		}
 		noteCompleted(e.Err, slices.Concat(c.Jobs, c.Loose)...)
-		r.wait, r.head, r.out, r.itemsOut = c.Wait, head, c.Out, c.ItemsOutFlags
+		r.wait, r.out, r.itemsOut = c.Wait, c.Out, c.ItemsOutFlags
 		return r.submit(ctx, req)
 	})
 }
@@ -103,7 +106,7 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 // checkInputs checks the form of the inputs, and returns the content of --onto if that is a file. If it is a job, the
 // job becomes the first argument.
 func (c *proofsAggregateCmd) checkInputs() (imported []byte, err error) {
-	if _, missing := os.Stat(c.Onto); missing != nil && cleanIDs("job", []string{c.Onto}) == nil {
+	if _, missing := os.Stat(c.Onto); missing != nil && cli.CleanIDs("job", []string{c.Onto}) == nil {
 		c.Jobs = append([]string{c.Onto}, c.Jobs...)
 	} else if c.Onto != "" {
 		if imported, err = fileio.Read(c.Onto, aggregate.MaxBytes); err != nil {
@@ -116,7 +119,7 @@ func (c *proofsAggregateCmd) checkInputs() (imported []byte, err error) {
 	case len(c.Jobs) > api.AggregationInputsMax:
 		return nil, exit.UsageError(fmt.Errorf("got %d jobs, but the limit is %d; aggregate them in groups, and pass each result to the next command with --onto", len(c.Jobs), api.AggregationInputsMax))
 	}
-	return imported, cmp.Or(cleanIDs("job", c.Jobs), cleanIDs("job", c.Loose))
+	return imported, cmp.Or(cli.CleanIDs("job", c.Jobs), cli.CleanIDs("job", c.Loose))
 }
 
 // inputs completes the job IDs, and imports the file of --onto.
@@ -171,12 +174,15 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	return runAggregation(e, &c.Flags, c.Retry || c.Bundle, func(ctx context.Context, r *aggregationRun) error {
+		if err := r.expectHead(ctx, req, head); err != nil {
+			return err
+		}
 		ids, err := c.submitLeaves(ctx, e, r.notes, r.to)
 		if err != nil {
 			return err
 		}
 		req.Inputs, r.newJobs = markLoose(ids, nil), len(ids)
-		r.wait, r.head, r.out, r.itemsOut = c.Wait, head, c.Out, c.ItemsOutFlags
+		r.wait, r.out, r.itemsOut = c.Wait, c.Out, c.ItemsOutFlags
 		return r.submit(ctx, req)
 	})
 }

@@ -136,7 +136,7 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *termin
 	}
 	if c.Wait || c.Out != "" {
 		file, err := to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
-			show := jobNotes(n, fmt.Sprintf("child %d of %d, ", child, len(ids)), c.Verbose)
+			show := jobNotes(ctx, n, to, fmt.Sprintf("child %d of %d, ", child, len(ids)), c.Verbose)
 			job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
 				show(j)
 				return nil

@@ -30,7 +30,7 @@ func (c *proofsDeleteCmd) Run(e *cli.Env) error {
 	if c.Fetched == (len(c.Jobs) > 0) {
 		return exit.UsageError(errors.New("specify either the jobs to delete, or --fetched"))
 	}
-	if err := cleanIDs("job", c.Jobs); err != nil {
+	if err := cli.CleanIDs("job", c.Jobs); err != nil {
 		return err
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {

@@ -10,9 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
-	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -29,8 +26,6 @@ type proofsListCmd struct {
 	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
 
 	Verbose bool `help:"Show whole job IDs, exact times, attempts, devices, proof sizes and security."`
-
-	search string // see ListRequest.Search
 }
 
 func (c *proofsListCmd) Help() string {
@@ -44,7 +39,7 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 		return exit.UsageError(fmt.Errorf("--limit: %d, but it must be 1 or more", c.Limit))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		jobs, err := c.list(ctx, to)
+		jobs, err := remote.ListJobs(ctx, to, &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State)}, c.Limit)
 		if err != nil {
 			return err
 		}
@@ -63,22 +58,6 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 		}
 		return printJobs(e.Out, jobs, time.Now())
 	})
-}
-
-func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1.Job, error) {
-	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State), Search: c.search}
-	var jobs []*rppv1.Job
-	for {
-		req.Limit = uint32(min(c.Limit-len(jobs), api.ListCountMax))
-		resp, err := from.Jobs.List(ctx, connect.NewRequest(req))
-		if err != nil {
-			return nil, err
-		}
-		jobs = append(jobs, resp.Msg.Jobs...)
-		if req.Page = resp.Msg.NextPage; req.Page == "" || len(jobs) >= c.Limit {
-			return jobs, nil
-		}
-	}
 }
 
 // printJobs prints the list with names. It has the columns ROWS, KEY, PROGRESS and NOTE only if a job needs them.

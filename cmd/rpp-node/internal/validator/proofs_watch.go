@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"connectrpc.com/connect"
+
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -28,25 +30,25 @@ func (s submission) follow(ctx context.Context, n *terminal.Notes, to *caller.Ca
 	defer looks.Wait()
 	defer stop()
 	started := false
-	show := jobNotes(n, "", verbose)
-	n.Doing("waiting for job " + output.ShortHex(id))
+	show, waiting := jobNotes(ctx, n, to, "", verbose), "waiting for job "+output.ShortHex(id)
+	n.Doing(waiting)
 	return s.watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
 		show(j)
 		if waits := j.State == rppv1.JobState_JOB_STATE_ACCEPTED; !waits {
 			stop()
 		} else if !started {
 			started = true
-			looks.Go(func() { lookForWorkers(looking, n, to) })
+			looks.Go(func() { lookForWorkers(looking, n, to, waiting) })
 		}
 		return nil
 	})
 }
 
 // jobNotes returns a function that shows each change of a job's state at once, and leaves its progress to Notes.KeepAlive.
-func jobNotes(n *terminal.Notes, prefix string, verbose bool) func(*rppv1.Job) {
-	said := ""
+func jobNotes(ctx context.Context, n *terminal.Notes, to *caller.Caller, prefix string, verbose bool) func(*rppv1.Job) {
+	said, again := "", retryNotes(ctx, to)
 	return func(j *rppv1.Job) {
-		if note := jobNote(j, verbose); note != said {
+		if note := jobNote(j, verbose) + again(j); note != said {
 			said = note
 			n.Say(prefix + note)
 		}
@@ -54,6 +56,41 @@ func jobNotes(n *terminal.Notes, prefix string, verbose bool) func(*rppv1.Job) {
 			n.Doing(prefix + progressNote(j))
 		}
 	}
+}
+
+// retryNotes returns a function that says why a job has a further attempt, as the end of a note. The function reads the
+// job's timeline once for each such attempt. Its result is empty for a first attempt, or if the timeline is unavailable.
+func retryNotes(ctx context.Context, from *caller.Caller) func(*rppv1.Job) string {
+	explained, note := uint32(1), ""
+	return func(j *rppv1.Job) string {
+		if j.Attempts > explained {
+			ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+			defer cancel()
+			explained, note = j.Attempts, ""
+			resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: j.Id, Timeline: true}))
+			if err == nil {
+				note = retryNote(resp.Msg.Timeline.GetSpans())
+			}
+		}
+		return note
+	}
+}
+
+// retryNote explains the latest attempt of a timeline by the end of the attempt before it. If that attempt is still
+// running or has succeeded, the scheduler's reason is the explanation.
+func retryNote(spans []*rppv1.Span) string {
+	attempts := slices.DeleteFunc(slices.Clone(spans), func(s *rppv1.Span) bool { return s.Kind != "lease" || s.Name == "help" })
+	if len(attempts) < 2 {
+		return ""
+	}
+	previous, latest := attempts[len(attempts)-2], attempts[len(attempts)-1]
+	switch {
+	case previous.Outcome == "" || previous.StartUs+previous.DurationUs > latest.StartUs:
+		return fmt.Sprintf(" (beside the attempt on %s: %s)", previous.Device, latest.Reason)
+	case previous.Outcome == "proved":
+		return fmt.Sprintf(" (the proof of %s is repeated as a check)", previous.Device)
+	}
+	return fmt.Sprintf(" (the previous attempt on %s ended: %s)", previous.Device, previous.Outcome)
 }
 
 // progressNote is the progress of a running job on one line.
@@ -66,8 +103,8 @@ const workerPause = 5 * time.Second
 
 const waitsForWorker = "no worker is connected; the job waits for one"
 
-// lookForWorkers says so when there is nobody who could prove, and when there is again.
-func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller) {
+// lookForWorkers says when no worker is connected. When a worker connects, it says so once, and the activity is waiting again.
+func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller, waiting string) {
 	for missing := false; ; {
 		none := noWorker(ctx, to)
 		switch {
@@ -77,6 +114,7 @@ func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller) {
 			n.Say(waitsForWorker)
 		case missing && !none:
 			n.Say("a worker is connected")
+			n.Doing(waiting)
 		}
 		missing = none
 		select {
@@ -136,7 +174,7 @@ func (c *proofsWatchCmd) Run(e *cli.Env) error {
 		lines := json.NewEncoder(e.Out)
 		notes := terminal.NewNotes(e.Err)
 		defer notes.KeepAlive()()
-		said := ""
+		said, again := "", retryNotes(ctx, to)
 		show := func(j *rppv1.Job) error {
 			if c.JSON {
 				return lines.Encode(output.ProtoJSON(j))
@@ -144,7 +182,7 @@ func (c *proofsWatchCmd) Run(e *cli.Env) error {
 			if j.Progress != nil {
 				defer notes.Doing(progressNote(j))
 			}
-			note := jobNote(j, c.Verbose)
+			note := jobNote(j, c.Verbose) + again(j)
 			if note == said {
 				return nil
 			}

@@ -19,12 +19,12 @@ func (f *Forgery) Name() string { return f.name }
 // outputForgeries and rootForgeries name the lies that Outputs and Roots return.
 var (
 	outputForgeries = []string{
-		"two voters change outputs", "two voters change secrets", "two outputs change places in the list",
-		"a secret that the voter has not committed to", "one voter's output for another randomness",
-		"all outputs for another randomness", "another randomness, in public only",
+		"two validators swap their outputs", "two validators swap their secrets", "two outputs are swapped in the list",
+		"a secret that the validator has not committed to", "one validator's output for another randomness",
+		"all outputs for another randomness", "the public values name another randomness",
 	}
 	rootForgeries = []string{
-		"one more has voted, in public only", "two signatures change places", "a signature is left out",
+		"the public values claim one more vote", "two signatures are swapped", "a signature is left out",
 		"a signature that is listed twice", "another commitment", "a commitment less", "another root",
 		"more power than the set says",
 	}

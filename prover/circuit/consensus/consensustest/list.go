@@ -13,7 +13,7 @@ import (
 func listLies() []lie {
 	lies := []lie{
 		{
-			name: "one more has voted, in public only", caught: "table vote",
+			name: "the public values claim one more vote", caught: "table vote",
 			bound: func(s *tables.Sheet) {
 				i := slices.IndexFunc(s.Set(), func(r tables.Row) bool { return r.Real != 0 && r.Voted == 0 })
 				at := tables.PublicVoters + i%tables.VoterWords
@@ -33,7 +33,7 @@ func listLies() []lie {
 			},
 		},
 		{
-			name: "two signatures change places", caught: "bus feed",
+			name: "two signatures are swapped", caught: "bus feed",
 			bound: rewrite(tables.MessageSignatures, tables.PublicSignatures, func(m *gadget.Message) {
 				m.Blocks[0], m.Blocks[1] = m.Blocks[1], m.Blocks[0]
 			}),

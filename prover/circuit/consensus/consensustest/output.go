@@ -20,24 +20,24 @@ func outputLies() []lie {
 	}
 	return []lie{
 		{
-			name: "two voters change outputs", caught: "bus hash",
+			name: "two validators swap their outputs", caught: "bus hash",
 			filled: func(s *tables.Sheet) { a, b := voted(s); a.Output, b.Output = b.Output, a.Output },
 		},
 		{
-			name: "two voters change secrets", caught: "bus path",
+			name: "two validators swap their secrets", caught: "bus path",
 			world: func(w *world) {
 				a, b := w.ballots()
 				a.VRF, b.VRF = b.VRF, a.VRF
 			},
 		},
 		{
-			name: "two outputs change places in the list", caught: "bus feed",
+			name: "two outputs are swapped in the list", caught: "bus feed",
 			bound: rewrite(tables.MessageOutputs, tables.PublicOutputs, func(m *gadget.Message) {
 				m.Blocks[0], m.Blocks[1] = m.Blocks[1], m.Blocks[0]
 			}),
 		},
 		{
-			name: "a secret that the voter has not committed to", caught: "bus perm",
+			name: "a secret that the validator has not committed to", caught: "bus perm",
 			filled: func(s *tables.Sheet) {
 				r, _ := voted(s)
 				b := *r.Ballot
@@ -64,7 +64,7 @@ func outputLies() []lie {
 			filled: func(s *tables.Sheet) { s.Rows[0].Leaf = vrf.Index(s.Vote.Slot+1, s.Vote.Round) },
 		},
 		{
-			name: "one voter's output for another randomness", caught: "table vote",
+			name: "one validator's output for another randomness", caught: "table vote",
 			filled: func(s *tables.Sheet) {
 				r, _ := voted(s)
 				row := []tables.Row{*r}
@@ -77,7 +77,7 @@ func outputLies() []lie {
 			filled: func(s *tables.Sheet) { otherInput(s.Rows) },
 		},
 		{
-			name: "another randomness, in public only", caught: "bus feed",
+			name: "the public values name another randomness", caught: "bus feed",
 			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(tables.PublicRandomness, d[:]...)(s) },
 		},
 	}
