@@ -124,6 +124,8 @@ async function watchOlderSteal(page: Page): Promise<void> {
   await slowly(["worker-3"], async () => {
     await startNode("worker-4", older);
     await seesSteal();
+    // A new leader would end the lease of a helper that is still downloading its inputs.
+    await lane(page, "worker-4").locator(".kind-other").first().waitFor({ timeout: 180e3 });
     await changeLeader(page);
     await seesSteal();
     await shot(page, "live-job-older");
