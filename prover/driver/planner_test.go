@@ -43,3 +43,15 @@ func TestPlanCountsTheValuesOfAnOrdinaryKey(t *testing.T) {
 		t.Errorf("key %d needs only %d MiB", p.Key, p.Footprint.Peak>>20)
 	}
 }
+
+// Many threads extend the values in blocks. A buffer for each panel would be as large as the values themselves.
+func TestMakingADividedKeyNeedsNoMoreThanItsFrugalProof(t *testing.T) {
+	for _, workers := range []int{2, 8, 64} {
+		c := shapetest.Copy{LogRows: 20, Width: 9, PrepWidth: 484, LogBlowup: 1}
+		shape := driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: workers, Keys: driver.KeyDivided}
+		least, proof := shape.Plans(driver.Mode{}).Least().Footprint.Peak, shape.Footprint(driver.Mode{Frugal: true}).Peak
+		if least > proof {
+			t.Errorf("%d threads: the least plan needs %d MiB, but its proof only %d MiB", workers, least>>20, proof>>20)
+		}
+	}
+}

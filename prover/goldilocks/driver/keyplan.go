@@ -127,8 +127,9 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		if t.partial() {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
-		scratch += int64(ntt.ScratchBytes(t.width, t.logHeight, b, workers))
-		panelScratch = max(panelScratch, int64(ntt.ScratchBytes(t.width, t.logHeight, b, 1)))
+		all, each := ExtensionScratch(t.width, t.logHeight, b, workers)
+		scratch += all
+		panelScratch = max(panelScratch, each)
 		constants += ntt.ConstantBytes(t.logHeight) + ntt.ConstantBytes(t.logLDE)
 		logMax = max(logMax, t.logLDE)
 	}
@@ -148,10 +149,21 @@ func (p KeyPlan) dividedMemory(workers int) KeyMemory {
 	var scratch, constants int64
 	logMax := 0
 	for _, t := range p.tables() {
-		scratch = max(scratch, int64(ntt.ScratchBytes(t.width, t.logHeight, 0, workers)))
+		all, _ := ExtensionScratch(t.width, t.logHeight, 0, workers)
+		scratch = max(scratch, all)
 		constants += ntt.ConstantBytes(t.logHeight) << p.Sys.FRI.LogBlowup
 		logMax = max(logMax, t.logHeight)
 	}
 	m.Building += scratch + min(constants, ntt.MaxConstantBytes) + tree.KeptBytes(1<<logMax)
 	return m
+}
+
+// ExtensionScratch is the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in all and
+// for each worker. An extension in blocks needs no buffer of the matrix's height.
+func ExtensionScratch(width, log, logCosets, workers int) (all, each int64) {
+	if ntt.InBlocks(width, log, workers) {
+		each = int64(ntt.BlockBytes(log))
+		return int64(workers) * each, each
+	}
+	return int64(ntt.ScratchBytes(width, log, logCosets, workers)), int64(ntt.ScratchBytes(width, log, logCosets, 1))
 }

@@ -66,8 +66,9 @@ func CommitBytes(s *system.System, workers int) int64 {
 		}
 		logCoset, logLDE := ntt.Log(t.PrepHeight())+s.LogMasking(), ntt.Log(t.PrepHeight())+s.LogCosets()
 		logBlock := logLDE - driver.CommitLogBlocks(s)
-		scratch += int64(ntt.ScratchBytes(t.PrepWidth, logCoset, logBlock-logCoset, workers))
-		panelScratch = max(panelScratch, int64(ntt.ScratchBytes(t.PrepWidth, logCoset, logBlock-logCoset, 1)))
+		all, each := driver.ExtensionScratch(t.PrepWidth, logCoset, logBlock-logCoset, workers)
+		scratch += all
+		panelScratch = max(panelScratch, each)
 		// Each block has constants of its own. The cache keeps those of earlier blocks.
 		constants = max(constants, 2*ntt.ConstantBytes(logBlock)+min(ntt.ConstantBytes(logLDE), ntt.MaxConstantBytes))
 		logLeaves = max(logLeaves, logBlock)
