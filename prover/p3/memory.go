@@ -21,13 +21,15 @@ const arenaBytes = 64 << 20
 // demand is the predicted memory of a call, in bytes outside the Go heap and inside it.
 type demand struct{ mapped, heap int64 }
 
+// allows reports whether a call that is alone fits Config.MemoryLimit.
+func (c *Config) allows(d demand) bool { return c.MemoryLimit <= 0 || d.mapped+d.heap <= c.MemoryLimit }
+
 // withMemory runs work that has the given demand. The system may still refuse a buffer, for example
 // because the rest of the program has grown since the check.
 func (c *Config) withMemory(ctx context.Context, d demand, work func() error) error {
-	bytes := d.mapped + d.heap
-	if c.MemoryLimit > 0 && bytes > c.MemoryLimit {
+	if !c.allows(d) {
 		return fmt.Errorf("%w: the call needs %d MiB, but Config.MemoryLimit is %d MiB; raise the limit, or use fewer threads or shorter tables",
-			ErrMemory, driver.Mebibytes(bytes), c.MemoryLimit>>20)
+			ErrMemory, driver.Mebibytes(d.mapped+d.heap), c.MemoryLimit>>20)
 	}
 	err := runReserved(ctx, d, c.MemoryLimit, work)
 	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {

@@ -3,6 +3,7 @@ package p3
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
@@ -11,34 +12,49 @@ import (
 	"rpp-node/prover/system"
 )
 
-// plans lists the ways to make a proof, from the first that fits Config.MemoryLimit on.
-func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind) driver.Plans {
-	plans := driver.Shape{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
-	return plans[plans.Index(c.MemoryLimit):]
+// plans lists the ways to make a proof, from the first whose whole process fits Config.MemoryLimit on. That limit bounds
+// only what a call adds, so the faster plans are listed too if the call would otherwise be refused.
+func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, need func(driver.Plan) demand) driver.Plans {
+	all := driver.Shape{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
+	lean := all[all.Index(c.MemoryLimit):]
+	allowed := func(p driver.Plan) bool { return c.allows(need(p)) }
+	if !slices.ContainsFunc(lean, allowed) && slices.ContainsFunc(all, allowed) {
+		return all
+	}
+	return lean
 }
 
 // keyKinds lists the kinds of key that Compile tries. No key is compact, because the circuit keeps its preprocessed
 // values for Export and for the search for a broken row.
+//
+// A divided key makes each proof add its cosets. It is therefore the first choice only if all proofs are known to fit with it.
 func (c *Config) keyKinds(s *system.System) []driver.KeyKind {
 	if !s.HasPreprocessed() {
 		return []driver.KeyKind{driver.KeyOrdinary}
 	}
-	st := leastShape(s)
-	if definition.CheckHeights(s, st.LogHeights) == nil && c.plans(s, st, driver.KeyOrdinary|driver.KeyDivided)[0].Key == driver.KeyDivided {
-		return []driver.KeyKind{driver.KeyDivided}
+	if st := onlyShape(s); st != nil && !c.BlindBuses {
+		need := func(p driver.Plan) demand { return proofDemand(s, st, p) }
+		plans := c.plans(s, st, driver.KeyOrdinary|driver.KeyDivided, need)
+		allowed := func(p driver.Plan) bool { return p.Key == driver.KeyDivided && c.allows(need(p)) }
+		if plans[0].Key == driver.KeyDivided && slices.ContainsFunc(plans, allowed) {
+			return []driver.KeyKind{driver.KeyDivided, driver.KeyOrdinary}
+		}
 	}
 	return []driver.KeyKind{driver.KeyOrdinary, driver.KeyDivided}
 }
 
-// leastShape returns a statement in which only the tables with preprocessed columns are tall.
-func leastShape(s *system.System) *Statement {
-	const shortLogHeight = 8 // enough for hiding
+// onlyShape returns the shape of all statements of a circuit, or nil if a statement chooses a height or a period.
+func onlyShape(s *system.System) *Statement {
 	st := usualShape(s.Circuit)
 	for i := range s.Circuit.Tables {
-		st.LogHeights[i] = max(shortLogHeight, s.FRI.LogFinalPolyLen+1)
-		if t := &s.Circuit.Tables[i]; t.PrepWidth > 0 {
-			st.LogHeights[i] = ntt.Log(t.PrepHeight())
+		t := &s.Circuit.Tables[i]
+		if t.PrepWidth == 0 || t.Periodic > 0 {
+			return nil
 		}
+		st.LogHeights[i] = ntt.Log(t.PrepHeight())
+	}
+	if definition.CheckHeights(s, st.LogHeights) != nil {
+		return nil
 	}
 	return st
 }
@@ -63,9 +79,12 @@ func (c *Config) newKey(s *system.System) (key *engine.Key, err error) {
 
 // proofDemand is the memory that a proof adds to its key and its traces. At the collector's default pace, the Go
 // heap has as much garbage as live data.
-func proofDemand(p driver.Plan) demand {
-	f := p.Footprint
-	return demand{mapped: f.Buffers, heap: 2 * (f.Heap + f.Constants)}
+func proofDemand(s *system.System, st *Statement, p driver.Plan) demand {
+	var constants int64
+	for _, h := range st.LogHeights {
+		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())
+	}
+	return demand{mapped: p.Footprint.Buffers, heap: 2 * (p.Footprint.Heap + min(constants, ntt.MaxConstantBytes))}
 }
 
 // withFirst is Config.withMemory for the first of several ways whose demand is granted.

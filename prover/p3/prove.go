@@ -45,11 +45,11 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 	}
 	var proof []byte
 	need := func(p driver.Plan) demand {
-		d := proofDemand(p)
+		d := proofDemand(l.key.Sys, &st, p)
 		d.heap += circuit.blindingBytes(&st)
 		return d
 	}
-	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind()), need, func(p driver.Plan) (err error) {
+	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind(), need), need, func(p driver.Plan) (err error) {
 		proof, err = circuit.prove(ctx, l.key, p, &st, traces)
 		return err
 	})
