@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 )
@@ -49,7 +50,11 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	if err := room(need); err != nil {
 		return nil, err
 	}
-	if err := loadValues(s, values, dev); err != nil {
+	err = loadValues(s, values, dev)
+	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused { // Another device may have the memory.
+		return nil, err
+	}
+	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	c, err := engine.BuildKey(s, kind, dev)

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/spec"
 )
 
@@ -51,7 +52,11 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	if err := room(need); err != nil {
 		return nil, err
 	}
-	if err := loadValues(s, values, dev); err != nil {
+	err = loadValues(s, values, dev)
+	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused { // Another device may have the memory.
+		return nil, err
+	}
+	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	c, err := engine.BuildKey(s, kind, dev)
