@@ -30,7 +30,8 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 		return nil, err
 	}
 	c := &ProveCmd{Circuit: f.Circuit, Statement: f.Statement, Traces: f.Traces}
-	plan, err := c.choosePlan(e, s, st, cpu.Workers())
+	// Each proof makes its key again, so no key may be compact: that would take the values out of the definition.
+	plan, err := c.choosePlan(e, s, st, cpu.Workers(), driver.KeyOrdinary|driver.KeyDivided)
 	if err != nil {
 		return nil, err
 	}

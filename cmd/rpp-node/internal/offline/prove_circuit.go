@@ -93,7 +93,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		}
 		defer e.GPU.Close()
 	}
-	plan, err := c.choosePlan(e, s, st, dev.Workers())
+	plan, err := c.choosePlan(e, s, st, dev.Workers(), driver.AnyKey)
 	if err != nil {
 		return err
 	}
@@ -155,8 +155,8 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 
 // choosePlan chooses the mode and the kind of key. The prediction needs only the shapes, so a proof that is too large is
 // refused before any work.
-func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int) (driver.Plan, error) {
-	plans := st.Plans(workers, driver.AnyKey, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
+func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.Plan, error) {
+	plans := st.Plans(workers, keys, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
 	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+s.ValuesBytes())
 	plan := plans.Choose(int64(c.Memory), host.TotalMemory(), host.AvailableMemory(), granted)
 	need := plan.Footprint.Peak

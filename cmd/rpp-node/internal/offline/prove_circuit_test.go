@@ -1,14 +1,24 @@
 package offline
 
 import (
+	"bytes"
+	"errors"
 	"io"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/testenv"
 )
 
 func TestProveAndInspectGetTheCommonPlan(t *testing.T) {
@@ -23,11 +33,47 @@ func TestProveAndInspectGetTheCommonPlan(t *testing.T) {
 		}
 		var cmd ProveCmd
 		cmd.Memory = cli.ByteSize(c.Limit)
-		got, refusal := cmd.choosePlan(&cli.Env{Err: io.Discard}, s, st, c.Workers)
+		got, refusal := cmd.choosePlan(&cli.Env{Err: io.Discard}, s, st, c.Workers, driver.AnyKey)
 		c.Check(t, driver.AnyKey, got, refusal)
 		fastest, least := expectedMemory(st, c.Workers)
 		if driver.Fits(least, c.Limit) != (refusal == nil) || driver.Fits(fastest, c.Limit) && got.Footprint.Peak != fastest {
 			t.Errorf("%+v: 'circuits inspect' says %d to %d bytes, but 'prove' takes %d of %d (%v)", c.Copy, least, fastest, got.Footprint.Peak, c.Limit, refusal)
+		}
+	}
+}
+
+func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
+	testenv.Long(t)
+	shape := shapetest.Copy{LogRows: 11, Width: 2, PrepWidth: 64, LogBlowup: 3}
+	definitionFile := definition.Encode(shape.System(t))
+	var traces bytes.Buffer
+	cmd := ProveCmd{Traces: filepath.Join(t.TempDir(), "traces")}
+	if err := errors.Join(definition.WriteTraces(&traces, []matrix.Matrix{shape.Trace()}), os.WriteFile(cmd.Traces, traces.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	var want []byte
+	for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
+		for _, frugal := range []bool{false, true} {
+			for _, logShards := range []int{0, 2, 5} {
+				s, err := decode.File(definitionFile)
+				if err != nil {
+					t.Fatal(err)
+				}
+				st, err := s.ZeroStatement(shape.Statement().LogHeights)
+				if err != nil || kind == driver.KeyCompact && s.KeyMemory(kind, 2).Omitted == 0 {
+					t.Fatalf("there is no statement, or no compact key (%v)", err)
+				}
+				plan := st.Plans(2, kind, driver.Mode{Frugal: frugal})[0]
+				o := engine.Options{Device: device.NewCPU(2), Plan: shard.DefaultPlan()}
+				o.Plan.LogShards = logShards
+				proof, err := cmd.makeCircuitProof(s, st, nil, plan, o, NewStages(nil, "circuit"))
+				if want == nil {
+					want = proof
+				}
+				if err != nil || !bytes.Equal(proof, want) {
+					t.Errorf("key %d, frugal %t, 2^%d shards: the proof differs (%v)", kind, frugal, logShards, err)
+				}
+			}
 		}
 	}
 }
