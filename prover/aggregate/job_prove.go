@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -59,11 +60,17 @@ func (k *Key) Cells() uint64 { return k.prover.set.scheme.layerOf(k.listing).cel
 // options. If the children are not valid, do not give the spec's record, or are refused by the program,
 // the error is a *proving.InvalidWitness.
 func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte, error) {
-	return k.MakeJob(sp, children, o.ForEngine())
+	how, ofDevice := hidden.Of(&o).(engine.Options) // See engine.Options.HideIn.
+	if !ofDevice {
+		how = engine.Options{
+			Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
+			Begin: o.Begin, Stop: o.Stop, Progress: o.Progress, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory,
+		}
+	}
+	return k.makeNode(sp, children, how)
 }
 
-// MakeJob is Make for a device of a cluster. Other programs call Make, because the type of the options is not promised.
-func (k *Key) MakeJob(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
+func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
 	if err := cmp.Or(required.NonZero("proving key", k), required.NonNil("spec", sp)); err != nil {
 		return nil, err
 	}

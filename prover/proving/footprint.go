@@ -45,7 +45,7 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 	f := driver.BuiltInFootprint(pk.Sys, heights, o.Device.Workers(), driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
 	f.Peak += otherBytes
 	tidy, err := engine.Admit(f, o.MemoryLimit, o.KeepMemory)
-	how := engine.ProverOptions(o.ForEngine())
+	how := engine.ProverOptions(o.forEngine())
 	how.Begin = func(s stark.Stage) {
 		if tidy(s); o.Begin != nil {
 			o.Begin(s)

@@ -20,12 +20,17 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 	if err := cmp.Or(required.NonNil("seat", s), required.NonNil("stream", stream)); err != nil {
 		return err
 	}
-	p, err := prepareFor(k, sp, witness, o.Device)
+	how := o.forEngine()
+	p, err := prepareFor(k, sp, witness, how.Device)
 	if err != nil {
 		return err
 	}
-	order := familyOrder{keys: k, witness: p, group: s.group(sp.Fingerprint, sp.ChainID, &o)}
-	return order.help(stream, o.ForEngine())
+	group := engine.TakeSeat(how.Group, sp) // A device's group has its own seat.
+	if group == nil {
+		group = s.group(sp.Fingerprint, sp.ChainID, &o)
+	}
+	order := familyOrder{keys: k, witness: p, group: group}
+	return order.help(stream, how)
 }
 
 // Help takes part in the proofs under these keys that the other end of a stream conducts, until it

@@ -3,7 +3,6 @@ package proving
 import (
 	"cmp"
 	"fmt"
-	"io"
 
 	"github.com/zeebo/blake3"
 
@@ -38,11 +37,16 @@ type Made = engine.Made
 
 // Make proves what a spec asks for, from the witness that it names.
 func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
-	p, err := prepareFor(k, s, witness, o.Device)
+	how := o.forEngine()
+	p, err := prepareFor(k, s, witness, how.Device)
 	if err != nil {
 		return nil, err
 	}
-	return p.prove(k, s.ChainID, s.Publics, o)
+	if how.Group == nil {
+		return p.prove(k, s.ChainID, s.Publics, o)
+	}
+	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(how.Group, s), chainID: s.ChainID, publics: s.Publics}
+	return order.make(how)
 }
 
 // prepareFor reads the witness that a spec names.
@@ -86,26 +90,5 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 		group.Invitation.Witness = p.Witness.Binary()
 	}
 	order := familyOrder{keys: k, witness: p, group: group, chainID: chainID, publics: want, floor: o.Floor, checked: o.Checked}
-	return order.make(o.ForEngine())
-}
-
-// MakeJob is Make for a device of a cluster, whose helpers have the witness. Other programs call Make, because the type of
-// the options is not promised.
-func (k *Keys) MakeJob(s *spec.Spec, witness []byte, o engine.Options) (*Made, error) {
-	p, err := prepareFor(k, s, witness, o.Device)
-	if err != nil {
-		return nil, err
-	}
-	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(o.Group, s), chainID: s.ChainID, publics: s.Publics}
-	return order.make(o)
-}
-
-// HelpJob takes part in the proof for which the other end of the stream runs MakeJob. Other programs call Seat.Help.
-func (k *Keys) HelpJob(stream io.ReadWriteCloser, s *spec.Spec, witness []byte, o engine.Options) error {
-	p, err := prepareFor(k, s, witness, o.Device)
-	if err != nil {
-		return err
-	}
-	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(o.Group, s)}
-	return order.help(stream, o)
+	return order.make(o.forEngine())
 }

@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -53,10 +54,19 @@ type Options struct {
 	Progress func(done, begun float64)
 	// Stop, if set, is called before every step. An error from it ends the proof with that error.
 	Stop func() error
+
+	//lint:ignore U1000 The package hidden reaches it through a promoted method.
+	deviceOptions
 }
 
-// ForEngine converts the options for the packages of this module. Their group is converted separately.
-func (o *Options) ForEngine() engine.Options {
+// deviceOptions keeps the name of the embedded field unexported. See engine.Options.HideIn.
+type deviceOptions = hidden.Value
+
+// forEngine converts the options. Only those of a device have their group, and any other group is converted separately.
+func (o *Options) forEngine() engine.Options {
+	if own, ok := hidden.Of(o).(engine.Options); ok {
+		return own
+	}
 	return engine.Options{
 		Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
 		Begin: o.Begin, Stop: o.Stop, Progress: o.Progress, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory,

@@ -40,7 +40,7 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	}
 	group, release := o.group(r.Spec.Fingerprint, r.Spec.ChainID)
 	defer release()
-	return r.forEngine(group, o.Device).Make(o.ForEngine())
+	return r.forEngine(group, o.Device).Make(o.forEngine())
 }
 
 // Help is Seat.Help for an order. The other end of the stream runs Make.
@@ -48,7 +48,7 @@ func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
 	if err := cmp.Or(r.check(), required.NonNil("seat", s), required.NonNil("stream", stream)); err != nil {
 		return err
 	}
-	return r.forEngine(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o), o.Device).Help(stream, o.ForEngine())
+	return r.forEngine(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o), o.Device).Help(stream, o.forEngine())
 }
 
 // check refuses an order that lacks a required field.

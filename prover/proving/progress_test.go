@@ -36,7 +36,12 @@ func followed() (engine.Options, map[stark.Stage][]float64) {
 	return o, marks
 }
 
-// A worker's device calls MakeJob.
+// ofDevice passes options as a worker's device does.
+func ofDevice(o engine.Options) (promised Options) {
+	o.HideIn(&promised)
+	return promised
+}
+
 func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 	f := fix(t)
 	for name, change := range map[string]func(*engine.Options){
@@ -49,7 +54,7 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 			helping := engine.Options{Device: cpu, Plan: o.Plan, Group: &engine.Group{Seat: new(engine.Seat)}}
 			o.Group = &engine.Group{Seat: new(engine.Seat), Helpers: []io.ReadWriteCloser{here}}
 			ended := make(chan error)
-			go func() { ended <- f.keys.HelpJob(there, f.spec, f.witness, helping) }()
+			go func() { ended <- new(Seat).Help(there, &f.keys, f.spec, f.witness, ofDevice(helping)) }()
 			t.Cleanup(func() {
 				here.Close()
 				if err := <-ended; err != nil {
@@ -61,7 +66,7 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 	} {
 		o, marks := followed()
 		change(&o)
-		made, err := f.keys.MakeJob(f.spec, f.witness, o)
+		made, err := Make(&f.keys, f.spec, f.witness, ofDevice(o))
 		if o.Group != nil {
 			o.Group.Seat.Release()
 		}

@@ -78,7 +78,7 @@ func (k programKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof
 	if err != nil {
 		return proof{}, err
 	}
-	file, err := k.MakeJob(sp, children, o)
+	file, err := k.Key.Make(sp, children, carrying(o))
 	return proof{file, k.Cells()}, err
 }
 

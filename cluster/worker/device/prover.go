@@ -61,12 +61,18 @@ func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byt
 type familyKeys struct{ *proving.Keys }
 
 func (k familyKeys) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	return encoded(k.MakeJob(sp, witness, o))
+	return encoded(proving.Make(k.Keys, sp, witness, carrying(o)))
 }
 
 func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	return k.HelpJob(stream, sp, witness, o)
+	return new(proving.Seat).Help(stream, k.Keys, sp, witness, carrying(o)) // The group has the real seat.
 }
 
 // PeakBytes is 0, because room for the variant's largest proof is made whenever a key is loaded.
 func (familyKeys) PeakBytes([]byte, int) int64 { return 0 }
+
+// carrying passes the options unchanged through the promised functions of families and aggregates.
+func carrying(o engine.Options) (promised proving.Options) {
+	o.HideIn(&promised)
+	return promised
+}
