@@ -80,7 +80,7 @@ func (c *Caller) NewCircuitJob(r CircuitRequest) (j *CircuitJob, err error) {
 
 func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.decoded
-	if identity.ScopeOf(c.Identity.Role, identity.JobSubmit) == identity.None { // No tenant would help.
+	if tenant == "" && identity.ScopeOf(c.Identity.Role, identity.JobSubmit) == identity.None { // No tenant would help.
 		return nil, identity.Allow(c.Identity, identity.JobSubmit, tenant)
 	}
 	if tenant == "" {
