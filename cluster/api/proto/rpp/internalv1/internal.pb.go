@@ -4335,7 +4335,7 @@ type DeviceState struct {
 	Steps  uint64 `protobuf:"varint,9,opt,name=steps,proto3" json:"steps,omitempty"`
 	// If the running part is a coordinator's: the positions in its group whose workers it could not reach.
 	Unreached []uint32 `protobuf:"varint,10,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
-	// Absent for a helper, for a built-in circuit, and from an older worker.
+	// Absent for a helper, and from an older worker.
 	Work *Work `protobuf:"bytes,11,opt,name=work,proto3" json:"work,omitempty"`
 	// If the running part belongs to a group: the time since steps last changed, and whether the group had never had a helper
 	// at that moment. A new leader cannot know either. An older worker sends neither.
