@@ -32,6 +32,8 @@ type call struct {
 	resent bool   // see resentSuffix
 	ended  string // how, if by an error
 
+	passedOn bool // to the leader; ended is then set only if forwarding has failed
+
 	admission *admission
 	large     *ticket // see AdmitLargeAnswer
 	bulk      []byte  // see readBulk

@@ -32,7 +32,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	if err := s.serve(w, r, c); err != nil {
 		s.refuse(w, r, err)
 	}
-	if c.caller.Forwarded { // The voter that the client has called records the request.
+	if c.passedOn && c.ended == "" { // The leader records it, because streams and gRPC have no error code in their headers.
 		return
 	}
 	code := cmp.Or(c.ended, w.code, "ok")
@@ -92,6 +92,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 			}
 			r.Body = &body{ReadCloser: r.Body, limit: limit, total: limit}
 		}
+		c.passedOn = true
 		return s.forward(w, r, rt, caller, address)
 	}
 	if err := s.identifyRequest(r, c); err != nil {

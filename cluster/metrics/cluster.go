@@ -230,7 +230,7 @@ type request struct {
 
 func (m *Metrics) newRequest() request {
 	return request{
-		total:   m.counters("rpp_api_requests_total", "Number of requests, by route and result: ok or an error code. Only the node that the client has called counts a request.", "route", "code"),
+		total:   m.counters("rpp_api_requests_total", "Number of requests, by route and result: ok or an error code. Only the leader counts a request that a voter has forwarded to it.", "route", "code"),
 		latency: m.histograms("rpp_api_request_latency_ms", "Request duration in milliseconds. A stream is measured until it ends.", longMillis, "route"),
 		bodies:  m.gauge("rpp_api_body_bytes", "Bytes of request bodies held in memory."),
 	}
