@@ -66,13 +66,18 @@ func checkText(field, s string, max int) error {
 	return nil
 }
 
-// checkName allows what needs no escape anywhere; a device is node/index.
-func checkName(field, s string) error {
+// checkName allows what needs no escape anywhere.
+func checkName(field, s string) error { return checkNameUpTo(field, s, nameBytesMax) }
+
+// checkDeviceID checks the cluster's name for a device, which is node/index.
+func checkDeviceID(field, s string) error { return checkNameUpTo(field, s, deviceIDBytesMax) }
+
+func checkNameUpTo(field, s string, bytesMax int) error {
 	if s == "" {
 		return badField(field, "is empty")
 	}
-	if len(s) > nameBytesMax {
-		return badField(field, "has %d bytes, but the limit is %d", len(s), nameBytesMax)
+	if len(s) > bytesMax {
+		return badField(field, "has %d bytes, but the limit is %d", len(s), bytesMax)
 	}
 	for _, r := range s {
 		if !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./+:", r) {

@@ -142,7 +142,7 @@ func checkGetActivity(r *rppv1.GetActivityRequest) error {
 		return badField("until_ms", "is negative")
 	}
 	return first(
-		checkEach("devices", r.Devices, laneCountMax, checkName),
+		checkEach("devices", r.Devices, laneCountMax, checkDeviceID),
 		checkTenant("tenant", r.Tenant),
 	)
 }

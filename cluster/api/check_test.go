@@ -269,6 +269,18 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 	}
 }
 
+func TestDevicesOfANodeWithTheLongestNamePass(t *testing.T) {
+	device := strings.Repeat("n", nameBytesMax) + "/63"
+	if err := checkGetActivity(&rppv1.GetActivityRequest{Devices: []string{device}}); err != nil {
+		t.Error(err)
+	}
+	crew := &internalv1.Crew{Seats: []*internalv1.Seat{{Device: device}}}
+	part := &internalv1.Resident{Job: digest(1), Fence: &internalv1.Fence{Term: 1, Sequence: 1}, Device: "cpu", Crew: crew}
+	if err := checkResident("resident", part); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestRestoreMessages(t *testing.T) {
 	for _, c := range []struct {
 		name string

@@ -58,7 +58,7 @@ func checkResident(field string, r *internalv1.Resident) error {
 		checkFence(field+".fence", r.GetFence()),
 		checkName(field+".device", r.GetDevice()),
 		checkEach(field+".crew.seats", r.GetCrew().GetSeats(), seatCountMax, func(field string, s *internalv1.Seat) error {
-			return checkName(field+".device", s.GetDevice())
+			return checkDeviceID(field+".device", s.GetDevice())
 		}),
 	)
 }

@@ -59,6 +59,9 @@ const (
 	laneCountMax        = 64
 )
 
+// deviceIDBytesMax holds the longest name of a node with the index of its last device.
+const deviceIDBytesMax = nameBytesMax + len("/63")
+
 // activityWindowMax is timeline.StreamWindow, which a client must not link.
 const activityWindowMax = 15 * time.Minute
 
