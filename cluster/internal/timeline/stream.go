@@ -149,9 +149,10 @@ type Recent struct {
 	sinceUs     int64
 }
 
-// Recent adds the work of the live jobs to the stream's.
+// Recent adds the work of the live jobs to the stream's. It claims to know at most the last StreamWindow, because an
+// earlier time would be the end of a forgotten job, which may be another tenant's.
 func (s *Stream) Recent(now time.Time, live []*Work) Recent {
-	return Recent{Now: now, ended: s.ended, live: live, sinceUs: s.sinceUs}
+	return Recent{Now: now, ended: s.ended, live: live, sinceUs: max(s.sinceUs, now.Add(-StreamWindow).UnixMicro())}
 }
 
 // Only leaves out the jobs for which keep is false.

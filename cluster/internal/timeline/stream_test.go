@@ -51,6 +51,16 @@ func shortJob(end time.Time) *Work {
 	return r.Work([32]byte{}, end)
 }
 
+func TestTheEndOfAForgottenJobIsNotTold(t *testing.T) {
+	s, now := NewStream(at(0)), at(2000)
+	s.Add(shortJob(at(7)))
+	s.Add(shortJob(now))
+	resp := s.Recent(now, nil).Lanes(now, StreamWindow, nil)
+	if resp.KnownSinceMs != resp.FromMs {
+		t.Errorf("the work is known since %d, want %d", resp.KnownSinceMs, resp.FromMs)
+	}
+}
+
 func TestStreamAndLanesStayBounded(t *testing.T) {
 	testenv.Long(t)
 	for _, every := range []time.Duration{time.Millisecond, 50 * time.Millisecond} {
