@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/challenger"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
@@ -100,7 +101,7 @@ func GrindingTries(s *system.System, logHeights []int) float64 {
 func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotient float64) {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
 	node := nodeCost + missCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
-	row := quotientRowCost*d + node*float64(len(t.Nodes)) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
+	row := quotientRowCost*d + node*float64(len(definition.ExpressionNodes(t))) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
 	trace = math.Ldexp(traceCellCost*float64(t.Width), logHeight)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {

@@ -61,7 +61,11 @@ func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
 		if !b.local {
 			b.checkSides(r)
 		}
+		hadWork := work.left >= 0
 		b.checkCounts(r, work)
+		if hadWork && work.left < 0 {
+			r.skip(unfinishedBuses, b.messages[0].place())
+		}
 		if !b.local && revealed[b.name] {
 			r.add(mistake{
 				RevealedBus, Error, fmt.Sprintf("even a hiding proof has each table's sum over {} and the other messages on bus %q", b.name),
@@ -69,9 +73,6 @@ func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
 			}, b.messages[0].place())
 			clear(revealed) // One remedy serves all buses.
 		}
-	}
-	if work.left < 0 {
-		r.skip("The check of the buses reached its limit of work, so it may have missed findings.")
 	}
 	if !slices.ContainsFunc(tables, func(t *table) bool { return t.hasSelectorInMessage }) {
 		checkFlaws(r, o.LogHeights)

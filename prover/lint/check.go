@@ -55,17 +55,37 @@ func (t *table) check(r *reporter) {
 	t.checkBranches(r)
 	complete = complete && t.work.left >= 0
 
-	label := r.circuit.TableLabel(t.position)
 	if t.PrepWidth > 0 && len(t.preprocessed) == 0 {
-		r.skip("The preprocessed values of %s are missing, so the guards and counts that depend on them are not checked.", label)
+		r.skip(missingPreprocessed, t.at(PreprocessedColumn, 0))
 	}
-	if t.Periodic > 0 && (t.periodic == nil || slices.ContainsFunc(t.periodic, func(column []field.Elem) bool { return column == nil })) {
-		r.skip("The periodic values of %s come from a statement. Without it, the guards and counts that depend on them are not checked.", label)
+	for k := range t.Periodic {
+		if t.periodic == nil || t.periodic[k] == nil {
+			r.skip(missingPeriodic, t.at(PeriodicColumn, k))
+			break
+		}
 	}
 	if !complete {
-		r.skip("The check of %s reached its limit of work, so it may have missed findings.", label)
+		r.skip(unfinishedTable, t.at(WholeTable, 0))
 	}
 }
+
+const (
+	mistakeMayHide = "a mistake there would not be reported"
+	checkInParts   = "check the parts of the circuit separately, and then mark this as intended"
+)
+
+var (
+	missingPreprocessed = mistake{
+		NotChecked, Warning, "the preprocessed values are missing, so the guards and counts that depend on them are not checked",
+		mistakeMayHide, "check the prover's definition, which has the values",
+	}
+	missingPeriodic = mistake{
+		NotChecked, Warning, "periodic values come from a statement, without which the guards and counts that depend on them are not checked",
+		mistakeMayHide, "pass a statement",
+	}
+	unfinishedTable = mistake{NotChecked, Warning, "the check of the table reached its limit of work", mistakeMayHide, checkInParts}
+	unfinishedBuses = mistake{NotChecked, Warning, "the check of the buses reached its limit of work", mistakeMayHide, checkInParts}
+)
 
 // mistake describes a finding. The first "{}" in its problem stands for its items.
 type mistake struct {
@@ -90,8 +110,12 @@ type reporter struct {
 	report  Report
 }
 
+func (r *reporter) allows(code Code, at Place) bool {
+	return r.author.Allows != nil && r.author.Allows(code, at)
+}
+
 func (r *reporter) add(m mistake, at Place) {
-	if r.author.Allows != nil && r.author.Allows(m.code, at) {
+	if r.allows(m.code, at) {
 		return
 	}
 	key := group{mistake: m, table: at.Table, part: at.Part}
@@ -114,8 +138,13 @@ func (r *reporter) add(m mistake, at Place) {
 	f.Indexes = append(f.Indexes, at.Index)
 }
 
-func (r *reporter) skip(format string, arguments ...any) {
-	r.report.Unchecked = append(r.report.Unchecked, fmt.Sprintf(format, arguments...))
+// skip notes a part of the circuit that could not be examined in full.
+func (r *reporter) skip(m mistake, at Place) {
+	if r.author.WantsAll && !r.allows(m.code, at) {
+		r.add(m, at)
+		return
+	}
+	r.report.Unchecked = append(r.report.Unchecked, fmt.Sprintf("In %s, %s.", r.circuit.TableLabel(at.Table), m.problem))
 }
 
 func (r *reporter) finish() Report {

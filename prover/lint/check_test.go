@@ -465,6 +465,42 @@ func TestWorkIsLimitedAndTheReportSaysSo(t *testing.T) {
 	}
 }
 
+// A constraint takes four bytes of a definition, however many cells it reads.
+func TestRepeatedConstraintsUseUpTheBudget(t *testing.T) {
+	testenv.Long(t)
+	const side = 64
+	b := air.NewBuilder(f, "t", side*side, 0)
+	product := b.Const(1)
+	for i := range side {
+		sum := b.Const(0)
+		for j := range side {
+			sum = sum.Add(b.Main(side*i + j))
+		}
+		product = product.Mul(sum)
+	}
+	for range 20_000 {
+		b.AssertZero(product)
+	}
+	c := &air.Circuit{Field: f, Tables: []air.Table{b.Table()}}
+	if report := lint.Check(c, lint.Options{Author: lint.Author{WantsAll: true}}); codesOf(report) != "not-checked" {
+		t.Errorf("%v", report)
+	}
+}
+
+func TestPartThatIsNotCheckedCanBeAFinding(t *testing.T) {
+	b := air.NewBuilder(f, "t", 1, 0)
+	b.AssertEqual(b.Main(0), b.NewPeriodic())
+	c := &air.Circuit{Field: f, Tables: []air.Table{b.Table()}}
+	author := lint.Author{WantsAll: true}
+	if report := lint.Check(c, lint.Options{Author: author}); codesOf(report) != "not-checked" || len(report.Unchecked) > 0 {
+		t.Errorf("%v", report)
+	}
+	author.Allows = lint.Rule{Code: lint.NotChecked, Table: -1, Index: -1}.Matches
+	if report := lint.Check(c, lint.Options{Author: author}); len(report.Findings) > 0 || len(report.Unchecked) != 1 {
+		t.Errorf("if it is intended: %v", report)
+	}
+}
+
 func TestRules(t *testing.T) {
 	at := lint.Place{Table: 1, Part: lint.Constraint, Index: 7}
 	for text, want := range map[string]bool{"no-row": true, " no-row:1": true, "no-row:1:7": true, "no-row:0": false, "no-row:1:6": false, "always-true": false} {

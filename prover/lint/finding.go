@@ -25,6 +25,7 @@ const (
 	OneSidedBus         Code = "one-sided-bus"
 	RevealedBus         Code = "revealed-bus"
 	UnsoundLookup       Code = "unsound-lookup"
+	NotChecked          Code = "not-checked"
 )
 
 // The codes of mistakes that only the calls of a Go builder show. Package p3 reports them.
@@ -42,7 +43,7 @@ const (
 func Codes() []Code {
 	return []Code{
 		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
-		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup,
+		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked,
 		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
 	}
 }
@@ -122,7 +123,7 @@ func (f Finding) Items() string {
 // Report is the result of Check.
 type Report struct {
 	Findings []Finding `json:"findings"`
-	// Unchecked has a sentence for each part of the circuit that could not be examined in full.
+	// Unchecked has a sentence for each part of the circuit that could not be examined in full, unless that is a finding.
 	Unchecked []string `json:"unchecked,omitempty"`
 }
 
@@ -132,4 +133,6 @@ type Author struct {
 	Allows func(Code, Place) bool
 	// Line returns the source line of a place, or "".
 	Line func(Place) string
+	// WantsAll makes a finding of each part of the circuit that could not be examined in full, so that it cannot pass unnoticed.
+	WantsAll bool
 }

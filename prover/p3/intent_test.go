@@ -151,6 +151,9 @@ func TestExportedFilesKeepPeriodicColumnsFixed(t *testing.T) {
 		if err := honest.Verify(st, file.Encode()); !errors.Is(err, want) {
 			t.Errorf("the file of circuit %x: %v", fingerprint, err)
 		}
+		if _, err := proof.VerifyCircuit(file.Encode(), files.Definition, files.Statement); (err == nil) != (want == nil) {
+			t.Errorf("the file of circuit %x with the exported files: %v", fingerprint, err)
+		}
 	}
 }
 
@@ -161,5 +164,39 @@ func TestDefinitionWithFixedPeriodicColumnIsStable(t *testing.T) {
 	golden := testenv.Golden(t, "testdata/counter.circuit", files.Definition, *update)
 	if got := definition.FixedPeriodic(must(definition.Decode(golden)).Circuit); !reflect.DeepEqual(got, air.Periodic{{{koala.One(), 0}}}) {
 		t.Errorf("the golden file fixes %v", got)
+	}
+}
+
+// The tests of the commands read the golden file.
+func TestOnlyFilesNeedAStatementForACompleteCheck(t *testing.T) {
+	b := air.NewBuilder(koala, "t", 1, 0)
+	b.AssertEqual(b.Main(0), b.NewPeriodic())
+	c := must(p3.Compile(quiet, b))
+	if findings := must(c.Findings()); len(findings) > 0 {
+		t.Error(findings)
+	}
+	files := must(c.Export(p3.Statement{LogHeights: []int{4}, Periodic: air.Periodic{{{0}}}}))
+	exported := must(decode.File(testenv.Golden(t, "testdata/periodic.circuit", files.Definition, *update)))
+	if report := exported.Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}}); !hasCode(report.Findings, lint.NotChecked) {
+		t.Error(report)
+	}
+}
+
+func TestFixedPeriodicValuesAddNoWorkToEachRow(t *testing.T) {
+	const logRows = 12
+	work := func(fixed bool) float64 {
+		b := air.NewBuilder(koala, "t", 1, 0)
+		st := p3.Statement{LogHeights: []int{logRows}}
+		if fixed {
+			b.AssertEqual(b.Main(0), b.FixedPeriodic(make([]uint64, 1<<logRows)...))
+		} else {
+			b.AssertEqual(b.Main(0), b.NewPeriodic())
+			st.Periodic = air.Periodic{{make([]field.Elem, 1<<logRows)}}
+		}
+		files := must(must(p3.Compile(quiet, b)).Export(st))
+		return driver.CommittedCells(must(definition.Decode(files.Definition)), st.LogHeights)
+	}
+	if got, want := work(true), work(false); got != want {
+		t.Errorf("the estimate is %v cells, want %v", got, want)
 	}
 }

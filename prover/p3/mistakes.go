@@ -67,6 +67,7 @@ func (c *compiled) findMistakes() lint.Report {
 		Periodic: c.fixedPeriodic(),
 		Hiding:   c.config.Hiding,
 		Author: lint.Author{
+			WantsAll: true,
 			Allows: func(code lint.Code, at lint.Place) bool {
 				if code == lint.NoRow {
 					silent[at] = true
@@ -116,6 +117,7 @@ func (c *compiled) allows(code lint.Code, at lint.Place) bool {
 	op, isLeaf := leafOps[at.Part]
 	return slices.Contains(c.callAt(at).Allowed, string(code)) ||
 		isLeaf && notes.AllowedLeaves[authoring.AllowedLeaf{Code: string(code), Op: uint8(op), Index: at.Index}] ||
+		code == lint.NotChecked && at.Part == lint.PeriodicColumn || // Compile never has a statement.
 		code == lint.UnreadPublic && slices.Contains(notes.Bound, at.Index) ||
 		slices.ContainsFunc(notes.Allowances, func(a authoring.Allowance) bool { return a.WholeTable && a.Code == string(code) })
 }

@@ -45,23 +45,48 @@ func FixedPeriodic(c *air.Circuit) air.Periodic {
 	fixed := make(air.Periodic, len(c.Tables))
 	for i := range c.Tables {
 		fixed[i] = make([][]field.Elem, c.Tables[i].Periodic)
-		for nodes := c.Tables[i].Nodes; ; {
-			start := len(nodes)
-			for start > 0 && nodes[start-1].Op == air.OpConst {
-				start--
-			}
-			if start < 2 || start == len(nodes) || nodes[start-1].Op != air.OpPeriodic || nodes[start-2] != nodes[start-1] {
-				break
-			}
-			column := make([]field.Elem, len(nodes)-start)
+		for rest, group := cutGroup(c.Tables[i].Nodes); group != nil; rest, group = cutGroup(rest) {
+			column := make([]field.Elem, len(group)-2)
 			for row := range column {
-				column[row] = nodes[start+row].Value
+				column[row] = group[2+row].Value
 			}
-			fixed[i][nodes[start-1].A] = column
-			nodes = nodes[:start-2]
+			fixed[i][group[0].A] = column
 		}
 	}
 	return fixed
+}
+
+// cutGroup returns the group with which a list ends, or nil, and the nodes before it.
+func cutGroup(nodes []air.Node) (rest, group []air.Node) {
+	start := len(nodes)
+	for start > 0 && nodes[start-1].Op == air.OpConst {
+		start--
+	}
+	if start < 2 || start == len(nodes) || nodes[start-1].Op != air.OpPeriodic || nodes[start-2] != nodes[start-1] {
+		return nodes, nil
+	}
+	return nodes[:start-2], nodes[start-2:]
+}
+
+// ExpressionNodes returns the nodes of a table without those that fix its periodic columns.
+func ExpressionNodes(t *air.Table) []air.Node {
+	rest, group := cutGroup(t.Nodes)
+	for group != nil {
+		rest, group = cutGroup(rest)
+	}
+	return rest
+}
+
+// UnfixedFingerprint returns the fingerprint of a definition as releases up to 0.6.0 export it, without fixed periodic columns.
+func UnfixedFingerprint(s *system.System) [32]byte {
+	c := *s.Circuit
+	c.Tables = slices.Clone(c.Tables)
+	for i := range c.Tables {
+		c.Tables[i].Nodes = ExpressionNodes(&c.Tables[i])
+	}
+	unfixed := *s
+	unfixed.Circuit = &c
+	return Fingerprint(&unfixed)
 }
 
 // checkFixedPeriodic refuses a statement that replaces a fixed column. The statement must have all columns.

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/challenger"
+	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/poseidon2"
@@ -102,7 +103,7 @@ func GrindingTries(s *system.System, logHeights []int) float64 {
 func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotient float64) {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
 	node := nodeCost + missCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
-	row := quotientRowCost*d + node*float64(len(t.Nodes)) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
+	row := quotientRowCost*d + node*float64(len(definition.ExpressionNodes(t))) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
 	trace = math.Ldexp(traceCellCost*float64(t.Width), logHeight)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {

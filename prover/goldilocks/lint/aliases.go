@@ -18,6 +18,7 @@ const OverlappingBranches = shared.OverlappingBranches
 const OneSidedBus = shared.OneSidedBus
 const RevealedBus = shared.RevealedBus
 const UnsoundLookup = shared.UnsoundLookup
+const NotChecked = shared.NotChecked
 const ForeignExpression = shared.ForeignExpression
 const ForeignCondition = shared.ForeignCondition
 const IgnoredCondition = shared.IgnoredCondition

@@ -45,11 +45,23 @@ func (c cell) shifted(rows int32) cell {
 }
 
 // Factors returns those factors of a product that can be zero. It does not split a product of hundreds of nodes.
-func Factors(t *air.Table, product int32) (factors []int32) {
+func Factors(t *air.Table, product int32) []int32 {
+	factors, _ := split(t, product)
+	return factors
+}
+
+// factorsOf is like Factors, but spends from the budget.
+func (t *table) factorsOf(product node) []node {
+	factors, visited := split(&t.Table, product)
+	t.work.spend(visited * visited / 4)
+	return factors
+}
+
+func split(t *air.Table, product node) (factors []node, visited int) {
 	seen := []node{product}
 	for i := 0; i < len(seen); i++ {
 		if len(seen) > maxProductNodes {
-			return []int32{product}
+			return []node{product}, len(seen)
 		}
 		switch n := t.Nodes[seen[i]]; {
 		case n.Op == air.OpConst && n.Value != 0:
@@ -60,7 +72,7 @@ func Factors(t *air.Table, product int32) (factors []int32) {
 			factors = append(factors, seen[i])
 		}
 	}
-	return factors
+	return factors, len(seen)
 }
 
 func appendNew[T comparable](list []T, item T) []T {
@@ -125,7 +137,7 @@ type uses struct {
 	flags map[column]bool
 	// restricted are the columns that occur in a constraint other than as a factor by themselves.
 	restricted map[column]bool
-	// opaque are the columns that a large factor or a large field of a message reads.
+	// opaque are the columns that a large factor, a large field of a message, or a constraint beyond the budget reads.
 	opaque map[column]bool
 	// carriers has the counts, without their signs, of up to two messages whose fields read a column.
 	carriers map[column][]node
@@ -142,13 +154,17 @@ func (t *table) columnUses() *uses {
 	t.uses = u
 	large := make([]bool, len(t.Nodes))
 	for k, id := range t.Constraints {
-		u.factors[k] = Factors(&t.Table, node(id))
-		var read []cell
+		if t.work.left < 0 {
+			large[id] = true
+			continue
+		}
+		u.factors[k] = t.factorsOf(node(id))
 		for _, factor := range u.factors[k] {
 			cells, small := t.cellsOf(factor)
 			large[factor] = !small
+			t.work.spend(64 * len(cells))
 			for _, c := range cells {
-				read = appendNew(read, c)
+				u.addReader(c, k)
 			}
 			if small && t.isBitFactor(factor) {
 				u.flags[cells[0].column] = true
@@ -158,11 +174,6 @@ func (t *table) columnUses() *uses {
 					u.restricted[c.column] = true
 				}
 			}
-		}
-		t.work.spend(8 * len(read))
-		for _, c := range read {
-			u.readers[c.column] = append(u.readers[c.column], reader{int32(k), c.row})
-			u.readsNext[k] = u.readsNext[k] || c.row > 0
 		}
 	}
 	for _, m := range t.messages {
@@ -183,6 +194,15 @@ func (t *table) columnUses() *uses {
 		}
 	}
 	return u
+}
+
+// addReader takes the constraints in their order, so only the last two readers of a column can be the same constraint.
+func (u *uses) addReader(c cell, constraint int) {
+	readers, r := u.readers[c.column], reader{int32(constraint), c.row}
+	if !slices.Contains(readers[max(len(readers)-2, 0):], r) {
+		u.readers[c.column] = append(readers, r)
+	}
+	u.readsNext[constraint] = u.readsNext[constraint] || c.row > 0
 }
 
 // markBelow also marks the nodes on which the marked nodes depend.

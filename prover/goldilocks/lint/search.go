@@ -236,8 +236,10 @@ func (s *search) bodiesMayConflict() bool {
 	}
 	var demands []demand
 	for _, st := range s.stages {
-		s.t.work.spend(len(st.clauses) * (1 + len(demands)))
 		for _, c := range st.clauses {
+			if !s.t.work.spend(len(c.factors) + len(c.bodies) + len(demands)) {
+				return true
+			}
 			if s.holds(c) {
 				continue
 			}

@@ -101,7 +101,10 @@ func (t *table) findBits() []bool {
 	bit := make([]bool, len(t.Nodes))
 	onlyBit := map[node]bool{} // by operand of a factor
 	for _, constraint := range t.Constraints {
-		factors := Factors(&t.Table, node(constraint))
+		if t.work.left < 0 {
+			break
+		}
+		factors := t.factorsOf(node(constraint))
 		clear(onlyBit)
 		for _, id := range factors {
 			n := t.Nodes[id]

@@ -40,11 +40,13 @@ type slot struct {
 	stage int
 	value field.Elem
 	vague bool // the value depends on window.other
+	input bool // it is in window.inputs
 }
 
 type stage struct {
 	slots   []int32
 	clauses []clause
+	factors int // of all clauses
 }
 
 // clause is a constraint: one of its factors must be zero. Its bodies are the factors that read cells outside the window.
@@ -83,6 +85,7 @@ func (w *window) addClause(in instance, withBodies bool) {
 	var inside []node
 	for _, factor := range w.t.uses.factors[in.constraint] {
 		cells, small := w.t.cellsOf(factor)
+		w.t.work.spend(2 + len(cells))
 		switch {
 		case small && !slices.ContainsFunc(cells, func(c cell) bool { return !slices.Contains(w.cells, c.shifted(in.shift)) }):
 			inside = append(inside, factor)
@@ -100,6 +103,7 @@ func (w *window) addClause(in instance, withBodies bool) {
 	}
 	if last > 0 {
 		w.stages[last].clauses = append(w.stages[last].clauses, c)
+		w.stages[last].factors += len(c.factors)
 	}
 }
 
@@ -131,8 +135,9 @@ func (w *window) place(p placed) int32 {
 
 // input notes the use of a slot, and returns it.
 func (w *window) input(id int32) int32 {
-	if s := &w.slots[id]; s.stage == 0 && w.t.leaves[s.node] != 0 {
-		w.inputs = appendNew(w.inputs, id)
+	if s := &w.slots[id]; s.stage == 0 && w.t.leaves[s.node] != 0 && !s.input {
+		s.input = true
+		w.inputs = append(w.inputs, id)
 	}
 	return id
 }
@@ -153,7 +158,7 @@ func (w *window) moveTo(row int) {
 func (w *window) assign(index int, value field.Elem) {
 	w.assignment[index] = value
 	st := &w.stages[index+1]
-	w.t.work.spend(4 + len(st.slots) + len(st.clauses))
+	w.t.work.spend(4 + len(st.slots) + st.factors)
 	for _, id := range st.slots {
 		s := &w.slots[id]
 		op := w.t.Nodes[s.node].Op

@@ -90,7 +90,7 @@ func (c *Claim) checkLabels(f *container.File, o *ClaimOptions) error {
 	switch known := !s.HasPreprocessed() || len(s.PrepCap) > 0; { // a malformed proof does not cause a commitment
 	case !known && otherScheme:
 		return mismatch("circuit %x (%s, %s), but %s is another circuit (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, s.Ext.Base.Name(), s.Hash)
-	case known && (otherScheme || f.Fingerprint != own):
+	case known && (otherScheme || f.Fingerprint != own && f.Fingerprint != definition.UnfixedFingerprint(s)):
 		return mismatch("circuit %x (%s, %s), but %s is circuit %x (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, own, s.Ext.Base.Name(), s.Hash)
 	}
 	stated, err := definition.DecodeStatement(f.Statement, s)

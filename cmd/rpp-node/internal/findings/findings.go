@@ -27,6 +27,7 @@ func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, err
 		}
 		rules = append(rules, rule)
 	}
+	known.WantsAll = c.Check
 	known.Allows = func(code lint.Code, at lint.Place) bool {
 		return slices.ContainsFunc(rules, func(r lint.Rule) bool { return r.Matches(code, at) })
 	}
