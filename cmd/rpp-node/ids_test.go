@@ -29,10 +29,10 @@ until '(?m)^b .* follower ' rpp-node cluster members
 exec rpp-node circuits enable
 exec rpp-node tokens create validator --tenant acme
 setenv JOIN stdout
-exec rpp-node join $JOIN --data me --name me
+exec rpp-node join $JOIN --data me
 exec rpp-node tokens create auditor
 setenv JOIN stdout
-exec rpp-node join $JOIN --data bob --name bob
+exec rpp-node join $JOIN --data bob
 exec rpp-node tokens create worker
 exec rpp-node circuits sample mine
 exec rpp-node submit mine --as me --retry --timeout 5m
@@ -105,6 +105,7 @@ var printedIDs = []struct {
 	{"incident list --json", `"id": "([^"]+)"`, []use{
 		{"incident contain --id $ID --family uptime --since 2h", 0, "$ID"},
 		{"incident report $ID", 0, "Incident $ID"},
+		{"incident report $ID --json", 0, `"report":`},
 		{"incident export --id $ID -o incident.tar.gz", 0, "incident.tar.gz"},
 		{"incident lift $ID", 0, "$ID"},
 	}},
@@ -127,7 +128,7 @@ var printedIDs = []struct {
 		{"cluster restore state.backup --digest $ID --yes", 0, "restored"},
 	}},
 	{"tokens list", `(?m)^[0-9a-f]{32} +validator .* ([0-9a-f]{16}) +operator`, []use{{"cluster remove $ID", 0, "is removed"}}},
-	{"cluster users", `(?m)^bob .* ([0-9a-f]{16})`, []use{
+	{"cluster users", `(?m)^auditor-.* ([0-9a-f]{16})`, []use{
 		{"cluster remove nobody $ID", 2, "nobody"},
 		{"cluster dual-control on $ID a", 2, "a has the role voter"},
 	}},

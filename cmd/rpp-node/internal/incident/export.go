@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -169,7 +170,7 @@ func addTables(m *Manifest) error {
 type incidentReportCmd struct {
 	remote.Flags
 	ID  string `arg:"" name:"id" help:"ID of the incident, as shown by 'incident list'."`
-	Out string `short:"o" help:"File to write the report to. Default: standard output." type:"output"`
+	Out string `short:"o" default:"-" help:"File to write the report to. Default: - (standard output)." type:"output"`
 }
 
 func (c *incidentReportCmd) Help() string {
@@ -190,12 +191,10 @@ func (c *incidentReportCmd) Run(e *cli.Env) error {
 			return err
 		}
 		text := report(i, jobs, i.SinceMs, until)
-		if c.JSON {
-			return output.WriteJSON(e.Out, map[string]any{"incident": output.ProtoJSON(i), "report": string(text)})
-		}
-		if c.Out == "" {
-			_, err := e.Out.Write(text)
-			return err
+		if c.JSON { // With --out -, e.Out is standard error.
+			return fileio.WriteStream("-", func(w io.Writer) error {
+				return output.WriteJSON(w, map[string]any{"incident": output.ProtoJSON(i), "report": string(text)})
+			})
 		}
 		return fileio.Write(c.Out, text)
 	})
