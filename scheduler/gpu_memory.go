@@ -1,6 +1,9 @@
 package scheduler
 
-import "math"
+import (
+	"math"
+	"strings"
+)
 
 // A GPU device has two memories, but the scheduler and the worker compare single numbers. Device.MemoryBytes is so low
 // that any job with that peak on a CPU fits both. If the job's own footprint is known, it counts as the same
@@ -31,7 +34,7 @@ func (j *Job) demandOn(d *device) (_ GPUMemory, known bool) {
 // device offers only one buffer as its CardBytes, and any card has room for twice Device.MemoryBytes.
 func (j *Job) exceedsBuffer(d *device) bool {
 	offered := d.gpuMemory.CardBytes
-	return offered > 0 && j.GPU.CardBytes > offered && j.GPU.CardBytes <= 2*d.memory
+	return offered > 0 && j.GPU.CardBytes > offered && j.GPU.CardBytes <= 2*d.memory && strings.HasPrefix(d.kind, "opencl")
 }
 
 // footprintOn returns the job's footprint in the measure of the device's memory. It reports false if the footprint is
