@@ -26,7 +26,7 @@ func (f File) read(room bool) ([]matrix.Matrix, error) {
 	f.Source.NoRoom = !room
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
 	if err != nil {
-		return nil, &TracesError{err}
+		return nil, &TracesError{Err: err}
 	}
 	return traces, nil
 }

@@ -48,7 +48,7 @@ func (h Handover) Supply(m Mode) (Loan, error) {
 func (h Handover) takeOver(c *custody) (traces []matrix.Matrix, err error) {
 	_, places, err := definition.SplitTraces(h.Bytes, h.Sys, h.LogHeights)
 	if err != nil {
-		return nil, &TracesError{err}
+		return nil, &TracesError{Err: err}
 	}
 	var tables []handover.Table
 	for i, place := range places {
