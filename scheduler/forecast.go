@@ -84,6 +84,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 		return f
 	}
 	l.startClock(s.now, d.run(j))
+	l.firstShards /= j.Shape.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
 	g := s.groups.bestGrowth(l, s.devices, SeatsMax)
 	if g == nil {
 		return f
