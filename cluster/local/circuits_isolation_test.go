@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -84,6 +85,9 @@ func errorText(err error) string {
 	return fmt.Sprintf("%s: %s; %s; %v", e.Code, e.Message, e.Remedy, e.RetryAfter)
 }
 
+// activityWindow matches the times in an answer of GetActivity that follow the leader's clock.
+var activityWindow = regexp.MustCompile(`"(fromMs|untilMs|knownSinceMs)": +"\d+"`)
+
 // probe makes the call with a digest in one field, and returns the answer without that digest.
 func (c apiCall) probe(ctx context.Context, field protoreflect.FieldDescriptor, tenant string, digest []byte) string {
 	answer := c.answer(ctx, func(m protoreflect.Message) {
@@ -100,6 +104,7 @@ func (c apiCall) probe(ctx context.Context, field protoreflect.FieldDescriptor, 
 			m.Set(field, value)
 		}
 	})
+	answer = activityWindow.ReplaceAllString(answer, "")
 	// An error may quote only the beginning of a value.
 	return strings.NewReplacer(hex.EncodeToString(digest), "", hex.EncodeToString(digest[:16]), "", base64.StdEncoding.EncodeToString(digest), "").Replace(answer)
 }

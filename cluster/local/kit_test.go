@@ -27,7 +27,6 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
-	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/testenv"
 )
 
@@ -87,11 +86,6 @@ func (d ruled) Calibrate(ctx context.Context, sample string) (float64, error) {
 func (d ruled) Keys() worker.KeyUse {
 	use, _ := worker.KeysOf(d.Device)
 	return use
-}
-
-// crash is what a device reports whose process ended.
-func crash() error {
-	return &device.Error{Outcome: device.Crashed, Code: fault.CodeInternal, Reason: "a test had it crash"}
 }
 
 // journal keeps what all nodes log.

@@ -68,7 +68,7 @@ var stopping = []patch{
 		}`},
 	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
 	// On a slow machine, a family's sample would get shards that are smaller than a block. Several helpers would then extend a lost block.
-	{"scheduler/group.go", "r.open && g.devices[0].run(j)", "r.open && j.AttachedBytes > 0 && g.devices[0].run(j)"},
+	{"scheduler/group.go", "allGrow(g.devices) && g.devices[0].run(j)", "allGrow(g.devices) && j.AttachedBytes > 0 && g.devices[0].run(j)"},
 	{"scheduler/links.go", "= 4 * time.Second, 10", "= 10 * time.Minute, 10"},
 	{"scheduler/stall.go", "+stepLeases*p.s.config.Lease", "+time.Hour"},
 	{"scheduler/report.go", "r.LinkRate", "0"},
