@@ -53,6 +53,8 @@ type Circuit interface {
 	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
 	// ExportCommitment is driver.KeyPlan.ExportCommitment.
 	ExportCommitment(cpu *CPU, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error
+	// ExportMemory is driver.KeyPlan.ExportMemory.
+	ExportMemory(workers int) driver.KeyMemory
 	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with
 	// ImportedNodes nodes (see driver.Importing).
 	ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)

@@ -70,7 +70,7 @@ func TestHandleGate(t *testing.T) {
 		return h.callerRunOf(cmd, h.prove(nil).output)
 	}
 
-	handle := []string{"--preprocessed", columns, "--handle", filepath.Join(h.dir, "handle"), "--version", "1"}
+	handle := []string{"--preprocessed", columns, "--handle", filepath.Join(h.dir, "handle")}
 	plonky3, light := setUp("--preprocessed", columns), setUp(handle...)
 	if light.key == "" || light.key != plonky3.key {
 		t.Fatalf("the light set-up gives %q, but Plonky3 gives %q", light.key, plonky3.key)

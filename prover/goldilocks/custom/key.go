@@ -36,6 +36,10 @@ func (c circuit) ExportCommitment(cpu *CPU, write func(part int, offset int64, d
 	return driver.KeyPlan{Sys: c.s}.ExportCommitment(ownCPU(cpu), write, begin)
 }
 
+func (c circuit) ExportMemory(workers int) driver.KeyMemory {
+	return driver.KeyPlan{Sys: c.s}.ExportMemory(workers)
+}
+
 func (c circuit) ImportedNodes() int { return driver.KeyPlan{Sys: c.s}.ImportedNodes() }
 
 func (c circuit) ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error) {

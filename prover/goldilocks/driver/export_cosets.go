@@ -3,39 +3,99 @@
 package driver
 
 import (
+	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/shard/divided"
+	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/internal/parallel"
 )
 
 // ExportCommitment passes the preprocessed commitment to write, as Exporting describes, without building a key. It holds
-// one coset at a time. It calls begin before each coset, and ends with the first error of that function.
+// one coset of the values' domain at a time, and overwrites the system's values. It calls begin before each coset, and
+// ends with the first error of that function.
 func (p KeyPlan) ExportCommitment(dev device.Device, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error {
-	s, f, b := p.Sys, p.Sys.Ext.Base, p.Sys.FRI.LogBlowup
-	tables, out := p.tables(), p.Exporting(dev, write)
-	steps := make([]device.Extension, len(tables))
-	for m, t := range tables {
-		rows := divided.Values(s, t.index, 0, dev.For)
-		defer rows.Put()
-		steps[m] = device.Extension{Rows: rows, Values: rows, Order: ntt.Natural, From: f.One()}
+	s, out := p.Sys, p.Exporting(dev, write)
+	var sources []cosetSource
+	for _, t := range p.tables() {
+		source := newCosetSource(s, t, dev)
+		defer source.rows.Put()
+		sources = append(sources, source)
 	}
-	// Each coset takes the place of the previous coset, from which it is computed. An exporter needs the last coset first.
-	for done := range 1 << b {
-		if err := begin(done, 1<<b); err != nil {
+	cosets := 1 << s.LogCosets()
+	for done := range cosets {
+		if err := begin(done, cosets); err != nil {
 			return err
 		}
-		coset := 1<<b - 1 - done
+		coset := cosets - 1 - done // An exporter needs the last coset first.
 		var leaves []matrix.Matrix
-		for m, t := range tables {
-			steps[m].Shift = t.shift(s, coset)
-			leaves = t.appendSalted(s, leaves, steps[m].Rows, coset<<t.logHeight)
+		for _, source := range sources {
+			source.evaluate(s, dev, coset)
+			leaves = source.appendSalted(s, leaves, source.rows, coset*source.rows.Height())
 		}
-		dev.Extend(f, steps)
 		out.Tree(s.Suite(), nil, leaves, 1).Release()
-		for m := range steps {
-			steps[m].Order, steps[m].From = ntt.Reversed, steps[m].Shift
-		}
 	}
 	return nil
+}
+
+// ExportMemory predicts the memory of ExportCommitment, for a device with so many workers.
+func (p KeyPlan) ExportMemory(workers int) KeyMemory {
+	const levelsBytes = 64 // for each leaf of a tree that has all its levels
+	s := p.Sys
+	m := KeyMemory{Heap: definition.ValuesBytes(s)}
+	var scratch, constants int64
+	logMax := 0
+	for _, t := range p.tables() {
+		log := t.logHeight - s.LogMasking()
+		all, _ := ExtensionScratch(t.width, log, 0, workers)
+		scratch = max(scratch, all)
+		constants += ntt.ConstantBytes(log) + ntt.ConstantBytes(t.logLDE)
+		logMax = max(logMax, log)
+		m.Building += t.bytes(log)
+	}
+	m.Building += scratch + min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax)) + levelsBytes<<logMax
+	return m
+}
+
+// cosetSource computes the LDE of one table's preprocessed columns, in cosets that are as tall as the values.
+type cosetSource struct {
+	keyTable
+	// columns has the coefficients of the values, which spare each coset an inverse NTT. Only an extension can divide a
+	// narrow table among many workers, so such a table keeps its values.
+	columns      matrix.Matrix
+	interpolated bool
+	rows         matrix.Matrix // of the latest coset
+}
+
+func newCosetSource(s *system.System, t keyTable, dev device.Device) cosetSource {
+	values := matrix.Matrix{Width: t.width, Values: s.Circuit.Tables[t.index].Prep}
+	c := cosetSource{keyTable: t, columns: values, rows: matrix.Get(values.Height(), t.width)}
+	c.interpolated = ntt.Occupies(t.width, ntt.Log(values.Height()), dev.Workers())
+	if c.interpolated {
+		dev.Interpolate(s.Ext.Base, values, ntt.Natural)
+	}
+	return c
+}
+
+// evaluate sets the rows to a coset, which is numbered in the order of the committed rows.
+//
+// A hiding circuit commits to its n values with a zero after each value. If g interpolates the values alone, the committed
+// polynomial is g(X)·(1 + X^n)/2. The second factor is constant on a coset of n points, so the zeros need no NTT.
+func (c cosetSource) evaluate(s *system.System, dev device.Device, coset int) {
+	const taskElements = 1 << 14
+	f, log := s.Ext.Base, ntt.Log(c.rows.Height())
+	shift := f.Mul(f.Generator(), f.Exp(f.Root(c.logLDE), uint64(field.ReverseBits(coset, s.LogCosets()))))
+	if c.interpolated {
+		ntt.Evaluate(f, dev.For, c.rows.Values, c.columns.Values, c.width, log, shift, log)
+	} else {
+		dev.Extend(f, []device.Extension{{Rows: c.rows, Values: c.columns, Order: ntt.Natural, From: f.One(), Shift: shift}})
+	}
+	if !s.Hides() {
+		return
+	}
+	factor := f.Mul(f.Add(f.One(), f.Exp2(shift, log)), f.Inv(f.Add(f.One(), f.One())))
+	parallel.Blocks(dev.For, len(c.rows.Values), taskElements, func(from, to int) {
+		f.ScaleVec(c.rows.Values[from:to], c.rows.Values[from:to], factor)
+	})
 }

@@ -59,6 +59,9 @@ func Panels(width int) int { return (width + lane - 1) / lane }
 // busy. The transform then takes BlockBytes for each worker, and no other memory.
 func InBlocks(width, log, _ int) bool { return width > 0 && log > maxWholeLog }
 
+// Occupies reports whether Evaluate keeps so many workers busy with a matrix. It divides a tall matrix into blocks, so it does.
+func Occupies(_, _, _ int) bool { return true }
+
 // BlockBytes is the memory that each worker of a transform of 2^log rows takes from the Go heap.
 func BlockBytes(log int) int {
 	top := topLog(log)

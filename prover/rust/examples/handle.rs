@@ -106,9 +106,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let config = config().map_err(|error| error.to_string())?;
 
     let airs = [Program];
-    let set_up = LightSetUp::new()
-        .with_salts(|| StdRng::seed_from_u64(KEY_SEED))
-        .with_version("program 1");
+    let set_up = LightSetUp::new().with_salts(|| StdRng::seed_from_u64(KEY_SEED));
     let batch = match fs::read(&path) {
         Ok(saved) => set_up.load_batch(&config, &airs, &saved)?,
         Err(error) if error.kind() == ErrorKind::NotFound => {

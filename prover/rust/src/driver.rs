@@ -120,6 +120,8 @@ enum Blame {
 fn blame(call: &dyn Call, error: &Error) -> Blame {
     match error {
         _ if call.reading().not_for_cluster.as_ref() == Some(error) => Blame::Cluster,
+        // The engine may still have the old values, and would then prove the old circuit.
+        _ if handle::is_stale(error) => Blame::Call,
         // A cluster releases only verified proofs, so upstream would also refuse the engine's proof.
         Error::Rejected { .. } | Error::Unsatisfied { table: Some(_), .. } => Blame::Call,
         // For example, a job fails without a place if the cluster has damaged values of its circuit.

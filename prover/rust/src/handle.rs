@@ -1,7 +1,7 @@
 //! What a circuit with a light set-up has instead of upstream's prover data.
 //!
-//! A call trusts the handle, and computes the preprocessed values only for a prover that lacks them. Whenever
-//! values are computed, they are compared with the handle before they are used.
+//! Loading compares the preprocessed values with the handle, which then borrows its AIRs. A call therefore trusts the
+//! handle, and computes the values only for a prover that lacks them. It compares them again before they are used.
 
 use std::fmt::Display;
 

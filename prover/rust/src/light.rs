@@ -11,7 +11,6 @@ macro_rules! declare {
         #[derive(Clone, Default)]
         pub struct LightSetUp {
             generator: Option<light::Generator>,
-            version: Option<u64>,
             prover: Option<Prover>,
             #[allow(dead_code, reason = "Plonky3 0.6 has no budgets")]
             lookup_budgets: Option<(Vec<usize>, usize)>,
@@ -56,17 +55,6 @@ macro_rules! declare {
                 self
             }
 
-            /// Names the preprocessed values, for example by a hash of the program that they encode.
-            ///
-            /// Loading a handle then compares this version, instead of computing the values once and comparing
-            /// them. **You must change the version whenever the values change.** Otherwise a cluster that still has the
-            /// old values proves the old circuit, whose key the handle returns.
-            #[must_use]
-            pub fn with_version(mut self, version: impl AsRef<[u8]>) -> Self {
-                self.version = Some($crate::format::handle::lasting_checksum([version]));
-                self
-            }
-
             /// Gives the set-up and the proofs the cluster, the stand-in and the limits of a prover, so they never
             /// fall back. The set-up still runs on this machine.
             #[must_use]
@@ -101,10 +89,12 @@ macro_rules! declare {
 
             /// Restores a handle from the result of [`CircuitHandle::to_bytes`], without committing again.
             ///
+            /// It computes the preprocessed values once, to compare them with the handle.
+            ///
             /// # Errors
             ///
             /// Returns [`Error::Invalid`] if the bytes are damaged, or if the handle is stale: the configuration, the
-            /// AIR, the salts, or the preprocessed values or their [version](Self::with_version) have changed.
+            /// AIR, the salts or the preprocessed values have changed.
             pub fn load_circuit<'a, SC: StarkGenericConfig, A: QuotientAir<SC>>(
                 &self,
                 config: &'a SC,
@@ -204,7 +194,6 @@ macro_rules! declare {
                 let (identity, limits) = Prover::place(self.prover.as_ref());
                 light::Request {
                     generator: self.generator.as_ref(),
-                    version: self.version,
                     identity,
                     is_free: self.prover.is_none(),
                     deadline: limits.begin(),

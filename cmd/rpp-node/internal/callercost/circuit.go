@@ -26,7 +26,7 @@ const cosetThreads = 16
 func Of(s custom.Circuit, st custom.Statement, job registered.Job) Circuit {
 	scheme := s.Scheme()
 	c := Circuit{
-		cosetBytes: s.KeyMemory(driver.KeyDivided, cosetThreads).Building,
+		cosetBytes: s.ExportMemory(cosetThreads).Building,
 		traceBytes: job.WitnessBytes, proofBytes: st.ProofBytes(),
 		proofMS: cellsMS(job.Cost.Cells - job.KeyCells), keyMS: cellsMS(job.KeyCells),
 		dividesKey: job.DividesKey,

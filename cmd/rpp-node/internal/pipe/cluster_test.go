@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"reflect"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -51,6 +53,24 @@ func TestClassesOfAClustersErrors(t *testing.T) {
 	} {
 		if got, _, _ := classifyRemote(err); got != want {
 			t.Errorf("%v: class %d, want %d", err, got, want)
+		}
+	}
+}
+
+// The crate recognises damaged values by words of the remedy, and then sends the right values.
+func TestDamagedValuesHaveTheRemedyThatTheCrateExpects(t *testing.T) {
+	const words = "damaged copy of the values"
+	if !strings.Contains(string(must(os.ReadFile("../../../../prover/rust/src/engine/cluster.rs"))), words) {
+		t.Errorf("the crate does not look for %q", words)
+	}
+	for reason, damaged := range map[string]bool{
+		proving.ErrCommitment.Error():                  true,
+		"a preprocessed word is not below the modulus": true,
+		"a constraint fails":                           false,
+	} {
+		_, _, remedy := classifyRemote(fault.New(fault.CodeInvalidWitness, "%s", reason))
+		if strings.Contains(remedy, words) != damaged {
+			t.Errorf("%s: the remedy is %q", reason, remedy)
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/stark"
 )
 
@@ -64,8 +63,7 @@ func (c *call) commitLightly(q *request) error {
 		if !s.LacksCommitment() {
 			return demand{}, fmt.Errorf("%w: a set-up needs a definition that has preprocessed columns and lacks their commitment", errProtocol)
 		}
-		d := keyDemand(q.body, s.KeyMemory(driver.KeyDivided, c.dev.Workers()))
-		d.building += cosetTreeBytes(s)
+		d := keyDemand(q.body, s.ExportMemory(c.dev.Workers()))
 		d.modes = []int64{0}
 		return d, c.fits(baseBytes + d.key + d.building)
 	}
@@ -81,18 +79,6 @@ func (c *call) commitLightly(q *request) error {
 		err = nil
 	}
 	return cmp.Or(err, out.failed)
-}
-
-// cosetTreeBytes is the memory of all levels of the Merkle tree over one coset.
-func cosetTreeBytes(s custom.Circuit) int64 {
-	logRows := 0
-	for _, t := range s.Tables() {
-		logRows = max(logRows, t.PrepLogHeight)
-	}
-	if s.Scheme().Hides() {
-		logRows++
-	}
-	return 2 * digestBytes << logRows
 }
 
 // pieceWriter sends the parts of a commitment, until its first error.

@@ -122,11 +122,18 @@ func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 		"several turns": newJobWithKey(10, 3, 300, 0, 1, system.Hiding{}),
 		"no salts":      newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4}),
 		"salts":         withSalts(6, 9, 3),
+		"wide salted":   withSalts(7, 70, 2),
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkParts(t, c.call(j, withoutCommitment(j, actionCommitLightly)), wantedParts(j))
 		})
 	}
+	t.Run("a narrow table on many threads", func(t *testing.T) {
+		j := withSalts(10, 3, 1)
+		request := withoutCommitment(j, actionCommitLightly)
+		binary.LittleEndian.PutUint32(request[4:], 16)
+		checkParts(t, c.call(j, request), wantedParts(j))
+	})
 	c.awaitStates()
 	c.server.budget.mu.Lock()
 	defer c.server.budget.mu.Unlock()

@@ -18,8 +18,8 @@ use crate::prepared::Exports;
 /// The code of the cluster's error for a circuit that is not registered.
 const NO_CIRCUIT: &str = "C412-no-such-circuit";
 
-/// The words of a worker whose preprocessed values contradict the circuit's commitment.
-const WRONG_VALUES: &str = "do not match the preprocessed commitment";
+/// The words in the engine's remedy for every kind of damage to the cluster's preprocessed values.
+const DAMAGED_VALUES: &str = "damaged copy of the values";
 
 /// Returns the cluster's proof, which is not yet verified, and the export of the call.
 pub(crate) fn prove_in_cluster(
@@ -33,8 +33,8 @@ pub(crate) fn prove_in_cluster(
     let trusted = prepared.filter(|prepared| prepared.is_registered());
     let (job, encoded) = submit(identity, call, outline, threads, deadline)?;
     let mut answer = collect(identity, &job, deadline);
-    if let (Some(prepared), Err(Error::Unsatisfied { reason, .. })) = (trusted, &answer)
-        && reason.contains(WRONG_VALUES)
+    if let (Some(prepared), Err(Error::Unsatisfied { remedy, .. })) = (trusted, &answer)
+        && remedy.contains(DAMAGED_VALUES)
     {
         // Someone has registered the circuit with damaged values. A request with the right values replaces them.
         prepared.set_registered(false);

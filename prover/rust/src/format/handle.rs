@@ -8,7 +8,7 @@ use crate::Error;
 const MAGIC: &[u8] = b"RPPHNDL";
 const VERSION: u8 = 1;
 
-/// What a light set-up keeps. The last five fields are checksums of its inputs.
+/// What a light set-up keeps. The last four fields are checksums of its inputs.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Record {
     /// 6, 7 or 8, for the encoding of the commitment. Plonky3 0.9 has that of 0.8.
@@ -20,7 +20,6 @@ pub(crate) struct Record {
     pub scheme: u64,
     pub circuit: u64,
     pub salts: u64,
-    pub version: u64,
     pub values: u64,
 }
 
@@ -41,13 +40,7 @@ impl Record {
         out.word(self.release);
         out.list(&self.degree_bits, |out, &bits| out.size(bits));
         out.bytes(&self.commitment);
-        let checksums = [
-            self.scheme,
-            self.circuit,
-            self.salts,
-            self.version,
-            self.values,
-        ];
+        let checksums = [self.scheme, self.circuit, self.salts, self.values];
         out.extend(checksums.into_iter().flat_map(u64::to_le_bytes));
         out.extend(lasting_checksum([&out]).to_le_bytes());
         out
@@ -80,7 +73,6 @@ impl Record {
             scheme: cursor.long()?,
             circuit: cursor.long()?,
             salts: cursor.long()?,
-            version: cursor.long()?,
             values: cursor.long()?,
         };
         cursor.0.is_empty().then_some(record)

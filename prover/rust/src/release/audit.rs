@@ -18,8 +18,8 @@ use super::rebuilt::{Columns, Rebuilt, Rows};
 use super::{fields, p3};
 use crate::parts::{DIGEST_BYTES, Value, place, read_place};
 
-/// The matrices of one height are checked in blocks of about so many cells.
-const BLOCK_CELLS: usize = if cfg!(test) { 256 } else { 1 << 19 };
+/// The matrices of one height are checked in blocks of about so many cells, which stay in the CPU's cache.
+const BLOCK_CELLS: usize = if cfg!(test) { 256 } else { 1 << 16 };
 
 /// The check of one commitment.
 pub(super) trait Audit {

@@ -41,8 +41,6 @@ pub(crate) type Generator = Arc<dyn Fn() -> Box<dyn Rng> + Send + Sync>;
 /// The settings of a light set-up.
 pub(crate) struct Request<'a> {
     pub generator: Option<&'a Generator>,
-    /// The checksum of the user's name for the preprocessed values.
-    pub version: Option<u64>,
     /// The identity whose engine commits. That engine does so on this machine.
     pub identity: Option<PathBuf>,
     /// Whether `RPP_ENGINE` and `RPP_FALLBACK` apply.
@@ -161,16 +159,13 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
         scheme: lasting_checksum([encode(&no_tables, &circuit, &[], 0).body]),
         circuit: lasting_checksum([&encoded.body]),
         salts: key.salts_checksum(),
-        version: request.version.unwrap_or(0),
         values: 0,
     };
     let handle = if let Some(saved) = request.saved.take() {
-        compare(&saved, &record, request.version.is_some())?;
+        compare(&saved, &record)?;
         let handle = Handle { key, record: saved };
-        if request.version.is_none() {
-            let values = set_up.values().map_err(stale)?;
-            handle.check_values(values_checksum(&values, outline.parameters.prime)?)?;
-        }
+        let values = set_up.values().map_err(stale)?;
+        handle.check_values(values_checksum(&values, outline.parameters.prime)?)?;
         handle
     } else {
         (record.commitment, record.values) = match key.sizes[..] {
@@ -192,7 +187,7 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
 }
 
 /// Names the first difference between a saved handle and the present circuit, apart from its values.
-fn compare(saved: &Record, present: &Record, has_version: bool) -> Result<(), Error> {
+fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
     let differences = [
         (
             saved.scheme != present.scheme,
@@ -205,10 +200,6 @@ fn compare(saved: &Record, present: &Record, has_version: bool) -> Result<(), Er
         (
             saved.salts != present.salts,
             "the generator of the salts has changed",
-        ),
-        (
-            has_version && saved.version != present.version,
-            "the version of the preprocessed values has changed",
         ),
     ];
     match differences.into_iter().find(|(differs, _)| *differs) {

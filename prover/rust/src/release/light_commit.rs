@@ -146,7 +146,7 @@ fn agrees<SC: StarkGenericConfig>(config: &SC, key: &Key, scheme: &dyn Commitmen
         (key.hashing.cap_heights[0].saturating_add(1)).saturating_sub(parameters.log_cosets());
     let tallest = key.sizes.iter().map(|size| size.rows).max()?;
     let tall = (2 * short).max(1 << log_below_cap.min(tallest.ilog2()));
-    let sizes = [(2, short), (WIDTH, tall)].map(|(width, rows)| Size { width, rows });
+    let sizes = [(WIDTH, short), (2, tall)].map(|(width, rows)| Size { width, rows });
     let matrices = Vec::from(sizes.map(|Size { width, rows }| {
         let cells = (0..width * rows).map(|cell| Val::<SC>::from_usize(cell).cube());
         RowMajorMatrix::new(cells.collect(), width)

@@ -1,6 +1,10 @@
 //! What a handle refuses, and what it saves with the engine and with a cluster.
 
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+
+use p3_air_08::{Air, AirBuilder, BaseAir};
 use p3_field_08::PrimeCharacteristicRing;
+use p3_matrix_08::dense::RowMajorMatrix;
 use p3_uni_stark_08::verify_with_preprocessed;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -41,7 +45,7 @@ fn assert_invalid<T>(result: Result<T, Error>, words: &str) {
 fn a_handle_of_version_1_is_loaded() {
     let golden = std::fs::read("tests/data/v1.handle").unwrap();
     Isolated::new().warns(&[], || {
-        let (config, set_up) = (hiding::config(4, 2), salted(2).with_version("golden"));
+        let (config, set_up) = (hiding::config(4, 2), salted(2));
         let made = set_up.circuit(&config, &PREPROCESSED, BITS).unwrap();
         assert!(made.to_bytes() == golden);
         let circuit = set_up
@@ -57,14 +61,11 @@ fn a_handle_of_version_1_is_loaded() {
 fn loading_names_what_has_changed() {
     Isolated::new().warns(&[], || {
         let (config, air, set_up) = (hiding::config(4, 2), fixed(0), salted(2));
-        let named = |version| salted(2).with_version(version);
-        let saved = named("a").circuit(&config, &air, BITS).unwrap().to_bytes();
+        let saved = set_up.circuit(&config, &air, BITS).unwrap().to_bytes();
         let load =
             |set_up: &LightSetUp, config, air| set_up.load_circuit(config, &air, &saved).map(drop);
 
         COMPUTED.take();
-        load(&named("a"), &config, fixed(0)).unwrap();
-        assert_eq!(COMPUTED.take(), 0);
         load(&set_up, &config, fixed(0)).unwrap();
         assert_eq!(COMPUTED.take(), 1);
 
@@ -83,7 +84,6 @@ fn loading_names_what_has_changed() {
         );
         assert_invalid(load(&set_up, &config, power(ROWS)), "stale: the columns");
         assert_invalid(load(&salted(3), &config, fixed(0)), "stale: the generator");
-        assert_invalid(load(&named("b"), &config, fixed(0)), "stale: the version");
         assert_invalid(
             load(&set_up, &config, fixed(1)),
             "stale: the preprocessed values",
@@ -111,21 +111,45 @@ fn loading_names_what_has_changed() {
     });
 }
 
+/// Breaks the rule that an AIR stays the same while a handle borrows it.
+#[derive(Default)]
+struct Changing(AtomicUsize);
+
+impl BaseAir<F> for Changing {
+    fn width(&self) -> usize {
+        fixed(0).width()
+    }
+
+    fn preprocessed_width(&self) -> usize {
+        1
+    }
+
+    fn preprocessed_trace(&self) -> Option<RowMajorMatrix<F>> {
+        fixed(self.0.load(Relaxed)).preprocessed_trace()
+    }
+}
+
+impl<AB: AirBuilder<F = F>> Air<AB> for Changing {
+    fn eval(&self, builder: &mut AB) {
+        fixed(0).eval(builder);
+    }
+}
+
+const CHANGED: &str = "stale: the preprocessed values";
+
 #[test]
-fn a_version_that_hides_other_values_is_noticed_by_every_prover() {
+fn values_that_change_under_a_handle_are_noticed_by_every_prover() {
     for engine in ["on", "off"] {
         Isolated::new().env("RPP_ENGINE", engine).warns(&[], || {
-            let (config, set_up) = (hiding::config(4, 2), salted(2).with_version("unchanged"));
-            let (old, new) = (fixed(0), fixed(1));
-            let made = set_up.circuit(&config, &old, BITS).unwrap();
-            let stale = set_up
-                .load_circuit(&config, &new, &made.to_bytes())
-                .unwrap();
-            let cause = "stale: the preprocessed values";
+            let (config, air) = (hiding::config(4, 2), Changing::default());
+            let circuit = salted(2).circuit(&config, &air, BITS).unwrap();
             // The engine first lacks the values, and then has the old values.
-            assert_invalid(stale.prove(&old.trace(), &[]), cause);
-            made.prove(&old.trace(), &[]).unwrap();
-            assert_invalid(stale.prove(&new.trace(), &[]), cause);
+            air.0.store(1, Relaxed);
+            assert_invalid(circuit.prove(&fixed(0).trace(), &[]), CHANGED);
+            air.0.store(0, Relaxed);
+            circuit.prove(&fixed(0).trace(), &[]).unwrap();
+            air.0.store(1, Relaxed);
+            assert_invalid(circuit.prove(&fixed(1).trace(), &[]), CHANGED);
             assert_eq!(statistics().fallbacks, 0);
         });
     }
@@ -139,9 +163,8 @@ fn wrong_arguments_are_errors() {
             LightSetUp::new().circuit(&config, &air, BITS),
             "has no generator",
         );
-        let calls = std::sync::atomic::AtomicU64::new(0);
-        let changing =
-            move || StdRng::seed_from_u64(calls.fetch_add(1, std::sync::atomic::Ordering::Relaxed));
+        let calls = AtomicU64::new(0);
+        let changing = move || StdRng::seed_from_u64(calls.fetch_add(1, Relaxed));
         assert_invalid(
             LightSetUp::new()
                 .with_salts(changing)
@@ -251,13 +274,13 @@ fn a_cluster_gets_the_values_only_while_it_lacks_them() {
     Isolated::new().env("RPP_AS", &identity).warns(&[], || {
         let _dev = Dev::start(&data);
         remove_floor(&data);
-        let (config, air, set_up) = (hiding::config(4, 2), fixed(0), salted(2).with_version("1"));
+        let (config, air, set_up) = (hiding::config(4, 2), fixed(0), salted(2));
         let saved = set_up.circuit(&config, &air, BITS).unwrap().to_bytes();
         // A new engine has nothing, like that of a later process.
         let computed_by_a_new_process = || {
             stop_engine();
-            COMPUTED.take();
             let circuit = set_up.load_circuit(&config, &air, &saved).unwrap();
+            COMPUTED.take();
             circuit.prove(&air.trace(), &[]).unwrap();
             circuit
                 .prepared()
@@ -286,5 +309,14 @@ fn a_cluster_gets_the_values_only_while_it_lacks_them() {
         COMPUTED.take();
         circuit.prove(&air.trace(), &[]).unwrap();
         assert_eq!((COMPUTED.take(), statistics().cluster), (0, 8));
+
+        // A handle that turns out to be stale does not go on to this machine's engine, which has the old values.
+        let (air, trace) = (Changing::default(), fixed(0).trace());
+        let circuit = set_up.circuit(&config, &air, BITS).unwrap();
+        let local = salted(2).with_prover(&Prover::local().unwrap());
+        let local = local.load_circuit(&config, &air, &circuit.to_bytes());
+        local.unwrap().prove(&trace, &[]).unwrap();
+        air.0.store(1, Relaxed);
+        assert_invalid(circuit.prove(&trace, &[]), CHANGED);
     });
 }

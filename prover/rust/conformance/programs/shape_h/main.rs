@@ -19,7 +19,7 @@ use rpp_p3::v08::{BatchHandle, LightSetUp, ProverData, prove_batch};
 use rpp_p3_conformance::flags::Flags;
 
 const USAGE: &str = "\
-usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--handle FILE [--version TEXT]]
+usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--handle FILE]
 
 Sets up shape H with 2^N rows, proves it, and has Plonky3 verify each proof. N is from 9 to 27, and
 the full shape has 19. The preprocessed columns are 0, or at least 70. With --handle, the set-up is
@@ -38,7 +38,6 @@ fn run(arguments: &[String]) -> Result<(), String> {
     let proofs = flags.take("--proofs")?.unwrap_or(1usize);
     let config = circuit::config(flags.take("--pow-bits")?.unwrap_or(16));
     let handle = flags.take::<PathBuf>("--handle")?;
-    let version = flags.take::<String>("--version")?;
     flags.finish()?;
 
     let airs = [SboxAir {
@@ -76,7 +75,7 @@ fn run(arguments: &[String]) -> Result<(), String> {
         Ok(())
     };
     if let Some(path) = handle {
-        let batch = open_handle(&config, &airs, &path, version)
+        let batch = open_handle(&config, &airs, &path)
             .map_err(|error| format!("The set-up failed: {error}"))?;
         prove_all(batch.common(), &|| {
             batch
@@ -97,12 +96,8 @@ fn open_handle<'a>(
     config: &'a Config,
     airs: &'a [SboxAir; 1],
     path: &Path,
-    version: Option<String>,
 ) -> Result<BatchHandle<'a, Config, SboxAir>, Box<dyn std::error::Error>> {
-    let mut set_up = LightSetUp::new().with_salts(circuit::key_salts);
-    if let Some(version) = version {
-        set_up = set_up.with_version(version);
-    }
+    let set_up = LightSetUp::new().with_salts(circuit::key_salts);
     if path.exists() {
         return Ok(set_up.load_batch(config, airs, &fs::read(path)?)?);
     }
