@@ -272,7 +272,11 @@ pub(crate) fn guarded<T>(work: impl FnOnce() -> T) -> Result<T, String> {
 pub(crate) fn release<T: Send + 'static>(values: Vec<T>) {
     const LARGE_BYTES: usize = 32 << 20;
     if size_of_val(&values[..]) >= LARGE_BYTES {
-        // If no thread can be started, the closure and the trace are dropped here.
-        let _ = std::thread::Builder::new().spawn(move || drop(values));
+        drop_elsewhere(values);
     }
+}
+
+/// Drops a value on a new thread, or here if no thread can be started.
+pub(crate) fn drop_elsewhere(value: impl Send + 'static) {
+    let _ = std::thread::Builder::new().spawn(move || drop(value));
 }

@@ -13,10 +13,7 @@ use crate::settings;
 pub(crate) enum Set {
     Scalar,
     Avx2,
-    /// AVX-512 without IFMA, which only the engine's Poseidon2 uses.
     Avx512,
-    #[cfg_attr(not(target_arch = "x86_64"), allow(dead_code))]
-    Avx512Ifma,
     Neon,
     /// NEON with the SHA-3 instructions, which is the default build for Apple's processors.
     NeonSha3,
@@ -42,11 +39,7 @@ impl Set {
         if std::arch::is_x86_feature_detected!("avx2") {
             use std::arch::is_x86_feature_detected as has;
             let wide = has!("avx512bw") && has!("avx512dq") && has!("avx512vl");
-            return match (wide, has!("avx512ifma")) {
-                (true, true) => Self::Avx512Ifma,
-                (true, false) => Self::Avx512,
-                (false, _) => Self::Avx2,
-            };
+            return if wide { Self::Avx512 } else { Self::Avx2 };
         }
         #[cfg(target_arch = "aarch64")]
         if std::arch::is_aarch64_feature_detected!("sha3") {
@@ -63,9 +56,7 @@ impl Set {
         }
         match settings::kernels() {
             Some(name) if name == "portable" => Self::Scalar,
-            Some(name) if name == "avx2" && matches!(self, Self::Avx512 | Self::Avx512Ifma) => {
-                Self::Avx2
-            }
+            Some(name) if name == "avx2" && self == Self::Avx512 => Self::Avx2,
             _ => self,
         }
     }
@@ -136,13 +127,13 @@ impl Hash {
     /// Returns upstream's cost of a call in a tree.
     pub(crate) fn upstream(self, set: Set) -> f64 {
         let costs = match self {
-            Self::Poseidon2W16 => [1050.0, 130.0, 80.0, 80.0, 260.0, 260.0],
-            Self::Poseidon2W24 => [1550.0, 195.0, 120.0, 120.0, 390.0, 390.0],
-            Self::Poseidon2W8 => [800.0, 480.0, 300.0, 300.0, 450.0, 450.0],
-            Self::Poseidon2W12 => [1150.0, 700.0, 440.0, 440.0, 650.0, 650.0],
-            Self::Keccak => [285.0, 135.0, 60.0, 60.0, 300.0, 160.0],
-            Self::Sha256 => [60.0; 6],
-            Self::Blake3 => [30.0, 30.0, 20.0, 20.0, 100.0, 100.0],
+            Self::Poseidon2W16 => [1050.0, 130.0, 80.0, 260.0, 260.0],
+            Self::Poseidon2W24 => [1550.0, 195.0, 120.0, 390.0, 390.0],
+            Self::Poseidon2W8 => [800.0, 480.0, 300.0, 450.0, 450.0],
+            Self::Poseidon2W12 => [1150.0, 700.0, 440.0, 650.0, 650.0],
+            Self::Keccak => [285.0, 135.0, 60.0, 300.0, 160.0],
+            Self::Sha256 => [60.0; 5],
+            Self::Blake3 => [30.0, 30.0, 20.0, 100.0, 100.0],
         };
         costs[set as usize]
     }
@@ -150,13 +141,13 @@ impl Hash {
     /// Returns the engine's cost of a call in a tree. It has no NEON kernels for SHA-256 and BLAKE3.
     pub(crate) fn engine(self, set: Set) -> f64 {
         let costs = match self {
-            Self::Poseidon2W16 => [1000.0, 118.0, 78.0, 65.0, 240.0, 240.0],
-            Self::Poseidon2W24 => [1500.0, 175.0, 117.0, 95.0, 360.0, 360.0],
-            Self::Poseidon2W8 => [1000.0, 240.0, 140.0, 140.0, 300.0, 300.0],
-            Self::Poseidon2W12 => [1450.0, 340.0, 200.0, 200.0, 435.0, 435.0],
-            Self::Keccak => [500.0, 92.0, 40.0, 40.0, 290.0, 130.0],
-            Self::Sha256 => [150.0, 55.0, 55.0, 55.0, 150.0, 150.0],
-            Self::Blake3 => [250.0, 25.0, 12.0, 12.0, 250.0, 250.0],
+            Self::Poseidon2W16 => [1000.0, 118.0, 60.0, 240.0, 240.0],
+            Self::Poseidon2W24 => [1500.0, 175.0, 92.0, 360.0, 360.0],
+            Self::Poseidon2W8 => [1000.0, 240.0, 140.0, 300.0, 300.0],
+            Self::Poseidon2W12 => [1450.0, 340.0, 200.0, 435.0, 435.0],
+            Self::Keccak => [500.0, 92.0, 40.0, 290.0, 130.0],
+            Self::Sha256 => [150.0, 55.0, 55.0, 150.0, 150.0],
+            Self::Blake3 => [250.0, 25.0, 12.0, 250.0, 250.0],
         };
         costs[set as usize]
     }
@@ -184,10 +175,10 @@ impl Arithmetic {
         let (cells, rows) = match (prime, set) {
             (Prime::Goldilocks, Set::Scalar) => (4.0, 1.0),
             (Prime::Goldilocks, Set::Avx2 | Set::Neon | Set::NeonSha3) => (3.0, 0.9),
-            (Prime::Goldilocks, Set::Avx512 | Set::Avx512Ifma) => (2.0, 0.8),
+            (Prime::Goldilocks, Set::Avx512) => (2.0, 0.8),
             (_, Set::Scalar) => (3.2, 1.3),
             (_, Set::Avx2) => (1.0, 1.0),
-            (_, Set::Avx512 | Set::Avx512Ifma) => (0.65, 0.9),
+            (_, Set::Avx512) => (0.65, 0.9),
             (_, Set::Neon | Set::NeonSha3) => (1.8, 1.1),
         };
         Self { cells, rows }
@@ -198,10 +189,10 @@ impl Arithmetic {
             (Prime::Goldilocks, Set::Scalar) => (4.5, 1.5),
             (Prime::Goldilocks, Set::Neon | Set::NeonSha3) => (2.2, 0.9),
             (Prime::Goldilocks, Set::Avx2) => (1.7, 0.5),
-            (Prime::Goldilocks, Set::Avx512 | Set::Avx512Ifma) => (1.15, 0.4),
+            (Prime::Goldilocks, Set::Avx512) => (1.15, 0.4),
             (_, Set::Scalar) => (3.5, 2.5),
             (_, Set::Avx2) => (0.48, 0.4),
-            (_, Set::Avx512 | Set::Avx512Ifma) => (0.33, 0.3),
+            (_, Set::Avx512) => (0.33, 0.3),
             (_, Set::Neon | Set::NeonSha3) => (1.55, 0.95),
         };
         Self { cells, rows }

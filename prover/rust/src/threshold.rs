@@ -31,21 +31,23 @@ const TREE_HASHES: f64 = 2.0;
 /// The matrices of a typical table that hiding gives random columns and salts: the trace, the
 /// random polynomial, and eight quotient chunks.
 const MASKED_MATRICES: f64 = 10.0;
+/// Upstream's work on one thread for each cell of a hiding trace, which it copies beside a random cell.
+const MASKED_CELL: f64 = 6.0;
 
 /// The round trip to the engine, and the engine's own start on a proof.
 const ROUND_TRIP: f64 = 1_000_000.0;
 /// Exporting the constraints of a column, and evaluating them in the verifier. Upstream's prover
 /// also evaluates them symbolically, so this is the difference.
-const EXPORT_COLUMN: f64 = 2500.0;
+const EXPORT_COLUMN: f64 = 1800.0;
 /// Decoding and verifying one opened cell, without its hash.
-const VERIFY_CELL: f64 = 25.0;
+const VERIFY_CELL: f64 = 15.0;
 /// The hashes of the verifier for one query and one level of the tallest tree.
 const VERIFY_HASHES: f64 = 6.5;
 
 /// Starting the engine.
-const START: f64 = 20_000_000.0;
-/// Compiling the constraints of a column, at the engine's first proof of a circuit.
-const COMPILE_COLUMN: f64 = 3000.0;
+const START: f64 = 10_000_000.0;
+/// Decoding and compiling the constraints of a column, at the engine's first proof of a circuit.
+const COMPILE_COLUMN: f64 = 1500.0;
 /// Sending the engine one byte of the preprocessed values, which takes one thread.
 const VALUE_BYTE: f64 = 1.2;
 /// A proof that takes less time is never worth a second process.
@@ -59,6 +61,8 @@ const MARGIN: f64 = 0.95;
 const DEBUG_SLOWDOWN: f64 = 10.0;
 /// Proofs near the threshold do not get faster with more threads than this.
 const USEFUL_THREADS: usize = 8;
+/// Their speed grows with this power of the threads, which share cores and the memory bus.
+const SCALING: f64 = 0.8;
 
 /// The properties of the user's program and machine that decide how fast both provers are.
 pub(crate) struct Build {
@@ -115,8 +119,9 @@ fn gpu_supports(parameters: &Parameters) -> bool {
         && !parameters.has_sha256_or_blake3()
 }
 
+/// Returns the speed-up of either prover on so many threads.
 fn useful_threads(threads: usize) -> f64 {
-    threads.clamp(1, USEFUL_THREADS) as f64
+    (threads.clamp(1, USEFUL_THREADS) as f64).powf(SCALING)
 }
 
 /// The size of a proof, in units that depend on no instruction set.
@@ -126,6 +131,8 @@ struct Work {
     row_arithmetic: f64,
     hashed_cells: f64,
     node_hashes: f64,
+    /// The cells of the traces, if the proof hides.
+    masked_cells: f64,
     /// The extended cells of the preprocessed columns, which the engine computes at its first proof.
     preprocessed_cells: f64,
     /// The leaves of the Merkle tree over the preprocessed columns.
@@ -154,6 +161,9 @@ impl Work {
             work.row_arithmetic += rows * ROW;
             work.hashed_cells += rows * width;
             work.node_hashes += rows * (ROW_HASHES + mask_hashes + lookup_hashes);
+            if parameters.hiding.is_some() {
+                work.masked_cells += power(shape.log_height) * shape.width as f64;
+            }
             if shape.preprocessed_width > 0 {
                 work.preprocessed_cells += rows * shape.preprocessed_width as f64;
                 work.preprocessed_rows = work.preprocessed_rows.max(rows);
@@ -256,7 +266,8 @@ impl Estimate {
             hash,
         ) + work.attempts * transcript.upstream(build.upstream);
         let large = upstream > LARGE_WORK;
-        let upstream = upstream * rust / useful_threads(build.upstream_threads);
+        let parallel = upstream / useful_threads(build.upstream_threads);
+        let upstream = (parallel + MASKED_CELL * work.masked_cells) * rust;
 
         let hash = |hash: Hash| hash.engine(build.engine);
         let engine = work.time(parameters, &Arithmetic::engine(build.engine, prime), hash)
@@ -314,7 +325,7 @@ static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 
 #[cfg(test)]
 mod tests {
-    use super::Set::{Avx2, Avx512, Avx512Ifma, Neon, NeonSha3, Scalar};
+    use super::Set::{Avx2, Avx512, Neon, NeonSha3, Scalar};
     use super::*;
     use crate::format::scheme::{Challenger, Grinding, Hiding, Kind};
 
@@ -428,6 +439,43 @@ mod tests {
     }
 
     #[test]
+    fn the_decision_agrees_with_measured_first_calls() {
+        // The speed program's projects. The last column says whether the engine is faster on one thread and on two threads.
+        let (keccak, poseidon2) = (Suite::Keccak, Suite::Poseidon2Width16);
+        let cases = [
+            (poseidon2, 2, 50, false, 14, 50, 4, [true, true]),
+            (keccak, 1, 100, false, 13, 164, 0, [true, false]),
+            (keccak, 2, 50, false, 10, 11920, 0, [true, true]),
+            (keccak, 3, 160, true, 9, 3086, 0, [true, true]),
+            (Suite::KeccakBytes, 3, 48, true, 8, 343, 0, [false, false]),
+            (poseidon2, 4, 48, true, 7, 261, 0, [false, false]),
+        ];
+        for (suite, log_blowup, queries, hides, log_height, width, messages, faster) in cases {
+            let mut parameters = parameters(suite, log_blowup);
+            parameters.queries = queries;
+            parameters.grinding.query = 16;
+            parameters.hiding = hides.then_some(Hiding {
+                random_codewords: 4,
+                salt: 4,
+            });
+            let shapes = vec![Shape {
+                log_height,
+                width,
+                preprocessed_width: 0,
+                messages,
+                rows: &[],
+                public_values: Vec::new(),
+            }];
+            let outline = Outline { parameters, shapes };
+            let chosen = [1, 2].map(|threads| {
+                let build = with_threads(threads, build(Avx512, Avx512));
+                !Estimate::new(&outline, &build).prefers_upstream(Some(0))
+            });
+            assert_eq!(chosen, faster, "2^{log_height} x {width}");
+        }
+    }
+
+    #[test]
     fn weaker_kernels_of_the_engine_need_larger_proofs_or_more_threads() {
         let first = |upstream, engine, suite| first_height(&build(upstream, engine), suite);
         assert!(first(Avx2, Avx512, Suite::Poseidon2) < first(Avx2, Avx2, Suite::Poseidon2));
@@ -497,16 +545,16 @@ mod tests {
     }
 
     #[test]
-    fn conversion_and_missing_ifma_lower_the_saving() {
+    fn conversion_and_weaker_kernels_lower_the_saving() {
         let saving = |build| estimate(&build, parameters(Suite::Poseidon2, 1), 16, 261).saving;
-        let best = || build(Avx512, Avx512Ifma);
+        let best = || build(Avx512, Avx512);
         assert!(
             saving(Build {
                 converts: true,
                 ..best()
             }) < saving(best())
         );
-        assert!(saving(build(Avx512, Avx512)) < saving(best()));
+        assert!(saving(build(Avx512, Avx2)) < saving(best()));
     }
 
     #[test]

@@ -17,7 +17,7 @@ mod stopwatch;
 mod supervisor;
 mod transfer;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
@@ -103,13 +103,16 @@ pub(crate) fn prove(
     } else {
         outline::copy_and_export(&first, transfer, call, outline, threads, deadline)?
     };
+    // An engine that is still starting is going to ask for the preprocessed values.
+    let is_starting = first.version() == 0 && outline.preprocessed_shapes().next().is_some();
+    let early_values = Cell::new(is_starting.then(|| preprocessed_values(call, outline)));
     check_engine()?;
     let seed = match (replay, outline.parameters.hiding) {
         (Some(replay), hiding) => hiding.and(Some(replay.0)),
         (None, Some(_)) => Some(fresh_seed()?),
         (None, None) => None,
     };
-    let values = || preprocessed_values(call, outline);
+    let values = || (early_values.take()).unwrap_or_else(|| preprocessed_values(call, outline));
     let ask = |engine: &process::Engine, action, memory: Memory<'_>| {
         let request = Request {
             action,

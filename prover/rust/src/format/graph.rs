@@ -48,6 +48,53 @@ impl Graph {
     }
 }
 
+/// Returns the number of nodes on the longest path from a node to a leaf.
+pub(crate) fn depth(nodes: &[Node]) -> u32 {
+    let mut depths: Vec<u32> = Vec::with_capacity(nodes.len());
+    for &(operation, a, b) in nodes {
+        let below = match operation {
+            Operation::Sum | Operation::Difference | Operation::Product => {
+                depths[a as usize].max(depths[b as usize])
+            }
+            Operation::Negation => depths[a as usize],
+            _ => 0,
+        };
+        depths.push(below + 1);
+    }
+    depths.into_iter().fold(0, u32::max)
+}
+
+/// Returns a class for each node. The nodes of one class have the same degree under every rule that takes the larger
+/// degree for a sum, and that tells leaves apart only by their kind and their period.
+pub(crate) fn degree_classes(nodes: &[Node], periods: &[usize]) -> Vec<NodeId> {
+    let mut graph = Graph::default();
+    let mut classes: Vec<NodeId> = Vec::with_capacity(nodes.len());
+    for &(operation, a, b) in nodes {
+        let operands = || {
+            let (a, b) = (classes[a as usize], classes[b as usize]);
+            (a.min(b), a.max(b))
+        };
+        let class = match operation {
+            Operation::Sum | Operation::Difference => match operands() {
+                (a, b) if a == b => a,
+                (a, b) => graph.add((Operation::Sum, a, b)),
+            },
+            Operation::Product => {
+                let (a, b) = operands();
+                graph.add((operation, a, b))
+            }
+            Operation::Negation => classes[a as usize],
+            Operation::Periodic => {
+                let period = periods.get(a as usize).copied().unwrap_or(0);
+                graph.add((operation, super::saturate(period), 0))
+            }
+            _ => graph.add((operation, 0, 0)),
+        };
+        classes.push(class);
+    }
+    classes
+}
+
 /// A map for keys that are a few integers and that no adversary chooses.
 pub(crate) type QuickMap<K, V> = HashMap<K, V, BuildHasherDefault<QuickHasher>>;
 
@@ -81,5 +128,37 @@ impl Hasher for QuickHasher {
     #[inline]
     fn finish(&self) -> u64 {
         self.0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Operation::{Constant, Difference, Main, Negation, Periodic, Product, Sum};
+    use super::*;
+
+    const NODES: [Node; 12] = [
+        (Main, 0, 0),
+        (Main, 1, 7),
+        (Periodic, 0, 0),
+        (Periodic, 1, 0),
+        (Periodic, 2, 0),
+        (Constant, 5, 0),
+        (Product, 0, 2),
+        (Product, 3, 1),
+        (Product, 0, 4),
+        (Difference, 6, 7),
+        (Negation, 9, 0),
+        (Sum, 10, 5),
+    ];
+
+    #[test]
+    fn a_class_ignores_columns_and_signs_but_not_periods() {
+        let expected = [0, 0, 1, 1, 2, 3, 4, 4, 5, 4, 4, 6];
+        assert_eq!(degree_classes(&NODES, &[4, 4, 8]), expected);
+    }
+
+    #[test]
+    fn the_depth_is_that_of_the_longest_path() {
+        assert_eq!([0, 6, 7, 12].map(|len| depth(&NODES[..len])), [0, 1, 2, 5]);
     }
 }

@@ -8,8 +8,9 @@ use p3::field::Algebra;
 use p3::lookup::{InteractionSymbolicBuilder, LogUpGadget, LookupProtocol};
 use p3::uni_stark::{StarkGenericConfig, Val};
 
+use super::constraints::Constraints;
 use super::symbolic::{IS_06, log_chunks};
-use super::table::{Arguments, Constraints, Trace, encode_commitment};
+use super::table::{Arguments, Trace, encode_commitment};
 use super::{CAN_DEADLOCK, config, copies, p3, preprocessed};
 use crate::call::{Call, guarded};
 use crate::deadlock::Risk;

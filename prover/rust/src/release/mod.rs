@@ -11,6 +11,7 @@ pub(super) mod check;
 mod commitment;
 pub(super) mod config;
 mod constants;
+mod constraints;
 pub(super) mod copies;
 mod expressions;
 mod fields;

@@ -3,19 +3,20 @@
 use std::any::type_name;
 use std::array::from_fn;
 
-use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
-use p3::air::{Air, BaseAir, ExtensionBuilder};
-use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
+use p3::air::BaseAir;
+use p3::air::symbolic::AirLayout;
+use p3::field::{ExtensionField, Field};
 use p3::lookup::{Kind, Lookup};
 use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
 use serde::Serialize;
 
 use super::api::has_boundary_io;
+use super::constraints::{Constraints, Replay};
 use super::expressions::Walker;
 use super::fields::{in_memory, words};
 use super::p3;
-use super::symbolic::{IS_06, Periodic};
+use super::symbolic::IS_06;
 use crate::call::checksum;
 use crate::format::definition::{Shape, Table};
 use crate::format::graph::Operation;
@@ -205,19 +206,22 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
         let lookups = self.lookups.iter().map(|lookup| walker.lookup(lookup));
         let lookups = lookups.collect::<Result<_, _>>().map_err(locate)?;
 
-        let replay = Replay {
+        let nodes = walker.into_nodes();
+        let log_chunks = log_chunks(&Replay {
             layout: self.layout(),
             degree_hint: air.max_constraint_degree(),
             periodic: &periodic,
-            constraints: &constraints,
-        };
+            base: &constraints.representatives(&ids, &nodes, &periodic),
+            extension,
+        });
+        constraints.release(&nodes);
         let columns = periodic.iter().map(|column| words(column));
         Ok(Table {
             name: type_names::air(type_name::<A>()),
             opens_next_main: !air.main_next_row_columns().is_empty(),
             opens_next_preprocessed: !air.preprocessed_next_row_columns().is_empty(),
-            log_chunks: log_chunks(&replay),
-            nodes: walker.into_nodes(),
+            log_chunks,
+            nodes,
             constraints: ids,
             lookups,
             periodic: columns.collect::<Result<_, _>>()?,
@@ -292,72 +296,4 @@ fn with_fixed_widths(cap: &[u8], prime: Prime) -> postcard::Result<Vec<u8>> {
         cap.iter().map(bytes).collect()
     };
     postcard::to_allocvec(&digests)
-}
-
-/// What an AIR asserted on a symbolic builder.
-pub(super) struct Constraints<F, EF> {
-    pub base: Vec<SymbolicExpression<F>>,
-    pub extension: Vec<SymbolicExpressionExt<F, EF>>,
-    pub order: ConstraintLayout,
-}
-
-/// An AIR that asserts the sum of recorded constraints, which has the highest degree among them.
-///
-/// Upstream derives the size of the quotient from an AIR, by rules that differ between releases.
-/// Giving it this one applies those rules without building every expression a second time. With
-/// periodic columns, upstream walks each constraint, so one sum also visits shared expressions only once.
-pub(super) struct Replay<'a, F, EF> {
-    layout: AirLayout,
-    degree_hint: Option<usize>,
-    periodic: &'a [Vec<F>],
-    constraints: &'a Constraints<F, EF>,
-}
-
-impl<F: Field, EF: ExtensionField<F>> BaseAir<F> for Replay<'_, F, EF> {
-    fn width(&self) -> usize {
-        self.layout.main_width
-    }
-
-    fn preprocessed_width(&self) -> usize {
-        self.layout.preprocessed_width
-    }
-
-    fn num_public_values(&self) -> usize {
-        self.layout.num_public_values
-    }
-
-    fn num_periodic_columns(&self) -> usize {
-        self.layout.num_periodic_columns
-    }
-
-    fn periodic_columns(&self) -> Periodic<'_, F> {
-        self.periodic.into()
-    }
-
-    fn max_constraint_degree(&self) -> Option<usize> {
-        self.degree_hint
-    }
-}
-
-impl<F: Field, EF: ExtensionField<F>, AB> Air<AB> for Replay<'_, F, EF>
-where
-    SymbolicExpressionExt<F, EF>: PrimeCharacteristicRing,
-    AB: ExtensionBuilder<F = F, Expr = SymbolicExpression<F>, ExprEF = SymbolicExpressionExt<F, EF>>,
-{
-    fn eval(&self, builder: &mut AB) {
-        builder.assert_zero(balanced_sum(&self.constraints.base));
-        builder.assert_zero_ext(balanced_sum(&self.constraints.extension));
-    }
-}
-
-/// Adds expressions as a balanced tree, because upstream walks and drops them recursively.
-fn balanced_sum<E: PrimeCharacteristicRing>(terms: &[E]) -> E {
-    match terms {
-        [] => E::ZERO,
-        [term] => term.clone(),
-        _ => {
-            let (left, right) = terms.split_at(terms.len() / 2);
-            balanced_sum(left) + balanced_sum(right)
-        }
-    }
 }

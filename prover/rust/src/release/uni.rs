@@ -11,8 +11,9 @@ use p3::uni_stark::{
     get_log_num_quotient_chunks,
 };
 
+use super::constraints::Constraints;
 use super::symbolic::{IS_06, log_chunks};
-use super::table::{Arguments, Constraints, Trace, encode_commitment};
+use super::table::{Arguments, Trace, encode_commitment};
 use super::{config, copies, light, p3, preprocessed};
 use crate::Error;
 use crate::call::Call;

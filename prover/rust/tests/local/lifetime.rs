@@ -20,6 +20,8 @@ use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PREPROCESSED, config};
 fn prove_and_interrupt(interruption: fn()) {
     let config = config();
     let data = Counter::setup(&config);
+    // Only a call to a running engine waits for its request before it computes the values.
+    Prover::local().unwrap();
     ON_PREPROCESSED.set(Some(interruption));
     prove_with_preprocessed(
         &config,

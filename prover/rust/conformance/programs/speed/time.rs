@@ -90,11 +90,17 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     if project_ratios.len() == PROJECTS.len() {
         let product: f64 = project_ratios.iter().product();
         let mean = product.powf(1.0 / PROJECTS.len() as f64);
-        let bound = if build == "tuned" { 0.7 } else { 0.25 };
-        let miss = threads == 1 && mean > bound;
+        let bound = match (&*build, threads, &*call) {
+            ("tuned", 1, _) => Some(0.7),
+            ("tuned", 2, "first") => Some(0.8),
+            (_, 1, _) => Some(0.25),
+            _ => None,
+        };
+        let miss = bound.is_some_and(|bound| mean > bound);
         missed += usize::from(miss);
         println!(
-            "\nThe geometric mean of the projects is {mean:.3}. Its bound on one thread is {bound}{}.",
+            "\nThe geometric mean of the projects is {mean:.3}. Its bound is {}{}.",
+            bound.map_or("none".into(), |bound| bound.to_string()),
             if miss { ": MISSED" } else { "" }
         );
     }
