@@ -160,8 +160,6 @@ type Key interface {
 	Circuit() Circuit
 	// CheckValues is engine.Key.CheckValues.
 	CheckValues(cpu *CPU) error
-	// Compile is shard.Programs.Compile. It may run beside a proof.
-	Compile()
 	// Prove is engine.Order.Make for a plan with the key's kind. The caller has made room for the plan.
 	Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.

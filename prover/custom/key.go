@@ -52,8 +52,6 @@ func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
 
 func (k localKey) CheckValues(cpu *CPU) error { return k.Key.CheckValues(ownCPU(cpu)) }
 
-func (k localKey) Compile() { k.Programs.Compile() }
-
 func (k localKey) Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)
 	defer own.Release()

@@ -78,6 +78,22 @@ func TestEachRunsTheFirstCallOnTheCaller(t *testing.T) {
 	}
 }
 
+func TestBothCallsRunTogetherOnTwoWorkers(t *testing.T) {
+	begun, ended := make(chan struct{}), false
+	defer func() {
+		if cause := recover(); cause != "no memory" || !ended {
+			t.Errorf("recovered %v; the second call has ended: %v", cause, ended)
+		}
+	}()
+	Both(NewCPU(2), func() {
+		begun <- struct{}{}
+		panic("no memory")
+	}, func() {
+		<-begun
+		ended = true
+	})
+}
+
 type counter struct{ tasks []int }
 
 func (c *counter) Run(n int, task func(int)) {

@@ -6,15 +6,11 @@ import (
 )
 
 // commitAndCompile commits to the traces, which needs no constraints, and compiles the tables that the key has not
-// compiled yet. The tables are compiled in parallel, and a CPU with more than two workers commits at the same time.
+// compiled yet. The tables are compiled in parallel, and a CPU with several workers commits at the same time.
 func (c *conductor[T]) commitAndCompile() (err error) {
-	device.Each(c.dev, 2, func(task int) {
-		if task == 0 {
-			err = c.commit(system.Main)
-		} else {
-			c.dev.For(len(c.job.LogHeights), c.compile)
-		}
-	})
+	commit := func() { err = c.commit(system.Main) }
+	compile := func() { c.dev.For(len(c.job.LogHeights), c.compile) }
+	device.Both(c.dev, commit, compile)
 	return err
 }
 

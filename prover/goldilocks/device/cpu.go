@@ -102,6 +102,21 @@ func Each(dev Device, n int, do func(i int)) {
 	})
 }
 
+// Both is Each for two calls, of which the second may keep one thread busy for long. A CPU with two workers also runs
+// these calls concurrently, because its other worker would be idle for that time.
+func Both(dev Device, first, second func()) {
+	c, ok := dev.(*CPU)
+	if !ok || c.Workers() != 2 || c.orAllCores().recorder != nil {
+		calls := [...]func(){first, second}
+		Each(dev, len(calls), func(i int) { calls[i]() })
+		return
+	}
+	beside := newLoop(1, 1, func(_, _ int) { second() })
+	beside.done.Go(func() { beside.work() })
+	defer beside.wait()
+	first()
+}
+
 // Extend implements Device.
 func (c *CPU) Extend(f *field.Field, list []Extension) {
 	c = c.orAllCores()

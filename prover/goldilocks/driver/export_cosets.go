@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
+	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/parallel"
@@ -29,9 +30,9 @@ func (p KeyPlan) ExportCommitment(dev device.Device, write func(part int, offset
 			return err
 		}
 		coset := cosets - 1 - done // An exporter needs the last coset first.
+		evaluateAll(s, dev, sources, coset)
 		var leaves []matrix.Matrix
 		for _, source := range sources {
-			source.evaluate(s, dev, coset)
 			leaves = source.appendSalted(s, leaves, source.rows, coset*source.rows.Height())
 		}
 		out.Tree(s.Suite(), nil, leaves, 1).Release()
@@ -44,17 +45,20 @@ func (p KeyPlan) ExportMemory(workers int) KeyMemory {
 	const levelsBytes = 64 // for each leaf of a tree that has all its levels
 	s := p.Sys
 	m := KeyMemory{Heap: definition.ValuesBytes(s)}
-	var scratch, constants int64
+	var scratch, panelScratch, constants int64
 	logMax := 0
 	for _, t := range p.tables() {
 		log := t.logHeight - s.LogMasking()
-		all, _ := ExtensionScratch(t.width, log, 0, workers)
-		scratch = max(scratch, all)
+		all, each := ExtensionScratch(t.width, log, 0, workers)
+		scratch += all
+		panelScratch = max(panelScratch, each)
 		constants += ntt.ConstantBytes(log) + ntt.ConstantBytes(t.logLDE)
 		logMax = max(logMax, log)
 		m.Building += t.bytes(log)
 	}
-	m.Building += scratch + min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax)) + levelsBytes<<logMax
+	m.Building += min(scratch, int64(workers)*panelScratch)
+	m.Building += min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax))
+	m.Building += levelsBytes<<logMax + tree.KeptBytes(1<<logMax) // The tree is built whole, and then copied.
 	return m
 }
 
@@ -76,6 +80,23 @@ func newCosetSource(s *system.System, t keyTable, dev device.Device) cosetSource
 		dev.Interpolate(s.Ext.Base, values, ntt.Natural)
 	}
 	return c
+}
+
+// evaluateAll sets the rows of all sources to a coset. Tables that would leave workers idle are evaluated at the same time.
+func evaluateAll(s *system.System, dev device.Device, sources []cosetSource, coset int) {
+	var narrow []cosetSource
+	for _, source := range sources {
+		if device.SideBySide(source.width, dev.Workers()) {
+			narrow = append(narrow, source)
+		} else {
+			source.evaluate(s, dev, coset)
+		}
+	}
+	dev.For(len(narrow), func(from, to int) {
+		for _, source := range narrow[from:to] {
+			source.evaluate(s, dev, coset)
+		}
+	})
 }
 
 // evaluate sets the rows to a coset, which is numbered in the order of the committed rows.

@@ -126,9 +126,6 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !c.foundKey && !plan.GPU && q.action == actionProve {
-		c.compileAhead(key)
-	}
 	if q.deferred {
 		if err := c.askForTraces(); err != nil {
 			return nil, err
@@ -158,18 +155,6 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return c.onGPU(client, plan.Footprint.Peak, prove)
 	}
 	return prove(nil, client.Err)
-}
-
-// compileAhead compiles the constraints of a new key while the proof commits to its traces. All threads but one would
-// otherwise wait for that before the quotient. A tight budget has no room for the compiler's garbage in that stage.
-func (c *call) compileAhead(key custom.Key) {
-	if c.dev.Workers() == 1 || c.LimitBytes != 0 || !c.budget.plentiful() {
-		return
-	}
-	go func() {
-		defer func() { _ = recover() }() // The proof gets the same panic when it needs the program.
-		key.Compile()
-	}()
 }
 
 // notify sends the user a message, unless it is empty or the client's protocol has no notices.

@@ -59,7 +59,11 @@ impl InFlight {
 
     fn must_reserve(&self, traces: &Traces<'_>) -> bool {
         traces.len() > SMALL_TRACES_BYTES
-            && (CALLS_IN_FLIGHT.load(SeqCst) > 1 || std::env::var_os("RPP_MEMORY_LIMIT").is_some())
+            && (!self.is_alone() || std::env::var_os("RPP_MEMORY_LIMIT").is_some())
+    }
+
+    fn is_alone(&self) -> bool {
+        CALLS_IN_FLIGHT.load(SeqCst) == 1
     }
 }
 
@@ -103,9 +107,12 @@ pub(crate) fn prove(
     } else {
         outline::copy_and_export(&first, transfer, call, outline, threads, deadline)?
     };
-    // An engine that is still starting is going to ask for the preprocessed values.
-    let is_starting = first.version() == 0 && outline.preprocessed_shapes().next().is_some();
-    let early_values = Cell::new(is_starting.then(|| preprocessed_values(call, outline)));
+    // An engine that is still starting is going to ask its only call for the preprocessed values.
+    let will_ask = first.version() == 0
+        && in_flight.is_alone()
+        && outline.preprocessed_shapes().next().is_some();
+    let early_values = will_ask.then(|| preprocessed_values(call, outline));
+    let early_values = Cell::new(early_values);
     check_engine()?;
     let seed = match (replay, outline.parameters.hiding) {
         (Some(replay), hiding) => hiding.and(Some(replay.0)),

@@ -146,7 +146,12 @@ fn agrees<SC: StarkGenericConfig>(config: &SC, key: &Key, scheme: &dyn Commitmen
         (key.hashing.cap_heights[0].saturating_add(1)).saturating_sub(parameters.log_cosets());
     let tallest = key.sizes.iter().map(|size| size.rows).max()?;
     let tall = (2 * short).max(1 << log_below_cap.min(tallest.ilog2()));
-    let sizes = [(WIDTH, short), (2, tall)].map(|(width, rows)| Size { width, rows });
+    // The wide rows cost less in the short table, unless that table lies above the cap, where it would not count.
+    let tables = match short.ilog2() >= log_below_cap {
+        true => [(WIDTH, short), (2, tall)],
+        false => [(2, short), (WIDTH, tall)],
+    };
+    let sizes = tables.map(|(width, rows)| Size { width, rows });
     let matrices = Vec::from(sizes.map(|Size { width, rows }| {
         let cells = (0..width * rows).map(|cell| Val::<SC>::from_usize(cell).cube());
         RowMajorMatrix::new(cells.collect(), width)
@@ -217,7 +222,14 @@ pub(crate) fn commit_again<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
         };
         commitments::<SC>(key).and_then(|scheme| unbox(scheme.salted_data(columns)?))
     } else {
-        commit_with_pcs(config, values).map(|(_, data)| data)
+        let committed = commit_with_pcs(config, values);
+        // Loading a handle compares only the stand-in of a configuration that has one.
+        if let Some((commitment, _)) = &committed
+            && postcard::to_allocvec(commitment).as_ref() != Ok(&handle.record.commitment)
+        {
+            return Err(stale("the configuration gives another commitment"));
+        }
+        committed.map(|(_, data)| data)
     };
     let missing = || {
         Error::unsupported(

@@ -395,3 +395,45 @@ fn a_light_set_up_checks_its_stand_in() {
         assert_outcomes([2, 0, 0]);
     });
 }
+
+/// Hashes only the first so many cells of a row.
+#[derive(Clone)]
+struct Clipped(usize);
+
+impl CryptographicHasher<F, [u8; 32]> for Clipped {
+    fn hash_iter<I: IntoIterator<Item = F>>(&self, input: I) -> [u8; 32] {
+        Leaves::new(Keccak256Hash).hash_iter(input.into_iter().take(self.0))
+    }
+}
+
+#[test]
+fn a_handle_notices_a_hash_that_differs_from_that_of_its_stand_in() {
+    Isolated::new().env("RPP_ENGINE", "off").warns(&[], || {
+        let (bits, set_up) = (ROWS.ilog2() as usize, LightSetUp::new());
+        let challenger = || Challenger::from_hasher(Vec::new(), Keccak256Hash);
+        for cap_height in [0, 4] {
+            let clipped = |cells| {
+                let trees = |cap_height| {
+                    let nodes = Nodes::new(Keccak256Hash);
+                    MerkleTreeMmcs::<F, u8, _, _, 2, 32>::new(Clipped(cells), nodes, cap_height)
+                };
+                let fri =
+                    FriParameters::new_testing(ExtensionMmcs::<F, Challenge, _>::new(trees(0)), 0);
+                let pcs = TwoAdicFriPcs::<F, _, _, _>::new(Radix2Bowers, trees(cap_height), fri);
+                StarkConfig::<_, Challenge, _>::new(pcs, challenger())
+            };
+            let (whole, short, blind) = (clipped(usize::MAX), clipped(8), clipped(0));
+            set_stand_in(
+                &whole,
+                &Config::new(circuits::pcs(cap_height), challenger()),
+            );
+            let result = set_up.circuit(&short, &PREPROCESSED, bits).map(drop);
+            assert_refused(result, "invalid", "does not commit to columns");
+
+            let made = set_up.circuit(&whole, &PREPROCESSED, bits).unwrap();
+            let loaded = set_up.load_circuit(&blind, &PREPROCESSED, &made.to_bytes());
+            let result = loaded.and_then(|circuit| circuit.prove(&Counter::trace(), PUBLICS));
+            assert_refused(result, "invalid", "the handle is stale");
+        }
+    });
+}

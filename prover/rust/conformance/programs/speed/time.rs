@@ -129,7 +129,7 @@ fn tuned_bound(cell: Cell, seconds: f64, first: bool) -> f64 {
         _ if goldilocks => 0.7,
         Suite::Keccak | Suite::KeccakBytes if cfg!(target_feature = "avx512f") => 0.45,
         Suite::Keccak | Suite::KeccakBytes => 0.55,
-        Suite::Poseidon2 | Suite::Poseidon2W16 if cfg!(target_feature = "avx512ifma") => 0.7,
+        Suite::Poseidon2 | Suite::Poseidon2W16 if cfg!(target_feature = "avx512f") => 0.7,
         _ => 0.75,
     }
 }
