@@ -75,7 +75,7 @@ func checkTakeIssuer(r *rppv1.TakeIssuerRequest) error {
 func checkLift(r *rppv1.LiftQuarantineRequest) error {
 	return first(
 		checkOneOf("kind", r.Kind, "spec", "device", "node", "tenant", "witness"),
-		checkName("subject", r.Subject),
+		checkNameUpTo("subject", r.Subject, subjectBytesMax),
 		checkTenant("tenant", r.Tenant),
 	)
 }

@@ -279,6 +279,14 @@ func TestDevicesOfANodeWithTheLongestNamePass(t *testing.T) {
 	if err := checkResident("resident", part); err != nil {
 		t.Error(err)
 	}
+	for _, subject := range []string{device, strings.Repeat("n", nameBytesMax) + "/GPU-8f2c51aa-03b7-4c1e-9d60-5be7a1c4f2d3"} {
+		if err := checkQuarantine(&rppv1.QuarantineRequest{Kind: "device", Subject: subject, Reason: "a test"}); err != nil {
+			t.Error(err)
+		}
+		if err := checkLift(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: subject}); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 func TestRestoreMessages(t *testing.T) {

@@ -59,7 +59,7 @@ func checkQuarantine(r *rppv1.QuarantineRequest) error {
 		return badField("tenant", "required for a spec, and not allowed for other kinds")
 	}
 	if r.Kind == "device" || r.Kind == "node" {
-		return checkName("subject", r.Subject)
+		return checkNameUpTo("subject", r.Subject, subjectBytesMax)
 	}
 	d, err := hex.DecodeString(r.Subject)
 	if err != nil || len(d) != digestBytes {

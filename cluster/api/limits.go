@@ -62,6 +62,9 @@ const (
 // deviceIDBytesMax holds the longest name of a node with the index of its last device.
 const deviceIDBytesMax = nameBytesMax + len("/63")
 
+// subjectBytesMax holds the longest subject of a quarantine, which is the name of a node with the UUID of its GPU.
+const subjectBytesMax = nameBytesMax + len("/GPU-00000000-0000-0000-0000-000000000000")
+
 // activityWindowMax is timeline.StreamWindow, which a client must not link.
 const activityWindowMax = 15 * time.Minute
 
