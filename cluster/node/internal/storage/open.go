@@ -3,7 +3,9 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"math"
 
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/diskwatch"
 	"rpp-node/cluster/internal/lifecycle"
@@ -119,7 +121,7 @@ func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, err
 	s := st.Self.Config.Store
 	return store.Open(store.Options{
 		Dir: dir, Log: st.Self.Log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
-		Headroom:         store.Headroom{MinFreeBytes: uint64(s.MinFree), MinFreeFraction: s.MinFreeShare},
+		Headroom:         headroom(s),
 		StopOnCorruption: stop,
 		OnFault: func(f store.Fault) {
 			st.Self.Log.Error("store", "dir", dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
@@ -128,6 +130,11 @@ func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, err
 			}
 		},
 	})
+}
+
+// headroom converts the settings, in which zero means no limit. A store would replace a zero by its default.
+func headroom(s config.Store) store.Headroom {
+	return store.Headroom{MinFreeBytes: max(uint64(s.MinFree), 1), MinFreeFraction: max(s.MinFreeShare, math.SmallestNonzeroFloat64)}
 }
 
 // Explain adds an error code with a remedy to an error about a corrupt store. A voter must not continue with less
