@@ -105,7 +105,7 @@ func (t *Term) Recent() timeline.Recent {
 	now := t.cfg.Now()
 	var live []*timeline.Work
 	for _, id := range jobsOf(t.timelines) {
-		live = append(live, t.timelines[id].Work(id, now))
+		live = append(live, t.timelines[id].LiveWork(id, now))
 	}
 	return t.stream.Recent(now, live)
 }

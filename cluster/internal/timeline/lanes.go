@@ -54,25 +54,37 @@ func (r Recent) Lanes(until time.Time, window time.Duration, detailed []string) 
 		}
 		return lanes[device]
 	}
+	addStep := func(s interval) {
+		if l := lanes[s.device]; l != nil && l.detailed && p.touches(s.startUs, s.endUs) {
+			l.steps = append(l.steps, s)
+		}
+	}
+	addMark := func(m interval) {
+		if p.touches(m.startUs, m.endUs) {
+			l := laneOf(m.device)
+			l.marks = append(l.marks, m)
+		}
+	}
 	for _, w := range slices.Concat(r.ended, r.live) {
 		if w.atUs < p.fromUs {
 			continue
 		}
 		for i := range w.runs {
-			if run := &w.runs[i]; p.touches(run.grantedUs, run.endUs) {
+			run := &w.runs[i]
+			if p.touches(run.grantedUs, run.endUs) {
 				l := laneOf(run.device)
 				l.runs = append(l.runs, jobRun{run, &w.Job})
 			}
 		}
 		for _, s := range w.steps {
-			if l := lanes[s.device]; l != nil && l.detailed && p.touches(s.startUs, s.endUs) {
-				l.steps = append(l.steps, s)
-			}
+			addStep(s)
 		}
 		for _, m := range w.marks {
-			if p.touches(m.startUs, m.endUs) {
-				l := laneOf(m.device)
-				l.marks = append(l.marks, m)
+			addMark(m)
+		}
+		for _, steps := range w.heard {
+			for s := range steps {
+				s.draw(addStep, addMark)
 			}
 		}
 	}
@@ -133,7 +145,9 @@ func (l *lane) joinRuns(p period) (runs []*rppv1.ActivityRun) {
 			last = &rppv1.ActivityRun{GrantedMs: p.offset(r.grantedUs), StartMs: p.offset(r.startUs)}
 			runs = append(runs, last)
 		}
-		last.Job, last.Role, last.EndMs = r.job[:], r.name, end
+		last.Job = r.job[:]
+		last.Role = r.name
+		last.EndMs = end
 		last.Leases++
 	}
 	return runs
@@ -146,11 +160,13 @@ func (l *lane) joinSteps(p period) (steps []*rppv1.ActivityStep) {
 		start, end := p.offset(s.startUs), p.offset(s.endUs)
 		continues := last != nil && s.name == last.Name && start >= last.EndMs && p.joins(last.EndMs, start)
 		if last == nil || !continues && !p.joins(last.StartMs, end) {
-			last, longest = &rppv1.ActivityStep{StartMs: start, EndMs: end}, -1
+			last = &rppv1.ActivityStep{StartMs: start, EndMs: end}
+			longest = -1
 			steps = append(steps, last)
 		}
 		if end-start > longest {
-			last.Name, longest = s.name, end-start
+			last.Name = s.name
+			longest = end - start
 		}
 		last.EndMs = max(last.EndMs, end)
 	}

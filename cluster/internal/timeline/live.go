@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
@@ -61,7 +63,8 @@ func (r *Recorder) hear(lease *rppv1.Span, b Beat) *liveSteps {
 	if state.live == nil {
 		state.live = &liveSteps{originUs: b.At.UnixMicro()}
 	}
-	state.live.heardUs, state.live.staleUs = b.At.UnixMicro(), b.At.Add(missedBeats*b.Every).UnixMicro()
+	state.live.heardUs = b.At.UnixMicro()
+	state.live.staleUs = b.At.Add(missedBeats * b.Every).UnixMicro()
 	return state.live
 }
 
@@ -85,7 +88,8 @@ func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, sea
 			}
 		}
 	}
-	l.behind, l.underWay = m.More, l.underWay[:0]
+	l.behind = m.More
+	l.underWay = l.underWay[:0]
 	for _, s := range m.UnderWay[:min(len(m.UnderWay), underWayMax)] {
 		if p, ok := pieceOf(s, lease, seats); ok {
 			l.underWay = append(l.underWay, p)
@@ -102,7 +106,10 @@ func pieceOf(s *internalv1.PartStep, lease *rppv1.Span, seats []*internalv1.Seat
 	if int(s.Seat) >= len(seats) || lease.Name == "help" {
 		return p, false
 	}
-	p.device, p.moved, p.shards, p.sent, p.received = seats[s.Seat].Device, s.Moved, s.Shards, s.SentBytes, s.ReceivedBytes
+	p.device = seats[s.Seat].Device
+	p.moved = s.Moved
+	p.shards = s.Shards
+	p.sent, p.received = s.SentBytes, s.ReceivedBytes
 	return p, true
 }
 
@@ -125,7 +132,8 @@ func (r *Recorder) Staged(lease *rppv1.Span, b Beat, ran time.Duration, stage st
 	if !l.rough {
 		began := l.heardUs - min(ran, durationMax).Microseconds()
 		lease.StartUs = min(lease.StartUs, began)
-		l.rough, l.originUs = true, lease.StartUs
+		l.rough = true
+		l.originUs = lease.StartUs
 		r.keep(l, piece{name: Wait, device: lease.Device, endUs: began - l.originUs})
 	}
 	at := l.heardUs - l.originUs
@@ -170,7 +178,8 @@ func (l *liveSteps) steps(lease *rppv1.Span, now time.Time) iter.Seq[piece] {
 		}
 		for i, list := range [][]piece{l.ended, l.underWay} {
 			for _, p := range list {
-				p.startUs, p.endUs, p.unfinished = within(p.startUs), within(p.endUs), i == 1
+				p.startUs, p.endUs = within(p.startUs), within(p.endUs)
+				p.unfinished = i == 1
 				if p.unfinished {
 					p.endUs = until
 				}
@@ -181,6 +190,13 @@ func (l *liveSteps) steps(lease *rppv1.Span, now time.Time) iter.Seq[piece] {
 			}
 		}
 	}
+}
+
+// snapshot is like steps, but later heartbeats do not affect it. It shares the ended steps, which are only appended to.
+func (l *liveSteps) snapshot(lease *rppv1.Span, now time.Time) iter.Seq[piece] {
+	own := *l
+	own.underWay = slices.Clone(l.underWay)
+	return own.steps(proto.CloneOf(lease), now)
 }
 
 // beganUs returns when the device began to compute, or 0 if it has not. l may be nil.

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +34,8 @@ type Work struct {
 	runs  []run
 	steps []interval
 	marks []interval // without a length
+	// heard has the steps that the leases of a live job have from heartbeats. They are in neither steps nor marks.
+	heard []iter.Seq[piece]
 }
 
 // interval is a named time of a device.
@@ -49,8 +52,21 @@ type run struct {
 
 func (w *Work) items() int { return len(w.runs) + len(w.steps) + len(w.marks) }
 
-// Work returns the job's work during the last StreamWindow.
+// Work returns the job's work during the last StreamWindow. It keeps none of the recorder's memory.
 func (r *Recorder) Work(job [32]byte, now time.Time) *Work {
+	w := r.LiveWork(job, now)
+	since := now.Add(-StreamWindow).UnixMicro()
+	for _, steps := range w.heard {
+		for p := range steps {
+			w.addStep(p, since)
+		}
+	}
+	w.heard = nil
+	return w
+}
+
+// LiveWork is like Work, but does not copy the steps from heartbeats. It is cheap however many there are.
+func (r *Recorder) LiveWork(job [32]byte, now time.Time) *Work {
 	w := &Work{Job: job, atUs: now.UnixMicro()}
 	since := now.Add(-StreamWindow).UnixMicro()
 	for _, s := range r.line.Spans {
@@ -59,11 +75,12 @@ func (r *Recorder) Work(job [32]byte, now time.Time) *Work {
 			w.addStep(piece{name: s.Name, device: s.Device, moved: s.Reason, startUs: s.StartUs, endUs: s.StartUs + s.DurationUs}, since)
 		case Lease:
 			state := r.leases[s]
-			if endUs(s, now) >= since {
-				w.addLease(s, state, now)
+			if endUs(s, now) < since {
+				continue
 			}
-			for p := range state.live.steps(s, now) {
-				w.addStep(p, since)
+			w.addLease(s, state, now)
+			if state.live != nil {
+				w.heard = append(w.heard, state.live.snapshot(s, now))
 			}
 		}
 	}
@@ -75,16 +92,23 @@ func (w *Work) mark(kind, device string, atUs int64) {
 }
 
 func (w *Work) addStep(p piece, sinceUs int64) {
-	if p.endUs < sinceUs || isWait(p.name) {
+	if p.endUs >= sinceUs {
+		p.draw(func(s interval) { w.steps = append(w.steps, s) }, func(m interval) { w.marks = append(w.marks, m) })
+	}
+}
+
+// draw passes on what a lane shows of a step: its time unless it is short, and a mark if its shards have moved.
+func (p piece) draw(step, mark func(interval)) {
+	if isWait(p.name) {
 		return
 	}
 	if p.moved == markStolen {
-		w.mark(markStolen, p.device, p.startUs)
+		mark(interval{markStolen, p.device, p.startUs, p.startUs})
 	} else if p.moved != "" {
-		w.mark(markMoved, p.device, p.startUs)
+		mark(interval{markMoved, p.device, p.startUs, p.startUs})
 	}
 	if p.endUs-p.startUs >= shortStepUs {
-		w.steps = append(w.steps, interval{p.name, p.device, p.startUs, p.endUs})
+		step(interval{p.name, p.device, p.startUs, p.endUs})
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/testenv"
@@ -19,8 +21,14 @@ func TestLanesShowRunsStepsStealsAndLosses(t *testing.T) {
 	r.Heard(lease, beatAt(10), steps, twoSeats)
 	r.Heard(helper, beatAt(9), &internalv1.PartSteps{AgeUs: 6e6, Ended: []*internalv1.PartStep{stepAt(Wait, 0, 1, 0)}}, twoSeats)
 	End(helper, at(10), "lost: its worker is gone")
-	recent := NewStream(at(-5)).Recent(at(10), []*Work{r.Work([32]byte{7}, at(10))})
+	recent := NewStream(at(-5)).Recent(at(10), []*Work{r.LiveWork([32]byte{7}, at(10))})
+	copied := NewStream(at(-5)).Recent(at(10), []*Work{r.Work([32]byte{7}, at(10))})
+	r.Heard(lease, beatAt(11), &internalv1.PartSteps{AgeUs: 11e6, UnderWay: []*internalv1.PartStep{stepAt("later", 1, 0, 1, 5)}}, twoSeats)
+	End(lease, at(5), "lost: later changes must not show")
 	resp := recent.Lanes(at(10), 10*time.Second, []string{"b/0"})
+	if want := copied.Lanes(at(10), 10*time.Second, []string{"b/0"}); !proto.Equal(resp, want) {
+		t.Errorf("a live job has the lanes %v, but an ended job has %v", resp, want)
+	}
 	var got string
 	for _, l := range resp.Lanes {
 		got += fmt.Sprint(l.Device, " ", l.BusyMs)
@@ -40,6 +48,20 @@ func TestLanesShowRunsStepsStealsAndLosses(t *testing.T) {
 	}
 	if hidden := recent.Only(func([32]byte) bool { return false }).Lanes(at(10), time.Minute, []string{"b/0"}); len(hidden.Lanes) > 0 {
 		t.Errorf("a hidden job has the lanes %v", hidden.Lanes)
+	}
+}
+
+func TestLiveWorkCopiesNoEndedStep(t *testing.T) {
+	var r Recorder
+	lease := leaseAt(&r, 0, "conduct", "a/0")
+	allocations := func(steps uint32) float64 {
+		for i := range steps {
+			r.Heard(lease, beatAt(10), &internalv1.PartSteps{AgeUs: 10e6, First: i, Ended: []*internalv1.PartStep{stepAt("evaluate", 1, 1, 1, 5)}}, twoSeats)
+		}
+		return testing.AllocsPerRun(10, func() { r.LiveWork([32]byte{}, at(10)) })
+	}
+	if few, many := allocations(1), allocations(5000); many > few {
+		t.Errorf("%v allocations with 5,000 steps, but %v with one", many, few)
 	}
 }
 
