@@ -17,7 +17,7 @@ import (
 // submit takes the family from the witness file if the request names none. The cluster then says
 // what is wrong with the rest of the file.
 func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
-	if m := req.Msg; m.Family == "" {
+	if m := req.Msg; m.Family == "" && len(m.CircuitFingerprint) == 0 {
 		f, err := circuit.FamilyOf(m.Witness)
 		if err != nil {
 			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see which format it expects", err)
