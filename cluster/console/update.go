@@ -25,8 +25,13 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 	slices.SortFunc(s.Members, func(a, b *rppv1.Member) int {
 		return cmp.Or(cmp.Compare(a.Role, b.Role), len(a.Name)-len(b.Name), cmp.Compare(a.Name, b.Name))
 	})
+	var keyStates []map[string]string
+	for _, family := range families {
+		keyStates = append(keyStates, familyKeys(s, family))
+	}
 	for _, m := range s.Members {
-		u.Nodes, u.Changed = append(u.Nodes, m.Name), append(u.Changed, nodeOf(s, m, families))
+		u.Nodes = append(u.Nodes, m.Name)
+		u.Changed = append(u.Changed, nodeOf(s, m, keyStates))
 	}
 	var moves []*rppv1.Decision // without jobs, and without reasons, which may name tenants
 	for _, d := range s.Decisions {
@@ -35,7 +40,9 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 		}
 	}
 	s.Findings, s.Admission = nil, nil
-	if s.Members, s.Keys, s.Reasons, s.Decisions = nil, nil, nil, moves; s.Capacity != nil {
+	s.Members, s.Keys, s.Reasons = nil, nil, nil
+	s.Decisions = moves
+	if s.Capacity != nil {
 		s.Capacity.Workers = nil
 	}
 	return u
@@ -94,11 +101,11 @@ func absentNodes(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 // fromLeader tells whether a status has the scheduler's figures.
 func fromLeader(s *rppv1.StatusResponse) bool { return len(s.Queue.GetClasses()) > 0 }
 
-func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consolev1.NodeUpdate {
+func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, keyStates []map[string]string) *consolev1.NodeUpdate {
 	n := &consolev1.NodeUpdate{
 		Name: m.Name, Role: cmp.Or(m.RaftState, m.Role), Liveness: m.Liveness, State: cmp.Or(m.Health, "unknown"), Draining: m.Draining,
-		CertificateEndMs: m.CertificateEndMs, Keys: make([]string, len(families)),
-		Address: m.ApiAddress, Version: m.Version, DiskFreeBytes: threeDigits(m.DiskFreeBytes),
+		CertificateEndMs: m.CertificateEndMs,
+		Address:          m.ApiAddress, Version: m.Version, DiskFreeBytes: threeDigits(m.DiskFreeBytes),
 		Pool: m.Pool, OutboundOnly: m.OutboundOnly, Gpus: m.Prover.GetGpus(), GpuReason: m.Prover.GetGpuReason(),
 	}
 	for _, mask := range m.Machine.GetCores() {
@@ -114,10 +121,8 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 	} else if m.Draining {
 		n.State = "drained"
 	}
-	for _, k := range s.Keys {
-		if i := slices.Index(families, k.Family); i >= 0 {
-			n.Keys[i] = worseKey(n.Keys[i], keyState(k, m.Name))
-		}
+	for _, states := range keyStates {
+		n.Keys = append(n.Keys, states[m.Name])
 	}
 	for _, d := range m.Devices {
 		n.Devices = append(n.Devices, &consolev1.DeviceUpdate{
@@ -134,30 +139,24 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 	return n
 }
 
-// keyState has the words of the commands: a stored key is on the node's disk, and a ready key is also in all its devices.
-func keyState(k *rppv1.KeyCoverage, node string) string {
-	state := cmp.Or(k.Nodes[node], "unknown")
-	if state != "ready" {
-		return state
-	}
-	if !k.LoadsReported {
-		state = "stored"
-	}
-	for _, l := range k.Loads {
-		switch {
-		case l.Node != node || l.State == keys.Loaded:
-		case l.State == keys.NotLoaded || l.State == keys.LoadUnknown:
-			state = worseKey(state, "stored")
-		default:
-			state = worseKey(state, l.State)
+// familyKeys returns the state of a family's worst key for each member, or nothing if the family has no key.
+func familyKeys(s *rppv1.StatusResponse, family string) map[string]string {
+	worst := map[string]string{}
+	for _, k := range s.Keys {
+		if k.Family != family {
+			continue
+		}
+		states := keys.NodeStates(k)
+		for _, m := range s.Members {
+			worst[m.Name] = worseKey(worst[m.Name], cmp.Or(states[m.Name], "unknown"))
 		}
 	}
-	return state
+	return worst
 }
 
 // worseKey returns the state that needs more attention. The empty state needs none.
 func worseKey(a, b string) string {
-	if a == "" || a == "ready" || a == "stored" && b != "ready" {
+	if a == "" || a == keys.Ready || a == keys.Stored && b != keys.Ready {
 		return b
 	}
 	return a
