@@ -85,7 +85,8 @@ func newSearch(ctx context.Context, q Question, t Target) (*search, error) {
 	st.ceilings = s.most
 	if t.Class != className(all) {
 		c, ok := scheduler.ClassNamed(t.Class)
-		if s.class = int(c); !ok || observed(st.Load).classes[c].Jobs == 0 {
+		s.class = int(c)
+		if !ok || observed(st.Load).classes[c].Jobs == 0 {
 			return nil, refuse("the load has no job of class %s: the classes are all, consensus, state, pruning and transaction", plaintext.Quote(t.Class))
 		}
 	}

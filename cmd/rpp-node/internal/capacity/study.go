@@ -83,7 +83,8 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	}
 	s = &study{Question: q, ctx: ctx, measured: measure(q.Rates), played: map[string][]outcome{}}
 	s.Load, s.omitted = withoutHopeless(q.Load, s.hasTime)
-	if s.demand, err = demandOf(s.Load); err != nil {
+	s.demand, err = demandOf(s.Load)
+	if err != nil {
 		return nil, err
 	}
 	if q.Circuit != nil {
