@@ -27,11 +27,11 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release
 		var rejection *release.Rejection
 		switch {
 		case err == nil:
-			col.Signer.Observer.ReceiptCame("signed")
+			col.Signer.Observer.ReceiptCame(ask.Job, voter, "signed")
 		case errors.As(err, &rejection):
-			col.Signer.Observer.ReceiptCame("rejected")
+			col.Signer.Observer.ReceiptCame(ask.Job, voter, "rejected")
 		case !errors.Is(ctx.Err(), context.Canceled): // The leader no longer needs the answer to a cancelled request.
-			col.Signer.Observer.ReceiptCame("unavailable")
+			col.Signer.Observer.ReceiptCame(ask.Job, voter, "unavailable")
 		}
 	}()
 	if voter == col.Signer.ID { // the leader compared the digest when the worker reported

@@ -31,7 +31,7 @@ type ReceiptObserver interface {
 	// Refused counts a proof file that does not match its digest.
 	Refused(what, family, why string, details ...any)
 	// ReceiptCame counts a voter's answer by its outcome.
-	ReceiptCame(outcome string)
+	ReceiptCame(job fsm.JobID, voter fsm.NodeID, outcome string)
 }
 
 // Receipt stores and verifies a proof, and answers with a signed receipt or a rejection.

@@ -86,8 +86,8 @@ func (o observer) Refused(what, _, why string, _ ...any) {
 	o.l.c.wrong("%s refused a %s from another voter: %s", o.l.name, what, why)
 }
 
-func (observer) Recovered(string, string) {}
-func (observer) ReceiptCame(string)       {}
+func (observer) Recovered(string, string)                  {}
+func (observer) ReceiptCame(fsm.JobID, fsm.NodeID, string) {}
 
 // reference proves jobs that devices disagree about.
 type reference struct{}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/metrics"
@@ -66,7 +67,7 @@ func (tel *Telemetry) Close() error {
 func (tel *Telemetry) Recovered(kind, digest string) { tel.Tracker.Recovered(kind, digest) }
 
 // ReceiptCame counts and logs a voter's answer to a request for a receipt.
-func (tel *Telemetry) ReceiptCame(outcome string) {
+func (tel *Telemetry) ReceiptCame(job fsm.JobID, voter fsm.NodeID, outcome string) {
 	tel.Metrics.ReceiptCame(outcome)
-	tel.Self.Log.Debug("a voter has answered a request for a receipt", "outcome", outcome)
+	tel.Self.Log.Debug("a voter has answered a request for a receipt", "job", job, "voter", voter, "outcome", outcome)
 }

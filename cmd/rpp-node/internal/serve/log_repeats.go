@@ -16,7 +16,8 @@ const (
 )
 
 // repeats is a handler that counts lines instead of repeating them. Lines are alike if level,
-// text and job are: what happens to each job once is kept, however many there are.
+// text, job and error code are: what happens to each job once is kept, however many there are,
+// and a frequent error does not hide a rare one.
 type repeats struct {
 	slog.Handler
 	by  string // what the lines of this logger have in common
@@ -60,10 +61,10 @@ func (r *repeats) WithGroup(name string) slog.Handler {
 func (r *repeats) Handle(ctx context.Context, line slog.Record) error {
 	key := r.by + line.Level.String() + line.Message
 	line.Attrs(func(a slog.Attr) bool {
-		if a.Key == "job" {
+		if a.Key == "job" || a.Key == "code" {
 			key += a.Value.String()
 		}
-		return a.Key != "job"
+		return true
 	})
 	due, show := r.all.take(key, line, r.Handler)
 	for _, d := range due {

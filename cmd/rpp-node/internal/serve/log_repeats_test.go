@@ -53,6 +53,13 @@ func TestLogCountsRepetitions(t *testing.T) {
 	if n := strings.Count(out.String(), "proved"); n != 100 {
 		t.Errorf("%d of 100 jobs are told", n)
 	}
+	for range 100 {
+		say("refused", slog.String("code", "C501-no-leader"))
+	}
+	say("refused", slog.String("code", "C204-witness"))
+	if !strings.Contains(out.String(), "C204-witness") {
+		t.Error("a frequent error hides another error")
+	}
 	out.Reset()
 	now = now.Add(3 * repeatSpan)
 	say("calm")
