@@ -104,7 +104,7 @@ func (c haltingConn) Write(b []byte) (int, error) {
 
 // requestIsSlow sends the first half of a malformed witness, and the rest later.
 func (w *watched) requestIsSlow() {
-	const size = 1 << 20
+	const size = 4 << 20 // The server sees only whole HTTP/2 frames, which have up to 512 KiB.
 	var left atomic.Int64
 	left.Store(size / 2)
 	leader, resume, refusal := w.leader(), make(chan struct{}), make(chan error, 1)

@@ -174,6 +174,7 @@ func (w *watched) votersAreGone() {
 	w.await("every node is back", func(s *rppv1.StatusResponse) bool { return s.Health == "healthy" })
 	w.expect(w.is(leader, "rpp_cluster_files_missing", 0))
 	w.prometheus.cleared()
+	time.Sleep(12 * time.Second) // The window of the rate must pass over the restart.
 	if again, err := w.prometheus.queryRange("rate(rpp_cluster_jobs_total[10s]) > 0", since.Add(10*time.Second)); err != nil || len(again) > 0 {
 		w.t.Errorf("jobs are counted again after a restart: %v (error: %v)", again, err)
 	}

@@ -30,6 +30,8 @@ var causes = []struct {
 }{
 	{"a worker joins", (*watched).workerJoins},
 	{"jobs are proved", (*watched).jobsAreProved},
+	{"jobs are stolen", (*watched).jobsAreStolen},
+	{"proofs are split", (*watched).proofsAreSplit},
 	{"witnesses are forged", (*watched).witnessesAreForged},
 	{"proof files are forged", (*watched).filesAreForged},
 	{"a request is slow to arrive", (*watched).requestIsSlow},

@@ -43,7 +43,7 @@ var ailments = []patch{
 			return nil, &device.Error{Outcome: device.InvalidWitness, Reason: "the child's proof is invalid"}
 		}
 		r, err := o.Device.Run(ctx, t, begin)
-		for err == nil && ` + switchIsOn("slow-device") + ` {
+		for err == nil && ` + switchIsOn("slow-device") + ` || err == nil && o.dh.Self.Name == "worker" && ` + switchIsOn("slow-first-worker") + ` {
 			time.Sleep(20 * time.Millisecond)
 			err = ctx.Err()
 		}
@@ -74,6 +74,14 @@ var ailments = []patch{
 	// Findings names`},
 }
 
+// hurried shortens two periods, so that the gate does not depend on the machine being slow.
+var hurried = []patch{
+	// A fast machine would finish every proof with stored traces too early for a join.
+	{"scheduler/group.go", "joinableFrom = 4 * time.Second", "joinableFrom = time.Second"},
+	// A voter that has rejected proofs is degraded for this period, which keeps the pace of the alerts.
+	{"cluster/health/limits.go", "= 10 * time.Minute", fmt.Sprintf("= 10 * time.Minute / %d", int(pace))},
+}
+
 // watched is a cluster of processes that Prometheus scrapes.
 type watched struct {
 	*fleet
@@ -91,7 +99,7 @@ type watched struct {
 // newWatched starts three voters and Prometheus.
 func newWatched(ctx context.Context, t *testing.T) *watched {
 	findPrometheus(t)
-	bin, err := faultyProgram(t.TempDir(), ailments)
+	bin, err := faultyProgram(t.TempDir(), slices.Concat(ailments, hurried))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,11 +117,12 @@ func newWatched(ctx context.Context, t *testing.T) *watched {
 }
 
 // adaptToWatch makes the counts independent of the machine's speed: no election or lease times out by chance, and no
-// proof is split. A device has room for the keys of the family state, and for little else.
+// split depends on the network. A device has room for the keys of the family state, and for little else.
 func adaptToWatch(c *config.Config) {
 	c.Log.Level, c.Log.Format = "debug", "text"
 	c.Advanced.Election, c.Advanced.Lease = config.Duration(3*time.Second), config.Duration(20*time.Second)
-	c.Limits.SplitMax, c.Store.KeyCache, c.Store.MinFreeShare = 1, 16<<20, 1e-6
+	c.Limits.SplitMbit = 1_000_000
+	c.Store.KeyCache = 16 << 20
 }
 
 // callOnce returns the user's access through a voter. It does not repeat a refused call, which would be counted again.
@@ -236,11 +245,11 @@ func (w *watched) fetch(id []byte) ([]byte, error) {
 }
 
 // ownCircuit writes the files of a user's circuit with a new statement, and returns their name.
-func (w *watched) ownCircuit() string {
+func (w *watched) ownCircuit(flags ...string) string {
 	w.t.Helper()
 	w.seed++
 	name := filepath.Join(w.dir, fmt.Sprint("own-", w.seed))
-	w.command("circuits", "sample", name, "--seed", strconv.Itoa(w.seed))
+	w.command(append([]string{"circuits", "sample", name, "--seed", strconv.Itoa(w.seed)}, flags...)...)
 	return name
 }
 

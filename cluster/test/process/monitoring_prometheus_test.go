@@ -5,6 +5,7 @@ package process
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -93,7 +94,7 @@ func (p *prometheus) scrape(nodes []*instance) {
 	}
 	text, err := json.Marshal([]map[string][]string{{"targets": addresses}})
 	if err == nil {
-		err = os.WriteFile(p.targets, text, 0o600)
+		err = errors.Join(os.WriteFile(p.targets+".new", text, 0o600), os.Rename(p.targets+".new", p.targets)) // Prometheus must not read half a file.
 	}
 	if err != nil {
 		p.t.Fatal(err)
