@@ -57,6 +57,7 @@ async function watchProof(page: Page, name: string, seed: number): Promise<strin
   run("circuits", "sample", name, "--log-rows", "19", "--columns", "30", "--seed", String(seed));
   const id = /"id": "(\w{64})"/.exec(asAcme("submit", name, "--store", "--detach", "--retry", "--timeout", "5m", "--json"))![1]!;
   await page.evaluate(`location.hash = "job/${id}"`);
+  await sees(page, id);
   await page.locator(".lane .kind-trace").first().waitFor({ timeout: 180e3 });
   return id;
 }
@@ -80,9 +81,8 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   };
   await slowly(["worker-1"], async () => {
     await startNode("worker-2");
-    await lane(page, "worker-2").waitFor({ timeout: 180e3 });
+    await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
   });
-  await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
   const took = Date.now() - began;
   await slowly(["worker-1", "worker-2"], async () => {
     await seesSteal();
@@ -115,6 +115,10 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
 /** Workers of 0.6.0 name their shards only at the end. Until then, the page has their stages and the number of shards that the second worker steals. */
 async function watchOlderSteal(page: Page): Promise<void> {
   await startNode("worker-3", older);
+  // Such a worker reports no progress, so its proof is joined only within its predicted time. A start can take longer.
+  await startNode("worker-4", older);
+  await until("worker-4 has a device", () => operator("cluster", "status", "--verbose").includes("worker-4/0"));
+  operator("cluster", "drain", "worker-4");
   await watchProof(page, "second", 2);
   const seesSteal = async (): Promise<void> => {
     await page.getByText(/Work stealing: worker-4\/0 has joined to steal \d+ shards/).waitFor({ timeout: 180e3 });
@@ -122,7 +126,7 @@ async function watchOlderSteal(page: Page): Promise<void> {
     assert.equal(await state(page), "running");
   };
   await slowly(["worker-3"], async () => {
-    await startNode("worker-4", older);
+    operator("cluster", "drain", "worker-4", "--undo");
     await seesSteal();
     // A new leader would end the lease of a helper that is still downloading its inputs.
     await lane(page, "worker-4").locator(".kind-other").first().waitFor({ timeout: 180e3 });
