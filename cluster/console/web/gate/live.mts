@@ -54,7 +54,8 @@ async function changeLeader(page: Page): Promise<void> {
 
 /** Submits a proof of tens of seconds, and shows its page once it has a step. */
 async function watchProof(page: Page, name: string, seed: number): Promise<string> {
-  run("circuits", "sample", name, "--log-rows", "19", "--columns", "30", "--seed", String(seed));
+  // Only a proof that is predicted to take four seconds is open to joiners. Of all stored traces, the tallest take longest.
+  run("circuits", "sample", name, "--log-rows", "22", "--columns", "2", "--seed", String(seed));
   const id = /"id": "(\w{64})"/.exec(asAcme("submit", name, "--store", "--detach", "--retry", "--timeout", "5m", "--json"))![1]!;
   await page.evaluate(`location.hash = "job/${id}"`);
   await sees(page, id);
