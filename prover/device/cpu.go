@@ -21,7 +21,6 @@ type CPU struct {
 	recorder Recorder // nil unless NewRecorded made the CPU
 
 	// The prover's instance for another field finds the recorder here.
-	// Without a recorder, the driver may leave a function here that follows the shards of a proof (shard/progress.go).
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
 	hiddenValue
 }

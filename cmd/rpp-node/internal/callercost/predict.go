@@ -73,7 +73,7 @@ const extendShare = 0.3
 
 // plonky3Factor is the time of Plonky3's set-up over that of the engine's commitment, if Plonky3 is compiled for the CPU
 // and uses all threads.
-const plonky3Factor = 1.1
+const plonky3Factor = 1.45
 
 // OnCluster predicts the figures of each set-up if a cluster makes the proof.
 func (c Circuit) OnCluster(m Machine, cluster Cluster) (list []Figures) {

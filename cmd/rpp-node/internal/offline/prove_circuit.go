@@ -104,11 +104,13 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		}
 	}
 	watch := NewStages(e.Err, "circuit")
-	if watch.log, watch.Brief = e.Log, !c.Verbose; c.JSON {
+	watch.log, watch.Brief = e.Log, !c.Verbose
+	if c.JSON {
 		watch.Out = nil
 	}
 	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan()}, dev.Name()
-	if o.Plan.LogShards = c.Shards; plan.GPU {
+	o.Plan.LogShards = c.Shards
+	if plan.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
 	proof, err := c.makeCircuitProof(s, st, seed, plan, o, watch)
