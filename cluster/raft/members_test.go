@@ -248,6 +248,34 @@ func TestCatchUpWithALeaderThatHasNotCommittedYet(t *testing.T) {
 	})
 }
 
+func TestRestartedNodeHasReplayedOnlyWithItsFormerState(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, nil)
+		defer c.close()
+		m := c.others(c.leader())[0]
+		c.apply(c.leader(), "one")
+		c.agree()
+		c.snapshot(m)
+		c.apply(c.leader(), "two")
+		c.agree()
+		m.node.Close()
+		c.net.Isolate(address(m.id))
+		c.open(m, nil)
+		if m.node.Replayed() {
+			t.Errorf("the node counts as replayed with only %v", m.machine.all())
+		}
+		c.net.Heal()
+		for ctx := within(time.Minute); !m.node.Replayed(); time.Sleep(time.Millisecond) {
+			if ctx.Err() != nil {
+				t.Fatal("the node never counts as replayed")
+			}
+		}
+		if got := m.machine.all(); len(got) != 2 {
+			t.Errorf("the node counts as replayed with %v", got)
+		}
+	})
+}
+
 // What is read behind a ReadBarrier is never older than what was acknowledged, whoever
 // answers: with leaders cut off all the time, old ones refuse.
 func TestReadBarrier(t *testing.T) {

@@ -23,6 +23,7 @@ type Node struct {
 	term     atomic.Uint64 // last term of which ReadBarrier saw the first commit
 	pilot    *pilotRun     // nil without a Pilot
 
+	storedEnd     uint64 // the last index that the node had when it was opened
 	confirmations *confirmations
 	leadership    chan bool // holds the latest change; written by supervise
 	supervising   sync.WaitGroup
@@ -96,6 +97,9 @@ func (n *Node) start() error {
 			}
 		}()
 		n.raft, err = hraft.NewRaft(c.library(), n.shim, cache, stable, snapshots, transport)
+		if err == nil {
+			n.storedEnd = n.raft.LastIndex()
+		}
 		return err
 	}()
 	if err == nil && n.guard.failed() {

@@ -95,6 +95,15 @@ func (n *Node) CatchUp(ctx context.Context, reported uint64) error {
 	}
 }
 
+// Replayed reports whether the Machine has executed the committed part of the log that the node had when it was opened.
+// Until then, the Machine of a restarted node may be behind its state before the restart.
+func (n *Node) Replayed() bool {
+	committed := n.raft.CommitIndex()
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	return committed > 0 && n.WaitApplied(ended, min(committed, n.storedEnd)) == nil
+}
+
 // WaitApplied waits until the Machine has executed every command up to index, which another
 // member may have committed.
 func (n *Node) WaitApplied(ctx context.Context, index uint64) error {

@@ -35,7 +35,7 @@ func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
 // setStateGauges sets the metrics that are read from the replicated state. It withdraws them while this voter's
 // copy of the state may be out of date.
 func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
-	if len(cl.Local.Ready()) > 0 {
+	if len(cl.Local.Ready()) > 0 || !cl.Raft.Replayed() {
 		m.ForgetState()
 		return
 	}
