@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"connectrpc.com/connect"
@@ -157,16 +158,10 @@ func (w *watched) deviceCrashes() {
 	began, process := time.Now(), childrenOf(worker.cmd.Process.Pid)[0]
 	var job []byte
 	w.prometheus.raises(func() {
-		w.must(syscall.Kill(process, syscall.SIGSTOP))
+		// The process dies when it reports its first stage. A death before it has the task would fail no proof.
+		w.must(os.WriteFile(filepath.Join(w.switches, "kill-device"), fmt.Append(nil, process), 0o600))
 		w.switchOn("slow-device")
 		job = w.submitBlock()
-		w.expect(func(readings) error {
-			if w.nodeStatus(worker).Node.Devices[0].Running == "" {
-				return fmt.Errorf("the device has not begun the job")
-			}
-			return nil
-		})
-		w.must(syscall.Kill(process, syscall.SIGKILL))
 	}, "RppProverFailing")
 	w.expect(
 		w.grows(`rpp_cluster_device_crashes_total{reason="crashed"}`, 1), w.logs(1, "device process failed"),

@@ -45,13 +45,12 @@ func (w *watched) jobsAreStolen() {
 func (w *watched) proofsAreSplit() {
 	w.addWorker("helper", func(*config.Config) {})
 	w.operate("cluster", "drain", "helper")
-	device := childrenOf(w.workers[0].cmd.Process.Pid)[0]
-	w.must(syscall.Kill(device, syscall.SIGSTOP)) // The proof must not end before the helper has joined.
+	w.switchOn("hold-first-worker") // The proof must not end before the helper has joined.
 	job := w.submitLong()
 	w.expect(w.is(w.leader(), "rpp_cluster_leases", 1), w.decided("split", 0))
 	w.operate("cluster", "drain", "helper", "--undo")
 	w.expect(w.is(w.leader(), "rpp_cluster_leases", 2), w.is(w.leader(), "rpp_cluster_running_jobs", 1))
-	w.must(syscall.Kill(device, syscall.SIGCONT))
+	w.switchOff("hold-first-worker")
 	w.finish(job)
 	w.expect(w.decided("join", 1), w.grows(`rpp_cluster_lease_events_total{event="split"}`, 1), w.provedOnce())
 

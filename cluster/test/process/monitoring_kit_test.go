@@ -37,12 +37,23 @@ func switchIsOn(name string) string {
 // ailments make a release whose machines have faults that a sound machine cannot be made to have. No patch touches a
 // metric or a log line.
 var ailments = []patch{
-	{"cluster/node/internal/devices/observed.go", "import (", "import (\n\"os\"\n\"time\""},
+	{"cluster/node/internal/devices/observed.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"syscall\"\n\"time\""},
 	{"cluster/node/internal/devices/observed.go", "r, err := o.Device.Run(ctx, t, begin)", `r, err := func() (*worker.Result, error) {
 		if t.Spec.Family == "aggregate" && ` + switchIsOn("refuse-children") + ` {
 			return nil, &device.Error{Outcome: device.InvalidWitness, Reason: "the child's proof is invalid"}
 		}
-		r, err := o.Device.Run(ctx, t, begin)
+		for o.dh.Self.Name == "worker" && ` + switchIsOn("hold-first-worker") + ` {
+			begin("")
+			time.Sleep(20 * time.Millisecond)
+		}
+		r, err := o.Device.Run(ctx, t, func(stage string) {
+			name := os.Getenv("` + switchesEnv + `") + "/kill-device"
+			text, _ := os.ReadFile(name)
+			if pid, _ := strconv.Atoi(string(text)); pid > 0 && stage != "" && os.Remove(name) == nil {
+				syscall.Kill(pid, syscall.SIGKILL)
+			}
+			begin(stage)
+		})
 		for err == nil && ` + switchIsOn("slow-device") + ` || err == nil && o.dh.Self.Name == "worker" && ` + switchIsOn("slow-first-worker") + ` {
 			time.Sleep(20 * time.Millisecond)
 			err = ctx.Err()
