@@ -27,6 +27,17 @@ func (w *world) remove(name string) {
 	check(w.t, err)
 }
 
+// hasLeft returns an error unless the replicated state records the shutdown of a worker.
+func (w *world) hasLeft(name string) error {
+	members := w.status().Members
+	for _, m := range members {
+		if m.Name == name && m.Liveness == "left" && m.ApiAddress == "" {
+			return nil
+		}
+	}
+	return fmt.Errorf("the status is %v", members)
+}
+
 // A drained node gets nothing new, until that is taken back.
 func TestDrain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -64,14 +75,7 @@ func TestWorkerThatLeftBlocksNothing(t *testing.T) {
 		ctx, w := start(t, 1, 2)
 		address := w.node("worker-2").APIAddress()
 		w.stop("worker-2")
-		left := func() error {
-			for _, m := range w.status().Members {
-				if m.Name == "worker-2" && m.Liveness == "left" && m.ApiAddress == "" {
-					return nil
-				}
-			}
-			return fmt.Errorf("the status is %v", w.status().Members)
-		}
+		left := func() error { return w.hasLeft("worker-2") }
 		poll.Until(ctx, t, "the worker has left", time.Minute, left)
 		if _, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true})); err != nil {
 			t.Errorf("preload: %v", err)
@@ -91,6 +95,21 @@ func TestWorkerThatLeftBlocksNothing(t *testing.T) {
 		if err := join(ctx, j); err != nil {
 			t.Errorf("joining with the name and the address of the worker that left: %v", err)
 		}
+	})
+}
+
+// A report that was on its way during a worker's shutdown can arrive after the announcements of that shutdown.
+func TestLateReportDoesNotUndoAShutdown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		time.Sleep(10 * time.Second)
+		worker := w.node("worker-1")
+		late := &internalv1.ReportRequest{ApiAddress: worker.APIAddress(), GossipAddress: w.config("worker-1").Listen.Gossip}
+		w.stop("worker-1")
+		_, err := w.callAt(w.data("worker-1")).Peer.Report(ctx, connect.NewRequest(late))
+		check(t, err)
+		time.Sleep(30 * time.Second)
+		check(t, w.hasLeft("worker-1"))
 	})
 }
 

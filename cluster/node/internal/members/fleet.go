@@ -50,12 +50,22 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 		// A worker that has returned may still have no address, because the first release never reports it.
 		alive := g.Liveness == gossip.Alive
 		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m) && !alive, Gossips: alive}
-		// Earlier releases announce a shutdown by gossip only.
-		if at, ok := mgr.Reports.Last(m.ID); ok && g.Liveness == gossip.Left && g.Since.After(at) {
+		if mgr.leftByGossip(m.ID, g) {
 			mgr.HeardWorker(m.ID, true)
 		}
 	}
 	mgr.fleet.Tick(mgr.Raft.Term(), mgr.Self.Now(), list)
+}
+
+// leftByGossip reports whether gossip has the only news of a worker's shutdown. Earlier releases announce a shutdown by
+// gossip only, and a last report can be lost or overtaken. A report after the announcement may also come from a new
+// process, so the announcement then counts when the worker has fallen silent.
+func (mgr *Manager) leftByGossip(id fsm.NodeID, g gossip.Member) bool {
+	if g.Liveness != gossip.Left {
+		return false
+	}
+	reportedAt, ok := mgr.Reports.Last(id)
+	return ok && g.Since.After(reportedAt) || mgr.fleet.Presence(id) == fleet.Silent
 }
 
 // HeardWorker records that a worker has reported. The last report of a worker that is shutting down is dropped, so

@@ -264,7 +264,7 @@ func (rp *Reporter) ReportShutdown() {
 	}
 	ctx, cancel := context.WithTimeout(rp.Tasks.Context(), farewellTimeout)
 	defer cancel()
-	rp.Send(ctx)
+	rp.ReportNow(ctx)
 }
 
 // IsDismissal reports whether a node stops because the cluster has told it to, which is no news for the cluster.
