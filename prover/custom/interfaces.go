@@ -52,7 +52,7 @@ type Circuit interface {
 	// tree to write, as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
 	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
 	// ExportCommitment is driver.KeyPlan.ExportCommitment.
-	ExportCommitment(cpu *CPU, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error
+	ExportCommitment(cpu *CPU, auditor driver.Auditor) error
 	// ExportMemory is driver.KeyPlan.ExportMemory.
 	ExportMemory(workers int) driver.KeyMemory
 	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with

@@ -13,6 +13,9 @@ import (
 	"rpp-node/prover/ntt"
 )
 
+// turnCells is about the number of cells that all matrices together write in one turn.
+const turnCells = 1 << 18
+
 // exporter is the device that Exporting returns.
 //
 // An ordinary key asks it for one tree over all rows. A compact key asks for one tree for each coset,
@@ -24,6 +27,8 @@ type exporter struct {
 	width  int             // of the widest level of the whole tree
 	roots  []merkle.Digest // of the trees over the cosets
 	left   int             // the leaves that have not been written, which are the first leaves
+
+	omitsTallest bool // the rows of the tallest LDEs are not written
 }
 
 // Exporting returns a device for building one key. The device passes the whole preprocessed commitment to
@@ -32,6 +37,10 @@ type exporter struct {
 // The parts are the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
 // the leaves to the root. Each byte is written once. Calls of write do not overlap, and must not keep the data.
 func (p KeyPlan) Exporting(dev device.Device, write func(part int, offset int64, data []byte)) device.Device {
+	return p.newExporter(dev, write)
+}
+
+func (p KeyPlan) newExporter(dev device.Device, write func(part int, offset int64, data []byte)) *exporter {
 	return &exporter{Device: dev, write: write, salted: p.Sys.Hiding().Salt > 0, width: p.leaves(), left: p.leaves()}
 }
 
@@ -78,14 +87,16 @@ func (e *exporter) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matr
 // writeRows writes one coset of each LDE. The matrices take turns, so that a reader which hashes their rows together
 // need not hold a whole coset.
 func (e *exporter) writeRows(ldes []matrix.Matrix, coset int) {
-	const turnCells = 1 << 18
 	columns := 0
 	for _, m := range ldes {
 		columns += m.Width
 	}
-	turn := max(1, turnCells/columns)
-	for from := 0; from < tallest(ldes); from += turn {
+	turn, height := max(1, turnCells/columns), tallest(ldes)
+	for from := 0; from < height; from += turn {
 		for part, m := range ldes {
+			if e.omitsTallest && m.Height() == height {
+				continue
+			}
 			if from < m.Height() {
 				offset := field.WordBytes * int64(m.Width) * int64(coset*m.Height()+from)
 				e.write(part, offset, field.Bytes(m.Rows(from, min(from+turn, m.Height())).Values))

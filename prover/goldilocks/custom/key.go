@@ -32,8 +32,8 @@ func (c circuit) ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, o
 	return localKey{k}, c.s.Codec().EncodeCap(nil, c.s.PrepCap), nil
 }
 
-func (c circuit) ExportCommitment(cpu *CPU, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error {
-	return driver.KeyPlan{Sys: c.s}.ExportCommitment(ownCPU(cpu), write, begin)
+func (c circuit) ExportCommitment(cpu *CPU, auditor driver.Auditor) error {
+	return driver.KeyPlan{Sys: c.s}.ExportCommitment(ownCPU(cpu), auditor)
 }
 
 func (c circuit) ExportMemory(workers int) driver.KeyMemory {

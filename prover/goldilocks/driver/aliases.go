@@ -4,6 +4,7 @@ package driver
 
 import shared "rpp-node/prover/driver"
 
+type Auditor = shared.Auditor
 type Mode = shared.Mode
 
 var OnCPU = shared.OnCPU

@@ -13,20 +13,27 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// ExportCommitment passes the preprocessed commitment to write, as Exporting describes, without building a key. It holds
-// one coset of the values' domain at a time, and overwrites the system's values. It calls begin before each coset, and
-// ends with the first error of that function.
-func (p KeyPlan) ExportCommitment(dev device.Device, write func(part int, offset int64, data []byte), begin func(done, cosets int) error) error {
-	s, out := p.Sys, p.Exporting(dev, write)
+// ExportCommitment passes the preprocessed commitment to an auditor, without building a key. It holds one coset of the
+// values' domain at a time, and overwrites the system's values.
+//
+// The parts are those of Exporting, but the part of each of the tallest LDEs has only the sampled rows. A further, last part
+// has the weighted sum of each row of those LDEs.
+func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
+	s, out := p.Sys, p.newExporter(dev, auditor.Write)
+	out.omitsTallest = true
 	var sources []cosetSource
 	for _, t := range p.tables() {
 		source := newCosetSource(s, t, dev)
 		defer source.rows.Put()
 		sources = append(sources, source)
 	}
+	audit, err := newAudit(auditor, s.Ext.Base, sources, p.leaves())
+	if err != nil {
+		return err
+	}
 	cosets := 1 << s.LogCosets()
 	for done := range cosets {
-		if err := begin(done, cosets); err != nil {
+		if err := auditor.Begin(done, cosets); err != nil {
 			return err
 		}
 		coset := cosets - 1 - done // An exporter needs the last coset first.
@@ -36,6 +43,10 @@ func (p KeyPlan) ExportCommitment(dev device.Device, write func(part int, offset
 			leaves = source.appendSalted(s, leaves, source.rows, coset*source.rows.Height())
 		}
 		out.Tree(s.Suite(), nil, leaves, 1).Release()
+		audit.writeSums(dev, coset)
+		if err := audit.writeSample(coset); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -59,6 +70,7 @@ func (p KeyPlan) ExportMemory(workers int) KeyMemory {
 	m.Building += min(scratch, int64(workers)*panelScratch)
 	m.Building += min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax))
 	m.Building += levelsBytes<<logMax + tree.KeptBytes(1<<logMax) // The tree is built whole, and then copied.
+	m.Building += field.WordBytes * (1<<logMax + turnCells)       // The audit has sums and sampled rows.
 	return m
 }
 

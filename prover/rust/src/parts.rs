@@ -13,6 +13,18 @@ pub(crate) const DIGEST_BYTES: usize = 32;
 /// Reads the contents of a piece frame, which have the given length.
 pub(crate) type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
 
+/// What the engine asks during a light set-up.
+#[allow(dead_code, reason = "not every platform has an engine")]
+pub(crate) enum Question {
+    /// The weights for the sums of the tallest extensions' rows.
+    Weights,
+    /// The sampled leaves from the leaf `first` on, apart from those in earlier answers.
+    Sample { first: usize },
+}
+
+/// Returns the contents of the frame that answers a question, unless the question is invalid.
+pub(crate) type Answer<'a> = dyn Fn(Question) -> Option<Vec<u8>> + 'a;
+
 /// Reads the start of a piece frame with `len` bytes, and returns the part, the offset and the length of its data.
 pub(crate) fn read_place(stream: &mut dyn Read, len: usize) -> io::Result<(usize, usize, usize)> {
     let mut header = [0; 12];

@@ -10,6 +10,7 @@ import (
 type Circuit struct {
 	valueBytes, saltBytes int64
 	extensionBytes        int64 // the LDE of the values
+	shorterBytes          int64 // the part of that LDE that belongs to shorter tables
 	leaves                int64 // of their Merkle tree
 	cosetBytes            int64 // what the engine needs to commit to one coset
 	traceBytes            int64
@@ -39,6 +40,11 @@ func Of(s custom.Circuit, st custom.Statement, job registered.Job) Circuit {
 		if t.PrepWidth > 0 {
 			c.valueBytes += int64(scheme.ElementBytes*t.PrepWidth) << t.PrepLogHeight
 			c.leaves = max(c.leaves, 1<<(t.PrepLogHeight+logCosets))
+		}
+	}
+	for _, t := range s.Tables() {
+		if rows := int64(1) << (t.PrepLogHeight + logCosets); rows < c.leaves {
+			c.shorterBytes += int64(scheme.ElementBytes*t.PrepWidth) * rows
 		}
 	}
 	c.extensionBytes = c.valueBytes << logCosets

@@ -61,7 +61,7 @@ const programBytes, engineBytes = 8 << 20, 32 << 20
 const (
 	traceCost  = 2.0 // copying the traces to the engine, and hashing them
 	valuesCost = 3.0 // computing the preprocessed columns once, and hashing, comparing or sending them
-	auditCost  = 0.8 // receiving the LDE of a light set-up, and comparing its rows with the values
+	auditCost  = 0.8 // receiving and checking the tree of a light set-up, and the LDEs of its shorter tables
 	proofCost  = 100 // decoding and verifying the proof
 )
 
@@ -140,7 +140,7 @@ func (c Circuit) ownPart(setUp SetUp, m Machine) (p part) {
 		const sumBytes = 8
 		checking := max(2*c.valueBytes, c.sentBytes()+c.saltBytes, c.saltBytes+c.treeBytes()*3/2) + sumBytes*c.leaves
 		p.setUpBytes = p.later.MemoryBytes + checking + engineBytes + c.sentBytes() + c.cosetBytes
-		p.first.MS = c.onAllThreads(m, c.keyMS) + sending.MS + serialMS(auditCost, c.extensionBytes+c.treeBytes())
+		p.first.MS = c.onAllThreads(m, c.keyMS) + sending.MS + serialMS(auditCost, c.shorterBytes+c.treeBytes())
 	}
 	p.first = Proof{p.later.MemoryBytes + sending.MemoryBytes, p.first.MS + p.later.MS + sending.MS}
 	if setUp == Plonky3 {

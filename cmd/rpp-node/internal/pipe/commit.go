@@ -13,7 +13,6 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/stark"
 )
 
 // maxPieceBytes bounds the data in one frame of a commitment.
@@ -40,7 +39,7 @@ func (c *call) commit(q *request) error {
 	}
 	out := pieceWriter{socket: c.socket}
 	_, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) {
-		key, commitment, err := s.ExportKey(c.usualKey(s), c.dev, out.write)
+		key, commitment, err := s.ExportKey(c.usualKey(s), c.dev, out.Write)
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +55,7 @@ func (c *call) commit(q *request) error {
 	return cmp.Or(err, out.failed)
 }
 
-// commitLightly sends the same parts as commit, also for a hiding circuit. It holds one coset at a time, and keeps no key.
+// commitLightly sends the tree and what the client needs to check it, also for a hiding circuit. It holds one coset at a time, and keeps no key.
 func (c *call) commitLightly(q *request) error {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
 	plan := func(s custom.Circuit) (demand, error) {
@@ -67,12 +66,9 @@ func (c *call) commitLightly(q *request) error {
 		d.modes = []int64{0}
 		return d, c.fits(baseBytes + d.key + d.building)
 	}
-	out := pieceWriter{socket: c.socket}
+	out := &clientAuditor{pieceWriter: pieceWriter{socket: c.socket}, call: c}
 	_, err := c.acquire(q, plan, func(s custom.Circuit) (cachedKey, error) {
-		return nil, cmp.Or(s.ExportCommitment(c.dev, out.write, func(done, cosets int) error {
-			c.report(stageSetUp + stark.Stage(fmt.Sprintf(": coset %d of %d", done+1, cosets)))
-			return out.failed
-		}), errNoKey)
+		return nil, cmp.Or(s.ExportCommitment(c.dev, out), errNoKey)
 	})
 	returnMemory()
 	if errors.Is(err, errNoKey) {
@@ -87,7 +83,8 @@ type pieceWriter struct {
 	failed error
 }
 
-func (w *pieceWriter) write(part int, offset int64, data []byte) {
+// Write sends data of a part.
+func (w *pieceWriter) Write(part int, offset int64, data []byte) {
 	for piece := range slices.Chunk(data, maxPieceBytes) {
 		if w.failed == nil {
 			place := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(nil, uint32(part)), uint64(offset))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -114,25 +115,72 @@ func withSalts(logRows, prepWidth, logBlowup int) *job {
 	return j
 }
 
+// sampleStride is the distance between the leaves that withAudit samples.
+const sampleStride = 3
+
+func weightsOf(j *job) (weights []field.Elem) {
+	for c := range j.sys.Circuit.Tables[0].PrepWidth {
+		weights = append(weights, j.sys.Ext.Base.FromUint(uint64(c*c+7)))
+	}
+	return weights
+}
+
+// withAudit lets a job answer the questions of one light set-up.
+func withAudit(j *job) *job {
+	end := uint64(1) << (j.st.LogHeights[0] + j.sys.LogCosets())
+	j.audit = func(question frameType, contents []byte) []byte {
+		if question == frameNeedWeights {
+			return field.Bytes(weightsOf(j))
+		}
+		first := binary.LittleEndian.Uint64(contents)
+		before := (first + sampleStride - 1) / sampleStride
+		sample := binary.LittleEndian.AppendUint64(nil, before)
+		for leaf := before * sampleStride; leaf < end; leaf += sampleStride {
+			sample = binary.LittleEndian.AppendUint64(sample, leaf)
+		}
+		end = first
+		return sample
+	}
+	return j
+}
+
+// wantedLightParts returns the sampled rows, the tree and the sums.
+func wantedLightParts(j *job) [][]byte {
+	parts, f, weights := wantedParts(j), j.sys.Ext.Base, weightsOf(j)
+	var sampled, sums []byte
+	for i, row := range slices.Collect(slices.Chunk(parts[0], field.WordBytes*len(weights))) {
+		if i%sampleStride == 0 {
+			sampled = append(sampled, row...)
+		}
+		var sum field.Elem
+		for c, weight := range weights {
+			sum = f.Add(sum, f.Mul(weight, field.Elem(binary.LittleEndian.Uint32(row[field.WordBytes*c:]))))
+		}
+		sums = field.AppendWord(sums, sum)
+	}
+	parts[0] = sampled
+	return append(parts, sums)
+}
+
 func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 	c := start(t)
 	c.version = version11
 	for name, j := range map[string]*job{
 		"one row":       newJob(0, 3, 0),
-		"several turns": newJobWithKey(10, 3, 300, 0, 1, system.Hiding{}),
+		"several turns": newJobWithKey(10, 3, 900, 0, 1, system.Hiding{}),
 		"no salts":      newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4}),
 		"salts":         withSalts(6, 9, 3),
 		"wide salted":   withSalts(7, 70, 2),
 	} {
 		t.Run(name, func(t *testing.T) {
-			checkParts(t, c.call(j, withoutCommitment(j, actionCommitLightly)), wantedParts(j))
+			checkParts(t, c.call(withAudit(j), withoutCommitment(j, actionCommitLightly)), wantedLightParts(j))
 		})
 	}
 	t.Run("a narrow table on many threads", func(t *testing.T) {
 		j := withSalts(10, 3, 1)
 		request := withoutCommitment(j, actionCommitLightly)
 		binary.LittleEndian.PutUint32(request[4:], 16)
-		checkParts(t, c.call(j, request), wantedParts(j))
+		checkParts(t, c.call(withAudit(j), request), wantedLightParts(j))
 	})
 	c.awaitStates()
 	c.server.budget.mu.Lock()
@@ -142,13 +190,48 @@ func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 	}
 }
 
+func TestLightSetUpRefusesInvalidAnswers(t *testing.T) {
+	c := start(t)
+	c.version = version11
+	numbers := func(n ...uint64) []byte { return must(binary.Append(nil, binary.LittleEndian, n)) }
+	// The first question for a sample is about the leaves 8 to 15.
+	for name, wrong := range map[string]struct {
+		question frameType
+		answer   []byte
+		cause    string
+	}{
+		"no weight":        {frameNeedWeights, nil, "the weights have 0 bytes"},
+		"unreduced weight": {frameNeedWeights, []byte{255, 255, 255, 255}, "modulus"},
+		"empty sample":     {frameNeedSample, nil, "a sample has 0 bytes"},
+		"part of a leaf":   {frameNeedSample, numbers(0, 8)[:15], "a sample has 15 bytes"},
+		"earlier leaf":     {frameNeedSample, numbers(0, 7), "leaf 7 is not among"},
+		"later leaf":       {frameNeedSample, numbers(0, 16), "leaf 16 is not among"},
+		"too many precede": {frameNeedSample, numbers(1<<63, 8), "leaves before leaf 8"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := withAudit(newJob(3, 3, 0))
+			right := j.audit
+			j.audit = func(question frameType, contents []byte) []byte {
+				if question == wrong.question {
+					return wrong.answer
+				}
+				return right(question, contents)
+			}
+			if a := c.call(j, withoutCommitment(j, actionCommitLightly)); a.last != frameError || !bytes.Contains(a.payload, []byte(wrong.cause)) {
+				t.Errorf("the call ends with frame %d: %q", a.last, a.payload)
+			}
+		})
+	}
+	c.awaitStates()
+}
+
 func TestLightSetUpNeedsTheMemoryOfOneCoset(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(12, 3, 32, 0, 6, system.Hiding{}) // the LDE has 32 MiB
 	for limit, want := range map[int64]frameType{24 << 20: frameProof, baseBytes + 1<<20: frameError} {
 		c := startWith(t, limit, 0)
 		c.version = version11
-		if a := c.call(j, withoutCommitment(j, actionCommitLightly)); a.last != want || a.neededValues != (want == frameProof) {
+		if a := c.call(withAudit(j), withoutCommitment(j, actionCommitLightly)); a.last != want || a.neededValues != (want == frameProof) {
 			t.Errorf("with a limit of %d MiB, the call ends with frame %d: %q", limit>>20, a.last, a.payload)
 		}
 	}

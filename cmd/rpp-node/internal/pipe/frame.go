@@ -32,6 +32,10 @@ const (
 	frameOutline
 	frameNeedNodes
 	frameNodes
+	frameNeedWeights
+	frameWeights
+	frameNeedSample
+	frameSample
 )
 
 const (

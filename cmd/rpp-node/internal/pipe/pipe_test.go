@@ -90,6 +90,8 @@ type job struct {
 	trace  matrix.Matrix
 	values []byte
 	nodes  []byte // answer the request for a level of the Merkle tree
+	// audit answers a question of a light set-up.
+	audit func(question frameType, contents []byte) []byte
 }
 
 func (j *job) circuit() custom.Circuit { return must(decode.Body(definition.EncodeBody(j.sys))) }
@@ -223,6 +225,10 @@ func converse(j *job, shared *os.File, socket *net.UnixConn) (a answer) {
 		case frameNeedNodes:
 			a.neededNodes = 1 << binary.LittleEndian.Uint32(a.payload)
 			_ = writeFrame(socket, frameNodes, j.nodes) // The engine does not read a frame of the wrong size.
+		case frameNeedWeights:
+			_ = writeFrame(socket, frameWeights, j.audit(a.last, a.payload)) // The engine does not read an oversized frame.
+		case frameNeedSample:
+			_ = writeFrame(socket, frameSample, j.audit(a.last, a.payload))
 		case frameNeedValues:
 			a.neededValues = true
 			must(0, writeFrame(socket, frameValues, j.values))

@@ -78,6 +78,7 @@ pub(crate) fn commit_lightly(
     _: usize,
     _: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
     _: &crate::parts::ReadPiece<'_>,
+    _: &crate::parts::Answer<'_>,
     _: &Deadline,
 ) -> Result<(), Error> {
     absent()

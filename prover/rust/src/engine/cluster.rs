@@ -87,6 +87,7 @@ pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Resu
         job: Some(job),
         proof: &[],
         pieces: None,
+        answer: None,
         nodes: None,
         deadline,
     };
@@ -110,6 +111,7 @@ pub(crate) fn convert(
         job: None,
         proof,
         pieces: None,
+        answer: None,
         nodes: None,
         deadline,
     };
@@ -165,6 +167,7 @@ fn ask_about(
         job: None,
         proof: &[],
         pieces: None,
+        answer: None,
         nodes: None,
         deadline,
     };

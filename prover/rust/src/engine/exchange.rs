@@ -13,7 +13,7 @@ use crate::format::prime::Prime;
 use crate::format::scheme::Parameters;
 use crate::format::{Cursor, Put, as_bytes};
 use crate::limits::Deadline;
-use crate::parts::ReadPiece;
+use crate::parts::{Answer, Question, ReadPiece};
 use crate::pending::JobId;
 use crate::{Error, warning};
 
@@ -32,6 +32,10 @@ const PIECE: u32 = 12;
 pub(super) const OUTLINE: u32 = 13;
 const NEED_NODES: u32 = 14;
 const NODES: u32 = 15;
+const NEED_WEIGHTS: u32 = 16;
+const WEIGHTS: u32 = 17;
+const NEED_SAMPLE: u32 = 18;
+const SAMPLE: u32 = 19;
 
 /// From this version of the protocol on, a request can defer the copy of its traces.
 pub(super) const DEFERRAL_VERSION: u8 = 4;
@@ -96,6 +100,8 @@ pub(super) struct Request<'a> {
     pub proof: &'a [u8],
     /// Receives the pieces of a commitment.
     pub pieces: Option<&'a ReadPiece<'a>>,
+    /// Answers the questions of a light set-up.
+    pub answer: Option<&'a Answer<'a>>,
     /// Saves the engine the hashing of the preprocessed columns.
     pub nodes: Option<&'a ReadNodes<'a>>,
     pub deadline: &'a Deadline,
@@ -162,6 +168,7 @@ impl<'a> Request<'a> {
             job: None,
             proof: &[],
             pieces: Some(pieces),
+            answer: None,
             nodes: None,
             deadline,
         }
@@ -229,6 +236,7 @@ pub(super) fn run(
     let Request {
         deadline,
         pieces,
+        answer,
         nodes,
         ..
     } = *request;
@@ -289,6 +297,11 @@ pub(super) fn run(
                 let level = nodes.and_then(|read| read(depth)).unwrap_or_default();
                 send_frame(&mut stream, NODES, &[as_bytes(&level)]);
             }
+            NEED_WEIGHTS | NEED_SAMPLE => {
+                let reply = answer.and_then(|answer| reply(answer, kind, &contents));
+                let (kind, contents) = reply.ok_or_else(malformed).map_err(Failure::Other)?;
+                send_frame(&mut stream, kind, &[&contents]);
+            }
             NEED_TRACES => {
                 let transfer = deferred.take().ok_or_else(malformed);
                 transfer.and_then(Transfer::copy).map_err(Failure::Other)?;
@@ -319,6 +332,15 @@ pub(super) fn run(
             _ => return Err(Failure::Other(malformed())),
         }
     }
+}
+
+/// Returns the kind and the contents of the frame that answers a question of a light set-up.
+fn reply(answer: &Answer<'_>, kind: u32, contents: &[u8]) -> Option<(u32, Vec<u8>)> {
+    if kind == NEED_WEIGHTS {
+        return Some((WEIGHTS, answer(Question::Weights)?));
+    }
+    let first = usize::try_from(u64::from_le_bytes(contents.try_into().ok()?)).ok()?;
+    Some((SAMPLE, answer(Question::Sample { first })?))
 }
 
 pub(super) fn malformed() -> Error {

@@ -32,7 +32,7 @@ use crate::call::{Call, export, guarded, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
 use crate::format::traces::Traces;
 use crate::limits::Deadline;
-use crate::parts::{ReadPiece, read_piece};
+use crate::parts::{Answer, ReadPiece, read_piece};
 use crate::replay::Replay;
 
 /// Small traces are not worth a round trip, and a descriptor for as long as their call waits.
@@ -129,6 +129,7 @@ pub(crate) fn prove(
             job: None,
             proof: &[],
             pieces: None,
+            answer: None,
             nodes: Some(&|depth| guarded(|| call.preprocessed_nodes(depth)).ok()?),
             deadline,
         };
@@ -189,6 +190,7 @@ pub(crate) fn commit_lightly(
     threads: usize,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
     pieces: &ReadPiece<'_>,
+    answer: &Answer<'_>,
     deadline: &Deadline,
 ) -> Result<(), Error> {
     if running(identity, deadline)?.version() < exchange::LIGHT_VERSION {
@@ -197,7 +199,10 @@ pub(crate) fn commit_lightly(
         ));
     }
     let _in_flight = InFlight::begin();
-    let request = Request::for_pieces(Action::CommitLightly, threads, encoded, pieces, deadline);
+    let request = Request {
+        answer: Some(answer),
+        ..Request::for_pieces(Action::CommitLightly, threads, encoded, pieces, deadline)
+    };
     cluster::ask_without_traces(identity, &request, values).map(drop)
 }
 

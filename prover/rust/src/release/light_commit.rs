@@ -111,6 +111,7 @@ pub(super) fn commit<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
         set_up.threads,
         &|| Ok(take_values()?.into_iter().chain(salts.to_vec()).collect()),
         &|stream, len| audit.borrow_mut().receive(stream, len),
+        &|question| audit.borrow_mut().answer(question),
         &request.deadline,
     );
     let audit = audit.into_inner();

@@ -138,7 +138,7 @@ where
     pub(super) fn salted(
         &self,
         cells: RowMajorMatrix<F>,
-        salts: Option<&Vec<u32>>,
+        salts: Option<&[u32]>,
         first: usize,
     ) -> Rows<F> {
         let words = self.parameters.salt() as usize * self.parameters.prime.words();
@@ -147,11 +147,13 @@ where
         Rows { cells, salts }
     }
 
-    /// Returns the digests of the wanted rows of matrices that have one height.
-    pub(super) fn hash_rows(&self, matrices: &[&Rows<F>], wanted: &[usize]) -> Vec<[W; DIGEST]> {
+    /// Returns the digests of the rows of matrices that have one height.
+    pub(super) fn hash_rows(&self, matrices: &[&Rows<F>]) -> Vec<[W; DIGEST]> {
         let (salt, hash) = (self.parameters.salt() as usize, &self.hash);
+        let height = matrices.first().map_or(0, |rows| rows.cells.height());
         let width = matrices.iter().map(|rows| rows.cells.width + salt).sum();
-        let task = |wanted: &[usize]| {
+        let task = |task: usize| {
+            let wanted = task * TASK_ROWS..height.min((task + 1) * TASK_ROWS);
             let mut joined = Vec::with_capacity(wanted.len() * width);
             for row in wanted {
                 for Rows { cells, salts } in matrices {
@@ -161,8 +163,8 @@ where
             }
             hash(&joined, width)
         };
-        wanted
-            .par_chunks(TASK_ROWS)
+        (0..height.div_ceil(TASK_ROWS))
+            .into_par_iter()
             .map(task)
             .collect::<Vec<_>>()
             .concat()
@@ -183,7 +185,7 @@ where
             let shift = F::GENERATOR * root.exp_u64(reversed as u64);
             let cells = extend(values, log_blowup - log_blocks, shift);
             let first = number * cells.height();
-            self.salted(cells, columns.salts.get(i), first)
+            self.salted(cells, columns.salts.get(i).map(Vec::as_slice), first)
         };
         columns.sizes.iter().enumerate().map(matrix).collect()
     }
@@ -193,8 +195,7 @@ where
         let digests = |height: usize| {
             let group =
                 Vec::from_iter(matrices.iter().filter(|rows| rows.cells.height() == height));
-            let rows = if group.is_empty() { 0 } else { height };
-            self.hash_rows(&group, &Vec::from_iter(0..rows))
+            self.hash_rows(&group)
         };
         let leaves = matrices
             .iter()

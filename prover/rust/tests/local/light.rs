@@ -46,7 +46,7 @@ fn describe(common: &CommonData<Config>) -> Vec<u8> {
 /// Sets up a hiding batch and proves it twice with a loaded handle. Returns how often each proof has computed a table's columns.
 fn prove_hiding_batch(cap_height: usize) -> [usize; 2] {
     let fixed = |rows, first| Power::<true> { preprocessed: true, message_width: 1, first, ..power(rows) };
-    let (airs, bits) = ([fixed(32, 0), power(32), fixed(64, 1), fixed(32, 2)], [6, 6, 7, 6]);
+    let (airs, bits) = ([fixed(32, 0), power(32), fixed(64, 1), fixed(32, 2), fixed(64, 3)], [6, 6, 7, 6, 7]);
     let theirs: ProverData<Config> = ProverData::from_airs_and_degrees(&config(cap_height, PUBLIC_SEED), &airs, &bits).done();
     // The configuration's own generator does not make the key.
     let config = config(cap_height, 99);
@@ -86,8 +86,8 @@ fn prove_plain_table() {
 #[test]
 fn the_engine_makes_upstreams_key_and_asks_for_the_values_once() {
     Isolated::new().warns(&[], || {
-        assert_eq!(prove_hiding_batch(1), [3, 0]);
-        assert_eq!(prove_hiding_batch(4), [3, 0]);
+        assert_eq!(prove_hiding_batch(1), [4, 0]);
+        assert_eq!(prove_hiding_batch(4), [4, 0]);
         prove_plain_table();
         let calls = rpp_p3::statistics();
         assert_eq!((calls.set_ups, calls.engine), (3, 5));
@@ -100,7 +100,7 @@ fn without_the_engine_each_call_repeats_the_set_up() {
         for cap_height in [1, 4] {
             // Upstream's prover computes the columns too.
             let [first, second] = prove_hiding_batch(cap_height);
-            assert!(first >= 3 && second == first);
+            assert!(first >= 4 && second == first);
         }
         prove_plain_table();
         assert_eq!((rpp_p3::statistics().disabled, children()), (5, Vec::new()));

@@ -1,0 +1,94 @@
+package driver
+
+import (
+	"errors"
+	"slices"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+)
+
+// audit sends an Auditor the weighted sum of each row of the tallest LDEs, and their sampled rows.
+type audit struct {
+	Auditor
+	field    *field.Field
+	tallest  []auditedLDE
+	sumsPart int
+	sums     []field.Elem // of the latest coset
+}
+
+// auditedLDE is one of the tallest LDEs.
+type auditedLDE struct {
+	part    int
+	rows    matrix.Matrix // of the latest coset
+	weights []field.Elem
+}
+
+// newAudit asks for the weights. The sources must keep the memory of their rows.
+func newAudit(auditor Auditor, f *field.Field, sources []cosetSource, leaves int) (*audit, error) {
+	a := &audit{Auditor: auditor, field: f, sumsPart: len(sources) + ntt.Log(leaves) + 1}
+	for part, source := range sources {
+		if 1<<source.logLDE == leaves {
+			a.tallest = append(a.tallest, auditedLDE{part: part, rows: source.rows})
+		}
+	}
+	weights := make([]field.Elem, a.columns())
+	if err := auditor.Weights(field.Bytes(weights)); err != nil {
+		return nil, err
+	}
+	if !f.Reduced(weights) {
+		return nil, errors.New("a weight is not below the modulus")
+	}
+	for i := range a.tallest {
+		lde := &a.tallest[i]
+		lde.weights, weights = weights[:lde.rows.Width], weights[lde.rows.Width:]
+	}
+	a.sums = make([]field.Elem, a.tallest[0].rows.Height())
+	return a, nil
+}
+
+func (a *audit) columns() (n int) {
+	for _, lde := range a.tallest {
+		n += lde.rows.Width
+	}
+	return n
+}
+
+// writeSums writes the weighted sums of a coset's rows.
+func (a *audit) writeSums(dev device.Device, coset int) {
+	const taskCells = 1 << 14
+	parallel.Blocks(dev.For, len(a.sums), max(1, taskCells/a.columns()), func(from, to int) {
+		clear(a.sums[from:to])
+		for _, lde := range a.tallest {
+			for row := from; row < to; row++ {
+				a.sums[row] = a.field.Add(a.sums[row], a.field.Dot(lde.rows.Row(row), lde.weights))
+			}
+		}
+	})
+	a.Write(a.sumsPart, field.WordBytes*int64(coset*len(a.sums)), field.Bytes(a.sums))
+}
+
+// writeSample asks for the sample of a coset whose leaves have been written, and writes the sampled rows. The LDEs take
+// turns, as in exporter.writeRows.
+func (a *audit) writeSample(coset int) error {
+	first := coset * len(a.sums)
+	leaves, before, err := a.Sample(first, len(a.sums))
+	if err != nil {
+		return err
+	}
+	var cells []field.Elem
+	for turn := range slices.Chunk(leaves, max(1, turnCells/a.columns())) {
+		for _, lde := range a.tallest {
+			cells = cells[:0]
+			for _, leaf := range turn {
+				cells = append(cells, lde.rows.Row(leaf-first)...)
+			}
+			a.Write(lde.part, field.WordBytes*int64(lde.rows.Width)*int64(before), field.Bytes(cells))
+		}
+		before += len(turn)
+	}
+	return nil
+}
