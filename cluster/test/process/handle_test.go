@@ -3,11 +3,13 @@
 package process
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -32,6 +34,17 @@ func (h *heavyFleet) callerRunOf(cmd *exec.Cmd, output string) callerRun {
 	mib, err := strconv.Atoi(peak[1])
 	h.must(err)
 	return callerRun{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), mib, printedKey.FindString(output)}
+}
+
+// medianPair runs three pairs, and returns the pair with the median ratio of CPU times.
+func medianPair(run func() (control, subject callerRun)) (control, subject callerRun, ratio float64) {
+	var pairs [3][2]callerRun
+	for i := range pairs {
+		pairs[i][0], pairs[i][1] = run()
+	}
+	ratioOf := func(pair [2]callerRun) float64 { return pair[1].cpu.Seconds() / pair[0].cpu.Seconds() }
+	slices.SortFunc(pairs[:], func(a, b [2]callerRun) int { return cmp.Compare(ratioOf(a), ratioOf(b)) })
+	return pairs[1][0], pairs[1][1], ratioOf(pairs[1])
 }
 
 // TestHandleGate compares the light set-up of a hiding shape H with Plonky3's set-up, and has later processes prove with
@@ -70,17 +83,21 @@ func TestHandleGate(t *testing.T) {
 		return h.callerRunOf(cmd, h.prove(nil).output)
 	}
 
-	handle := []string{"--preprocessed", columns, "--handle", filepath.Join(h.dir, "handle")}
-	plonky3, light := setUp("--preprocessed", columns), setUp(handle...)
+	file := filepath.Join(h.dir, "handle")
+	handle := []string{"--preprocessed", columns, "--handle", file}
+	plonky3, light, setUpCPU := medianPair(func() (callerRun, callerRun) {
+		h.must(os.RemoveAll(file))
+		return setUp("--preprocessed", columns), setUp(handle...)
+	})
 	if light.key == "" || light.key != plonky3.key {
 		t.Fatalf("the light set-up gives %q, but Plonky3 gives %q", light.key, plonky3.key)
 	}
 	h.addWorkers(2, 4<<30)
-	first, later, plain := prove(handle...), prove(handle...), prove("--preprocessed", "0")
+	first := prove(handle...)
+	plain, later, callCPU := medianPair(func() (callerRun, callerRun) { return prove("--preprocessed", "0"), prove(handle...) })
 
 	// Plonky3's set-up alone needs less memory than a program that goes on to prove.
 	memory := float64(max(light.peakMiB, first.peakMiB, later.peakMiB)) / float64(plonky3.peakMiB)
-	setUpCPU, callCPU := light.cpu.Seconds()/plonky3.cpu.Seconds(), later.cpu.Seconds()/plain.cpu.Seconds()
 	fmt.Printf("handle memory=%.2f set_up_cpu=%.2f call_cpu=%.2f", memory, setUpCPU, callCPU)
 	for i, run := range []callerRun{plonky3, light, first, later, plain} {
 		fmt.Printf(" %s=%.2fs/%dMiB", []string{"plonky3", "light", "first", "later", "plain"}[i], run.cpu.Seconds(), run.peakMiB)

@@ -25,8 +25,7 @@ pub(crate) struct Record {
 
 /// Returns a number that tells lists of byte strings apart in every process, unless an adversary chose them.
 pub(crate) fn lasting_checksum(parts: impl IntoIterator<Item = impl AsRef<[u8]>>) -> u64 {
-    #[allow(deprecated, reason = "its successor may change with the compiler")]
-    let mut hasher = std::hash::SipHasher::new();
+    let mut hasher = twox_hash::XxHash64::with_seed(0);
     for part in parts {
         hasher.write(&(part.as_ref().len() as u64).to_le_bytes());
         hasher.write(part.as_ref());
