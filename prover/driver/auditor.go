@@ -3,7 +3,7 @@
 package driver
 
 // An Auditor receives a commitment from KeyPlan.ExportCommitment, and chooses what it needs to check that commitment.
-// An error of any method ends the export.
+// An error ends the export. If Write fails, the next call of Begin or Sample returns that error.
 type Auditor interface {
 	// Weights fills dst with one element for each column of the tallest LDEs.
 	Weights(dst []byte) error

@@ -2,7 +2,9 @@ package driver
 
 import (
 	"errors"
+	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -57,18 +59,27 @@ func (a *audit) columns() (n int) {
 	return n
 }
 
-// writeSums writes the weighted sums of a coset's rows.
-func (a *audit) writeSums(dev device.Device, coset int) {
+// writeSums writes the weighted sums of a coset's rows. It fails for a cell that is not reduced, because such a cell has
+// the right sum but can have a wrong hash.
+func (a *audit) writeSums(dev device.Device, coset int) error {
 	const taskCells = 1 << 14
+	var unreduced atomic.Bool
 	parallel.Blocks(dev.For, len(a.sums), max(1, taskCells/a.columns()), func(from, to int) {
 		clear(a.sums[from:to])
 		for _, lde := range a.tallest {
 			for row := from; row < to; row++ {
 				a.sums[row] = a.field.Add(a.sums[row], a.field.Dot(lde.rows.Row(row), lde.weights))
 			}
+			if !a.field.Reduced(lde.rows.Rows(from, to).Values) {
+				unreduced.Store(true)
+			}
 		}
 	})
+	if unreduced.Load() {
+		return fmt.Errorf("%w: a cell of the preprocessed LDE is not below the modulus", ErrFault)
+	}
 	a.Write(a.sumsPart, field.WordBytes*int64(coset*len(a.sums)), field.Bytes(a.sums))
+	return nil
 }
 
 // writeSample asks for the sample of a coset whose leaves have been written, and writes the sampled rows. The LDEs take

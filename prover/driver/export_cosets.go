@@ -41,7 +41,9 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 			leaves = source.appendSalted(s, leaves, source.rows, coset*source.rows.Height())
 		}
 		out.Tree(s.Suite(), nil, leaves, 1).Release()
-		audit.writeSums(dev, coset)
+		if err := audit.writeSums(dev, coset); err != nil {
+			return err
+		}
 		if err := audit.writeSample(coset); err != nil {
 			return err
 		}

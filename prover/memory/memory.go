@@ -22,7 +22,7 @@ const minWords = 1 << 18
 // Huge pages save a fifth of a large proof on a machine that owns its memory, and more where
 // a hypervisor shadows the page tables. A virtual machine that has tables of its own, but
 // whose host takes free memory back, gets huge pages at a price several times that gain
-// (docs/use/performance.md).
+// (docs/reference/environment.md#huge-pages).
 const HugePages = "RPP_HUGE_PAGES"
 
 var clock atomic.Pointer[func() time.Time]

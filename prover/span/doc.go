@@ -7,5 +7,5 @@
 // number of cores. It is a model: it ignores memory bandwidth, shared caches and clock rates.
 //
 // The command 'rpp-node bench' and the gates use this package, through device.NewRecorded. It starts
-// no goroutines, and reads only the clock that it is given. docs/use/performance.md describes the method.
+// no goroutines, and reads only the clock that it is given. docs/reference/benchmarks.md#many-cores describes the method.
 package span

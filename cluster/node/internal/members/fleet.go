@@ -57,7 +57,7 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	mgr.fleet.Tick(mgr.Raft.Term(), mgr.Self.Now(), list)
 }
 
-// leftByGossip reports whether gossip has the only news of a worker's shutdown. Earlier releases announce a shutdown by
+// leftByGossip reports whether a worker counts as shut down because gossip says so. Earlier releases announce a shutdown by
 // gossip only, and a last report can be lost or overtaken. A report after the announcement may also come from a new
 // process, so the announcement then counts when the worker has fallen silent.
 func (mgr *Manager) leftByGossip(id fsm.NodeID, g gossip.Member) bool {
@@ -65,7 +65,7 @@ func (mgr *Manager) leftByGossip(id fsm.NodeID, g gossip.Member) bool {
 		return false
 	}
 	reportedAt, ok := mgr.Reports.Last(id)
-	return ok && g.Since.After(reportedAt) || mgr.fleet.Presence(id) == fleet.Silent
+	return (ok && g.Since.After(reportedAt)) || mgr.fleet.Presence(id) == fleet.Silent
 }
 
 // HeardWorker records that a worker has reported. The last report of a worker that is shutting down is dropped, so

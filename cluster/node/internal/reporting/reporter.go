@@ -254,7 +254,7 @@ func (rp *Reporter) ReportNow(ctx context.Context) bool {
 }
 
 // ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it. After a fault, the
-// report names the fault instead.
+// report names the fault instead. If an earlier report hangs, only gossip announces the shutdown.
 func (rp *Reporter) ReportShutdown() {
 	if rp.Self.Role != identity.Worker || rp.View.Told() == nil || IsDismissal(rp.Tasks.Err()) {
 		return

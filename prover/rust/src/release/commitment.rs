@@ -303,6 +303,10 @@ pub(super) fn combine<F: Field>(matrix: &RowMajorMatrix<F>, weights: &[F]) -> Ve
         let rest = (last.iter().zip(last_weights)).map(|(&cell, &weight)| cell * weight);
         lanes.as_slice().iter().copied().chain(rest).sum::<F>()
     };
+    // Waking other threads would cost as much as a block of the light set-up.
+    if matrix.values.len() <= 2 * TASK_CELLS {
+        return matrix.row_slices().map(combine).collect();
+    }
     matrix.par_row_slices().map(combine).collect()
 }
 
