@@ -109,7 +109,7 @@ func addTransfer(to, s *rppv1.Span) {
 	to.Shards, to.SentBytes, to.ReceivedBytes = append(to.Shards, s.Shards...), to.SentBytes+s.SentBytes, to.ReceivedBytes+s.ReceivedBytes
 }
 
-// shardRanges lists shards in order, and three or more consecutive shards as a range.
+// shardRanges lists shards in order, and consecutive shards as a range.
 func shardRanges(shards []uint32) string {
 	var words []string
 	for rest := slices.Compact(slices.Sorted(slices.Values(shards))); len(rest) > 0; {
@@ -117,7 +117,7 @@ func shardRanges(shards []uint32) string {
 		for n < len(rest) && rest[n] == rest[n-1]+1 {
 			n++
 		}
-		if n < 3 {
+		if n == 1 {
 			words, rest = append(words, fmt.Sprint(rest[0])), rest[1:]
 		} else {
 			words, rest = append(words, fmt.Sprintf("%d-%d", rest[0], rest[n-1])), rest[n:]
