@@ -151,6 +151,7 @@ var purityExceptions = []exception{
 	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
 	{"prover/testenv", "os/exec", "builds the CUDA stand-in and starts programs for tests; testOnly keeps it out of the product"},
 	{"prover/testenv", "syscall", "puts the programs of a test into a process group; testOnly keeps it out of the product"},
+	{"prover/testenv/paired", "os", "appends the samples of a measurement to a file; testOnly keeps it out of the product"},
 	{"prover/ntt", "os", "reads RPP_NTT_TILES, which chooses between two methods that compute the same bytes"},
 	{"prover/p3", "crypto/rand", "is an entry point, which draws the seed of a hiding proof as the commands do"},
 	{"prover/p3", "log/slog", "is an entry point, which warns of an author's mistakes through the caller's logger or the default logger"},
@@ -168,6 +169,7 @@ var timeImporters = []exception{
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 	{"prover/poseidon2", "time", "uses the caller's clock to choose between two kernels that compute the same bytes"},
 	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
+	{"prover/testenv/paired", "time", "records durations that a test has measured; testOnly keeps it out of the product"},
 	{"prover/span/threadclock", "time", "is the clock that commands and tests pass to the recorder of work and span"},
 }
 
@@ -175,7 +177,7 @@ var timeImporters = []exception{
 // product.
 var testOnly = []string{
 	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
-	"cluster/test/extremes", "cmd/tools/testreport",
+	"cluster/test/extremes", "cmd/tools/measure", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest", "prover/shapetest/plantest",
 	"prover/verifier/verifiertest",

@@ -1,0 +1,4 @@
+package main
+
+// testMeasurements lists the Go tests named TestMeasureXxx.
+var testMeasurements = []measurement{}
