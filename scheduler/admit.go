@@ -112,7 +112,7 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	}
 	expected := s.now.Before(s.joinUntil) && !a.Impatient || s.config.DeviceWait > 0
 	if n := s.Need(a); n.strands() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
-		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: s.config.Lease, Oversized: n.Obstacles&workerFaults == 0}
+		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}
 	if v := s.counts(a.Tenant, a.Class); !v.OK {
 		return v
@@ -128,6 +128,9 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	}
 	return Verdict{OK: true}
 }
+
+// noDeviceRetryMax keeps a long lease from delaying a client whose worker is about to connect.
+const noDeviceRetryMax = 10 * time.Second
 
 // jobsPerFreePlace keeps the end of the queue for tenants with few jobs: a tenant must leave a free place for so many
 // of its own jobs.

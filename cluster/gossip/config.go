@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Config says how to take part. Zero durations mean the defaults.
@@ -98,7 +99,7 @@ func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) *membe
 	m.EnableCompression = false // nothing that expands is made, and there is little to save
 	m.Delegate, m.Events, m.Alive, m.Ping = d, d, d, d
 	m.Logger = newLogger(c.Log)
-	m.TCPTimeout = 3 * time.Second
+	m.TCPTimeout = stretch.Timeout(3 * time.Second)
 	m.ProbeInterval = c.ProbeInterval
 	m.ProbeTimeout = c.ProbeTimeout
 	// Each member passes news on RetransmitMult times (twice that from ten members on), to GossipNodes
@@ -107,7 +108,7 @@ func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) *membe
 	// all of up to seven members, and a miss in a larger cluster is at least 50 times rarer.
 	m.RetransmitMult = 6
 	m.GossipNodes = 6
-	m.SuspicionMult = 4
+	m.SuspicionMult = 4 * stretch.Factor
 	m.SuspicionMaxTimeoutMult = 2
 	m.AwarenessMaxMultiplier = 4 // how much a node with troubles of its own slows its probes
 	m.PushPullInterval = c.PushPullInterval

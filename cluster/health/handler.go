@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Node is what a node knows about itself. Its methods return at once.
@@ -69,7 +70,7 @@ type Sources struct {
 // Handler serves the pages.
 func Handler(s Sources, authorise Authorise) http.Handler {
 	p := pages{Sources: s, authorise: authorise}
-	metrics := promhttp.HandlerFor(redactedGatherer{s.Metrics}, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: statusTimeout})
+	metrics := promhttp.HandlerFor(redactedGatherer{s.Metrics}, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: stretch.Timeout(statusTimeout)})
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status/node", p.page(identity.HTTPStatusNode, p.node))
 	mux.HandleFunc("GET /status/cluster", p.page(identity.HTTPStatusCluster, p.cluster))
@@ -135,7 +136,7 @@ func (p pages) node(w http.ResponseWriter, _ *http.Request, scope identity.Scope
 }
 
 func (p pages) cluster(w http.ResponseWriter, r *http.Request, scope identity.Scope) {
-	ctx, cancel := context.WithTimeout(r.Context(), statusTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), stretch.Timeout(statusTimeout))
 	defer cancel()
 	answer, err := p.Cluster.ClusterStatus(ctx)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Leader acts while its node leads Raft.
@@ -88,7 +89,7 @@ func (l *Leader) lead(parent context.Context, changes *fsm.Subscriber) bool {
 func (l *Leader) catchUp(ctx context.Context) (again, ok bool) {
 	for {
 		done := make(chan error, 1)
-		attempt, cancel := context.WithTimeout(ctx, leaderstate.ProposeTimeout)
+		attempt, cancel := context.WithTimeout(ctx, stretch.Timeout(leaderstate.ProposeTimeout))
 		go func() { done <- l.cfg.Raft.Barrier(attempt) }()
 		select {
 		case err := <-done:

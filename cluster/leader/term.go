@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/usage"
 	"rpp-node/prover/aggregate"
 )
@@ -142,7 +143,7 @@ func (t *term) commit(p leaderstate.Propose) error {
 		return t.ctx.Err()
 	case <-time.After(p.Pause):
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, leaderstate.ProposeTimeout)
+	ctx, cancel := context.WithTimeout(t.ctx, stretch.Timeout(leaderstate.ProposeTimeout))
 	defer cancel()
 	result, err := t.cfg.Raft.Apply(ctx, p.Data)
 	if r, ok := result.(fsm.Result); ok && err == nil {

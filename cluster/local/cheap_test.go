@@ -2,6 +2,7 @@ package local
 
 import (
 	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/node/nodetest"
 	"rpp-node/prover/testenv"
 )
 
@@ -9,4 +10,8 @@ import (
 func init() {
 	identitytest.SealCheaply()
 	testenv.UseRecordedNonces()
+	// Several clusters share this process, and perhaps a busy machine. A gate keeps the timeouts that it configures.
+	if !testenv.InGate() {
+		nodetest.StretchTimeouts(10)
+	}
 }

@@ -65,7 +65,7 @@ func (n *Node) openRaft() (err error) {
 	if founder {
 		first = []raft.Server{{ID: s.ID.String(), Address: s.APIAddress, Voter: true}}
 	}
-	log, election := n.stores.RaftLog, time.Duration(s.Config.Advanced.Election)
+	log, election := n.stores.RaftLog, s.ElectionTimeout()
 	n.raft, err = raft.Open(raft.Config{
 		ID: s.ID.String(), Address: s.APIAddress, Logs: log, Stable: log, Snapshots: log, Bootstrap: first,
 		Machine: observedMachine{commit.Machine{Machine: n.machine, Logger: s.Log, Configured: sync.OnceFunc(n.markLogged)}, n},

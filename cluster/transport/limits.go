@@ -1,6 +1,10 @@
 package transport
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/cluster/internal/stretch"
+)
 
 // The protocols of the port, as ALPN names them.
 const (
@@ -58,7 +62,7 @@ func (l Limits) orDefault() Limits {
 		}
 	}
 	if l.HandshakeTimeout <= 0 {
-		l.HandshakeTimeout = d.HandshakeTimeout
+		l.HandshakeTimeout = stretch.Timeout(d.HandshakeTimeout)
 	}
 	if l.AnonymousLifetime <= 0 {
 		l.AnonymousLifetime = d.AnonymousLifetime

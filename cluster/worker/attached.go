@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/workerstate"
 )
 
@@ -59,7 +60,7 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 // beginFeed returns the part that a request is for, or nil if the caller may not feed it. It waits a
 // moment, because the caller may have heard of the lease before this worker.
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
-	ctx, cancel := context.WithTimeout(ctx, grantWait)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
 	find := func() *part { return w.parts[w.books.Feedable(caller, r.Job, workerstate.Fence(r.Fence))] }
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {

@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 )
@@ -25,7 +26,7 @@ type calls func() (links []Link, unreached []uint32, err error)
 // call begins to link a part with the others of its group. The books are locked.
 func (w *Worker) call(p *part) calls {
 	if p.Helps() {
-		late := time.After(workerstate.ConductorWait)
+		late := time.After(stretch.Timeout(workerstate.ConductorWait))
 		return func() ([]Link, []uint32, error) {
 			select {
 			case l := <-p.conductor:
@@ -101,7 +102,7 @@ func (w *Worker) admit(ctx context.Context, p *part, seats []*internalv1.Seat, p
 
 // dial returns a link to a helper that lasts as long as ctx, or nil. unreached says that the helper's worker has not answered at all.
 func (w *Worker) dial(ctx context.Context, p *part, to *internalv1.Seat) (_ Link, unreached bool) {
-	calling, cancel := context.WithTimeout(ctx, callTimeout)
+	calling, cancel := context.WithTimeout(ctx, stretch.Timeout(callTimeout))
 	defer cancel()
 	l, err := w.cfg.Peers.Conduct(calling, to)
 	if err == nil {
@@ -206,7 +207,7 @@ func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Pi
 	if pulls {
 		find = w.books.Source
 	}
-	ctx, cancel := context.WithTimeout(ctx, grantWait)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
 	var p *part
 	claimed := w.await(ctx, func() bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/handover"
 )
@@ -77,7 +78,7 @@ func (w *Worker) pull(p *part, seat int, cargo internalv1.Cargo, most int64, dst
 
 // pullFrom gets the rest of a cargo from one seat, and advances the offsets of the request.
 func (w *Worker) pullFrom(p *part, from *internalv1.Seat, asked *internalv1.Piece, most uint64, dst io.Writer) error {
-	ctx, cancel := context.WithTimeout(p.ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(p.ctx, stretch.Timeout(callTimeout))
 	l, err := w.cfg.Peers.Conduct(ctx, from)
 	if cancel(); err != nil {
 		if from == p.Crew.Seats[0] && p.ctx.Err() == nil {

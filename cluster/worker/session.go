@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/workerstate"
 )
 
@@ -45,7 +46,7 @@ func (w *Worker) session(ctx context.Context) error {
 	defer stream.Close()
 	stop := context.AfterFunc(ctx, func() { stream.Close() })
 	defer stop()
-	silence := time.AfterFunc(workerstate.WelcomeTimeout, func() { cancel(errSilent) })
+	silence := time.AfterFunc(stretch.Timeout(workerstate.WelcomeTimeout), func() { cancel(errSilent) })
 	defer silence.Stop()
 
 	var s *workerstate.Session

@@ -2,12 +2,11 @@ package main
 
 import (
 	"os"
-	"time"
 
 	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/node/nodetest"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/prover/testenv"
 )
 
@@ -15,8 +14,8 @@ func init() {
 	// These tests create many clusters and proofs. None of them is about the cost of a passphrase or of grinding.
 	identitytest.SealCheaply()
 	testenv.UseRecordedNonces()
-	// With the default timeout, a busy machine causes elections that no script expects.
-	serve.MinElectionTimeout = time.Second
+	// With the usual timeouts, a busy machine causes elections and refusals that no script expects.
+	nodetest.StretchTimeouts(5)
 	// Operators run the tests on their nodes, where a command without --data would act on the real cluster.
 	remote.InstalledDataDir = "/dev/null/rpp"
 	// Scripts start this program with their own environment. A script that tests the remembered identity names a folder.

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/raft"
 )
 
@@ -49,7 +50,7 @@ func (l *Log) propose(ctx context.Context, c fsm.Command) (*fsm.Result, error) {
 	if refused != nil {
 		return nil, refused
 	}
-	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
 	defer cancel()
 	result, err := l.apply(ctx, data)
 	if errors.Is(err, raft.ErrUncertain) { // Raft uses another code if this node's disk has failed.

@@ -6,11 +6,12 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Linearize waits until a read on the leader reflects every answer that the cluster has given before.
 func (l *Log) Linearize(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
 	defer cancel()
 	err := l.Raft.ReadBarrier(ctx)
 	if fault.Is(err, fault.CodeNoQuorum) {
@@ -38,7 +39,7 @@ func (l *Log) CatchUp(ctx context.Context) error {
 	if !ok {
 		return fault.New(fault.CodeNoLeader, "this voter could not get the leader's commit index")
 	}
-	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
 	defer cancel()
 	return l.Raft.CatchUp(ctx, index)
 }

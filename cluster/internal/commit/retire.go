@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Retire removes those of the given pool workers that are neither drained nor quarantined, and returns their names.
@@ -14,7 +15,7 @@ func (l *Log) Retire(ctx context.Context, workers []fsm.NodeID) (names []string,
 	if ids, _ := l.retirable(workers); len(ids) == 0 {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
 	defer cancel()
 	release, err := l.restrictions.acquire(ctx, shared)
 	if err != nil {

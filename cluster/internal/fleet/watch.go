@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 )
 
 const (
@@ -154,9 +155,9 @@ func (w *Watch) presence(id fsm.NodeID) Presence {
 		return Quiet
 	case r.left:
 		return Left
-	case r.starting && r.silence < StartMax:
+	case r.starting && r.silence < stretch.Timeout(StartMax):
 		return Present
-	case r.gossips || r.silence < SilenceMax:
+	case r.gossips || r.silence < stretch.Timeout(SilenceMax):
 		return Quiet
 	}
 	return Silent

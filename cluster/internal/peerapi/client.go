@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Client is the part of an api.Client that nodes use. It has the same retries and errors.
@@ -63,7 +64,7 @@ const greetTimeout = 3 * time.Second
 // fixes a stream's frame size when the stream starts, at 16 KiB if the peer has not yet announced a larger size. A
 // session would then send all its proofs in such small frames.
 func (c *Client) Greet(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, greetTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(greetTimeout))
 	defer cancel()
 	return c.checkHealth(ctx)
 }

@@ -12,6 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // workerScanMax is how many jobs one call examines to find the jobs of a worker.
@@ -29,7 +30,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 			return nil, fault.New(fault.CodeField, "page: %q is not a page token from an earlier response", req.Page)
 		}
 	}
-	lookUntil := js.Self.Now().Add(timelineTimeout)
+	lookUntil := js.Self.Now().Add(stretch.Timeout(timelineTimeout))
 	resp := &rppv1.ListResponse{}
 	var list []*fsm.Job
 	var next uint64

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/timeline"
 )
 
@@ -32,7 +33,7 @@ func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
 		if !ok || voter == js.Self.ID {
 			continue
 		}
-		asking, cancel := context.WithTimeout(ctx, timelineTimeout)
+		asking, cancel := context.WithTimeout(ctx, stretch.Timeout(timelineTimeout))
 		resp, err := c.Peer.Timeline(asking, connect.NewRequest(&internalv1.TimelineRequest{Job: j.ID[:]}))
 		if cancel(); err != nil {
 			continue

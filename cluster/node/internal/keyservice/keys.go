@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
@@ -91,7 +92,7 @@ func (ks *Service) haveKey(ctx context.Context, k fsm.Key) error {
 	if ks.Keys.Holds(k) {
 		return nil
 	}
-	pulling, cancel := context.WithTimeout(ctx, keyPullTimeout)
+	pulling, cancel := context.WithTimeout(ctx, stretch.Timeout(keyPullTimeout))
 	defer cancel()
 	_, err := ks.Keys.Verifying(pulling, k.Fingerprint)
 	if err == nil || ctx.Err() != nil {

@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/transport"
 )
 
@@ -21,7 +22,7 @@ func (mgr *Manager) reassignAddress(ctx context.Context, id fsm.NodeID, role fsm
 	if len(there) == 0 {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	c, err := mgr.Dialer.Dial(ctx, api, transport.ProtocolHTTP2, transport.WantNode(identity.NodeID(id)))
 	if err != nil {

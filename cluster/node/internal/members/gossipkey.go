@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
 )
@@ -218,7 +219,7 @@ func (rot *Rotator) stepOnAll(ctx context.Context, req *internalv1.GossipKeyRequ
 		if !ok {
 			return nodes, fault.New(fault.CodeKeyring, "node %s has no address", m.Name)
 		}
-		call, cancel := context.WithTimeout(ctx, applyTimeout)
+		call, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
 		_, err := c.Peer.GossipKey(call, connect.NewRequest(req))
 		cancel()
 		missedInstall := m.Role == fsm.RoleWorker && req.Step != stepInstall && fault.Is(err, fault.CodeKeyring)

@@ -8,6 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/raft"
 )
 
@@ -34,7 +35,7 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 		return &rppv1.TransferLeadershipResponse{Leader: mgr.Self.Name}, nil
 	}
 	// Raft continues a transfer when the caller leaves, so the audit record must not depend on the caller.
-	transfer, cancel := context.WithTimeout(mgr.Tasks.Context(), applyTimeout)
+	transfer, cancel := context.WithTimeout(mgr.Tasks.Context(), stretch.Timeout(applyTimeout))
 	defer cancel()
 	if err := mgr.Raft.TransferLeadership(transfer, id); err != nil {
 		return nil, err
@@ -45,7 +46,7 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 
 // successor waits until another node is the leader and returns its ID. It returns "" after a timeout.
 func (mgr *Manager) successor(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	for {
 		if id, _ := mgr.Raft.Leader(); id != "" && id != mgr.Self.ID.String() {

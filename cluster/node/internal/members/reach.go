@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/transport"
 )
@@ -34,7 +35,7 @@ func (mgr *Manager) probeWhenDue(id fsm.NodeID) {
 
 // probe reports whether a worker answers at an address, and records the result.
 func (mgr *Manager) probe(ctx context.Context, id fsm.NodeID, address string) bool {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(probeTimeout))
 	defer cancel()
 	c, err := mgr.Dialer.Dial(ctx, address, transport.ProtocolHTTP2, transport.WantNode(identity.NodeID(id)))
 	if err == nil {

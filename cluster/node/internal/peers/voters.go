@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Holders lists the addresses of the nodes to ask for an artifact: the leader, the other voters, and, if
@@ -55,7 +56,7 @@ func (pl *Pool) VoterHints() []string {
 // LeadersIndex asks the leader for its confirmed commit index, without retries. A leader of an older release gives
 // only the unconfirmed index of its status.
 func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
-	ctx, cancel := context.WithTimeout(ctx, 2*statusTimeout) // The leader needs a round trip of its own.
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(2*statusTimeout)) // The leader needs a round trip of its own.
 	defer cancel()
 	address := pl.View.KnownLeader()
 	if address == "" || address == pl.Self.APIAddress {
@@ -74,7 +75,7 @@ func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
 
 // AskLeader asks the leader for its status, without retries. It returns false if it gets no answer from a leader.
 func (pl *Pool) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	address := pl.View.KnownLeader()
 	if address == "" || address == pl.Self.APIAddress {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/scheduler"
 )
 
@@ -11,9 +12,11 @@ import (
 func SchedulerConfig(k config.Config, build string) scheduler.Config {
 	c := scheduler.DefaultConfig()
 	c.Build = build
-	c.Lease = time.Duration(k.Advanced.Lease)
-	c.SilentAfter = min(c.SilentAfter, c.Lease)
-	c.DeliveryGrace = min(c.DeliveryGrace, c.Lease)
+	c.Lease = stretch.Setting(time.Duration(k.Advanced.Lease), c.Lease)
+	c.SilentAfter = min(stretch.Timeout(c.SilentAfter), c.Lease)
+	c.DeliveryGrace = min(stretch.Timeout(c.DeliveryGrace), c.Lease)
+	c.JoinGrace = stretch.Timeout(c.JoinGrace)
+	c.HedgeSlack = stretch.Timeout(c.HedgeSlack)
 	l := k.Limits
 	c.JobsMax = l.QueueJobs
 	c.TenantJobsMax = l.TenantJobs
@@ -26,7 +29,7 @@ func SchedulerConfig(k config.Config, build string) scheduler.Config {
 	c.TimeLimitMax = time.Duration(k.Devices.TimeLimit)
 	c.CircuitTimeLimit = k.Devices.UsualCircuitTime()
 	c.LongCircuits = k.Devices.CircuitTimeLimit == 0
-	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
+	c.TimeLimitMin = min(stretch.Timeout(c.TimeLimitMin), c.TimeLimitMax)
 	return c
 }
 

@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/peers"
@@ -164,7 +165,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	if s, err := rp.Stores.Data.Space(); err == nil {
 		req.DiskFreeBytes = s.FreeBytes
 	}
-	ctx, cancel := context.WithTimeout(ctx, Interval)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(Interval))
 	defer cancel()
 	resp, err := rp.Peers.Leader().Peer.Report(ctx, connect.NewRequest(req))
 	if err != nil {
@@ -262,7 +263,7 @@ func (rp *Reporter) ReportShutdown() {
 	if rp.Tasks.Err() == nil && rp.leaving.Swap(true) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(rp.Tasks.Context(), farewellTimeout)
+	ctx, cancel := context.WithTimeout(rp.Tasks.Context(), stretch.Timeout(farewellTimeout))
 	defer cancel()
 	rp.ReportNow(ctx)
 }

@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/jitter"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // Self is the running node. Its exported fields are set before any goroutine reads them, and never
@@ -95,6 +96,11 @@ func (s *Self) UpdateMembership(change func(*datadir.Membership)) error {
 	defer s.mu.Unlock()
 	change(&s.membership)
 	return s.membership.Write(s.Disk, string(s.Dir))
+}
+
+// ElectionTimeout returns Raft's election timeout on this node.
+func (s *Self) ElectionTimeout() time.Duration {
+	return stretch.Setting(time.Duration(s.Config.Advanced.Election), time.Duration(config.Default().Advanced.Election))
 }
 
 // NewRand returns a new source of jitter for one goroutine.

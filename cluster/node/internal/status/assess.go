@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/reporting"
 )
@@ -30,7 +31,7 @@ func (cl *Cluster) AssessLoop(ctx context.Context) {
 }
 
 func (cl *Cluster) reassess(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	if cl.View.Leading() {
 		if v, err := cl.Leader.View(ctx); err == nil {

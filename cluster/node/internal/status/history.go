@@ -6,6 +6,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/internal/stretch"
 )
 
 // KeepHistory takes samples while this node is the leader, and copies the leader's samples otherwise.
@@ -52,7 +53,7 @@ func (cl *Cluster) copyHistory(ctx context.Context, address string, afterMS int6
 	if address == "" || address == cl.Self.APIAddress {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	query := &rppv1.StatusRequest{History: &rppv1.HistoryQuery{AfterMs: afterMS, Own: true}}
 	if resp, err := cl.Peers.VoterAt(address).Cluster.Status(ctx, connect.NewRequest(query)); err == nil {

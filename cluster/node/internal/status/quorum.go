@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/transport"
 )
 
@@ -33,7 +34,7 @@ func (cl *Cluster) voters() (list []voter) {
 		if err != nil || !s.Voter {
 			continue
 		}
-		v := voter{id: id, address: s.Address, reachable: cl.Self.Now().Sub(s.LastContact) < statusTimeout}
+		v := voter{id: id, address: s.Address, reachable: cl.Self.Now().Sub(s.LastContact) < stretch.Timeout(statusTimeout)}
 		if m, err := cl.View.Member(s.ID); err == nil {
 			v.name, v.address = m.Name, cmp.Or(m.APIAddress, v.address)
 		}
@@ -50,7 +51,7 @@ func (cl *Cluster) voters() (list []voter) {
 
 // probedVoters lists the voters after connecting to each of them, because gossip notices a failure only seconds later.
 func (cl *Cluster) probedVoters(ctx context.Context) []voter {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	list := cl.voters()
 	var probes sync.WaitGroup

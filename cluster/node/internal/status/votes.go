@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/raft"
 )
 
@@ -34,7 +35,7 @@ func (cl *Cluster) explainMissingVotes(resp *rppv1.StatusResponse) {
 		case m.Liveness != string(gossip.Alive): // The finding about its liveness says enough.
 		case !listed:
 			m.NoVote = "it has not reached the leader"
-		case cl.Self.Now().Sub(server.LastContact) > statusTimeout:
+		case cl.Self.Now().Sub(server.LastContact) > stretch.Timeout(statusTimeout):
 			m.NoVote = "it does not answer the leader at " + m.ApiAddress
 		}
 	}

@@ -15,7 +15,7 @@ const workerProbePause = 5 * time.Second
 
 // WatchDisks creates the disk watch for the open stores. Raft asks the watch whether this node can lead.
 func (st *Stores) WatchDisks() {
-	c := diskwatch.ForElection(time.Duration(st.Self.Config.Advanced.Election))
+	c := diskwatch.ForElection(st.Self.ElectionTimeout())
 	if st.Self.Role != identity.Voter {
 		c.Pause, c.Limit = workerProbePause, workerProbePause
 	}

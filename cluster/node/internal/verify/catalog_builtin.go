@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/key"
 	"rpp-node/prover/spec"
@@ -46,7 +47,7 @@ func (b builtIn) Verifier(ctx context.Context, s *spec.Spec) (func([]byte) error
 // do not deliver it in time.
 func (b builtIn) verifyingKey(ctx context.Context) (*key.Verifying, error) {
 	j := b.job
-	pull, cancel := context.WithTimeout(ctx, keyTimeout)
+	pull, cancel := context.WithTimeout(ctx, stretch.Timeout(keyTimeout))
 	defer cancel()
 	vk, err := b.catalog.Keys.Verifying(pull, j.Fingerprint)
 	late := err != nil && pull.Err() != nil && ctx.Err() == nil

@@ -224,10 +224,6 @@ func runNode(e *cli.Env, k config.Config, f *runFlags) error {
 	return errors.Join(signals.await(e, n, f), n.Close())
 }
 
-// MinElectionTimeout raises the configured election timeout of a node. Only tests set it, because their nodes share a
-// busy machine.
-var MinElectionTimeout time.Duration
-
 // openNode starts a node.
 func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
@@ -246,7 +242,6 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 	for i := range cards {
 		about.Devices[i].Name = layout.Name(s.Count + i)
 	}
-	k.Advanced.Election = max(k.Advanced.Election, config.Duration(MinElectionTimeout))
 	n, err := node.Open(context.Background(), node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Listen: hosts.Listen, Dial: transport.TCP,

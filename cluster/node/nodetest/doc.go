@@ -1,0 +1,2 @@
+// Package nodetest helps tests that run nodes in real time. The import policy keeps it out of the product.
+package nodetest
