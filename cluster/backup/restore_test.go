@@ -1,0 +1,117 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+)
+
+// target is a cluster in memory that records what a restore sends.
+type target struct {
+	rppv1connect.UnimplementedClusterServiceHandler
+	files   map[fsm.Digest][]byte
+	uploads int
+	calls   int
+	refusal fault.Code // the answer to every file
+	state   []byte
+}
+
+func (c *target) RoundTrip(r *http.Request) (*http.Response, error) {
+	c.calls++
+	_, handler := rppv1connect.NewClusterServiceHandler(c)
+	w := httptest.NewRecorder()
+	handler.ServeHTTP(w, r)
+	return w.Result(), nil
+}
+
+func (c *target) RestoreProof(_ context.Context, r *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
+	if c.refusal != "" {
+		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(c.refusal)})
+		if err != nil {
+			return nil, err
+		}
+		refusal := connect.NewError(connect.CodeFailedPrecondition, nil)
+		refusal.AddDetail(detail)
+		return nil, refusal
+	}
+	digest := fsm.Digest(r.Msg.Digest)
+	if len(r.Msg.ProofFile) > 0 && r.Msg.CircuitBlob {
+		c.files[digest] = r.Msg.ProofFile
+		c.uploads++
+	}
+	return connect.NewResponse(&rppv1.RestoreProofResponse{Stored: c.files[digest] != nil}), nil
+}
+
+func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
+	for stream.Receive() {
+		c.state = append(c.state, stream.Msg().Data...)
+	}
+	return connect.NewResponse(&rppv1.RestoreResponse{}), stream.Err()
+}
+
+// restore sends the sample to the target, as an operator of the named cluster.
+func (c *target) restore(t *testing.T, s *sample, cluster string) (restored *Restored, err error) {
+	report, err := check(bytes.NewReader(s.file), Options{})
+	must(t, err)
+	synctest.Test(t, func(t *testing.T) {
+		client := api.NewClient(api.ClientConfig{HTTP: &http.Client{Transport: c}, Addresses: []string{"voter.invalid:1"}, Once: true})
+		operator := &caller.Caller{Client: client, Identity: identity.Identity{Cluster: cluster}}
+		restored, err = Client{Operator: operator, Timeout: time.Minute}.Restore(t.Context(), report)
+	})
+	return restored, err
+}
+
+func TestAnotherClusterGetsNothingOfABackup(t *testing.T) {
+	s := newSample(t, false, randomBlobs(10, 20))
+	for _, cluster := range []string{"other", "tes", "test2", ""} {
+		c := &target{files: map[fsm.Digest][]byte{}}
+		if _, err := c.restore(t, s, cluster); !fault.Is(err, fault.CodeBackup) || c.calls > 0 {
+			t.Errorf("cluster %q has got %d calls: %v", cluster, c.calls, err)
+		}
+	}
+}
+
+func TestRestoreSendsTheMissingFilesAndTheState(t *testing.T) {
+	blobs := randomBlobs(10, 20, 30)
+	s := newSample(t, false, blobs)
+	c := &target{files: map[fsm.Digest][]byte{fsm.DigestOf(blobs[1]): blobs[1]}}
+	restored, err := c.restore(t, s, "test")
+	must(t, err)
+	if c.uploads != 2 || !maps.EqualFunc(c.files, s.blobs, bytes.Equal) || !bytes.Equal(c.state, s.file[:s.stateEnd]) {
+		t.Errorf("after %d uploads, the cluster has %d files and a state of %d bytes", c.uploads, len(c.files), len(c.state))
+	}
+	if restored.Proofs != 0 || restored.StateOnly {
+		t.Errorf("a restore of circuits reports %+v", restored)
+	}
+}
+
+// A state without its files would refer to proofs that no voter has.
+func TestStateStaysIfAFileIsRefused(t *testing.T) {
+	c := &target{refusal: fault.CodeDiskFull}
+	if _, err := c.restore(t, newSample(t, false, randomBlobs(10)), "test"); !fault.Is(err, fault.CodeDiskFull) || c.state != nil {
+		t.Errorf("the cluster has got a state of %d bytes: %v", len(c.state), err)
+	}
+}
+
+func TestEarlierReleaseGetsOnlyTheState(t *testing.T) {
+	s := newSample(t, false, randomBlobs(10))
+	c := &target{refusal: fault.CodeVersion}
+	if restored, err := c.restore(t, s, "test"); err != nil || !restored.StateOnly || !bytes.Equal(c.state, s.file[:s.stateEnd]) {
+		t.Errorf("the cluster has got a state of %d bytes: %+v, %v", len(c.state), restored, err)
+	}
+}
