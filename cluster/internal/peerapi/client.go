@@ -33,6 +33,7 @@ type Client struct {
 type Addresses interface {
 	Address() string
 	SetAddresses(addresses []string)
+	UpdateAddresses(addresses []string)
 }
 
 // Cluster is the part of the cluster service that nodes call.

@@ -51,7 +51,17 @@ func (pl *Pool) Close() error {
 }
 
 // Leader returns the client that calls the current leader.
-func (pl *Pool) Leader() *peerapi.Client { return pl.leader }
+// Get the client again for each call, because it then has the addresses that the node knows at that time.
+func (pl *Pool) Leader() *peerapi.Client {
+	addresses := pl.VoterHints()
+	// The client keeps the address that has answered, unless Raft knows better.
+	if _, leader := pl.View.RaftLeader(); leader != "" || pl.leader.Address() == "" {
+		pl.leader.SetAddresses(addresses)
+	} else {
+		pl.leader.UpdateAddresses(addresses)
+	}
+	return pl.leader
+}
 
 // At returns a client for one address. want checks the certificate that is shown there, and name
 // tells that check apart from others for the same address.

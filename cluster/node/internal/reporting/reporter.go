@@ -134,9 +134,9 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	return fault.New(fault.CodeRevoked, "%s was removed from cluster %s; this data directory cannot rejoin, either by a restart or with --join", rp.Self.Name, rp.Self.Cluster)
 }
 
-// Send sends one report and applies the response. It reports whether the leader answered. On the leader it does
+// send sends one report and applies the response. It reports whether the leader answered. On the leader it does
 // nothing and returns true.
-func (rp *Reporter) Send(ctx context.Context) bool {
+func (rp *Reporter) send(ctx context.Context) bool {
 	if rp.View.Leading() {
 		return true
 	}
@@ -249,7 +249,7 @@ func (rp *Reporter) ReportNow(ctx context.Context) bool {
 	}
 	if !rp.began.After(asked) {
 		rp.began = time.Now()
-		rp.ok = rp.Send(ctx)
+		rp.ok = rp.send(ctx)
 	}
 	return rp.ok
 }
