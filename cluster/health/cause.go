@@ -108,8 +108,12 @@ func (c Cause) remedy(subject string) string {
 	return strings.ReplaceAll(remedies[c], "NAME", subject)
 }
 
-// usualRemedy returns the remedy of a finding's cause. Calibration has the cause NotReady, but does not depend on the voters.
+// usualRemedy returns the remedy of a finding's cause. The start and the calibration of devices have the cause NotReady,
+// but do not depend on the voters.
 func (f *Finding) usualRemedy() string {
+	if f.Cause == NotReady && strings.HasSuffix(f.Reason, "starting its devices") {
+		return "wait until the devices of " + f.Subject + " have started; if this persists, read its log and check the load of its machine"
+	}
 	if f.Cause == NotReady && strings.HasSuffix(f.Reason, "calibrating its devices") {
 		return "wait until " + f.Subject + " has measured the speed of its devices, which it does at each start; if this persists, read its log"
 	}

@@ -47,7 +47,7 @@ func (f *flights) join(ctx context.Context, name string, run func(context.Contex
 	defer f.mu.Unlock()
 	l := f.all[name]
 	if l == nil {
-		shared, cancel := context.WithTimeout(context.WithoutCancel(ctx), flightTimeout)
+		shared, cancel := context.WithCancel(context.WithoutCancel(ctx))
 		l = &flight{cancel: cancel, done: make(chan struct{})}
 		if f.all == nil {
 			f.all = map[string]*flight{}
@@ -58,7 +58,7 @@ func (f *flights) join(ctx context.Context, name string, run func(context.Contex
 			l.err = run(shared)
 			f.mu.Lock()
 			defer f.mu.Unlock()
-			l.left = shared.Err() == context.Canceled
+			l.left = shared.Err() != nil
 			delete(f.all, name)
 			close(l.done)
 		}()

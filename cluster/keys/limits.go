@@ -23,6 +23,4 @@ const (
 	// many such keys are remembered.
 	heldFor   = followPause
 	heldCount = 64
-	// flightTimeout bounds the pull or the derivation of one key.
-	flightTimeout = 10 * time.Minute
 )

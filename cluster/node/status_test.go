@@ -135,7 +135,10 @@ func TestWorkerReportsAtOnceThatItIsReady(t *testing.T) {
 }
 
 func TestCalibrationHasItsOwnRemedy(t *testing.T) {
-	for reason, want := range map[string]string{worker.Calibrating: "wait until w has measured", "the leader has not been reached yet": "can reach the voters"} {
+	for reason, want := range map[string]string{
+		worker.Starting: "wait until the devices of w have started", worker.Calibrating: "wait until w has measured",
+		"the leader has not been reached yet": "can reach the voters",
+	} {
 		m := &rppv1.Member{Name: "w", Role: "worker", Liveness: "alive", SeenMs: time.Now().UnixMilli()}
 		health.SetMember(m, []*rppv1.HealthFinding{{Level: "unhealthy", Cause: string(health.NotReady), Reason: reason}})
 		s := &rppv1.StatusResponse{Leader: "v", Members: []*rppv1.Member{m}}

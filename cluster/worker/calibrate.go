@@ -2,20 +2,21 @@ package worker
 
 import (
 	"cmp"
-	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 
-// calibrateTimeout bounds the calibration of one family on one device.
-const calibrateTimeout = 30 * time.Second
+// sampleTimeMax bounds the predicted time of a GPU's larger sample.
+const sampleTimeMax = 10 * time.Second
 
 // calibrate measures each device on the families of which no rate is remembered, all
 // devices at once, as they will work. Of a GPU it measures only the first slot, which has room
@@ -35,7 +36,11 @@ func (w *Worker) calibrate() {
 
 func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
 	for _, family := range w.cfg.Families {
-		if rate := w.measure(d, family); rate > 0 {
+		rate, hangs := w.measure(d, family)
+		if hangs { // The other devices would wait as long again for each further family.
+			return
+		}
+		if rate > 0 {
 			w.update(func() { rates[family] = rate })
 		}
 	}
@@ -49,11 +54,14 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 		if aside() {
 			break
 		}
-		rates := variantRates(&f, func(sample string) float64 { return w.measure(d, sample) })
+		rates := variantRates(&f, func(sample string) float64 {
+			rate, _ := w.measure(d, sample) // A GPU that hangs is set aside.
+			return rate
+		})
 		w.update(func() { maps.Copy(d.Rates, rates) })
 	}
 	if !aside() {
-		if rate := w.measure(d, spec.Registered); rate > 0 {
+		if rate, _ := w.measure(d, spec.Registered); rate > 0 {
 			w.update(func() { d.Rates[spec.Registered] = rate })
 		}
 	}
@@ -71,20 +79,19 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 	})
 }
 
-// measure returns cells a second on a sample, 0 if that fails.
-func (w *Worker) measure(d *workerstate.Device, sample string) float64 {
+// measure returns cells a second on a sample, 0 if that fails. It also reports whether the device hangs.
+func (w *Worker) measure(d *workerstate.Device, sample string) (rate float64, hangs bool) {
 	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
-		return rate
+		return rate, false
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, calibrateTimeout)
-	defer cancel()
-	rate, err := w.cfg.Devices[d.Index].Calibrate(ctx, sample)
+	rate, err := w.cfg.Devices[d.Index].Calibrate(w.ctx, sample)
 	if err != nil {
 		w.cfg.Log.Warn("could not calibrate the device", "target", "plonky3", "device", d.Name, "family", sample, "error", err)
-		return 0
+		var failed *device.Error
+		return 0, errors.As(err, &failed) && failed.Outcome == device.TimeLimit
 	}
 	w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", d.Name, "family", sample, "cells_per_second", rate)
-	return rate
+	return rate, false
 }
 
 // variantRates gives each variant of a family a rate of its own, by time = a + b·cells: a GPU is slow at small
@@ -98,7 +105,7 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 	}
 	slope := 1 / rate
 	for _, v := range slices.Backward(bySize) {
-		if cells := float64(v.Cells()); cells >= 4*least && cells/rate <= calibrateTimeout.Seconds()/3 {
+		if cells := float64(v.Cells()); cells >= 4*least && cells/rate <= sampleTimeMax.Seconds() {
 			if second := measure(f.Name + "/" + v.Name); second > 0 {
 				slope = max(cells/second-least/rate, 0) / (cells - least)
 			}

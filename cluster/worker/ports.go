@@ -100,7 +100,8 @@ type Device interface {
 	Keep(ctx context.Context, t *Task) error
 	// Evicted counts, by family, the keys that had to go for others since it was asked last.
 	Evicted() map[string]int
-	// Calibrate measures cells a second on a sample of a family, or of a family/variant.
+	// Calibrate measures cells a second on a sample of a family, or of a family/variant. It has no deadline: a device
+	// that hangs must give up by itself, with the outcome device.TimeLimit.
 	Calibrate(ctx context.Context, family string) (float64, error)
 	// ResidentBytes is the memory that it takes now.
 	ResidentBytes() int64

@@ -6,8 +6,11 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// Calibrating is why a worker is not ready while it measures its devices. Package health chooses a remedy by this text.
-const Calibrating = "the worker is calibrating its devices"
+// These are the reasons why a worker is not ready after its start. Package health chooses a remedy by their text.
+const (
+	Starting    = "the worker is starting its devices"
+	Calibrating = "the worker is calibrating its devices"
+)
 
 // NotReady says why the worker can get no work, and is empty while it has a session with the leader.
 func (w *Worker) NotReady() string {

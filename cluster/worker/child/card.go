@@ -1,6 +1,7 @@
 package child
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -162,13 +163,14 @@ func (d *Device) test(sample string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(d.ctx, gpuTestTimeout)
+	ctx, cancel := p.within(d.ctx, &d.limits.gpuTest)
 	defer cancel()
 	defer context.AfterFunc(ctx, p.kill)()
 	m, err := p.calibrate(sample)
 	if err != nil {
+		late := expiry(ctx)
 		p.end()
-		return errors.New(p.ended().failure().Reason)
+		return cmp.Or(late, errors.New(p.ended().failure().Reason))
 	}
 	p.close()
 	// A sample that is too large for this slot says nothing against the GPU, which has given the known answers.

@@ -46,10 +46,12 @@ type Options struct {
 	Log  *slog.Logger
 	Now  func() time.Time
 
-	// Tests replace the signal, to have a process that cannot be killed, and the waits for its end.
+	// Tests replace the signal, to have a process that cannot be killed, and the time limits.
 	kill        func(*os.Process)
 	haltTimeout time.Duration
 	killTimeout time.Duration
+
+	startTimeout, calibrateTimeout time.Duration
 }
 
 // DefaultNice is the priority of a device below its worker.
@@ -58,9 +60,10 @@ const DefaultNice = 5
 // Device is a device in a process of its own. Calls may come from any goroutine; tasks run
 // one after another, except for a task that pauses another.
 type Device struct {
-	o    Options
-	info worker.Info
-	turn chan struct{} // holds one token: who has it owns the fields below
+	o      Options
+	limits *allowances
+	info   worker.Info
+	turn   chan struct{} // holds one token: who has it owns the fields below
 
 	current  *process     // nil if the last one has ended
 	starting chan started // nil unless the next one is on its way
@@ -83,15 +86,20 @@ type Device struct {
 // ErrClosed is returned by calls after Close.
 var ErrClosed = errors.New("child: the device is closed")
 
-// Open starts a device's first process and waits until it is ready.
+// Open starts a device's first process and waits until it is ready. It replaces a process that is too slow, until ctx
+// ends. A process that fails by itself is an error.
 func Open(ctx context.Context, o Options) (*Device, error) {
 	o.Log = o.Log.With("target", "plonky3")
 	if o.kill == nil {
 		o.kill = killGroup
 	}
-	d := &Device{o: o, turn: make(chan struct{}, 1)}
+	return openWith(ctx, o, newAllowances(o), (*Device).startPatiently)
+}
+
+func openWith(ctx context.Context, o Options, limits *allowances, start func(*Device, context.Context) (*process, error)) (*Device, error) {
+	d := &Device{o: o, limits: limits, turn: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
-	p, err := d.startProcess(ctx)
+	p, err := start(d, ctx)
 	if err != nil {
 		d.cancel()
 		d.tests.Wait()
@@ -235,41 +243,6 @@ func (d *Device) crashed(p *process, err error) *device.Error {
 	d.failed()
 	d.o.Log.Error("device process failed", "device", d.o.Name, "outcome", f.Outcome.String(), "reason", f.Reason)
 	return f
-}
-
-// Calibrate measures the device on a family's sample, in cells a second.
-func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) {
-	if err := d.acquire(ctx); err != nil {
-		return 0, err
-	}
-	defer d.release()
-	p, err := d.process(ctx)
-	if err != nil {
-		return 0, err
-	}
-	var m device.Message
-	err = d.converse(ctx, p, func() (err error) {
-		m, err = p.calibrate(family)
-		return err
-	})
-	if err != nil {
-		if ctx.Err() != nil {
-			return 0, ctx.Err()
-		}
-		f := d.crashed(p, err)
-		d.judgeGPU(p, family, device.Whole, f.Usage, f)
-		return 0, f
-	}
-	switch m := m.(type) {
-	case *device.Measured:
-		p.reported += m.Usage.CPU
-		return float64(m.Usage.Cells) / m.Usage.Wall.Seconds(), nil
-	case *device.Failed:
-		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
-		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
-		return 0, m.Err()
-	}
-	return 0, d.confused(p, m)
 }
 
 // Next implements worker.Device.

@@ -8,11 +8,26 @@ const (
 	// MaxLineBytes bounds a line of standard error that is logged.
 	MaxLineBytes = 1 << 10
 
+	// These four limits are the first values of allowances.
 	// startTimeout is how long a process may take to be ready.
 	startTimeout    = 10 * time.Second
 	gpuStartTimeout = 5 * time.Minute
 	// gpuTestTimeout is how long the test of a GPU that is set aside may take, after its process is ready.
 	gpuTestTimeout = 2 * time.Minute
+	// calibrateTimeout is how long the calibration of one family may take.
+	calibrateTimeout = 30 * time.Second
+
+	// doublingsMax is how often an allowance doubles.
+	doublingsMax = 6
+	// looksPerLimit is how often the CPU time of a process is read within an allowance.
+	looksPerLimit = 20
+	// A process is idle while it uses less than this fraction of a core. A GPU's driver may poll while it hangs.
+	cpuIdleShare, gpuIdleShare = 0.002, 0.05
+	// calibrationAttempts is how often one family is measured at most. The other devices of the worker wait meanwhile.
+	calibrationAttempts = 3
+	// A sample is measured again if it has taken more than stoppedWallMin, and stoppedFactor times its CPU time.
+	stoppedWallMin, stoppedFactor = 2 * time.Second, 10
+
 	// gpuCrashesMax processes that crash in a row set their GPU aside. One crash may be the fault of a job.
 	gpuCrashesMax = 3
 	// closeTimeout is how long an idle process may take to end by itself.

@@ -32,6 +32,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	crash.Protect()
+	plantAtStart()
 	device.ServeProfiles()
 	debug.SetGCPercent(20) // as the product has it
 	in, out := device.Standard()

@@ -21,7 +21,7 @@ func (d *Device) runAsGuest(ctx context.Context, t *worker.Task, begin func(stag
 		_ = host.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = host.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
-	guest, err := Open(ctx, d.o)
+	guest, err := openWith(ctx, d.o, d.limits, (*Device).startProcess) // A second attempt would prolong the pause.
 	if err != nil {
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
 	}

@@ -1,6 +1,7 @@
 package child
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,18 +109,39 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		p.state = p.cmd.ProcessState
 		close(p.done)
 	}()
-	patience := startTimeout
+	patience := &d.limits.start
 	if o.GPUBytes > 0 {
-		patience = gpuStartTimeout
+		patience = &d.limits.gpuStart
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := p.within(ctx, patience)
 	defer cancel()
 	if err := p.settle(ctx, o); err != nil {
+		err = cmp.Or(context.Cause(ctx), err) // The end of ctx kills the process, which shows only as a closed pipe.
 		p.end()
-		words := p.words.last()
-		return nil, fmt.Errorf("child: %s did not become ready: %w: %s", o.Command[0], err, words)
+		if words := p.words.last(); words != "" {
+			err = fmt.Errorf("%w: %s", err, words)
+		}
+		return nil, fmt.Errorf("child: %s did not become ready: %w", o.Command[0], err)
 	}
 	return p, nil
+}
+
+// startPatiently starts one process after another, until one of them becomes ready or fails by itself.
+func (d *Device) startPatiently(ctx context.Context) (*process, error) {
+	for {
+		p, err := d.startProcess(ctx)
+		if !errors.Is(err, errExpired) {
+			return p, err
+		}
+		d.o.Log.Warn("starting the device again, with a longer time limit", "device", d.o.Name, "error", err)
+		for stuck, changed := d.Stuck(); stuck; stuck, changed = d.Stuck() { // Another process would hang in the same way.
+			select {
+			case <-changed:
+			case <-ctx.Done():
+				return nil, ctx.Err()
+			}
+		}
+	}
 }
 
 // socketPair returns two connected Unix sockets that no other child inherits.
@@ -157,6 +179,9 @@ func (p *process) settle(ctx context.Context, o Options) error {
 	// All threads of the runtime are there by now; later ones inherit.
 	if err := yield(p.cmd.Process.Pid, o); err != nil {
 		return err
+	}
+	if !stop() { // The process is being killed.
+		return ctx.Err()
 	}
 	return device.WriteMagic(p.in)
 }

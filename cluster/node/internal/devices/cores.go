@@ -13,7 +13,7 @@ import (
 // devices or the operating system does not provide the information. The ID comes from the boot ID, because
 // containers have their own names and addresses but share the boot ID of their host.
 func (dh *Host) Machine() *rppv1.Machine {
-	if len(dh.devices) == 0 {
+	if len(dh.started().devices) == 0 {
 		return nil
 	}
 	boot, cores, ok := bootAndCores()

@@ -11,11 +11,11 @@ import (
 
 // Feed serves a connection on which a caller sends attached traces. A node without devices closes it.
 func (dh *Host) Feed(ctx context.Context, c net.Conn, caller identity.Identity) {
-	if c = transport.Tunnel(c); dh.worker == nil {
+	if c = transport.Tunnel(c); dh.started().worker == nil {
 		c.Close()
 		return
 	}
-	dh.worker.Feed(ctx, caller.ID, c)
+	dh.started().worker.Feed(ctx, caller.ID, c)
 }
 
 // offers lets callers reach this node's worker through the voters.

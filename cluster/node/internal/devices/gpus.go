@@ -68,7 +68,7 @@ func (dh *Host) GPUHealth() health.GPU {
 		d := &h.Devices[i]
 		m := dh.gpus.meters[d.Kind]
 		d.Tasks, d.Fallbacks, d.Utilisation = m.tasks, m.fallbacks, m.then(dh.Self.Now(), 0)
-		for _, slot := range dh.devices {
+		for _, slot := range dh.started().devices {
 			if info := slot.Info(); info.Kind == d.Kind {
 				d.Slots = append(d.Slots, info.Name)
 				d.SetAside, _ = worker.SetAside(slot)

@@ -2,14 +2,12 @@ package devices
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
@@ -21,7 +19,6 @@ import (
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/spec"
 )
@@ -48,10 +45,9 @@ type Host struct {
 	// Report sends a report to the leader immediately. The response lists the registered keys.
 	Report func(context.Context) bool
 
-	// Open sets these three fields.
-	worker     *worker.Worker // nil without devices
-	devices    []worker.Device
-	preloaders []*preloader // one for each device
+	parts   atomic.Pointer[started] // nil until every device has started
+	opened  chan struct{}           // closed when the start of the devices has ended
+	openErr error                   // may be read once opened is closed
 
 	exclusive atomic.Int32 // the running tasks that need all slots of a GPU
 	gpus      gpuMeters
@@ -59,50 +55,6 @@ type Host struct {
 	cpu       atomic.Int64           // the CPU time that the devices have reported for their tasks, in nanoseconds
 	turn      atomic.Uint64          // selects the voter that the next session is opened with
 	advised   atomic.Pointer[string] // the leader's address according to a voter; it is tried once
-}
-
-// Open creates the devices and the worker that runs them. Without devices, it creates no worker.
-func (dh *Host) Open() error {
-	for i := range dh.Count {
-		d, err := dh.NewDevice(dh.Tasks.Context(), i)
-		if err != nil {
-			dh.closeDevices()
-			return fmt.Errorf("device %d: %w", i, err)
-		}
-		p := &preloader{dh: dh, device: d, index: len(dh.devices)}
-		dh.devices = append(dh.devices, observed{d, dh, p})
-		dh.preloaders = append(dh.preloaders, p)
-	}
-	if len(dh.devices) == 0 {
-		return nil
-	}
-	random, set := dh.Self.NewRand(), aggregate.SetOf(dh.Self.ChainID).ID()
-	w, err := worker.New(worker.Config{
-		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, AggregateSet: set[:],
-		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
-		Relays: dh.offers(), Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
-		CircuitTimeLimit: time.Duration(dh.Self.Config.Devices.CircuitTimeLimit),
-		Families:         quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
-	})
-	if err != nil {
-		dh.closeDevices()
-		return err
-	}
-	dh.worker = w
-	return nil
-}
-
-// Run proves jobs and preloads keys until ctx ends. It returns at once on a node without devices.
-func (dh *Host) Run(ctx context.Context) {
-	if dh.worker == nil {
-		return
-	}
-	for _, p := range dh.preloaders {
-		dh.Tasks.Go(p.run)
-	}
-	if err := dh.worker.Run(ctx); err != nil && ctx.Err() == nil {
-		dh.Tasks.Fail(err)
-	}
 }
 
 // Findings reports stuck devices, and GPUs that are configured but missing or set aside. GPUs that are switched off
@@ -122,10 +74,10 @@ func (dh *Host) Findings() []health.Finding {
 }
 
 func (dh *Host) stuckDevices() []string {
-	if dh.worker == nil {
+	if dh.started().worker == nil {
 		return nil
 	}
-	return dh.worker.StuckDevices()
+	return dh.started().worker.StuckDevices()
 }
 
 // calibrationCells limits the size of the proofs that calibrate a device before it accepts work. Such proofs take
@@ -142,13 +94,6 @@ func quickFamilies() []string {
 		}
 	}
 	return append(list, spec.Registered)
-}
-
-func (dh *Host) closeDevices() {
-	for _, d := range dh.devices {
-		d.Close()
-	}
-	dh.devices, dh.preloaders = nil, nil
 }
 
 // provingKeys finds proving keys for the worker.
@@ -168,24 +113,25 @@ func (p provingKeys) Proving(ctx context.Context, fingerprint [32]byte) ([]byte,
 // Drain stops the node's devices from accepting work, and returns waiting jobs to the leader. It returns when the
 // running jobs have been reported to the leader, or when ctx is done.
 func (dh *Host) Drain(ctx context.Context) error {
-	if dh.worker == nil {
+	if dh.started().worker == nil {
 		return nil
 	}
-	return dh.worker.Drain(ctx)
+	return dh.started().worker.Drain(ctx)
 }
 
 // Reclaim announces that the machine will be shut down at the given time. The devices drain, and jobs that cannot
 // finish by then are returned to the leader immediately.
 func (dh *Host) Reclaim(at time.Time) {
-	if dh.worker != nil {
-		dh.worker.Reclaim(at)
+	if dh.started().worker != nil {
+		dh.started().worker.Reclaim(at)
 	}
 }
 
 // Infos describes the devices.
 func (dh *Host) Infos() []worker.Info {
-	list := make([]worker.Info, len(dh.devices))
-	for i, d := range dh.devices {
+	devices := dh.started().devices
+	list := make([]worker.Info, len(devices))
+	for i, d := range devices {
 		list[i] = d.Info()
 	}
 	return list
@@ -193,10 +139,13 @@ func (dh *Host) Infos() []worker.Info {
 
 // NotReady returns why the devices cannot take work yet, or "".
 func (dh *Host) NotReady() string {
-	if dh.worker == nil {
-		return ""
+	if w := dh.started().worker; w != nil {
+		return w.NotReady()
 	}
-	return dh.worker.NotReady()
+	if dh.Count > 0 {
+		return worker.Starting
+	}
+	return ""
 }
 
 // leasedInputs downloads from the leader the witnesses that are too large to come with a grant, and the proofs of

@@ -9,7 +9,7 @@ import (
 
 // ProfileSource returns the source of profiles for the device whose name ends with a slash and the given index.
 func (dh *Host) ProfileSource(index string) (profiling.Source, error) {
-	for _, d := range dh.devices {
+	for _, d := range dh.started().devices {
 		if source, ok := d.(observed).Device.(profiling.Source); ok && strings.HasSuffix(d.Info().Name, "/"+index) {
 			return source, nil
 		}

@@ -34,14 +34,14 @@ type deviceKeys struct {
 func (dh *Host) DevicesReport() *internalv1.DevicesReport {
 	requests, _ := dh.View.Preloads()
 	r := &internalv1.DevicesReport{PreloadedMs: requests.Latest()}
-	if len(dh.preloaders) == 0 {
+	if len(dh.started().preloaders) == 0 {
 		return r
 	}
 	r.Prover = dh.gpuReport()
 	r.Prover.LoadPerCore, r.Prover.ProofCores = rusage.LoadPerCore(), dh.recent.cores()
 	r.Prover.ArtifactBytes = uint64(dh.Stores.Artifacts.Usage().HeldBytes)
-	devices := make([]deviceKeys, len(dh.preloaders))
-	for i, p := range dh.preloaders {
+	devices := make([]deviceKeys, len(dh.started().preloaders))
+	for i, p := range dh.started().preloaders {
 		d := &devices[i]
 		d.preloadProgress = p.snapshot() // It is read first, so a finished request never lacks the keys that it has loaded.
 		d.use, d.observed = worker.KeysOf(p.device)
@@ -109,11 +109,11 @@ func (dh *Host) gpuReport() *rppv1.ProverReport {
 // Facts describes the devices and their current work for the node's status page.
 func (dh *Host) Facts() []health.Device {
 	list := []health.Device{}
-	if dh.worker == nil {
+	if dh.started().worker == nil {
 		return list
 	}
-	for i, a := range dh.worker.Activities() {
-		info := dh.devices[i].Info()
+	for i, a := range dh.started().worker.Activities() {
+		info := dh.started().devices[i].Info()
 		d := health.Device{
 			Name: info.Name, Kind: info.Kind, Threads: info.Threads, Memory: uint64(info.MemoryBytes),
 			Queued: a.Waiting, Running: hex.EncodeToString(a.Job), Stage: a.Stage,

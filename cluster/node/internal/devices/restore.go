@@ -106,7 +106,7 @@ func (p *preloader) spareSeat() {
 }
 
 func (p *preloader) idle() bool {
-	a := p.dh.worker.Activities()[p.index]
+	a := p.dh.started().worker.Activities()[p.index]
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return a.Job == nil && a.Waiting == 0 && !p.dh.Self.Now().Before(p.seatUntil)

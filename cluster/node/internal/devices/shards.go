@@ -17,10 +17,10 @@ import (
 
 // Conduct serves a coordinator's stream, on which this node helps with a sharded proof.
 func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.ShardStream) error {
-	if dh.worker == nil {
+	if dh.started().worker == nil {
 		return fault.New(fault.CodeNoLease, "this node has no devices")
 	}
-	return dh.worker.Help(ctx, caller.ID, stream)
+	return dh.started().worker.Help(ctx, caller.ID, stream)
 }
 
 // helpers connects to the workers that a grant names, and checks the identity of each.

@@ -10,7 +10,7 @@ import (
 // CPUTime returns the CPU time that the devices have used. It includes the running tasks if the system can measure them.
 func (dh *Host) CPUTime() time.Duration {
 	var measured time.Duration
-	for _, p := range dh.preloaders {
+	for _, p := range dh.started().preloaders {
 		if d, ok := p.device.(worker.Metered); ok {
 			measured += d.CPUTime()
 		}
@@ -21,7 +21,7 @@ func (dh *Host) CPUTime() time.Duration {
 // KeyLookups returns, by family, how often the devices have found the key of a task in memory, and how often not.
 func (dh *Host) KeyLookups() map[string]worker.Lookups {
 	all := map[string]worker.Lookups{}
-	for _, p := range dh.preloaders {
+	for _, p := range dh.started().preloaders {
 		use, _ := worker.KeysOf(p.device)
 		for family, n := range use.ByFamily {
 			all[family] = worker.Lookups{Hits: all[family].Hits + n.Hits, Misses: all[family].Misses + n.Misses}

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
@@ -58,7 +59,11 @@ func (s *signals) await(e *cli.Env, n runningNode, f *runFlags) error {
 	toldToStop := false
 	select {
 	case <-n.Faulted():
-		return fmt.Errorf("the node cannot continue: %w", n.Fault())
+		err := fmt.Errorf("the node cannot continue: %w", n.Fault())
+		if errors.Is(err, node.ErrStart) {
+			return exit.StartUpError(err)
+		}
+		return err
 	case received := <-s.end:
 		toldToStop = true
 		if received == reclaimSignals[f.Signal] {

@@ -1,0 +1,79 @@
+package child
+
+import (
+	"context"
+	"errors"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/worker/device"
+)
+
+// Calibrate measures the device on a family's sample, in cells a second. A process that hangs is replaced, and the
+// measurement is repeated. If every attempt hangs, the error has the outcome device.TimeLimit.
+func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) {
+	if err := d.acquire(ctx); err != nil {
+		return 0, err
+	}
+	defer d.release()
+	for attempt := 1; ; attempt++ {
+		last := attempt == calibrationAttempts
+		usage, err := d.measure(ctx, family)
+		var failed *device.Error
+		switch {
+		case err == nil && (last || !d.wasStopped(usage)):
+			return float64(usage.Cells) / usage.Wall.Seconds(), nil
+		case err == nil:
+		case !errors.As(err, &failed), failed.Outcome != device.TimeLimit && failed.Outcome != device.Unavailable:
+			return 0, err
+		case !last:
+			d.o.Log.Warn("calibrating the device again", "device", d.o.Name, "family", family, "error", err)
+		default:
+			if failed.Outcome == device.TimeLimit {
+				d.setAside(failed.Reason, family)
+			}
+			return 0, err
+		}
+	}
+}
+
+// wasStopped reports whether a CPU's process has stood still for most of a sample, whose time then says nothing about
+// the speed of the device.
+func (d *Device) wasStopped(u device.Usage) bool {
+	return d.o.GPUBytes == 0 && u.Wall > stoppedWallMin && u.Wall > stoppedFactor*u.CPU
+}
+
+// measure has the current process prove a family's sample once.
+func (d *Device) measure(ctx context.Context, family string) (device.Usage, error) {
+	p, err := d.process(ctx)
+	if err != nil {
+		return device.Usage{}, err
+	}
+	limited, cancel := p.within(ctx, &d.limits.calibration)
+	defer cancel()
+	var m device.Message
+	err = d.converse(limited, p, func() (err error) {
+		m, err = p.calibrate(family)
+		return err
+	})
+	if err != nil {
+		if ctx.Err() != nil {
+			return device.Usage{}, ctx.Err()
+		}
+		if late := expiry(limited); late != nil {
+			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: late.Error()}
+		}
+		f := d.crashed(p, err)
+		d.judgeGPU(p, family, device.Whole, f.Usage, f)
+		return device.Usage{}, f
+	}
+	switch m := m.(type) {
+	case *device.Measured:
+		p.reported += m.Usage.CPU
+		return m.Usage, nil
+	case *device.Failed:
+		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
+		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
+		return device.Usage{}, m.Err()
+	}
+	return device.Usage{}, d.confused(p, m)
+}
