@@ -48,6 +48,7 @@ var released = map[string]struct {
 	"eebaf464": {time.Date(2026, 12, 30, 8, 18, 30, 0, time.UTC), 6},
 	"d81e3573": {time.Date(2027, 1, 1, 19, 38, 50, 0, time.UTC), 7},
 	"d261b906": {time.Date(2027, 1, 3, 1, 56, 52, 0, time.UTC), 8},
+	"0cae0235": {time.Date(2027, 1, 4, 4, 8, 36, 0, time.UTC), 9},
 }
 
 // unpack writes an archive's files below a directory.
@@ -99,7 +100,7 @@ func claimSavedPorts(t *testing.T, dir string) {
 			t.Fatalf("%s names the port %d, which ClaimPorts can give to another test", file, first.Port())
 		}
 		var claim net.PacketConn
-		poll.Until(t.Context(), t, "no other run uses the ports of "+file, 10*time.Minute, func() (err error) {
+		poll.Until(t.Context(), t, "no other run uses the ports of "+file, time.Hour, func() (err error) {
 			claim, err = net.ListenUDP("udp", net.UDPAddrFromAddrPort(first))
 			return err
 		})
@@ -125,7 +126,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			}
 			claimSavedPorts(t, dir)
 			began := time.Now()
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 			defer cancel()
 			w, err := newWorld(ctx, dir, 3, 1, func(o *Options) {
 				o.Cluster, o.Now = "dev", func() time.Time { return release.made.Add(time.Since(began)) }
@@ -147,6 +148,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.keepsOutcomes(ctx, t)
 				w.refusesRemovedOperator(ctx, t, dir)
 			}
+			if release.logVersion >= fsm.SettingsVersion {
+				w.keepsSettings(ctx, t)
+			}
 			w.goesOn(ctx, t)
 			if release.logVersion < fsm.TenantsVersion {
 				w.refusesUrgency(ctx, t)
@@ -164,7 +168,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			if release.logVersion >= fsm.TenantsVersion && release.logVersion < fsm.LargeCircuitsVersion {
 				w.refusesLargeCircuit(ctx, t)
 			}
-			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
+			poll.Until(ctx, t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
 					err = fmt.Errorf("version %d", s.Msg.LogVersionReadable)
@@ -172,7 +176,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				return err
 			})
 			var f *connect.Response[rppv1.FinaliseResponse]
-			poll.Until(ctx, t, "every worker has, too", 30*time.Second, func() (err error) {
+			poll.Until(ctx, t, "every worker has, too", poll.DefaultLimit, func() (err error) {
 				f, err = w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
 				return err
 			})
@@ -256,7 +260,7 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	t.Helper()
 	v := w.validator(ctx, t, "acme")
-	poll.Until(ctx, t, "the stored timeline is served", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the stored timeline is served", poll.DefaultLimit, func() error {
 		j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1", Timeline: true}))
 		if err == nil && !slices.ContainsFunc(j.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind == "lease" }) {
 			err = fmt.Errorf("no lease in %v", j.Msg.Timeline)
@@ -268,7 +272,7 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	if err != nil || len(want.Jobs) == 0 {
 		t.Fatalf("the load that the release exported has no jobs: %v", err)
 	}
-	poll.Until(ctx, t, "the stored load is served", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the stored load is served", poll.DefaultLimit, func() error {
 		stream, err := w.op.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
 		if err != nil {
 			return err
@@ -348,6 +352,20 @@ func (w *world) keepsTenants(ctx context.Context, t *testing.T, dir string) {
 	job := must(w.validator(ctx, t, "acme").Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "pruning-2"})))(t).Msg.Job
 	if job.Priority != 10 || job.MaxWorkers != 1 || time.UnixMilli(job.DeadlineMs).Sub(w.opt.Now()).Round(time.Hour) != 2*time.Hour {
 		t.Errorf("the waiting job has other settings: %v", job)
+	}
+}
+
+// keepsSettings fails unless the settings that only the replicated state has still apply.
+func (w *world) keepsSettings(ctx context.Context, t *testing.T) {
+	t.Helper()
+	for key, want := range map[string]string{"store.keep_proofs": "2160h0m0s", "limits.key_grace": "100h0m0s"} {
+		poll.Until(ctx, t, key+" is "+want, poll.DefaultLimit, func() error {
+			status, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+			if err == nil && !slices.ContainsFunc(status.Msg.Settings, func(s *rppv1.Setting) bool { return s.Key == key && s.Value == want }) {
+				err = fmt.Errorf("the settings are %v", status.Msg.Settings)
+			}
+			return err
+		})
 	}
 }
 

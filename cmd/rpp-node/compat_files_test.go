@@ -71,6 +71,7 @@ func TestCompatFiles(t *testing.T) {
 		"eebaf464": {"mine": "100", "gold": "3"},
 		"d81e3573": {"mine": "100", "gold": "3"},
 		"d261b906": {"mine": "100", "gold": "3"},
+		"0cae0235": {"mine": "100", "gold": "3"},
 	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)
@@ -85,9 +86,29 @@ func TestCompatFiles(t *testing.T) {
 	}
 }
 
-func verifyFile(args ...string) error {
+// A release's backup is whole, and has the digest that the release printed.
+func TestCompatBackups(t *testing.T) {
+	for _, release := range []string{"d261b906", "0cae0235"} {
+		file := filepath.Join(filesOfRelease(t, release), "proofs.backup")
+		var printed struct{ Digest string }
+		b, err := os.ReadFile(file + ".json")
+		if err == nil {
+			err = json.Unmarshal(b, &printed)
+		}
+		if err == nil {
+			err = runQuietly("cluster", "verify-backup", file, "--proofs", "--digest", printed.Digest)
+		}
+		if err != nil || printed.Digest == "" {
+			t.Errorf("%s, with the digest %q: %v", release, printed.Digest, err)
+		}
+	}
+}
+
+func verifyFile(args ...string) error { return runQuietly(append([]string{"verify"}, args...)...) }
+
+func runQuietly(args ...string) error {
 	var said strings.Builder
-	if code := run(append([]string{"verify"}, args...), &cli.Env{Out: &said, Err: &said}); code != exit.OK {
+	if code := run(args, &cli.Env{Out: &said, Err: &said}); code != exit.OK {
 		return fmt.Errorf("exit %d: %s", code, &said)
 	}
 	return nil

@@ -62,19 +62,25 @@ for ending in circuit statement traces; do cp "$samples/08-batch-goldilocks5-sha
 "$RPP" cluster tenants set gold --weight 3 --jobs 40 --devices 2 --stored 20GiB
 "$RPP" cluster tenants set '*' --devices 8
 "$RPP" cluster tenants suspend late --reason unpaid
-sleep 11 # The leader records device time every 10 seconds.
-"$RPP" cluster tenants usage --tenant gold --period total --json > files/usage.json
+# The leader records device time about every 10 seconds.
+until "$RPP" cluster tenants usage --tenant gold --period total --json > files/usage.json && grep -q '"device_ms": [1-9]' files/usage.json; do
+  kill -0 "$dev"
+  sleep 1
+done
 
 # A backup with proofs is restored. The user keeps the backup and its digest.
 "$RPP" cluster backup --proofs -o files/proofs.backup --json > files/proofs.backup.json
 "$RPP" cluster restore files/proofs.backup --yes
 
 # A fourth voter has an operator in its data directory, and both are removed. A copy of that operator is kept.
+# The voter's safer settings apply to the whole cluster, and remain in the replicated state after its removal.
+printf '[store]\nkeep_proofs = "2160h"\n[limits]\nkey_grace = "100h"\n' > ../retired.toml
 "$RPP" join "$(token voter)" --data ../retired --name retired --listen "127.0.0.1:$port"
-"$RPP" start --data ../retired & retired=$!
+"$RPP" start --data ../retired --config ../retired.toml --listen "127.0.0.1:$port" & retired=$!
 until "$RPP" cluster members | grep -q '^retired .*follower'; do kill -0 "$retired"; sleep .2; done
 "$RPP" cluster token list --data ../retired --api "127.0.0.1:$port"
 sleep 5 # The voter reports its operator to the leader.
+until "$RPP" cluster settings | grep -q '^limits.key_grace  *100h'; do kill -0 "$retired"; sleep .2; done
 cp -r ../retired/operator retired-operator
 "$RPP" cluster remove retired
 stop "$retired"

@@ -23,7 +23,7 @@ import (
 )
 
 // logVersions has the version of the log with which each release founds a cluster.
-var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "eebaf464": 6, "d81e3573": 7, "d261b906": 8}
+var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "eebaf464": 6, "d81e3573": 7, "d261b906": 8, "0cae0235": 9}
 
 // circuitsSince is the log version that introduced registered circuits.
 const circuitsSince = 5

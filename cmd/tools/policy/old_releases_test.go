@@ -15,8 +15,11 @@ const releasesPage = "docs/reference/compatibility.md"
 // historyPages may name earlier releases, as may the pages on formats.
 var historyPages = []string{releasesPage, "docs/CHANGELOG.md", "docs/operate/upgrading.md", "docs/reference/older-upgrades.md"}
 
-// oldReleases returns a pattern that matches the commit or the version number of any release.
-func oldReleases(t *testing.T) *regexp.Regexp {
+// plonky3Version matches a release of Plonky3, whose numbers overlap with ours.
+var plonky3Version = regexp.MustCompile(`Plonky3 \d+\.\d+\.\d+`)
+
+// oldReleases returns a function that reports whether a line has the commit or the version number of any release.
+func oldReleases(t *testing.T) func(line string) bool {
 	t.Helper()
 	listed := regexp.MustCompile("(?m)^- `([0-9a-f]{7,})`: version (\\S+)$")
 	var names []string
@@ -27,7 +30,8 @@ func oldReleases(t *testing.T) *regexp.Regexp {
 		t.Fatalf("%s lists no release", releasesPage)
 	}
 	// The delimiters keep a version number from matching inside an IP address.
-	return regexp.MustCompile(`(^|[^.\d])(` + strings.Join(names, "|") + `)`)
+	release := regexp.MustCompile(`(^|[^.\d])(` + strings.Join(names, "|") + `)`)
+	return func(line string) bool { return release.MatchString(plonky3Version.ReplaceAllString(line, "")) }
 }
 
 // The manual describes the present. Only historyPages and the pages on formats name earlier releases.
@@ -42,10 +46,10 @@ func TestOnlyUpgradingNamesOldReleases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	release := oldReleases(t)
+	namesRelease := oldReleases(t)
 	for _, name := range pages {
 		for i, line := range strings.Split(readPage(t, name), "\n") {
-			if release.MatchString(line) {
+			if namesRelease(line) {
 				t.Errorf("%s:%d names an earlier release; move the note to one of %v:\n%s", name, i+1, historyPages, line)
 			}
 		}
@@ -53,7 +57,7 @@ func TestOnlyUpgradingNamesOldReleases(t *testing.T) {
 }
 
 func TestOldReleasesAreRecognised(t *testing.T) {
-	release := oldReleases(t)
+	namesRelease := oldReleases(t)
 	for line, want := range map[string]bool{
 		"After an upgrade from 0.3.0, finalise.": true,
 		"This needs 0.4.0.":                      true,
@@ -61,8 +65,9 @@ func TestOldReleasesAreRecognised(t *testing.T) {
 		"release b6e17a1":                        true,
 		"--listen 10.0.1.0:7400":                 false,
 		"Plonky3 0.7.0":                          false,
+		"Plonky3 0.7.0 needs 0.6.0":              true,
 	} {
-		if release.MatchString(line) != want {
+		if namesRelease(line) != want {
 			t.Errorf("%q: recognised as a release: %t, want %t", line, !want, want)
 		}
 	}
