@@ -12,11 +12,14 @@ import (
 	"time"
 )
 
-// fakeGo is a go command whose proxy names $NEWEST_GO, and which builds fakeScanner.
+// fakeGo is a go command that builds fakeScanner. Its proxy names $NEWEST_GO as the newest patch of the clone's Go, and
+// $LATEST_GO as the newest of all releases. It creates the file "other-command" for any other request.
 const fakeGo = `#!/bin/sh
-case $1 in
-list) [ -n "$NEWEST_GO" ] && echo "$NEWEST_GO" ;;
-build) cp scanner "$3" ;;
+case $* in
+list*go@latest) [ -n "$LATEST_GO" ] && echo "$LATEST_GO" ;;
+list*go@1.26) [ -n "$NEWEST_GO" ] && echo "$NEWEST_GO" ;;
+build*) cp scanner "$3" ;;
+*) touch other-command ;;
 esac
 `
 
@@ -42,9 +45,9 @@ func newVulnClone(t *testing.T, updated string) scratchClone {
 	return c
 }
 
-// vuln runs .ci/vuln. Unless the variables say otherwise, the clone's Go is the newest patch.
+// vuln runs .ci/vuln. Unless the variables say otherwise, the clone's Go is the newest patch, and supported.
 func (c scratchClone) vuln(variables, arguments string) (out string, scanned bool, err error) {
-	out, err = c.run("rm -f scanned; PATH=$PWD/bin:$PATH NEWEST_GO=1.26.10 " + variables + " .ci/vuln " + arguments)
+	out, err = c.run("rm -f scanned; PATH=$PWD/bin:$PATH NEWEST_GO=1.26.10 LATEST_GO=1.27.3 " + variables + " .ci/vuln " + arguments)
 	_, missing := os.Stat(filepath.Join(c.dir, "scanned"))
 	return out, missing == nil, err
 }
@@ -64,7 +67,10 @@ func TestOnlyAStrictScanNeedsACurrentDatabaseAndGo(t *testing.T) {
 		"a quiet month online":    {"", "ONLINE=" + daysAgo(35), "", ""},
 		"a newer Go":              {daysAgo(3), "NEWEST_GO=1.26.11", "db", "1.26.11"},
 		"a proxy that lags":       {daysAgo(3), "NEWEST_GO=1.26.9", "db", ""},
-		"a machine without proxy": {daysAgo(3), "NEWEST_GO=", "db", "proxy"},
+		"a machine without proxy": {daysAgo(3), "NEWEST_GO= LATEST_GO=", "db", "proxy"},
+		"the latest Go":           {daysAgo(3), "LATEST_GO=1.26.10", "db", ""},
+		"an unsupported Go":       {daysAgo(3), "LATEST_GO=1.28.0", "db", "no security fixes"},
+		"unknown support":         {daysAgo(3), "LATEST_GO=", "db", "still supported"},
 	} {
 		c := newVulnClone(t, test.updated)
 		out, scanned, err := c.vuln(test.variables, "--strict "+test.database)
@@ -83,9 +89,12 @@ func TestOnlyAStrictScanNeedsADatabase(t *testing.T) {
 	if out, _, err := c.vuln("", "--strict"); err == nil {
 		t.Errorf("a strict scan passes without a database:\n%s", out)
 	}
-	if out, _, err := c.vuln("", "--release"); err != nil || !strings.Contains(out, "warning") {
-		t.Errorf("%v:\n%s", err, out)
+	for _, mode := range []string{"", "--release"} {
+		if out, scanned, err := c.vuln("", mode); err != nil || scanned || !strings.Contains(out, "vuln skipped=1") {
+			t.Errorf("%q: scanned %t, %v:\n%s", mode, scanned, err, out)
+		}
 	}
+	c.mustRun("test ! -e other-command") // The script looks for no third source.
 }
 
 func TestAFindingFailsEveryScan(t *testing.T) {
