@@ -32,7 +32,7 @@ help: ## list the targets
 # The installation directory. For packaging, DESTDIR is put in front of it.
 PREFIX ?= /usr/local
 
-.PHONY: build static install site demo demo-rust bench compare compare-rust
+.PHONY: build static install site demo demo-rust bench measure compare compare-rust
 build: ## build bin/rpp-node
 	@.ci/build
 
@@ -57,6 +57,9 @@ demo-rust: build ## prove Plonky3's Keccak AIR with Plonky3's prover and with ou
 bench: ## run the Go benchmarks of every package
 	go test -run '^$$' -bench . -benchmem ./...
 
+measure: ## time this tree against the last release and the published figures, in alternating pairs; MEASURE takes names and flags, such as --help
+	go run ./cmd/tools/measure $(MEASURE)
+
 compare: static ## time this build against released Plonky3 in alternating runs (variables: PAIRS, CELLS, UPSTREAM)
 	peer='$(UPSTREAM)'; [ -n "$$peer" ] || peer=$$(scripts/compare_rust.sh build) || exit; \
 	bin/rpp-node bench compare --upstream "$$peer" --pairs $(PAIRS) $(CELLS)
@@ -65,23 +68,21 @@ compare-rust: build ## time the Rust crate against tuned and default builds of P
 	scripts/compare_rust.sh time --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
-compare-shards: ## time state/block-512 on one worker, split and as a bundle; measure heavy proofs on up to 16 workers, and work stealing (needs cargo and 12 GiB; variable: PAIRS)
-	@export PAIRS=$(PAIRS); code=0; \
-		.ci/gate $@ sharing ./cluster/local 'Test(Sharing|Bundle)Speed' split-heavy ./cluster/test/process TestHeavySplitSpeed || code=1; \
-		.ci/gate $@ servers ./cluster/test/servers 'TestServers.*' || code=1; \
-		.ci/stealing $@ || code=1; \
-		exit $$code
+compare-shards: ## time split proofs, bundles and work stealing, and model splits on up to 16 workers (needs root and cargo)
+	go run ./cmd/tools/measure SHARDS $(MEASURE)
 
 ##### Check
 
-# .ci/checks.txt lists the checks, and says when each check runs.
-checks := $(shell .ci/checks all)
-.PHONY: $(checks) check check-changed
+# .ci/checks.txt groups these targets into checks, and says when each target runs.
+.PHONY: $(shell .ci/checks tier core other extra) test-full compat check check-changed
 
 test: ## run the short tests of every package, and list the slowest and the failed tests
 	scripts/test.sh --short
 
-test-full: ## run all Go tests, including clusters of real processes
+test-long: ## run the tests that 'make test' skips or reduces, including clusters of real processes
+	scripts/test.sh --long
+
+test-full: ## run the short and the long tests together
 	scripts/test.sh --unit --integration
 
 check: ## run vet and the short tests; use it before every commit
@@ -89,11 +90,8 @@ check: ## run vet and the short tests; use it before every commit
 	scripts/test.sh --short
 
 SINCE ?= HEAD
-check-changed: ## run the checks outside CI's core whose folders have changed since the commit SINCE (default: HEAD)
+check-changed: ## run the checks outside CI's core whose inputs have changed since the commit SINCE (default: HEAD)
 	@+.ci/run --since '$(SINCE)'
-
-build-rust: ## lint the Rust crate, and compile its tests
-	.ci/rust build
 
 test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3 in 60 cases
 	.ci/rust
@@ -107,7 +105,7 @@ test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tes
 test-rust-arm64: build ## test the Rust crate for arm64 under qemu-user
 	.ci/rust arm64
 
-race: ## run the tests of assembled nodes, of Raft and of the worker under the race detector
+race: ## run the short tests of assembled nodes, of Raft and of the worker under the race detector; ALL=1 adds their long tests
 	.ci/race cluster
 
 race-others: ## run the other concurrent packages under the race detector; ALL=1 adds sequential and slow packages
@@ -129,10 +127,14 @@ release-check: ## check that a release is reproducible, signed and installable, 
 compat-api: ## compare the Go API and the JSON output with those of each release
 	go run ./cmd/tools/compat
 
-compat: build compat-api ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
-	go test -vet=off -run '^TestCompat' ./cmd/rpp-node
-	GATE=1 go test -vet=off -run '^TestDataOfReleasesOpen$$' ./cluster/local
-	.ci/rust compat
+compat: compat-api compat-releases ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
+
+compat-releases: build
+	@. .ci/parts; \
+	part go test -vet=off -run '^TestCompat' ./cmd/rpp-node; \
+	part env GATE=1 go test -vet=off -timeout 4h -run '^TestDataOfReleasesOpen$$' ./cluster/local; \
+	part .ci/rust compat; \
+	end_parts
 
 test-manipulation: ## forge quorums and manipulate proofs of every family, and show why each attempt is rejected
 	@out=$$(GATE=1 SCALE=20 go test -count=1 -v -run '^(TestManipulation|TestForgedClaims)$$' ./prover/circuit/circuittest 2>&1); failed=$$?; \
@@ -163,17 +165,8 @@ $(web)/node_modules: $(web)/package-lock.json
 bin/tools/actionlint: Makefile
 	GOBIN='$(CURDIR)/$(@D)' go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
-# These scripts are older than the rule that shell scripts must pass shellcheck. Add no script to the list.
-unlinted := .ci/differing .ci/fuzz .ci/kernels .ci/kubernetes scripts/build_release.sh
-lint: $(web)/node_modules bin/tools/actionlint ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
-	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh' ':!.ci/checks.txt' ':!.ci/go-version'))
-	bin/tools/actionlint
-	npm run --silent --prefix $(web) lint
-	go vet -C $(web) .
-	go run ./cmd/tools/policy
-	go vet ./...
-	go tool staticcheck ./...
-	go mod tidy -diff
+lint: $(web)/node_modules bin/tools/actionlint ## check go.mod, and run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
+	.ci/lint
 
 licence-check: ## check that every compiled module has an allowed licence
 	go run ./cmd/tools/licences
@@ -196,11 +189,11 @@ nonces: ## run the tests, and record the proof-of-work nonces that they use
 
 ##### Gates
 #
-# A gate is an acceptance test that prints a line of figures and fails if a limit is exceeded.
+# A gate is an acceptance test that prints a line of figures. It asserts bytes, counts, memory or virtual time.
 # Each gate is a target gate-NAME in .ci/checks.txt. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-gates = $(filter-out $(EXCEPT) $(shell .ci/checks tier extra),$(filter gate-%,$(checks)))
+gates = $(filter-out $(EXCEPT),$(filter gate-%,$(shell .ci/checks tier core other)))
 SCALE ?= 1
 export SCALE
 
@@ -269,9 +262,10 @@ gate-circuits: ## check that false statements, manipulated proofs and circuits w
 		machine ./prover/aggregate/internal/machine TestMachineGate \
 		data-flow ./prover/aggregate TestReleasedProgramsHashAllAdvice
 
-gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients; preload and prove every variant
+gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients; preload and prove every variant; restore and recover 400 damaged backups
 	@.ci/gate $@ cluster ./cluster/local TestClusterGate \
-		preload ./cluster/local TestPreloadAndRotate
+		preload ./cluster/local TestPreloadAndRotate \
+		backups ./cluster/node 'Test(RestoreOf|RecoveryFrom)ADamagedBackup'
 
 gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
 	@.ci/gate $@ fleet ./cluster/test/process TestFleetGate
@@ -279,6 +273,11 @@ gate-fleet: ## let 2,000 workers join with one token and disappear; no job may b
 gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller, and search crash reports for secrets (needs 20 GiB)
 	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate \
 		crashes ./cluster/test/process TestCrashGate
+
+gate-heavy: ## check the bytes and the memory of heavy splits on up to 16 workers, and simulate a day of work stealing (needs root, cargo and 12 GiB)
+	@.ci/gate $@ split-heavy ./cluster/test/process TestHeavySplitGate \
+		split-memory ./cluster/test/process TestSplitMemory \
+		stealing-day ./cluster/test/sim TestStealingDay
 
 gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
@@ -300,9 +299,6 @@ gate-runbook: ## follow the production checklist and docs/runbook.md, causing an
 	@[ '$(SCALE)' != 1 ] || GOTOOLCHAIN=go$$(cat .ci/go-version) go mod download
 	@.ci/gate $@ checklist ./cluster/test/process TestChecklistGate runbook ./cluster/test/process TestRunbookGate
 
-gate-throughput: ## measure the cluster's CPU and latency overhead on 200 jobs, relative to two local provers
-	@.ci/gate $@ throughput ./cluster/local TestThroughputGate
-
 gate-capacity: ## compare capacity forecasts and a plan with real clusters of two and three devices (needs root)
 	@.ci/gate $@ capacity ./cluster/test/process TestCapacityGate
 
@@ -322,10 +318,10 @@ gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API ser
 gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)
 	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu TestRacesGate
 
-gate-aggregate: ## aggregate 1 to 64 proofs, refuse a bad child in every place, and time each kind of node
-	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)' \
-		aggregate-speed ./prover/aggregate TestSpeedGate
+gate-aggregate: ## aggregate 1 to 64 proofs, and refuse a bad child in every place
+	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)'
 
-# With SCALE above 1, this gate leaves out the part that needs two idle cores.
-gate-span: ## check the work/span of two large proofs, and that the model predicts the speed-up on two threads
-	@.ci/gate $@ span ./cmd/rpp-node/internal/bench TestSpanGate
+# These names of former gates select measurements.
+.PHONY: gate-throughput gate-span
+gate-throughput gate-span:
+	go run ./cmd/tools/measure $(@:gate-%=%) $(MEASURE)

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Runs every check of .ci/checks.txt at full size, keeps the logs, and reports the results:
-#   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
+#   scripts/nightly.sh run [CHECK | TARGET | NAME=COMMAND ...]
 #   scripts/nightly.sh collect FOLDER...
 #   scripts/nightly.sh resume | list | report
 # '.ci/run --nightly' takes the same arguments, and first installs the programs that the steps need.
 # A run of chosen steps is kept in the folder partial, and does not count as a night.
 # 'resume' continues the latest run after an interruption, with the same sources. A failed step is not repeated.
 # 'collect' makes a night of partial runs from several machines. It fails unless they have every step that
-# 'list' prints, at this commit. Only the checks of the tier "large" may be absent.
+# 'list' prints, at this commit. Only the checks that need a large runner may be absent.
 # Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
 # log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of
 # its checks. 'report' shows the last three nights. It exits with 0 only if all three ran and
@@ -21,7 +21,7 @@ cd "$(dirname "$0")/.."
 nights=${NIGHTLY:-nightly}
 today=$(date -u -d "${NIGHT:-today}" +%F) # NIGHT sets the date, to repeat a missed run
 mapfile -t steps < <(.ci/checks all)
-optional=$(.ci/checks tier large)
+optional=$(.ci/checks large)
 
 fail() {
   echo "nightly: $*" >&2
@@ -38,15 +38,15 @@ sources() {
 }
 
 run() {
-  local night=$nights/partial step plan=()
+  local night=$nights/partial step targets plan=()
   if [ $# = 0 ]; then
     night=$nights/$today
     set -- "${steps[@]}"
   fi
   for step; do
     if [[ $step != *=* ]]; then
-      [[ " ${steps[*]} " == *" $step "* ]] || fail "there is no step '$step'; the steps are: ${steps[*]}"
-      step="$step=SCALE=1 ALL=1 FUZZTIME=30s RAPID_SEED=0 make $step"
+      targets=$(.ci/checks targets "$step" | paste -sd ' ')
+      step="$step=SCALE=1 ALL=1 FUZZTIME=30s RAPID_SEED=0 make --keep-going $targets"
     fi
     plan+=("$step")
   done

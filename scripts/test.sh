@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Runs the Go tests:
-#   scripts/test.sh [--backend plonky3] [--unit] [--integration] [--short] [--logs logs]
+#   scripts/test.sh [--backend plonky3] [--unit] [--integration] [--short | --long] [--logs logs]
 # The unit tests cover the prover, the scheduler and the store. The integration tests start nodes
-# and clusters. Default: both. --short skips the long tests. The output is also saved in LOGS/test.log,
-# which ends with all skipped tests. The exit code is 0 only if no test has failed.
+# and clusters. Default: both. --short skips the long tests, and --long runs only the tests that --short
+# skips or reduces. The output is also saved in LOGS/test.log, or LOGS/test-long.log, which ends with all
+# skipped tests. The exit code is 0 only if no test has failed.
 set -euo pipefail
 
 unit=(./prover/... ./scheduler/... ./store/...)
@@ -12,7 +13,7 @@ integration=(./cluster/... ./cmd/...)
 real_time='^rpp-node/(cluster/(client|local|test/process)|cmd/(rpp-node|rpp-node/internal/pipe|simnet))$'
 # These packages only compute, so they may use the cores that those clusters leave idle.
 computing='^rpp-node/(prover/|scheduler|cluster/test/sim$)'
-packages=() logs=logs short=
+packages=() logs=logs tier=full name=test
 usage() { echo "test: $1" >&2; sed -n '3p' "$0" | cut -c5- >&2; exit 2; }
 while [ $# -gt 0 ]; do
   case $1 in
@@ -21,7 +22,8 @@ while [ $# -gt 0 ]; do
   case $1 in
     --unit) packages+=("${unit[@]}") ;;
     --integration) packages=("${integration[@]}" ${packages[@]+"${packages[@]}"}) ;;
-    --short) short=yes ;;
+    --short) tier=short name=test ;;
+    --long) tier=long name=test-long ;;
     --backend | --logs)
       [ -n "${2:-}" ] || usage "$1 needs a value"
       if [ "$1" = --logs ]; then logs=$2; elif [ "$2" != plonky3 ]; then usage "--backend $2: the only backend is plonky3"; fi
@@ -32,7 +34,7 @@ while [ $# -gt 0 ]; do
 done
 [ ${#packages[@]} -gt 0 ] || packages=("${integration[@]}" "${unit[@]}")
 mkdir -p "$logs"
-log=$(CDPATH='' cd -- "$logs" && pwd)/test.log
+log=$(CDPATH='' cd -- "$logs" && pwd)/$name.log
 
 cd "$(dirname "$0")/.."
 . .ci/env
@@ -43,6 +45,13 @@ export RAPID_SEED=${RAPID_SEED:-1} # the seed of the property tests; 0 draws a r
 code=0
 # Packages without tests are left out, because go test would compile them and their dependencies.
 tested=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+selection=.
+if [ $tier = long ]; then
+  long=$(go list -f '{{.Dir}}' "${packages[@]}" | go run ./cmd/tools/longtests)
+  tested=$(cut -d ' ' -f 2- <<< "$long" | uniq | tr '\n' '\0' | xargs -0 go list)
+  selection="^($(cut -d ' ' -f 1 <<< "$long" | LC_ALL=C sort -u | paste -sd '|' -))\$"
+  ran 'make test-full'
+fi
 # Tests of clusters mostly wait, so more tests run than there are cores.
 cores=$(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN)
 
@@ -52,12 +61,12 @@ run_tests() {
   local list
   [ -n "$2" ] || return 0
   read -ra list <<< "$(tr '\n' ' ' <<< "$2")"
-  GOGC=${GOGC:-400} nice -n "$1" go test -json -vet=off -parallel $((cores + 2)) -timeout 60m "${@:3}" "${list[@]}"
+  GOGC=${GOGC:-400} nice -n "$1" go test -json -vet=off -parallel $((cores + 2)) -timeout 4h -run "$selection" "${@:3}" "${list[@]}"
 }
 
 run_tier() {
   local clusters failed=0
-  if [ -n "$short" ]; then
+  if [ $tier = short ]; then
     run_tests 0 "$tested" -short -p $((cores + 1))
     return
   fi
@@ -78,6 +87,6 @@ failed=$(grep -c $'^FAIL\t' "$log" || true)
 [ "$code" != 0 ] || [ "$passed" != 0 ] || { echo 'test: no test has run' >&2; code=1; }
 skip_summary >> "$log"
 skips_of missing | sed 's/^/skipped: /'
-[ -z "$short" ] || echo "'make test-full' also runs the long tests."
-echo "test packages=$passed failed=$failed log=$logs/test.log skipped=$(skips_of missing | grep -c '') seconds=$SECONDS"
+[ $tier != short ] || echo "'make test-long' runs the remaining tests."
+echo "test packages=$passed failed=$failed log=$logs/$name.log skipped=$(skips_of missing | grep -c '') seconds=$SECONDS"
 exit "$code"

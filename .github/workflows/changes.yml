@@ -6,7 +6,7 @@ on:
 permissions: {contents: read}
 
 jobs:
-  # The core is one job, and each other check whose paths have changed is another job. A tag has no earlier commit to
+  # The core is one job, and the rest of each check whose inputs have changed is another job. A tag has no earlier commit to
   # compare with, so it gets every check.
   plan:
     runs-on: ubuntu-24.04
@@ -15,6 +15,8 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}
+      - uses: actions/setup-go@v6
+        with: {go-version-file: .ci/go-version}
       - id: list
         shell: bash
         env:
@@ -59,4 +61,4 @@ jobs:
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v6
         with: {go-version-file: .ci/go-version}
-      - run: make demo test test-full DEMO_FLAGS=--aggregate
+      - run: make demo test test-long DEMO_FLAGS=--aggregate

@@ -17,6 +17,6 @@ jobs:
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v6
         with: {go-version-file: .ci/go-version}
-      - run: make demo test test-full DEMO_FLAGS=--aggregate
+      - run: make demo test test-long DEMO_FLAGS=--aggregate
       - run: make test-rust conformance
         if: ${{ !cancelled() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}

@@ -7,7 +7,7 @@ permissions: {contents: read}
 concurrency: nightly # Each night adds to the results of the night before.
 
 jobs:
-  # Every step of scripts/nightly.sh gets a job. A check of the tier "large" needs 20 GiB of memory, so it runs only
+  # Every step of scripts/nightly.sh gets a job. The check "large" needs 20 GiB of memory, so it runs only
   # if the repository's variable NIGHTLY_RUNNER names a large runner.
   plan:
     runs-on: ubuntu-24.04
@@ -20,7 +20,7 @@ jobs:
         env:
           LARGE_RUNNER: ${{ vars.NIGHTLY_RUNNER }}
         run: |
-          large=$(.ci/checks tier large | jq -cnR '[inputs]')
+          large=$(.ci/checks large | jq -cnR '[inputs]')
           steps=$(scripts/nightly.sh list | jq -cnR --argjson large "$large" '[inputs] - if env.LARGE_RUNNER == "" then $large else [] end')
           echo "large=$large" >> "$GITHUB_OUTPUT"
           echo "steps=$steps" >> "$GITHUB_OUTPUT"

@@ -55,10 +55,17 @@ func backedUp(t *testing.T) (*life, *savedBackup) {
 	return l, saved
 }
 
-// damages lists a cut and a flipped bit for each of 200 offsets: the boundaries, and others that are evenly spread.
-func (b *savedBackup) damages() (list []damage) {
+// damages lists a cut and a flipped bit for each boundary, and for other offsets that are evenly spread. The gate
+// has 200 offsets at full size, and the ordinary tests have a tenth of its evenly spread offsets.
+func (b *savedBackup) damages(t *testing.T) (list []damage) {
 	offsets := b.boundaries()
 	spread := 200 - len(offsets)
+	if testenv.InGate() {
+		spread = testenv.Scaled(t, spread)
+		fmt.Printf("backups test=%s offsets=%d\n", t.Name(), len(offsets)+spread)
+	} else {
+		spread /= 10
+	}
 	for i := range spread {
 		offsets = append(offsets, (2*i+1)*len(b.file)/(2*spread))
 	}
@@ -128,12 +135,12 @@ func TestBackupOfALostProof(t *testing.T) {
 }
 
 func TestRestoreOfADamagedBackup(t *testing.T) {
-	testenv.FullOnly(t, "restores hundreds of backups")
+	testenv.FullOnly(t, "restores dozens of backups")
 	synctest.Test(t, func(t *testing.T) {
 		l, saved := backedUp(t)
 		n := l.node("voter-1")
 		acme := l.caller(l.data("acme"), true)
-		for _, d := range saved.damages() {
+		for _, d := range saved.damages(t) {
 			for _, p := range saved.proofs {
 				l.eraseFiles("voter-1", saved.digestOf(p))
 			}
@@ -173,12 +180,12 @@ func (l *life) recoverFrom(name string, file []byte, r bootstrap.Recovery) error
 }
 
 func TestRecoveryFromADamagedBackup(t *testing.T) {
-	testenv.FullOnly(t, "recovers hundreds of clusters")
+	testenv.FullOnly(t, "recovers dozens of clusters")
 	synctest.Test(t, func(t *testing.T) {
 		l, saved := backedUp(t)
 		l.kill("voter-1")
 		const name = "voter-2"
-		for _, d := range saved.damages() {
+		for _, d := range saved.damages(t) {
 			bad := d.apply(saved.file)
 			refused := []backup.Options{{}, {Digest: saved.digest}}
 			if d.at < saved.stateEnd {

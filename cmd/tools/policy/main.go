@@ -5,8 +5,8 @@
 // cannot be read.
 //
 // rules.go lists the rules, and tree.go reads the tracked files. Each of the other files
-// checks one kind of rule. 'make lint' runs the command and TestTree runs the same
-// checks, so 'go test ./...' finds the same violations as CI.
+// checks one kind of rule. TestTree runs the same checks as the command, so 'make test' finds the
+// same violations.
 package main
 
 import (

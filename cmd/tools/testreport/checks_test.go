@@ -22,32 +22,37 @@ func readFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// A mistake in the table would silently keep a check from running.
+// A mistake in the table would silently keep a target from running.
 func TestTableOfChecks(t *testing.T) {
 	makefile, prepare := readFile(t, "Makefile"), readFile(t, ".ci/prepare")
-	valid := regexp.MustCompile(`^\S+ +(core +(main|idle|last) +\S+|(other|extra|large) +(main|idle|last) +\S+ +\S.*)$`)
-	var names, paths []string
+	valid := regexp.MustCompile(`^([a-z]+|  ((core|other|extra|needs|inputs) +\S.*|lane +idle|runner +large))$`)
+	var targets, paths []string
 	for line := range strings.SplitSeq(readFile(t, ".ci/checks.txt"), "\n") {
 		if line == "" || line[0] == '#' {
 			continue
 		}
 		if !valid.MatchString(line) {
-			t.Fatalf("invalid row: %s", line)
+			t.Fatalf("invalid line: %s", line)
 		}
-		row := strings.Fields(line)
-		if slices.Contains(names, row[0]) || !strings.Contains(makefile, "\n"+row[0]+":") {
-			t.Errorf("%s is listed twice, or is not a make target", row[0])
-		}
-		for need := range strings.SplitSeq(row[3], ",") {
-			if need != "-" && need != "rust" && !strings.Contains(prepare, "\nneed "+need+" ") {
-				t.Errorf("%s needs %s, which .ci/prepare does not install", row[0], need)
+		words := strings.Fields(line)
+		for _, word := range words[1:] {
+			switch words[0] {
+			case "core", "other", "extra":
+				if slices.Contains(targets, word) || !strings.Contains(makefile, "\n"+word+":") {
+					t.Errorf("%s is listed twice, or is not a make target", word)
+				}
+				targets = append(targets, word)
+			case "needs":
+				if word != "rust" && !strings.Contains(prepare, "\nneed "+word+" ") {
+					t.Errorf("a check needs %s, which .ci/prepare does not install", word)
+				}
+			case "inputs":
+				paths = append(paths, strings.TrimSuffix(word, "..."))
 			}
 		}
-		names = append(names, row[0])
-		paths = append(paths, row[4:]...)
 	}
 	for _, target := range regexp.MustCompile(`(?m)^(gate-\S+):`).FindAllStringSubmatch(makefile, -1) {
-		if !slices.Contains(names, target[1]) {
+		if !slices.Contains(targets, target[1]) {
 			t.Errorf("the table lacks %s", target[1])
 		}
 	}
@@ -63,20 +68,37 @@ func TestTableOfChecks(t *testing.T) {
 	}
 }
 
-func TestChangedPathsSelectChecks(t *testing.T) {
+func TestChangedInputsSelectChecks(t *testing.T) {
 	c := newScratchClone(t, "checks")
-	c.write(".ci/checks.txt", "always core main -\nfirst other main - a\nsecond large idle - b *.s\n")
-	for _, name := range []string{"a/file", "ab/file", "b/file", "go.mod"} {
-		c.write(name, name)
+	for name, text := range map[string]string{
+		".ci/checks.txt":        "first\n  core always\n  other gate-a\n  extra gate-b\nsecond\n  other script\n  inputs ./program *.s\n",
+		"Makefile":              "gate-a:\n\t@.ci/gate $@ a ./tested TestA\ngate-b:\n\t@true\nscript:\n\t.ci/script\n",
+		".ci/script":            "",
+		"go.mod":                "module m\ngo 1.26\n",
+		"tested/a_test.go":      "package tested\nimport _ \"m/rig\"\n",
+		"tested/testdata/x/y":   "",
+		"rig/rig.go":            "package rig\nimport _ \"m/library\"\n",
+		"library/a.go":          "package library\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n",
+		"library/a_test.go":     "package library\n",
+		"library/web/page":      "",
+		"library/unused/a.go":   "package unused\n",
+		"program/main.go":       "package main\n",
+		"program/other_part.go": "package main\n",
+	} {
+		c.write(name, text)
 	}
 	c.commit()
+	const first, second = "gate-a gate-b\n", "script\n"
 	for change, want := range map[string]string{
-		"echo >> ab/file":     "",
-		"touch a/README.md":   "",
-		"echo >> a/file":      "first\n",
-		"touch ab/new.s":      "second\n",
-		"git mv a/file b/new": "first\nsecond\n",
-		"echo >> go.mod":      "first\nsecond\n",
+		"echo >> library/unused/a.go && echo >> library/a_test.go && touch rig/README.md": "",
+
+		"echo >> tested/a_test.go":                      first,
+		"echo >> tested/testdata/x/y":                   first,
+		"echo >> library/a.go && echo >> .ci/script":    first + second,
+		"echo >> library/web/page":                      first,
+		"touch library/unused/new.s":                    second,
+		"git mv program/other_part.go library/unused/x": second,
+		"echo >> go.mod":                                first + second,
 	} {
 		out, err := c.run("git reset -q --hard && git clean -qf && " + change + " && .ci/checks changed HEAD")
 		if err != nil || out != want {
@@ -86,21 +108,37 @@ func TestChangedPathsSelectChecks(t *testing.T) {
 	c.mustRun("! .ci/checks changed no-such-commit")
 }
 
-func TestAFailedCheckOfAnyLaneFailsTheRun(t *testing.T) {
+func TestAFailedTargetFailsTheRunAndHidesNoOther(t *testing.T) {
 	c := newScratchClone(t, "checks", "steps", "skips")
 	c.write("Makefile", "good gate-later:\n\t@echo $@ ran at $(SCALE)\nbad:\n\t@false\nprevented:\n\t@printf 'missing\\troot\\n' >> $(RPP_SKIPS)\n")
-	for _, lane := range []string{"main", "idle", "last"} {
-		c.write(".ci/checks.txt", strings.ReplaceAll("good core main -\nbad core LANE -\nprevented core LANE -\ngate-later core LANE -\n", "LANE", lane))
-		for _, check := range []string{"bad", "prevented"} {
-			out, err := c.run("SCALE=10 .ci/steps --strict good " + check + " gate-later")
-			if err == nil || !strings.HasSuffix(out, "steps FAILED: "+check+"\n") || strings.Contains(out, "gate-later ran") {
-				t.Errorf("%s in the lane %s: %v\n%s", check, lane, err, out)
-			}
+	for _, lane := range []string{"main", "idle"} {
+		c.write(".ci/checks.txt", "first\n  core good\nsecond\n  core bad prevented gate-later\n  lane "+lane+"\n")
+		out, err := c.run("SCALE=10 .ci/steps --strict good bad prevented gate-later")
+		if err == nil || !strings.HasSuffix(out, "steps FAILED: bad prevented\n") || !strings.Contains(out, "gate-later ran") {
+			t.Errorf("failures in the lane %s: %v\n%s", lane, err, out)
 		}
-		out, err := c.run("SCALE=10 .ci/steps good prevented gate-later")
+		out, err = c.run("SCALE=10 .ci/steps good prevented gate-later")
 		if err != nil || !strings.Contains(out, "gate-later ran at 10") || !strings.HasSuffix(out, "skipped=1: root\n") {
 			t.Errorf("the lane %s: %v\n%s", lane, err, out)
 		}
 	}
 	c.mustRun("! .ci/steps good unknown")
+}
+
+func TestAFailedTestOfAGateHidesNoOther(t *testing.T) {
+	c := newScratchClone(t, "gate", "skips")
+	c.write("bin/go", "#!/bin/sh\ncase $* in\nrun*) cat ;;\n*TestBad*) echo 'the cause'; exit 1 ;;\n*) echo 'good figure=1' ;;\nesac\n")
+	out, err := c.run("PATH=$PWD/bin:$PATH .ci/gate gate-sample bad ./p TestBad good ./p TestGood silent ./p TestSilent")
+	if err == nil || !strings.HasPrefix(out, "the cause\ngood figure=1\n") || !strings.HasSuffix(out, "FAILED: TestBad TestSilent\n") {
+		t.Errorf("%v\n%s", err, out)
+	}
+	c.mustRun("PATH=$PWD/bin:$PATH .ci/gate gate-sample good ./p TestGood")
+}
+
+func TestAFailedPartHidesNoOther(t *testing.T) {
+	c := newScratchClone(t, "parts")
+	c.write("script", "set -e\n. .ci/parts\nbad() { false; touch continued; }\npart $1\npart touch later\nend_parts\n")
+	for _, shell := range []string{"sh", "bash"} {
+		c.mustRun("rm -f later && ! " + shell + " script bad && test -e later && test ! -e continued && " + shell + " script true")
+	}
 }

@@ -48,7 +48,7 @@ func (c scratchClone) write(name, text string) {
 func (c scratchClone) run(line string) (string, error) {
 	command := exec.Command("bash", "-c", line)
 	command.Dir = c.dir
-	command.Env = []string{"PATH=" + os.Getenv("PATH"), "CARGO_TARGET_DIR=" + filepath.Join(c.dir, "target")}
+	command.Env = []string{"PATH=" + os.Getenv("PATH"), "CARGO_TARGET_DIR=" + filepath.Join(c.dir, "target"), "HOME=" + os.Getenv("HOME")}
 	out, err := command.CombinedOutput()
 	return string(out), err
 }

@@ -40,11 +40,11 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 	}
 	others := []string{"collect"}
 	for _, step := range strings.Fields(list) {
-		if step != "gate-sim" && step != "gate-attached" {
+		if step != "virtual" && step != "large" {
 			others = append(others, part(step, "ok", string(commit)))
 		}
 	}
-	gates := part("gate-sim", "ok", string(commit))
+	gates := part("virtual", "ok", string(commit))
 	for _, day := range []string{"2030-01-01", "2030-01-02"} {
 		if out, err := nightly(day, slices.Concat(others, []string{gates})...); err != nil {
 			t.Fatal(out, err)
@@ -54,11 +54,11 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 		parts  []string
 		counts bool
 	}{
-		"all steps":                 {[]string{gates, part("gate-attached", "ok", string(commit))}, true},
+		"all steps":                 {[]string{gates, part("large", "ok", string(commit))}, true},
 		"without the optional step": {[]string{gates}, true},
-		"the optional step failed":  {[]string{gates, part("gate-attached", "FAILED", string(commit))}, false},
+		"the optional step failed":  {[]string{gates, part("large", "FAILED", string(commit))}, false},
 		"without a required step":   {nil, false},
-		"a step of another commit":  {[]string{part("gate-sim", "ok", "0123\n")}, false},
+		"a step of another commit":  {[]string{part("virtual", "ok", "0123\n")}, false},
 	} {
 		_, collected := nightly("2030-01-03", slices.Concat(others, c.parts)...)
 		if out, reported := nightly("2030-01-03", "report"); (collected == nil) != c.counts || (reported == nil) != c.counts {
@@ -70,7 +70,7 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 func TestNightlyResumesWithoutRepeatingAStep(t *testing.T) {
 	testenv.NeedLinux(t, "scripts/nightly.sh needs GNU date")
 	c := newScratchClone(t, "checks", "skips", "../scripts/nightly.sh")
-	c.write(".ci/checks.txt", "good core main -\nbad other main - a\nkilled other main - a\nlater other main - a\n")
+	c.write(".ci/checks.txt", "failing\n  core bad good\nkilled\n  other killed\nlater\n  other later\n")
 	c.write("Makefile", "good bad killed later:\n\t@echo $@$(SCALE) >> ran\n\t@test $@ != bad\n\t@test $@ != killed || test -z '$(VICTIM)' || kill $(VICTIM)\n")
 	c.commit()
 	c.mustRun("! sh -c 'VICTIM=$$ exec scripts/nightly.sh run'")
@@ -81,7 +81,7 @@ func TestNightlyResumesWithoutRepeatingAStep(t *testing.T) {
 	if out, err := c.run("git checkout Makefile && scripts/nightly.sh resume"); err == nil || !strings.Contains(out, "later ok") {
 		t.Errorf("the run must end, and keep its failure: %v\n%s", err, out)
 	}
-	if ran, _ := c.run("xargs < ran"); ran != "good1 bad1 killed1 killed1 later1\n" {
+	if ran, _ := c.run("xargs < ran"); ran != "bad1 good1 killed1 killed1 later1\n" {
 		t.Errorf("these steps ran: %s", ran)
 	}
 }
