@@ -3,7 +3,7 @@ package local
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand"
@@ -190,8 +190,8 @@ func TestRolesAndTenants(t *testing.T) {
 				} else {
 					client = w.callAt(t, dir, address).Client
 				}
-				short, cancel := context.WithTimeout(ctx, 3*time.Second)
-				err := c.call(short, client)
+				limited, cancel := context.WithTimeout(ctx, waitLimit)
+				err := c.call(limited, client)
 				cancel()
 				if err != nil {
 					err = api.FromError(err)
@@ -224,70 +224,78 @@ func TestRolesAndTenants(t *testing.T) {
 // and the audit log says so.
 func TestWitnessWithoutLease(t *testing.T) {
 	ctx, w := shared(t)
+	w.inOneTerm(ctx, t, func() error { return w.checkWitnessAccess(ctx, t) })
+}
+
+func (w *world) checkWitnessAccess(ctx context.Context, t *testing.T) error {
 	letGo := w.held(t)
-	v := w.validator(ctx, t, "acme")
-	b := w.witness(t)
-	resp, err := submit(ctx, v, b, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	id := resp.Job.Id
-	digest := resp.Job.Spec.WitnessDigest
+	defer letGo()
+	v, term := w.validator(ctx, t, "acme"), w.status(ctx, t).Term
+	first := must(submit(ctx, v, w.witness(t), ""))(t).Job
 	var holder string
 	var fence *internalv1.Fence
-	poll.Until(ctx, t, "the job runs", 10*time.Second, func() error {
-		for _, d := range w.status(ctx, t).Decisions {
-			if d.Kind == "grant" && bytes.Equal(d.Job, id) {
+	poll.Until(ctx, t, "the job runs", waitLimit, func() error {
+		s := w.status(ctx, t)
+		for _, d := range s.Decisions {
+			if d.Kind == "grant" && bytes.Equal(d.Job, first.Id) {
 				holder, _, _ = strings.Cut(d.Device, "/")
 				fence = &internalv1.Fence{Term: d.FenceTerm, Sequence: d.FenceSequence}
 				return nil
 			}
 		}
-		return fmt.Errorf("it was not granted")
+		if s.Term != term { // A new leader may adopt the job without a grant.
+			return nil
+		}
+		return errors.New("it was not granted")
 	})
+	if fence == nil {
+		return errors.New("the leader knows of no grant")
+	}
 	leader := w.Node(w.leaderName(ctx, t))
 	other := map[string]string{"worker-1": "worker-2", "worker-2": "worker-1"}[holder]
-	second, err := submit(ctx, v, w.witness(t), "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	second := must(submit(ctx, v, w.witness(t), ""))(t).Job
 	before := w.audited(t, leader.Name(), "witness.deny")
 	ask := func(name string, job []byte, f *internalv1.Fence) error {
-		digest := digest
-		if bytes.Equal(job, second.Job.Id) {
-			digest = second.Job.Spec.WitnessDigest
+		digest := first.Spec.WitnessDigest
+		if bytes.Equal(job, second.Id) {
+			digest = second.Spec.WitnessDigest
 		}
 		c := w.callAt(t, filepath.Join(w.opt.Dir, name), leader.APIAddress())
-		_, err := c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest, Job: job, Fence: f}))
-		if err != nil {
-			return api.FromError(err)
-		}
-		return nil
+		return errorOf(c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest, Job: job, Fence: f})))
 	}
-	if err := ask(holder, id, fence); err != nil {
-		t.Errorf("the holder of the lease is refused: %v", err)
+	if err := ask(holder, first.Id, fence); err != nil {
+		return fmt.Errorf("the holder of the lease is refused: %w", err)
 	}
 	wrong := &internalv1.Fence{Term: fence.Term, Sequence: fence.Sequence + 1000}
-	wantCode(t, "another worker with the holder's fence", ask(other, id, fence), fault.CodeNoLease)
-	wantCode(t, "the holder with another fence", ask(holder, id, wrong), fault.CodeNoLease)
-	wantCode(t, "the holder, for the witness of another live job", ask(holder, second.Job.Id, fence), fault.CodeNoLease)
-	wantCode(t, "the holder with an unknown job", ask(holder, bytes.Repeat([]byte{7}, 32), fence), fault.CodeNoLease)
-	wantCode(t, "without a lease", ask(other, nil, nil), fault.CodeNoLease)
+	for what, err := range map[string]error{
+		"another worker with the holder's fence":          ask(other, first.Id, fence),
+		"the holder with another fence":                   ask(holder, first.Id, wrong),
+		"the holder, for the witness of another live job": ask(holder, second.Id, fence),
+		"the holder with an unknown job":                  ask(holder, bytes.Repeat([]byte{7}, 32), fence),
+		"without a lease":                                 ask(other, nil, nil),
+	} {
+		if err == nil {
+			t.Errorf("%s gets the witness", what) // No election excuses this.
+		} else if !fault.Is(err, fault.CodeNoLease) {
+			return fmt.Errorf("%s: %w, want %s", what, err, fault.CodeNoLease)
+		}
+	}
 	if n := w.audited(t, leader.Name(), "witness.deny") - before; n != 5 {
-		t.Errorf("%d refusals in the audit log, want 5", n)
+		return fmt.Errorf("%d refusals in the audit log, want 5", n)
 	}
 	letGo()
-	for _, job := range [][]byte{id, second.Job.Id} {
+	for _, job := range [][]byte{first.Id, second.Id} {
 		if _, _, err := finish(ctx, v, job); err != nil {
 			t.Error(err)
 		}
 	}
-	poll.Until(ctx, t, "the lease is over", 5*time.Second, func() error {
-		if err := ask(holder, id, fence); !fault.Is(err, fault.CodeNoLease) {
+	poll.Until(ctx, t, "the lease is over", waitLimit, func() error {
+		if err := ask(holder, first.Id, fence); !fault.Is(err, fault.CodeNoLease) {
 			return fmt.Errorf("the former holder: %v", err)
 		}
 		return nil
 	})
+	return nil
 }
 
 // Every node shows the whole cluster, whichever is asked, and what it says of itself.
@@ -299,7 +307,7 @@ func TestStatusEverywhere(t *testing.T) {
 	}
 	for _, name := range w.names {
 		n := w.Node(name)
-		poll.Until(ctx, t, name+" shows the cluster", poll.DefaultLimit, func() error {
+		poll.Until(ctx, t, name+" shows the cluster", waitLimit, func() error {
 			s, err := n.ClusterStatus(ctx)
 			if err != nil {
 				return err
@@ -331,12 +339,15 @@ func TestStatusEverywhere(t *testing.T) {
 			"/health/ready":   {},
 			"/metrics":        {"rpp_build_info{"},
 		} {
-			body := get(t, "http://"+n.HTTPAddress()+path)
-			for _, want := range wants {
-				if !strings.Contains(body, want) {
-					t.Errorf("%s%s does not say %s:\n%.600s", name, path, want, body)
+			poll.Until(ctx, t, name+path, waitLimit, func() error { // An election makes a node unready for a moment.
+				body, err := tryGet("http://" + n.HTTPAddress() + path)
+				for _, want := range wants {
+					if err == nil && !strings.Contains(body, want) {
+						err = fmt.Errorf("it does not say %s:\n%.600s", want, body)
+					}
 				}
-			}
+				return err
+			})
 		}
 	}
 }
@@ -375,19 +386,28 @@ func TestMetricsEverywhere(t *testing.T) {
 	}
 }
 
-func get(t *testing.T, url string) string {
+// get returns a page. It asks again after an error, because the cluster's status is unavailable during an election.
+func get(t *testing.T, url string) (body string) {
 	t.Helper()
-	c := http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
+	poll.Until(t.Context(), t, url, waitLimit, func() (err error) {
+		body, err = tryGet(url)
+		return err
+	})
+	return body
+}
+
+func tryGet(url string) (string, error) {
+	c := http.Client{Timeout: waitLimit, Transport: &http.Transport{DisableKeepAlives: true}}
 	resp, err := c.Get(url)
 	if err != nil {
-		t.Fatal(err)
+		return "", err
 	}
 	defer resp.Body.Close()
 	b, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		t.Errorf("%s: %s, %v: %.200s", url, resp.Status, err, b)
+	if err == nil && resp.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %.200s", resp.Status, b)
 	}
-	return string(b)
+	return string(b), err
 }
 
 // audited counts a node's audit records of an action that the node itself has decided.

@@ -151,7 +151,7 @@ func (a *aggregateWorld) get(ctx context.Context, t *testing.T, id []byte) *rppv
 // await waits until an aggregation has ended, and fails the test unless it has ended in the given state.
 func (a *aggregateWorld) await(ctx context.Context, t *testing.T, id []byte, want rppv1.JobState) (m *rppv1.Aggregation) {
 	t.Helper()
-	poll.Until(ctx, t, "the end of the aggregation", 5*time.Minute, func() error {
+	poll.Until(ctx, t, "the end of the aggregation", waitLimit, func() error {
 		if m = a.get(ctx, t, id).Aggregation; m.State == rppv1.JobState_JOB_STATE_RUNNING {
 			return fmt.Errorf("it is running: %v", m)
 		}

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -63,7 +62,7 @@ func (a *aggregateWorld) joinsStartEarly(ctx context.Context, t *testing.T) {
 	}
 
 	var got *rppv1.GetAggregationResponse
-	poll.Until(ctx, t, "two lifts and their join", 5*time.Minute, func() error {
+	poll.Until(ctx, t, "two lifts and their join", waitLimit, func() error {
 		if got = a.get(ctx, t, resp.Aggregation.Id); got.Aggregation.NodesReleased < 3 && got.Aggregation.Code == "" {
 			return fmt.Errorf("the aggregation: %v", got.Aggregation)
 		}
@@ -109,7 +108,7 @@ func (a *aggregateWorld) nodesAreJobs(ctx context.Context, t *testing.T) {
 		len(s.Statement) == 0 || root.ProvenBits < 100 || len(root.Receipts) < 2 || root.Device != tree[7].Device {
 		t.Errorf("the root's job: %v", root)
 	}
-	poll.Until(ctx, t, "the root's timeline", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the root's timeline", waitLimit, func() error {
 		if len(spansOf(ctx, t, a.acme, root.Id, "lease")) == 0 {
 			return errors.New("it has no lease")
 		}
@@ -169,7 +168,7 @@ func (a *aggregateWorld) verifiersDisagree(ctx context.Context, t *testing.T) {
 	if failed.Code != string(fault.CodeVerifiersDisagree) || !bytes.Equal(failed.FailedJob, failed.Root) || failed.Remedy == "" {
 		t.Errorf("the failed aggregation: %v", failed)
 	}
-	poll.Until(ctx, t, "the metric of the alert", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the metric of the alert", waitLimit, func() error {
 		for _, name := range a.names[:3] {
 			if strings.Contains(get(t, "http://"+a.Node(name).HTTPAddress()+"/metrics"), "\nrpp_cluster_verifier_disagreements_total 1\n") {
 				return nil
@@ -290,7 +289,7 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	head := a.history(ctx, t, "chain").Head.Id
 	leafProof := fsm.DigestOf(a.fetch(ctx, t, a.leaves[0]))
 	a.ahead.Store(int64(2 * keepProofs))
-	poll.Until(ctx, t, "all other jobs expire", time.Minute, func() error {
+	poll.Until(ctx, t, "all other jobs expire", waitLimit, func() error {
 		resp, err := a.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
 		if err == nil && (len(resp.Msg.Jobs) != 1 || !bytes.Equal(resp.Msg.Jobs[0].Id, head)) {
 			err = fmt.Errorf("%d jobs are retained", len(resp.Msg.Jobs))
@@ -301,7 +300,7 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	a.ahead.Add(int64(keepProofs)) // so that the next collection is due at once
 	for _, name := range a.names[:3] {
 		voter := a.callAt(t, filepath.Join(a.opt.Dir, name), a.Node(name).APIAddress())
-		poll.Until(ctx, t, name+" deletes the proof of an expired leaf", 5*time.Minute, func() error {
+		poll.Until(ctx, t, name+" deletes the proof of an expired leaf", waitLimit, func() error {
 			if _, err := voter.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: leafProof[:]})); !fault.Is(err, fault.CodeNotFound) {
 				return fmt.Errorf("it still has the proof (%v)", err)
 			}
@@ -318,7 +317,7 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	}
 
 	var next []byte
-	poll.Until(ctx, t, "a worker is connected again", time.Minute, func() error {
+	poll.Until(ctx, t, "a worker is connected again", waitLimit, func() error {
 		resp, err := submit(ctx, a.acme, a.witnesses[3], "")
 		next = resp.GetJob().GetId()
 		return err
@@ -329,7 +328,7 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 			t.Errorf("the append: %v; the history: %v", m, h)
 		}
 	}
-	poll.Until(ctx, t, "the audit records", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the audit records", waitLimit, func() error {
 		for _, action := range []string{"aggregation.accept", "aggregation.cancel", "history.remove"} {
 			if !slices.ContainsFunc(a.names[:3], func(voter string) bool { return a.audited(t, voter, action) > 0 }) {
 				return fmt.Errorf("no voter has recorded %s", action)

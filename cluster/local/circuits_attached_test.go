@@ -199,7 +199,7 @@ func TestAttachedJobAfterTheFounderIsRemoved(t *testing.T) {
 		_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		return err
 	}
-	poll.Until(ctx, t, "a worker accepts the founder", poll.DefaultLimit, func() error { return callWorker("worker-1") })
+	poll.Until(ctx, t, "a worker accepts the founder", waitLimit, func() error { return callWorker("worker-1") })
 
 	w.Stop(founder)
 	w.leaderName(ctx, t)

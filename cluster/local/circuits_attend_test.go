@@ -45,7 +45,7 @@ func (c *circuitWorld) unfedJob(ctx context.Context, t *testing.T) {
 	wantCode(t, "another tenant attends", errorOf(attend(other, job.Id)), fault.CodeNoJob)
 	wantCode(t, "a stored job is attended", errorOf(attend(c.acme, stored.Id)), fault.CodeField)
 	var feed *rppv1.Feed
-	poll.Until(ctx, t, "a lease waits for the traces", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "a lease waits for the traces", waitLimit, func() error {
 		resp, err := attend(c.acme, job.Id)
 		if err != nil {
 			return err

@@ -211,7 +211,7 @@ func (c *circuitWorld) borrowedTraces(ctx context.Context, t *testing.T) {
 		CircuitFingerprint: g.fingerprint(), Statement: g.Statement, WitnessDigest: c.jobs[0].Spec.WitnessDigest,
 	})))(t).Msg
 	id := resp.Job.Id
-	poll.Until(ctx, t, "a worker waits for the traces", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "a worker waits for the traces", waitLimit, func() error {
 		if job := must(spy.Jobs.Attend(ctx, connect.NewRequest(&rppv1.AttendRequest{Id: id})))(t).Msg.Job; job.Feed == nil {
 			return fmt.Errorf("the job is %s", job.State)
 		}

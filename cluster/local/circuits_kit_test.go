@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"connectrpc.com/connect"
 
@@ -248,7 +247,7 @@ func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest 
 // restore replaces the replicated state with a backup.
 func (w *world) restore(ctx context.Context, t *testing.T, backup *rppv1.RestoreRequest) {
 	t.Helper()
-	poll.Until(ctx, t, "the restore", time.Minute, func() error { // an election may come in between
+	poll.Until(ctx, t, "the restore", waitLimit, func() error { // an election may come in between
 		restore := w.op.Cluster.Restore(ctx)
 		if err := restore.Send(backup); err != nil && !errors.Is(err, io.EOF) {
 			return err

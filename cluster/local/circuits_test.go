@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 	"unicode"
 
 	"connectrpc.com/connect"
@@ -219,7 +218,7 @@ func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 	if len(listed) != len(c.all)+2 || listed[0].Spec.Tenant != "acme" || len(listed[0].Spec.LogHeights) == 0 {
 		t.Errorf("the released jobs: %v", listed)
 	}
-	poll.Until(ctx, t, "the job's timeline", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the job's timeline", waitLimit, func() error {
 		if len(spansOf(ctx, t, c.acme, job.Id, "lease")) == 0 {
 			return errors.New("it has no lease")
 		}
@@ -280,7 +279,7 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 		t.Fatal(err)
 	}
 	c.remove(ctx, t, victim)
-	poll.Until(ctx, t, victim+" joins again", time.Minute, func() error { return c.join(ctx, victim) })
+	poll.Until(ctx, t, victim+" joins again", waitLimit, func() error { return c.join(ctx, victim) })
 	if err := errors.Join(c.Restart(ctx, victim), c.AwaitAll(ctx)); err != nil {
 		t.Fatal(err)
 	}
@@ -292,7 +291,7 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 		}
 	}
 	// RestoreProof without a file says whether the leader stores a digest, and fetches nothing.
-	poll.Until(ctx, t, victim+" leads and has every circuit", time.Minute, func() error {
+	poll.Until(ctx, t, victim+" leads and has every circuit", waitLimit, func() error {
 		if !c.Node(victim).Leading() {
 			_, err := c.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: victim}))
 			return errors.Join(errors.New("it does not lead"), err)

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/testenv"
 )
 
 // deviceEnv makes the test binary a device process.
@@ -66,31 +67,43 @@ func startDevice(ctx context.Context, name string, cpus []int, env ...string) (w
 	if err != nil {
 		return nil, err
 	}
+	nice := 0 // At a lower priority, other programs on a busy machine would starve the device.
+	if testenv.InGate() {
+		nice = child.DefaultNice
+	}
 	return child.Open(ctx, child.Options{
-		Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), append(env, deviceEnv+"=1", "GOGC=20", "GOMAXPROCS=1")...), Threads: 1, CPUs: cpus, Nice: child.DefaultNice, Now: time.Now,
+		Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), append(env, deviceEnv+"=1", "GOGC=20", "GOMAXPROCS=1")...), Threads: 1, CPUs: cpus, Nice: nice, Now: time.Now,
 		Log: slog.New(slog.DiscardHandler),
 	})
 }
 
 func testOptions(t *testing.T, voters, workers int) Options {
-	level := slog.LevelError
+	level, log := slog.LevelInfo, new(journal)
 	if os.Getenv("RPP_TEST_LOG") != "" {
-		level = slog.LevelDebug
+		level, log.also = slog.LevelDebug, os.Stderr
 	}
+	log.printOnFailure(t)
 	return Options{
 		Dir: t.TempDir(), Cluster: "test", Voters: voters, Workers: workers, Version: "test", Build: "test",
 		Log: func(name string) *slog.Logger {
-			return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level})).With("node", name)
+			return slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: level})).With("node", name)
 		},
 		Device: func(ctx context.Context, node string, i int) (worker.Device, error) {
-			return testDevice(ctx, fmt.Sprintf("%s/%d", node, i))
+			d, err := testDevice(ctx, fmt.Sprintf("%s/%d", node, i))
+			if testenv.InGate() {
+				return d, err
+			}
+			return alike{d}, err
 		},
 		Reference: func(ctx context.Context) (worker.Device, error) {
 			return testDevice(ctx, "reference", "RPP_KERNELS=portable")
 		},
 		Progress: func(what string) { t.Log(what) },
-		// With the default timeout, the voters of a loaded machine hold one election after another.
-		Adapt: func(_ string, c *config.Config) { c.Advanced.Election = config.Duration(time.Second) },
+		Adapt: func(_ string, c *config.Config) {
+			// With the default timeout, the voters of a loaded machine hold one election after another.
+			c.Advanced.Election = config.Duration(time.Second)
+			ignoreSpeed(c)
+		},
 	}
 }
 

@@ -101,7 +101,7 @@ func insist(ctx context.Context, v *caller.Caller, b []byte) ([]byte, error) {
 func (w *world) status(ctx context.Context, t *testing.T) *rppv1.StatusResponse {
 	t.Helper()
 	var s *rppv1.StatusResponse
-	poll.Until(ctx, t, "the leader's status", 20*time.Second, func() error {
+	poll.Until(ctx, t, "the leader's status", waitLimit, func() error {
 		n := w.Leader()
 		if n == nil {
 			return fmt.Errorf("nobody leads")
@@ -195,14 +195,14 @@ func wiped(ctx context.Context, t *testing.T, w *world) {
 			wantCode(t, name+" joins under the old one's name", w.join(ctx, name), fault.CodeNameTaken, fault.CodeField)
 			w.remove(ctx, t, name)
 		}
-		poll.Until(ctx, t, name+" joins again", time.Minute, func() error { return w.join(ctx, name) })
+		poll.Until(ctx, t, name+" joins again", waitLimit, func() error { return w.join(ctx, name) })
 		if err := w.Restart(ctx, name); err != nil {
 			t.Fatal(err)
 		}
 		if id := w.Node(name).ID(); id == old {
 			t.Errorf("%s is %s again", name, id)
 		}
-		poll.Until(ctx, t, name+" has every key", 30*time.Second, func() error {
+		poll.Until(ctx, t, name+" has every key", waitLimit, func() error {
 			resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 			if err != nil {
 				return err
@@ -210,7 +210,7 @@ func wiped(ctx context.Context, t *testing.T, w *world) {
 			return complete(resp.Msg.Keys, w.names)
 		})
 	}
-	poll.Until(ctx, t, "three voters", 30*time.Second, func() error {
+	poll.Until(ctx, t, "three voters", waitLimit, func() error {
 		voting := 0
 		for _, m := range w.status(ctx, t).Members {
 			if m.RaftState == "leader" || m.RaftState == "follower" {

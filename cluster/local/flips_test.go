@@ -178,7 +178,7 @@ func startDamaged(ctx context.Context, t *testing.T, w *world, name string, proo
 	}
 	n := w.Node(name)
 	// It reads everything that it has.
-	poll.Until(ctx, t, name+" takes part", 30*time.Second, func() error {
+	poll.Until(ctx, t, name+" takes part", waitLimit, func() error {
 		if n.Fault() != nil {
 			return nil
 		}

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"connectrpc.com/connect"
 
@@ -57,7 +56,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal("nobody lied")
 	}
 	liar := *liars.Load()
-	poll.Until(ctx, t, "the liar is quarantined", 2*time.Minute, func() error {
+	poll.Until(ctx, t, "the liar is quarantined", waitLimit, func() error {
 		// A leader that is followed by another takes along what it knows of a job's past:
 		// then the next lie counts.
 		if _, _, err := proofOf(ctx, v, w.witness(t)); err != nil {
@@ -88,7 +87,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal(err)
 	}
 	earlier := w.log.count("target=plonky3 device=" + liar)
-	poll.Until(ctx, t, "the device works again", 2*time.Minute, func() error {
+	poll.Until(ctx, t, "the device works again", waitLimit, func() error {
 		var clients sync.WaitGroup
 		for range 4 { // more than the other one likes to have ahead
 			clients.Go(func() {

@@ -9,6 +9,7 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,6 +29,12 @@ import (
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/testenv"
+)
+
+// These limits only end a test that hangs. They leave room for a machine that is ten times slower than usual.
+const (
+	waitLimit = 10 * time.Minute // for one condition or call
+	testLimit = 45 * time.Minute
 )
 
 // world is a cluster under test, with its clients.
@@ -113,6 +120,24 @@ func (j *journal) String() string {
 // count says how often nodes have logged a text.
 func (j *journal) count(text string) int { return strings.Count(j.String(), text) }
 
+// excerpt returns the end of the log after its first skip bytes: the last lines above the debug level, and then the
+// last lines of every level.
+func (j *journal) excerpt(skip int) string {
+	text := j.String()[skip:]
+	notable := slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return strings.Contains(line, " level=DEBUG ") })
+	return fmt.Sprintf("the nodes' log:\n%s\nits end, with the debug level:\n%s", lastLines(strings.Join(notable, "\n"), 400), lastLines(text, 60))
+}
+
+// printOnFailure makes a test that fails print the lines that the nodes log from now on.
+func (j *journal) printOnFailure(t *testing.T) {
+	skip := len(j.String())
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(j.excerpt(skip))
+		}
+	})
+}
+
 // newWorld starts a cluster whose devices obey rules.
 func newWorld(ctx context.Context, dir string, voters, workers int, change ...func(*Options)) (*world, error) {
 	w := &world{callers: map[string]*caller.Caller{}}
@@ -133,22 +158,26 @@ func newWorld(ctx context.Context, dir string, voters, workers int, change ...fu
 		},
 	}
 	o.Adapt = func(_ string, c *config.Config) {
-		// The machine is shared: an election a second is soon enough.
+		// Outside gates, nodetest.StretchTimeouts lengthens these timeouts.
 		c.Advanced.Election = config.Duration(time.Second)
 		c.Advanced.Lease, c.Advanced.Heartbeat = config.Duration(2*time.Second), config.Duration(200*time.Millisecond)
-		// What is admitted must not depend on how fast the machine is.
-		c.Limits.QueueWait = config.Duration(time.Hour)
+		ignoreSpeed(c)
 	}
 	for _, f := range change {
 		f(&o)
 	}
 	c, err := Start(ctx, o)
 	if err != nil {
-		return nil, fmt.Errorf("%w\n%s", err, lastLines(w.log.String(), 40))
+		return nil, fmt.Errorf("%w\n%s", err, w.log.excerpt(0))
 	}
 	w.Cluster = c
 	w.op, err = c.Operator()
 	return w, err
+}
+
+// ignoreSpeed keeps admission and health from depending on the speed of the machine.
+func ignoreSpeed(c *config.Config) {
+	c.Limits.QueueWait, c.Health.VerifierLatency = config.Duration(time.Hour), config.Duration(waitLimit)
 }
 
 func lastLines(s string, n int) string {
@@ -172,7 +201,7 @@ func (w *world) end() {
 func start(t *testing.T, voters, workers int, change ...func(*Options)) (context.Context, *world) {
 	t.Helper()
 	testenv.FullOnly(t, "starts a cluster")
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	t.Cleanup(cancel)
 	w, err := newWorld(ctx, t.TempDir(), voters, workers, change...)
 	if err != nil {
@@ -180,7 +209,7 @@ func start(t *testing.T, voters, workers int, change ...func(*Options)) (context
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Log(lastLines(w.log.String(), 60))
+			t.Log(w.log.excerpt(0))
 		}
 		w.end()
 	})
@@ -200,7 +229,7 @@ func shared(t *testing.T) (context.Context, *world) {
 	t.Helper()
 	testenv.FullOnly(t, "starts a cluster")
 	common.once.Do(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), testLimit)
 		defer cancel()
 		if common.dir, common.err = os.MkdirTemp("", "rpp-local-"); common.err == nil {
 			common.w, common.err = newWorld(ctx, common.dir, 3, 2)
@@ -209,13 +238,9 @@ func shared(t *testing.T) (context.Context, *world) {
 	if common.err != nil {
 		t.Fatal(common.err)
 	}
-	t.Cleanup(func() {
-		common.w.rules.set(nil)
-		if t.Failed() {
-			t.Log(lastLines(common.w.log.String(), 60))
-		}
-	})
-	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
+	t.Cleanup(func() { common.w.rules.set(nil) })
+	common.w.log.printOnFailure(t)
+	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	t.Cleanup(cancel)
 	if err := common.w.AwaitAll(ctx); err != nil { // the test before may have restarted nodes
 		t.Fatal(err)
@@ -322,7 +347,7 @@ func aloneProof(t *testing.T, witness []byte) []byte {
 func (w *world) leaderName(ctx context.Context, t *testing.T) string {
 	t.Helper()
 	var name string
-	poll.Until(ctx, t, "a leader", 20*time.Second, func() error {
+	poll.Until(ctx, t, "a leader", waitLimit, func() error {
 		n := w.Leader()
 		if n == nil {
 			return fmt.Errorf("nobody leads")
@@ -331,6 +356,35 @@ func (w *world) leaderName(ctx context.Context, t *testing.T) string {
 		return nil
 	})
 	return name
+}
+
+// changeLeader returns when another voter leads. Raft gives up a transfer that takes longer than an election.
+func (w *world) changeLeader(ctx context.Context, t *testing.T) {
+	t.Helper()
+	former := w.leaderName(ctx, t)
+	poll.Until(ctx, t, "another leader", waitLimit, func() error {
+		_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+		if err == nil && w.leaderName(ctx, t) == former {
+			err = fmt.Errorf("%s still leads", former)
+		}
+		return err
+	})
+}
+
+// inOneTerm runs a check that holds only while the leader stays, and repeats it if an election has disturbed it.
+func (w *world) inOneTerm(ctx context.Context, t *testing.T, check func() error) {
+	t.Helper()
+	for {
+		term := w.status(ctx, t).Term
+		err := check()
+		if err == nil {
+			return
+		}
+		if w.status(ctx, t).Term == term || ctx.Err() != nil {
+			t.Fatal(err)
+		}
+		t.Logf("an election has disturbed the check: %v", err)
+	}
 }
 
 // callAt calls one node as whoever the directory belongs to, without patience.

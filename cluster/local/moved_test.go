@@ -29,7 +29,7 @@ import (
 func TestAllVotersMove(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 0))
 	if err != nil {
@@ -45,7 +45,7 @@ func TestAllVotersMove(t *testing.T) {
 		}
 		return slices.Sorted(slices.Values(m.Voters))
 	}
-	poll.Until(ctx, t, "the operator's directory names all voters", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "the operator's directory names all voters", waitLimit, func() error {
 		if got := named(); !slices.Equal(got, slices.Sorted(slices.Values(before))) {
 			return fault.New(fault.CodeNoMember, "it names %q", got)
 		}
@@ -70,7 +70,7 @@ func TestAllVotersMove(t *testing.T) {
 		}
 	}
 	after := slices.Sorted(slices.Values(c.Addresses()))
-	poll.Until(ctx, t, "the leader and the operator's directory know the new addresses", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "the leader and the operator's directory know the new addresses", waitLimit, func() error {
 		n := c.Leader()
 		if n == nil {
 			return fault.New(fault.CodeNoLeader, "nobody leads")

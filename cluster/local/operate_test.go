@@ -74,10 +74,7 @@ func (w *world) underLoad(ctx context.Context, t *testing.T, do func()) {
 // Keys are derived once in a cluster: the second preload has nothing to do, a rotation
 // brings a new epoch to every node, and a restart derives nothing.
 func TestPreloadAndRotate(t *testing.T) {
-	_, w := shared(t)
-	// In the gate, the test proves every variant on a device of low priority.
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
-	defer cancel()
+	ctx, w := shared(t)
 	preload := func() *rppv1.PreloadResponse {
 		t.Helper()
 		resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true}))
@@ -119,7 +116,7 @@ func TestPreloadAndRotate(t *testing.T) {
 	if rotated.Msg.Epoch != 2 {
 		t.Errorf("epoch %d, want 2", rotated.Msg.Epoch)
 	}
-	poll.Until(ctx, t, "the new epoch is everywhere", 20*time.Second, func() error {
+	poll.Until(ctx, t, "the new epoch is everywhere", waitLimit, func() error {
 		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err
@@ -140,7 +137,7 @@ func TestPreloadAndRotate(t *testing.T) {
 	}
 	since := fmt.Sprintf(`"last_key_rotation_ms": %d`, rotated.Msg.RotatedMs)
 	for _, name := range w.names {
-		poll.Until(ctx, t, name+" shows the rotation", 20*time.Second, func() error {
+		poll.Until(ctx, t, name+" shows the rotation", waitLimit, func() error {
 			if body := get(t, "http://"+w.Node(name).HTTPAddress()+"/status/node"); !strings.Contains(body, since) {
 				return fmt.Errorf("no %s", since)
 			}
@@ -154,7 +151,7 @@ func TestPreloadAndRotate(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	poll.Until(ctx, t, "keys after a restart", 20*time.Second, func() error {
+	poll.Until(ctx, t, "keys after a restart", waitLimit, func() error {
 		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err
@@ -213,16 +210,7 @@ func TestRotateGossipKey(t *testing.T) {
 	}
 	poll.Until(ctx, t, "gossip finds the node again", 20*time.Second, everybody)
 	// It goes on under another leader, with the key that some nodes have already.
-	old := w.leaderName(ctx, t)
-	if _, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{})); err != nil {
-		t.Fatal(api.FromError(err))
-	}
-	poll.Until(ctx, t, "another leader", 10*time.Second, func() error {
-		if w.leaderName(ctx, t) == old {
-			return fmt.Errorf("%s still leads", old)
-		}
-		return nil
-	})
+	w.changeLeader(ctx, t)
 	resp, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
 	if err != nil {
 		t.Fatal(api.FromError(err))
@@ -247,13 +235,13 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	auditor := w.person(ctx, t, "auditor")
-	lists := func() error {
-		short, cancel := context.WithTimeout(ctx, 2*time.Second)
+	lists := func(limit time.Duration) error {
+		limited, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		_, err := w.callAt(t, auditor, w.Addresses()...).Jobs.List(short, connect.NewRequest(&rppv1.ListRequest{}))
+		_, err := w.callAt(t, auditor, w.Addresses()...).Jobs.List(limited, connect.NewRequest(&rppv1.ListRequest{}))
 		return err
 	}
-	if err := lists(); err != nil {
+	if err := lists(waitLimit); err != nil {
 		t.Fatal(err)
 	}
 	var backup, digest []byte
@@ -309,16 +297,16 @@ func TestBackupAndRestore(t *testing.T) {
 	if err := get(late.Id); err != nil {
 		t.Fatalf("what was refused has changed the state: %v", err)
 	}
-	poll.Until(ctx, t, "the restore", 20*time.Second, func() error { // an election may come in between
+	poll.Until(ctx, t, "the restore", waitLimit, func() error { // an election may come in between
 		return restore(backup, digest)
 	})
-	poll.Until(ctx, t, "the restored state", 20*time.Second, func() error {
+	poll.Until(ctx, t, "the restored state", waitLimit, func() error {
 		if err := get(late.Id); !fault.Is(err, fault.CodeNoJob) {
 			return fmt.Errorf("what came after the backup: %v", err)
 		}
 		return get(early.Id)
 	})
-	if err := lists(); err == nil {
+	if err := lists(2 * time.Second); err == nil {
 		t.Error("who was removed after the backup is let in again")
 	}
 	short, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -330,7 +318,7 @@ func TestBackupAndRestore(t *testing.T) {
 	if err != nil || !bytes.Equal(p.Msg.ProofFile, file) {
 		t.Errorf("the proof that was in the backup: %v", err)
 	}
-	poll.Until(ctx, t, "jobs are proved again", 30*time.Second, func() error {
+	poll.Until(ctx, t, "jobs are proved again", waitLimit, func() error {
 		_, _, err := proofOf(ctx, v, w.witness(t))
 		return err
 	})
@@ -371,7 +359,7 @@ func TestAuditLogs(t *testing.T) {
 		}
 	}
 	for _, a := range []string{"job.accept", "proof.make", "proof.verify"} { // these may wait a moment
-		poll.Until(ctx, t, a+" is recorded", 10*time.Second, func() error {
+		poll.Until(ctx, t, a+" is recorded", waitLimit, func() error {
 			for _, name := range w.names {
 				if w.audited(t, name, a) > 0 {
 					return nil
@@ -414,7 +402,7 @@ func renewals(t *testing.T) {
 	renewed := func(d time.Duration, names ...string) {
 		t.Helper()
 		for _, name := range names {
-			poll.Until(ctx, t, name+" renews", 20*time.Second, func() error {
+			poll.Until(ctx, t, name+" renews", waitLimit, func() error {
 				if end := until(name); end.Sub(w.opt.Now()) < 20*time.Hour {
 					return fmt.Errorf("after %v its certificate ends at %v", d, end)
 				}

@@ -112,7 +112,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 	if _, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{})); err != nil {
 		t.Fatal(err)
 	}
-	poll.Until(ctx, t, "the new gossip key on the worker", time.Minute, func() error {
+	poll.Until(ctx, t, "the new gossip key on the worker", waitLimit, func() error {
 		if now := keyFile(name); now == before || now != keyFile("voter-1") {
 			return errors.New("it has another key")
 		}
@@ -129,7 +129,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Kill(leaving)
-	poll.Until(ctx, t, "the present voters in the validator's directory", time.Minute, func() error {
+	poll.Until(ctx, t, "the present voters in the validator's directory", waitLimit, func() error {
 		if _, err := validator.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{})); err != nil {
 			return err
 		}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"testing"
-	"time"
 
 	"connectrpc.com/connect"
 
@@ -113,11 +112,16 @@ func (w *world) provesInOneAttempt(ctx context.Context, t *testing.T, j firstJob
 // keyCounts waits for a new report from every worker. It returns the keys that each has loaded, and the sum of their hits.
 func (w *world) keyCounts(ctx context.Context, t *testing.T) (loads map[string]uint64, hits uint64) {
 	t.Helper()
-	asked := w.status(ctx, t).NowMs + time.Second.Milliseconds() // A report that is on its way may be older than the last job.
-	poll.Until(ctx, t, "new reports", time.Minute, func() error {
+	// The first report that arrives may be older than the last job, but a worker begins its next report only afterwards.
+	asked, first := w.status(ctx, t).NowMs, map[string]int64{}
+	poll.Until(ctx, t, "new reports", waitLimit, func() error {
 		loads, hits = map[string]uint64{}, 0
 		for _, m := range w.status(ctx, t).Members {
-			if m.Prover.GetAtMs() > asked {
+			switch at := m.Prover.GetAtMs(); {
+			case at <= asked:
+			case first[m.Name] == 0:
+				first[m.Name] = at
+			case at > first[m.Name]:
 				loads[m.Name] = m.Prover.KeyLoads
 				hits += m.Prover.KeyHits
 			}

@@ -112,9 +112,7 @@ func TestWorkerThatSaysItIsAVoter(t *testing.T) {
 
 	// An honest worker says who leads, and the call goes there.
 	v = w.callAt(t, w.validatorDir("acme"), w.Node("worker-1").APIAddress())
-	short, cancel = context.WithTimeout(ctx, 20*time.Second)
-	defer cancel()
-	if _, err := submit(short, v, b, ""); err != nil {
+	if _, err := submit(ctx, v, b, ""); err != nil {
 		t.Errorf("by way of a worker that was named: %v", err)
 	}
 }

@@ -56,7 +56,7 @@ func (w *world) refusesRemovedOperator(ctx context.Context, t *testing.T, dir st
 	t.Helper()
 	retired := must(w.caller(filepath.Join(dir, "retired-operator")))(t)
 	defer retired.Close()
-	poll.Until(ctx, t, "the voters refuse the removed operator's certificate", time.Minute, func() error {
+	poll.Until(ctx, t, "the voters refuse the removed operator's certificate", waitLimit, func() error {
 		ctx, cancel := context.WithTimeout(ctx, time.Second) // The caller would try the other voters for ever.
 		defer cancel()
 		_, err := retired.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))

@@ -89,9 +89,7 @@ func TestBundleAndTimeline(t *testing.T) {
 	wantCode(t, "after another tenant's", err, fault.CodeNoJob)
 
 	before := len(spansOf(ctx, t, acme, ids[0], "step"))
-	if _, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{})); err != nil {
-		t.Fatal(err)
-	}
+	w.changeLeader(ctx, t)
 	if after := len(spansOf(ctx, t, acme, ids[0], "step")); before == 0 || after != before {
 		t.Errorf("%d steps, and %d under the next leader", before, after)
 	}

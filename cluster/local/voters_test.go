@@ -58,7 +58,7 @@ func callAt(dir string, addresses ...string) (*caller.Caller, error) {
 func TestVotersComeAndGo(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 1))
 	if err != nil {
@@ -89,7 +89,7 @@ func TestVotersComeAndGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer o.Close()
-	poll.Until(ctx, t, "the proof from the voter that was away", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "the proof from the voter that was away", waitLimit, func() error {
 		one, err := callAt(datadir.OperatorDir(filepath.Join(c.opt.Dir, "voter-1")), c.Node(away).APIAddress())
 		if err != nil {
 			return err
@@ -102,11 +102,11 @@ func TestVotersComeAndGo(t *testing.T) {
 		return err
 	})
 
-	poll.Until(ctx, t, "another leader than the founder", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "another leader than the founder", waitLimit, func() error {
 		_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: "voter-2"}))
 		return err
 	})
-	poll.Until(ctx, t, "removing the founder", poll.DefaultLimit, func() error {
+	poll.Until(ctx, t, "removing the founder", waitLimit, func() error {
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-1"}))
 		return err
 	})
@@ -130,7 +130,7 @@ func TestVotersComeAndGo(t *testing.T) {
 func TestStartedAgain(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	defer cancel()
 	o := testOptions(t, 3, 1)
 	c, err := Start(ctx, o)

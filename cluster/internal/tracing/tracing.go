@@ -11,6 +11,8 @@ import (
 	"go.opentelemetry.io/otel/sdk/resource"
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
+
+	"rpp-node/cluster/internal/stretch"
 )
 
 const (
@@ -74,7 +76,7 @@ func (t *Tracer) Close() error {
 		return nil
 	}
 	t.stop()
-	ctx, cancel := context.WithTimeout(context.Background(), closePatience)
+	ctx, cancel := context.WithTimeout(context.Background(), stretch.Timeout(closePatience))
 	defer cancel()
 	t.provider.Shutdown(ctx) // the exporter has logged what went wrong
 	return nil
