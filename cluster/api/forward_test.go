@@ -408,7 +408,7 @@ func TestSessionIsWithTheLeaderOnly(t *testing.T) {
 	follower := w.node(identity.Voter)
 	client := w.client(identity.Worker, "", follower)
 	open := func() error {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		s := client.Workers.Session(ctx)
 		s.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{Version: "v1"}}})

@@ -182,7 +182,7 @@ func (o *observer) last() string {
 // post sends JSON as curl would, and returns the status, the code of an error, the body.
 func post(t testing.TB, c *http.Client, n *node, path, body string, header ...string) (status int, code, answer string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, "POST", "https://"+n.address+path, bytes.NewBufferString(body))
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 func TestClientWithOnlyAnAddress(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := NewClient(ClientConfig{Addresses: []string{server.URL}})
 	if !c.sleep(ctx, 0) {

@@ -16,14 +16,16 @@ import (
 // settled waits until all see all.
 func (c *cluster) settled() {
 	c.t.Helper()
-	c.until("all see all", 10*time.Second, func() bool {
-		for _, n := range c.nodes {
-			if n.count(gossip.Alive) != len(c.nodes) {
-				return false
-			}
+	c.until("all see all", 10*time.Second, c.allSeeAll)
+}
+
+func (c *cluster) allSeeAll() bool {
+	for _, n := range c.nodes {
+		if n.count(gossip.Alive) != len(c.nodes) {
+			return false
 		}
-		return true
-	})
+	}
+	return true
 }
 
 // everyone says whether all nodes but one see it in a state.

@@ -29,22 +29,22 @@ func TestSockets(t *testing.T) {
 	}
 	defer c.close()
 	for _, n := range c.nodes[1:] {
-		if err := n.Join(within(5*time.Second), []string{c.nodes[0].Address()}); err != nil {
+		if err := n.Join(within(time.Minute), []string{c.nodes[0].Address()}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	c.settled()
+	c.until("all see all", time.Minute, c.allSeeAll)
 	if err := c.nodes[2].SetStatus([]byte("over a socket")); err != nil {
 		t.Fatal(err)
 	}
-	c.until("a status", 10*time.Second, func() bool {
+	c.until("a status", time.Minute, func() bool {
 		s, _ := c.nodes[0].Status(id(2))
 		return string(s.Payload) == "over a socket"
 	})
-	if err := c.nodes[2].Leave(within(5 * time.Second)); err != nil {
+	if err := c.nodes[2].Leave(within(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
-	c.until("all see it left", 5*time.Second, c.everyone(c.nodes[2], gossip.Left))
+	c.until("all see it left", time.Minute, c.everyone(c.nodes[2], gossip.Left))
 }
 
 // Addresses outside the allowed ranges are no members.

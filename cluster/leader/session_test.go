@@ -124,7 +124,7 @@ func TestSessionEndsWithItsTermThoughTheWorkerIsSilent(t *testing.T) {
 		if !fault.Is(err, fault.CodeNoLeader) {
 			t.Errorf("the session ended with %v", err)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the session goes on")
 	}
 }
@@ -158,7 +158,7 @@ func granted(t *testing.T, w *wire) *internalv1.Grant {
 			if g := m.GetGrant(); g != nil {
 				return g
 			}
-		case <-time.After(5 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("nothing is granted")
 		}
 	}

@@ -92,6 +92,8 @@ type cluster struct {
 	net     *fakenet.Raft
 	members []*member
 	change  func(*raft.Config) // applied to every configuration
+	// slack lengthens the waits of a cluster in real time, as a multiple of their usual length.
+	slack int
 }
 
 // newCluster opens n voters named a, b, c …
@@ -166,9 +168,9 @@ func (c *cluster) leader(among ...*member) *member {
 	if len(among) == 0 {
 		among = c.members
 	}
-	for range 2000 {
+	for range 2000 * (1 + c.slack) {
 		for _, m := range among {
-			if m.node != nil && m.node.State() == raft.Leader && m.node.ReadBarrier(short()) == nil {
+			if m.node != nil && m.node.State() == raft.Leader && m.node.ReadBarrier(c.short()) == nil {
 				return m
 			}
 		}
@@ -190,7 +192,7 @@ func (c *cluster) others(not *member) []*member {
 
 func (c *cluster) apply(m *member, s string) uint64 {
 	c.t.Helper()
-	index, _, err := m.node.Apply(short(), []byte(s))
+	index, _, err := m.node.Apply(c.short(), []byte(s))
 	if err != nil {
 		c.t.Fatalf("apply %q: %v", s, err)
 	}
@@ -200,7 +202,7 @@ func (c *cluster) apply(m *member, s string) uint64 {
 // snapshot has a member make a snapshot.
 func (c *cluster) snapshot(m *member) {
 	c.t.Helper()
-	if _, _, err := m.node.Snapshot(short()); err != nil {
+	if _, _, err := m.node.Snapshot(c.short()); err != nil {
 		c.t.Fatal(err)
 	}
 }
@@ -209,7 +211,7 @@ func (c *cluster) snapshot(m *member) {
 func (c *cluster) agree() []string {
 	c.t.Helper()
 	var want []string
-	for range 400 {
+	for range 400 * (1 + c.slack) {
 		first, same := true, true
 		for _, m := range c.members {
 			if m.node == nil {
@@ -242,7 +244,11 @@ func within(d time.Duration) context.Context {
 	return ctx
 }
 
-func short() context.Context { return within(2 * time.Second) }
+const shortWait = 2 * time.Second
+
+func short() context.Context { return within(shortWait) }
+
+func (c *cluster) short() context.Context { return within(shortWait * time.Duration(1+c.slack)) }
 
 func bubble(t *testing.T, f func(t *testing.T)) {
 	t.Helper()

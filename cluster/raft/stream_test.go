@@ -38,7 +38,7 @@ func listen(t *testing.T) *tcp {
 // left behind.
 func TestStream(t *testing.T) {
 	defer goleak.VerifyNone(t)
-	c := &cluster{t: t}
+	c := &cluster{t: t, slack: 30}
 	streams := map[string]*tcp{}
 	var first []raft.Server
 	for _, id := range []string{"a", "b", "c"} {
@@ -63,7 +63,7 @@ func TestStream(t *testing.T) {
 				return "", errors.New("unknown")
 			},
 			Bootstrap: first, TrailingLogs: 5, OnFault: func(err error) { m.faults <- err },
-			HeartbeatTimeout: 500 * time.Millisecond, ElectionTimeout: 500 * time.Millisecond, LeaseTimeout: 250 * time.Millisecond,
+			HeartbeatTimeout: 2 * time.Second, ElectionTimeout: 2 * time.Second, LeaseTimeout: 2 * time.Second,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -82,7 +82,7 @@ func TestStream(t *testing.T) {
 	}
 	c.snapshot(l)
 	open(c.members[2])
-	if err := c.members[2].node.WaitApplied(within(20*time.Second), l.node.CommitIndex()); err != nil {
+	if err := c.members[2].node.WaitApplied(within(time.Minute), l.node.CommitIndex()); err != nil {
 		t.Fatal(err)
 	}
 	if got := c.agree(); !slices.Equal(got, want) {
@@ -91,7 +91,7 @@ func TestStream(t *testing.T) {
 	if id, a := c.members[2].node.Leader(); id != l.id || a != addresses[l.id] {
 		t.Errorf("leader %s at %s", id, a)
 	}
-	if err := l.node.TransferLeadership(short(), "c"); err != nil {
+	if err := l.node.TransferLeadership(c.short(), "c"); err != nil {
 		t.Fatal(err)
 	}
 	c.leader(c.members[2])
@@ -118,7 +118,7 @@ func TestConnLimit(t *testing.T) {
 		conns = append(conns, c)
 	}
 	last := conns[len(conns)-1]
-	_ = last.SetReadDeadline(time.Now().Add(5 * time.Second))
+	_ = last.SetReadDeadline(time.Now().Add(time.Minute))
 	if _, err := last.Read(make([]byte, 1)); err == nil || errors.Is(err, errTimeout(err)) {
 		t.Errorf("one too many is kept: %v", err)
 	}

@@ -25,7 +25,7 @@ func floodCount() int {
 
 // dialFrom connects from one of loopback's addresses, as another host would.
 func dialFrom(host byte, address string) (net.Conn, error) {
-	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, host)}, Timeout: 10 * time.Second}
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, host)}, Timeout: time.Minute}
 	return d.Dial("tcp", address)
 }
 

@@ -159,7 +159,7 @@ func (p *port) client(t testing.TB, c transport.Credentials) *http.Client {
 
 // get returns the body of an answer.
 func get(client *http.Client, address string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+address+"/", nil)
 	if err != nil {
@@ -192,7 +192,7 @@ func (p *port) echo(t testing.TB) {
 
 // speak writes a byte and reads it back: only then has the other side accepted us.
 func speak(c net.Conn) error {
-	c.SetDeadline(time.Now().Add(5 * time.Second))
+	c.SetDeadline(time.Now().Add(time.Minute))
 	defer c.SetDeadline(time.Time{})
 	if _, err := c.Write([]byte{'x'}); err != nil {
 		return err

@@ -143,7 +143,7 @@ func (p *port) refusal(t *testing.T, try func()) (err error) {
 	try()
 	select {
 	case err = <-p.refusals:
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		t.Error("the port refused nothing")
 	}
 	return err

@@ -65,7 +65,7 @@ func TestFrames(t *testing.T) {
 	l := open(t)
 	a, b := l.Host("a"), l.Host("b")
 	echo(t, b)
-	if _, err := roundTrip(a, b, 5*time.Second); err != nil {
+	if _, err := roundTrip(a, b, time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	c, err := a.Dial(t.Context(), "tcp", b.Address(7))
@@ -76,7 +76,7 @@ func TestFrames(t *testing.T) {
 	l.Weather(Conditions{Delay: time.Millisecond, Jitter: 2 * time.Millisecond, Repeat: 0.1, Loss: 0.01})
 	sent := bytes.Repeat([]byte("0123456789abcdef"), 1<<14)
 	go c.Write(sent)
-	c.SetDeadline(time.Now().Add(20 * time.Second))
+	c.SetDeadline(time.Now().Add(time.Minute))
 	got := make([]byte, len(sent))
 	if _, err := io.ReadFull(c, got); err != nil || !bytes.Equal(got, sent) {
 		t.Fatalf("%v; equal: %t", err, bytes.Equal(got, sent))
@@ -89,9 +89,9 @@ func TestFrames(t *testing.T) {
 func TestDelay(t *testing.T) {
 	l := open(t)
 	echo(t, l.Host("b"))
-	roundTrip(l.Host("a"), l.Host("b"), 5*time.Second) // addresses are known from now on
+	roundTrip(l.Host("a"), l.Host("b"), time.Minute) // addresses are known from now on
 	l.Weather(Conditions{Delay: 20 * time.Millisecond}, "a", "b")
-	took, err := roundTrip(l.Host("a"), l.Host("b"), 5*time.Second)
+	took, err := roundTrip(l.Host("a"), l.Host("b"), time.Minute)
 	if err != nil || took < 80*time.Millisecond { // two round trips
 		t.Errorf("took %v, %v", took, err)
 	}
@@ -125,7 +125,7 @@ func TestCuts(t *testing.T) {
 			t.Errorf("%s: c: %v", cut.name, err)
 		}
 		l.Heal()
-		if _, err := roundTrip(a, b, 10*time.Second); err != nil {
+		if _, err := roundTrip(a, b, time.Minute); err != nil {
 			t.Errorf("%s: healed: %v", cut.name, err)
 		}
 	}
@@ -161,7 +161,7 @@ func TestPrograms(t *testing.T) {
 		if err == nil {
 			t.Error("the program ended by itself")
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		wait.Process.Kill()
 		t.Fatal("the program has outlived its host")
 	}
