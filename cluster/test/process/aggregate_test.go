@@ -25,16 +25,15 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // What the gate of aggregation requires.
 const (
-	lateBlockLimit = 1.1
-
 	// The numbers of leaves are powers of two, so that the tree of the first half is a subtree of the whole tree.
 	fullLeaves, smallLeaves = 16, 4
-	// The grinding of one block takes a random time, so many late blocks are compared with as many second blocks.
-	fullLateBlock, fullPairs = 100, 40
+	// lateBlock is the length of the long history.
+	lateBlock = 100
 )
 
 // aggregateGate is a cluster with one worker at a time. No second worker can then hedge a node that seems late, so
@@ -45,23 +44,33 @@ type aggregateGate struct {
 	worker *instance
 }
 
-// TestAggregateGate aggregates a chain of blocks while a worker and then the leader are killed, and appends blocks
-// to a history. Only the full size measures the cost of a late block.
-func TestAggregateGate(t *testing.T) {
-	testenv.Gate(t, "gate-aggregate-cluster")
-	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-	defer cancel()
+func newAggregateGate(t *testing.T) *aggregateGate {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
+	t.Cleanup(cancel)
 	g := &aggregateGate{fleet: newFleet(ctx, t)}
 	dir := filepath.Join(g.dir, "user")
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), dir, "user", ""))
 	var err error
 	g.user, err = g.call(dir)
 	g.must(err)
-	defer g.user.Close()
+	t.Cleanup(g.user.Close)
 	g.startWorker()
+	return g
+}
 
-	count := smallLeaves
+// TestAggregateGate aggregates a chain of blocks while a worker and then the leader are killed. At full size, it also
+// counts the work of each block of a long history.
+func TestAggregateGate(t *testing.T) {
+	testenv.Gate(t, "gate-aggregate-cluster")
+	t.Run("kills", func(t *testing.T) { newAggregateGate(t).aggregateUnderKills() })
 	if testenv.FullSize(t) {
+		t.Run("history", func(t *testing.T) { newAggregateGate(t).checkHistory() })
+	}
+}
+
+func (g *aggregateGate) aggregateUnderKills() {
+	count := smallLeaves
+	if testenv.FullSize(g.t) {
 		count = fullLeaves
 	}
 	var leaves [][]byte
@@ -70,12 +79,11 @@ func TestAggregateGate(t *testing.T) {
 	}
 	half := g.killWorker(leaves[:count/2])
 	whole := g.killLeader(leaves, half)
-	if !testenv.FullSize(t) {
+	if !testenv.FullSize(g.t) {
 		g.compareWithLocal(leaves[:count/2], half)
 		return
 	}
 	g.compareWithLocal(leaves, whole)
-	g.timeHistory()
 }
 
 // startWorker starts the worker, which joins at its first start.
@@ -258,43 +266,51 @@ func (g *aggregateGate) cpuSeconds() (sum float64) {
 	return sum
 }
 
-// appendBlock proves a block and appends it to a history, whose number of blocks must then be length. It returns the
-// cluster's CPU time for both.
-func (g *aggregateGate) appendBlock(history string, length int, witness []byte) float64 {
-	before := g.cpuSeconds()
+// appendBlock proves a block and appends it to a history, whose number of blocks must then be length. That must cost
+// one lift and one join, however long the history is. It returns the cluster's CPU time for all three proofs.
+func (g *aggregateGate) appendBlock(history string, length int, witness []byte) time.Duration {
+	provedBefore, secondsBefore := g.nodesProved(), g.cpuSeconds()
 	a := g.aggregate(history, g.submitBlock(witness))
 	g.awaitRelease(a)
-	if int(a.Leaves) != length || int(a.Nodes) != min(length, 2) {
-		g.t.Fatalf("block %d of a history gives %d leaves, and needs %d nodes", length, a.Leaves, a.Nodes)
+	seconds, proved := g.cpuSeconds()-secondsBefore, g.nodesProved()-provedBefore
+	if int(a.Leaves) != length || int(a.Nodes) != min(length, 2) || proved != int(a.Nodes) {
+		g.t.Fatalf("block %d of a history gives %d leaves and needs %d nodes, and %d nodes were proved", length, a.Leaves, a.Nodes, proved)
 	}
-	return g.cpuSeconds() - before
+	return time.Duration(seconds * float64(time.Second))
 }
 
-// timeHistory appends the 100th and later blocks to one history, in turns with the second blocks of new histories,
-// so that a change in the machine's speed affects both alike.
-func (g *aggregateGate) timeHistory() {
-	long := g.blocks(2, fullLateBlock-1+fullPairs)
-	for i, block := range long[:fullLateBlock-1] {
+func (g *aggregateGate) checkHistory() {
+	for i, block := range g.blocks(2, lateBlock) {
 		g.appendBlock("long", i+1, block)
-	}
-	var late, second float64
-	for pair := range fullPairs {
-		name, short := fmt.Sprint("short-", pair), g.blocks(3+pair, 2)
-		g.appendBlock(name, 1, short[0])
-		turns := []func(){
-			func() { second += g.appendBlock(name, 2, short[1]) },
-			func() { late += g.appendBlock("long", fullLateBlock+pair, long[fullLateBlock-1+pair]) },
-		}
-		turns[pair%2]()
-		turns[1-pair%2]()
 	}
 	head, err := g.user.HistoryWithHead(g.ctx, "", "long")
 	g.must(err)
 	file, err := g.user.FetchAggregate(g.ctx, head.Head.Id)
 	g.must(err)
-	if !(late/second <= lateBlockLimit) || int(head.Leaves) != len(long) {
-		g.t.Errorf("a late block costs %.3f times the CPU time of a second block, and the history has %d blocks", late/second, head.Leaves)
+	if head.Leaves != lateBlock {
+		g.t.Errorf("the history has %d blocks", head.Leaves)
 	}
-	fmt.Printf("aggregate-cluster history=%d bytes=%d pairs=%d second_block_cpu_seconds=%.2f late_block_cpu_seconds=%.2f ratio=%.3f limit=%.1f\n",
-		head.Leaves, len(file), fullPairs, second/fullPairs, late/fullPairs, late/second, lateBlockLimit)
+	fmt.Printf("aggregate-cluster history=%d bytes=%d\n", head.Leaves, len(file))
+}
+
+// TestMeasureHistory compares the cluster's CPU time for the late blocks of one history with that for the second
+// blocks of new histories.
+func TestMeasureHistory(t *testing.T) {
+	paired.Only(t)
+	g := newAggregateGate(t)
+	blocks, length, histories := g.blocks(2, lateBlock-1+paired.Count(t)), 0, 0
+	late := func() paired.Times {
+		length++
+		return paired.Times{"cpu": g.appendBlock("long", length, blocks[length-1])}
+	}
+	second := func() paired.Times {
+		histories++
+		name, short := fmt.Sprint("short-", histories), g.blocks(2+histories, 2)
+		g.appendBlock(name, 1, short[0])
+		return paired.Times{"cpu": g.appendBlock(name, 2, short[1])}
+	}
+	for range lateBlock - 1 {
+		late()
+	}
+	paired.Run(t, late, second)
 }

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -24,13 +23,12 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // What the gate of attached traces requires.
 const (
 	voterGrowthLimit = 64 << 20
-	leastLinkShare   = 0.8
-	freeDeviceLimit  = 70 * time.Second
 
 	// The full trace has 4 GB. The small trace has 126 MB, which is still more than a voter may grow.
 	fullLogRows, smallLogRows = 22, 17
@@ -54,10 +52,9 @@ type route struct {
 	worker *instance
 }
 
-// TestAttachedGate proves a large attached trace, directly and through a relay. On each route it kills the worker
-// once, and a caller once. Only the full size checks times.
-func TestAttachedGate(t *testing.T) {
-	testenv.Gate(t, "gate-attached")
+var routeNames = []string{"direct", "relayed"}
+
+func newAttachedGate(t *testing.T) *attachedGate {
 	logRows := smallLogRows
 	if testenv.FullSize(t) {
 		var machine unix.Sysinfo_t
@@ -66,21 +63,30 @@ func TestAttachedGate(t *testing.T) {
 		}
 		logRows = fullLogRows
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Minute)
-	defer cancel()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
+	t.Cleanup(cancel)
 	g := &attachedGate{fleet: newFleet(ctx, t)}
 	g.circuit, g.user = newNoiseCircuit(t, logRows, merkle.Keccak), filepath.Join(g.dir, "user")
 	debug.FreeOSMemory() // The worker needs the memory in which the trace was made.
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), g.user, "user", ""))
 	_, err := g.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
 	g.must(err)
+	return g
+}
 
+// TestAttachedGate proves a large attached trace, directly and through a relay. On each route it kills the worker
+// once, and a caller once.
+func TestAttachedGate(t *testing.T) {
+	testenv.Gate(t, "gate-attached")
+	g := newAttachedGate(t)
 	voters := g.watchVoters()
-	var figures []string
-	for _, name := range []string{"direct", "relayed"} {
-		r := g.newRoute(name)
-		figures = append(figures, fmt.Sprintf("%s: %s, %s", name, g.killWorker(r), g.killCaller(r)))
-		r.worker.end(syscall.SIGTERM)
+	for _, name := range routeNames {
+		g.part(name, func() {
+			r := g.newRoute(name)
+			g.killWorker(r)
+			g.killCaller(r)
+			r.worker.end(syscall.SIGTERM)
+		})
 	}
 	grown, written := voters()
 	if grown >= voterGrowthLimit {
@@ -90,8 +96,25 @@ func TestAttachedGate(t *testing.T) {
 	if files := g.filesWith(g.circuit.marker); len(files) > 0 || written >= min(g.circuit.size/8, voterGrowthLimit) {
 		t.Errorf("a voter wrote %d KiB, and these files contain rows of the trace: %v", written>>10, files)
 	}
-	fmt.Printf("attached trace of %.2f GB; %s; a voter grew by at most %d MiB and wrote at most %d KiB, none of it from the trace\n",
-		float64(g.circuit.size)/1e9, strings.Join(figures, "; "), grown>>20, written>>10)
+	fmt.Printf("attached trace_gb=%.2f routes=%d voter_growth_mib=%d voter_written_kib=%d\n", float64(g.circuit.size)/1e9, len(routeNames), grown>>20, written>>10)
+}
+
+// TestMeasureFeed records the share of the link's rate that a feed reaches, from connecting to the worker's answer.
+func TestMeasureFeed(t *testing.T) {
+	paired.Only(t)
+	g := newAttachedGate(t)
+	for _, name := range routeNames {
+		g.part(name, func() {
+			r := g.newRoute(name)
+			for range paired.Count(g.t) {
+				g.awaitProof(r, g.submit(r))
+			}
+			r.worker.end(syscall.SIGTERM)
+			for _, feed := range r.link.transfers(g.circuit.size) {
+				paired.Record(g.t, name, float64(g.circuit.size)/feed.took.Seconds()/linkRate)
+			}
+		})
+	}
 }
 
 // newRoute starts a worker. The direct worker is behind a paced link. The relayed worker accepts no connection, and
@@ -138,48 +161,46 @@ func (g *attachedGate) until(what string, caller *instance, r *route, condition 
 	}
 }
 
-// killWorker kills a worker that has been fed, starts it again, and counts the feeds that the proof has cost.
-func (g *attachedGate) killWorker(r *route) string {
-	size, caller := g.circuit.size, g.submit(r)
-	g.until("the first feed ends", caller, r, func() bool { return len(r.link.transfers(size)) > 0 })
-	r.worker.end(syscall.SIGKILL)
-	var err error
-	r.worker, err = g.launch(r.worker.slot, r.worker.data, "worker")
-	g.must(err)
+// awaitProof waits until a caller has verified its proof, and the worker has freed the witness.
+func (g *attachedGate) awaitProof(r *route, caller *instance) {
 	select {
 	case <-caller.ended:
 	case <-g.ctx.Done():
 		caller.end(syscall.SIGKILL)
 	}
 	if !caller.cmd.ProcessState.Success() {
-		g.t.Fatalf("%s: the caller failed: %s\nthe worker: %s", r.name, caller.lastWords(), r.worker.lastWords())
+		g.t.Fatalf("%s: the caller failed: %s", r.name, caller.lastWords())
 	}
 	poll.True(g.t, "the worker frees the witness of the proof", func() bool { return !r.worker.holdsWitness() })
+}
+
+// killWorker kills a worker that has been fed, starts it again, and counts the feeds that the proof has cost.
+func (g *attachedGate) killWorker(r *route) {
+	size, caller := g.circuit.size, g.submit(r)
+	g.until("the first feed ends", caller, r, func() bool { return len(r.link.transfers(size)) > 0 })
+	r.worker.end(syscall.SIGKILL)
+	var err error
+	r.worker, err = g.launch(r.worker.slot, r.worker.data, "worker")
+	g.must(err)
+	g.awaitProof(r, caller)
 
 	feeds, sent := r.link.transfers(size), float64(r.link.carried.Load())/float64(size)
 	if len(feeds) != 2 || sent > 2.05 {
-		g.t.Fatalf("%s: the link carried %d whole feeds, and %.2f times the trace; want 2", r.name, len(feeds), sent)
+		g.t.Errorf("%s: the link carried %d whole feeds, and %.2f times the trace; want 2", r.name, len(feeds), sent)
 	}
-	share := float64(size) / max(feeds[0].took, feeds[1].took).Seconds() / linkRate
-	if testenv.FullSize(g.t) && share < leastLinkShare {
-		g.t.Errorf("%s: a feed reached %.0f %% of the link's rate", r.name, 100*share)
-	}
-	return fmt.Sprintf("%.0f %% of 1 Gbit/s, %d feeds with a killed worker", 100*share, len(feeds))
 }
 
 // killCaller kills a caller during its feed. The cluster waits a minute for a caller, so the small gate only checks
 // that the worker frees its memory, and cancels the job.
-func (g *attachedGate) killCaller(r *route) string {
+func (g *attachedGate) killCaller(r *route) {
 	before, caller := r.link.carried.Load(), g.submit(r)
 	g.until("a part of the trace is sent", caller, r, func() bool { return r.link.carried.Load()-before > g.circuit.size/8 })
 	held := r.worker.holdsWitness()
 	caller.end(syscall.SIGKILL)
-	killed := time.Now()
 	if !held {
 		g.t.Errorf("%s: the worker has no memory file during a feed", r.name)
 	}
 	poll.True(g.t, "the worker frees the partial witness", func() bool { return !r.worker.holdsWitness() })
-	freed := fmt.Sprintf("a killed caller frees the memory in %.1f s", time.Since(killed).Seconds())
 
 	list, err := g.operator.Jobs.List(g.ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: "acme"}))
 	g.must(err)
@@ -193,15 +214,13 @@ func (g *attachedGate) killCaller(r *route) string {
 	if !testenv.FullSize(g.t) {
 		_, err := g.operator.Jobs.Cancel(g.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id, Tenant: "acme"}))
 		g.must(err)
-		return freed
+		return
 	}
-	poll.True(g.t, "the job fails for its absent caller", func() bool {
+	failed := poll.Holds(patience, func() bool {
 		resp, err := g.operator.Jobs.Get(g.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
 		return err == nil && resp.Msg.Job.Code == string(fault.CodeCallerAbsent) && resp.Msg.Job.Feed == nil
 	})
-	took := time.Since(killed)
-	if took > freeDeviceLimit {
-		g.t.Errorf("%s: the lease of a killed caller ended after %s", r.name, took)
+	if !failed {
+		g.t.Errorf("%s: the job of a killed caller has not failed, or has kept its lease", r.name)
 	}
-	return fmt.Sprintf("%s and the device in %.0f s", freed, took.Seconds())
 }

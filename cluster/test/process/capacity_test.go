@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/prover/device"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // waiting makes every proof last 0.85 to 1.15 s, by its job's name. Little of that is work, so it
@@ -37,7 +38,7 @@ const (
 	episodeLength = 18 * time.Second
 	episodePause  = 2 * time.Second
 	episodeEvery  = episodeLength + episodePause
-	planTargetMS  = 2200
+	planTarget    = 2200 * time.Millisecond
 )
 
 // trial is a cluster with so many devices under that load.
@@ -56,7 +57,7 @@ func newTrial(t *testing.T, program string, devices int) *trial {
 	r.validator("acme")
 	for round := 0; !r.warm(); round++ {
 		if round == 30 || t.Failed() {
-			r.fatal("not every device has proved")
+			r.t.Fatalf("not every device has proved")
 		}
 		var jobs sync.WaitGroup
 		for i := range 2 * devices {
@@ -78,7 +79,7 @@ func (r *trial) prove(witness []byte) (ms float64) {
 	ctx, c := r.t.Context(), r.access("acme")
 	var job *rppv1.Job
 	var err error
-	if r.await("a released job", time.Minute, func() bool {
+	if r.await("a released job", func() bool {
 		var resp *connect.Response[rppv1.SubmitResponse]
 		if resp, err = c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Profile: "fast", Hash: "keccak", Witness: witness})); err == nil {
 			job, err = c.Watch(ctx, [32]byte(resp.Msg.Job.Id), func(*rppv1.Job) error { return nil })
@@ -157,69 +158,94 @@ func (r *trial) kinds(count int) string {
 	return name
 }
 
-// TestCapacityGate foretells a cluster of three devices from the recording of one of two. They run
-// side by side, so that both meet the same machine.
-func TestCapacityGate(t *testing.T) {
-	testenv.Gate(t, "gate-capacity")
+// forecast has a cluster of three devices, and the recording of a cluster of two devices under the same load.
+type forecast struct {
+	two, three *trial
+	episodes   int
+	recording  string
+}
+
+// newForecast runs both clusters side by side, so that both meet the same machine.
+func newForecast(t *testing.T, episodes int) *forecast {
 	needSandbox(t)
-	n := max(testenv.Scaled(t, episodesCount), 2)
 	program, err := faultyProgram(t.TempDir(), waiting)
 	if err != nil {
 		t.Fatal(err)
 	}
-	two, three := newTrial(t, program, 2), newTrial(t, program, 3)
+	f := &forecast{two: newTrial(t, program, 2), three: newTrial(t, program, 3), episodes: episodes}
 	var both sync.WaitGroup
-	both.Go(func() { two.play(n, 2*time.Second) })
-	both.Go(func() { three.play(n, 4500*time.Millisecond) }) // not in step, or they would always want a core at once
+	both.Go(func() { f.two.play(episodes, 2*time.Second) })
+	both.Go(func() { f.three.play(episodes, 4500*time.Millisecond) }) // not in step, or they would always want a core at once
 	both.Wait()
 
-	recording := filepath.Join(two.dir, "load.jsonl")
-	recorded, load := two.ask(0, n, "record", "-o", recording).Jobs, 0.0
-	for _, d := range two.ask(0, n, "report", "--load", recording).Devices {
+	f.recording = filepath.Join(f.two.dir, "load.jsonl")
+	begun := 1 + int(time.Since(f.two.began)/episodeEvery) // A slow machine accepts some jobs after their episode.
+	if recorded := f.two.ask(0, max(episodes, begun), "record", "-o", f.recording).Jobs; recorded != episodes*episodeJobs {
+		t.Errorf("%d of %d jobs were recorded", recorded, episodes*episodeJobs)
+	}
+	return f
+}
+
+// load is the utilisation of the two devices, without the pauses between episodes.
+func (f *forecast) load() (load float64) {
+	for _, d := range f.two.ask(0, f.episodes, "report", "--load", f.recording).Devices {
 		load += d.Busy / 2 * float64(episodeEvery) / float64(episodeLength)
 	}
-	simulate := func(devices, from, to int) capacityAnswer {
-		return two.ask(from, to, "simulate", "--load", recording, "--rates", recording, "--fleet", two.kinds(devices))
-	}
-	saidTwo, saidThree := simulate(2, 0, n).Fleet.All.P95.Value, simulate(3, 0, n).Fleet.All.P95.Value
-	wasTwo, wasThree := two.p95(0, n), three.p95(0, n)
-	changeError, ratioError := (saidTwo-saidThree)/(wasTwo-wasThree)-1, (saidThree/saidTwo)/(wasThree/wasTwo)-1
+	return load
+}
 
-	held := 0
-	for i := range n {
-		// The arrivals are known, so the narrower interval must do: that of service times alone.
-		said, was := simulate(3, i, i+1).Fleet.All.P95.Service, three.p95(i, i+1)
-		if t.Logf("episode %d: %.0f ms, said %.0f", i, was, said); said.Low <= was && was <= said.High {
-			held++
-		}
-	}
+func (f *forecast) simulate(devices, from, to int) capacityAnswer {
+	return f.two.ask(from, to, "simulate", "--load", f.recording, "--rates", f.recording, "--fleet", f.two.kinds(devices))
+}
 
-	target := planTargetMS * time.Millisecond
-	if n < episodesCount { // one that some fleet meets, however slow the machine was
-		target = max(target, 3*time.Duration(slices.Max(two.episodes[0]))*time.Millisecond)
-	}
-	plan := two.ask(0, n/2, "plan", "--load", recording, "--prices", two.kinds(0), "--p95", target.String())
+// plan returns the number of devices that is planned from the first half of the episodes.
+func (f *forecast) plan(target time.Duration) int {
+	plan := f.two.ask(0, f.episodes/2, "plan", "--load", f.recording, "--prices", f.two.kinds(0), "--p95", target.String())
 	chosen, cheaper := plan.Wanted["slow"], plan.Cheaper.Devices["slow"]
-	laterTwo, laterThree := two.p95(n/2, n), three.p95(n/2, n)
+	if cheaper != chosen-1 {
+		f.two.t.Errorf("the plan has %d devices, but its next cheaper fleet has %d", chosen, cheaper)
+	}
+	return chosen
+}
 
-	fmt.Printf("capacity jobs=%d load=%.2f p95_ms=%.0f/%.0f predicted_ms=%.0f/%.0f change_error=%+.1f%% ratio_error=%+.1f%% held=%d/%d plan=%d target_ms=%d second_half_ms=%.0f/%.0f\n",
-		recorded, load, wasTwo, wasThree, saidTwo, saidThree, 100*changeError, 100*ratioError, held, n, chosen, target.Milliseconds(), laterTwo, laterThree)
-	if recorded < n*episodeJobs/2 || load == 0 || saidThree < 850 || cheaper != chosen-1 {
-		t.Error("want the jobs recorded, devices busy, a forecast no faster than a device, and a plan with its next cheaper fleet")
+// TestCapacityGate checks that the capacity commands work on the recording of a real cluster.
+func TestCapacityGate(t *testing.T) {
+	testenv.Gate(t, "gate-capacity")
+	const episodes = 2
+	f := newForecast(t, episodes)
+	load, predicted := f.load(), f.simulate(3, 0, episodes).Fleet.All.P95.Value
+	// Some fleet meets this target, however slow the machine was.
+	target := max(planTarget, 3*time.Duration(slices.Max(slices.Concat(f.two.episodes...)))*time.Millisecond)
+	fmt.Printf("capacity jobs=%d load=%.2f predicted_ms=%.0f plan=%d target_ms=%d\n", episodes*episodeJobs, load, predicted, f.plan(target), target.Milliseconds())
+	if load == 0 || predicted < 850 {
+		t.Error("want busy devices, and a forecast that is no faster than a device")
 	}
-	if n < episodesCount {
-		return // a p95 of so few jobs is one stall of the machine
-	}
-	if recorded != n*episodeJobs || load > 0.7 {
-		t.Errorf("want %d jobs at a load of at most 0.7", n*episodeJobs)
-	}
-	if !(math.Abs(changeError) <= 0.15 && math.Abs(ratioError) <= 0.15) {
-		t.Error("want the change of p95 predicted within 15 %, as a difference and as a ratio")
-	}
-	if held < 14 {
-		t.Error("want 14 of 20 outcomes in their intervals")
-	}
-	if chosen != 3 || laterThree > planTargetMS || laterTwo <= planTargetMS {
-		t.Error("want a plan that meets its target on the second half, and a next cheaper fleet that does not")
+}
+
+// TestMeasureCapacity compares the predicted effect of a third device with its real effect.
+func TestMeasureCapacity(t *testing.T) {
+	paired.Only(t)
+	for range paired.Count(t) {
+		t.Run("forecast", func(t *testing.T) {
+			const n = episodesCount
+			f := newForecast(t, n)
+			saidTwo, saidThree := f.simulate(2, 0, n).Fleet.All.P95.Value, f.simulate(3, 0, n).Fleet.All.P95.Value
+			wasTwo, wasThree := f.two.p95(0, n), f.three.p95(0, n)
+			held := 0
+			for i := range n {
+				// The arrivals are known, so the narrower interval must do: that of service times alone.
+				said, was := f.simulate(3, i, i+1).Fleet.All.P95.Service, f.three.p95(i, i+1)
+				if said.Low <= was && was <= said.High {
+					held++
+				}
+			}
+			paired.Record(t, "load", f.load())
+			paired.Record(t, "change-error", math.Abs((saidTwo-saidThree)/(wasTwo-wasThree)-1))
+			paired.Record(t, "ratio-error", math.Abs((saidThree/saidTwo)/(wasThree/wasTwo)-1))
+			paired.Record(t, "held", float64(held)/n)
+			paired.Record(t, "planned-devices", float64(f.plan(planTarget)))
+			paired.Record(t, "two-over-target", f.two.p95(n/2, n)/float64(planTarget.Milliseconds()))
+			paired.Record(t, "three-over-target", f.three.p95(n/2, n)/float64(planTarget.Milliseconds()))
+		})
 	}
 }

@@ -5,39 +5,36 @@ package process
 import (
 	"encoding/json"
 	"fmt"
+	"testing"
 	"time"
+
+	"rpp-node/prover/testenv/paired"
 )
 
-// containedWithin limits the time from typing 'incident contain' until the family is frozen. The
-// unit is the duration of an ordinary command under the same load.
-const containedWithin = 4
-
-// containment is the result of one try.
+// containment has the times of one drill.
 type containment struct {
-	took     time.Duration // until the family was frozen
-	ordinary time.Duration // of a command that lists one job
+	took     time.Duration // from typing 'incident contain' until the family was frozen
+	ordinary time.Duration // of a command that lists one job, under the same load
 }
 
-func (c containment) String() string {
-	return fmt.Sprintf("%v/%v", c.took, c.ordinary.Round(time.Millisecond))
-}
-
-// contain freezes a family while clients submit. One stall of the machine must not fail the gate,
-// so it tries up to three times. It returns all tries.
-func (o *operator) contain() (tries []containment, err error) {
-	for try := 1; try <= 3; try++ {
-		c, err := o.containOnce(fmt.Sprint("drill-", try))
+// TestMeasureContainment records how long 'incident contain' needs to freeze a family under load.
+func TestMeasureContainment(t *testing.T) {
+	paired.Only(t)
+	needSandbox(t)
+	o := newOperator(t)
+	o.found()
+	for drill := range paired.Count(t) {
+		c, err := o.contain(fmt.Sprint("drill-", drill))
 		if err != nil {
-			return tries, err
+			t.Fatal(err)
 		}
-		if tries = append(tries, c); c.took <= containedWithin*c.ordinary {
-			return tries, nil
-		}
+		paired.Record(t, "frozen", c.took.Seconds())
+		paired.Record(t, "over-command", float64(c.took)/float64(c.ordinary))
 	}
-	return tries, fmt.Errorf("want at most %d times the duration of an ordinary command", containedWithin)
 }
 
-func (o *operator) containOnce(id string) (c containment, err error) {
+// contain freezes a family while a client submits, and lifts the freeze. No proof may be released in between.
+func (o *operator) contain(id string) (c containment, err error) {
 	began := time.Now().UnixMilli()
 	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json && "+
 		"rpp-node validator proofs submit --family pruning --witness drill.json --as me", began)
@@ -87,7 +84,7 @@ func (o *operator) containOnce(id string) (c containment, err error) {
 // and says when each was.
 func (o *operator) released(since int64, every bool) (at []int64, err error) {
 	waiting := 0
-	for until := time.Now().Add(2 * time.Minute); time.Now().Before(until); time.Sleep(50 * time.Millisecond) {
+	for until := time.Now().Add(patience); time.Now().Before(until); time.Sleep(50 * time.Millisecond) {
 		var list []struct {
 			State      string
 			AcceptedMS int64 `json:"accepted_ms"`

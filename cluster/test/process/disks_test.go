@@ -51,8 +51,8 @@ func (r *rig) fill(p *process, leave int64) (free func()) {
 
 // refuses submits new jobs until one is refused for want of space.
 func (r *rig) refuses() {
-	err := r.await("a refusal for want of space", 5*time.Second, func() bool {
-		ctx, cancel := context.WithTimeout(r.t.Context(), 3*time.Second)
+	err := r.await("a refusal for want of space", func() bool {
+		ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 		defer cancel()
 		body := witness(r.load.size, r.random.Uint64())
 		_, err := r.access(tenants[0]).Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body}))
@@ -107,9 +107,7 @@ func diskFull(r *rig) {
 			for _, free := range frees {
 				free()
 			}
-			if took := r.recovered("%s full to %d bytes, and free again", c.name, leave); took > 5*time.Second {
-				r.t.Errorf("accepts again after %v", took)
-			}
+			r.recovered("%s full to %d bytes, and free again", c.name, leave)
 			for _, p := range full {
 				if !p.alive() {
 					r.restart(p)

@@ -30,6 +30,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/raft"
+	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/testenv"
@@ -65,6 +66,7 @@ func newFleet(ctx context.Context, t *testing.T) *fleet { return newFleetOf(ctx,
 // newFleetOf starts the voters with a program, and with changes to their configuration.
 func newFleetOf(ctx context.Context, t *testing.T, bin string, changes ...func(*config.Config)) *fleet {
 	f := &fleet{t: t, group: testenv.ProcessGroup(t), ctx: ctx, dir: t.TempDir(), bin: bin}
+	nodelog.PrintOnFailure(t, filepath.Join(f.dir, "*.log"))
 	for i := range voterCount {
 		s := f.newSlot(fmt.Sprint("voter-", i+1))
 		data := filepath.Join(f.dir, s.name)
@@ -100,6 +102,16 @@ func (f *fleet) must(err error) {
 	if err != nil {
 		f.t.Fatal(err)
 	}
+}
+
+// part runs a subtest, so that its failure does not end the test. The processes that it starts end with it.
+func (f *fleet) part(name string, run func()) {
+	whole := f.t
+	defer func() { f.t = whole }()
+	whole.Run(name, func(t *testing.T) {
+		f.t = t
+		run()
+	})
 }
 
 func (f *fleet) newSlot(name string) slot {

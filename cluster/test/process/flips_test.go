@@ -173,7 +173,7 @@ func (r *rig) flipDown(p *process, random *rand.Rand, kind int, known proofs) {
 // proofs, a worker takes work.
 func (r *rig) whole(p *process, known proofs, what string) error {
 	var last string
-	err := r.await("a whole node", 15*time.Second, func() bool {
+	err := r.await("a whole node", func() bool {
 		if !p.alive() {
 			return true
 		}

@@ -84,7 +84,7 @@ func (s *sharing) twoSlots(p *process, gpu string, c *noiseCircuit, want []byte)
 	pause := filepath.Join(s.notes, "pause")
 	s.must(os.WriteFile(pause, nil, 0o600))
 	stored := s.submitCircuit(c, "stored", caller.Stored)
-	s.must(s.await("a paused proof", 5*time.Minute, func() bool { _, err := os.Stat(pause); return err != nil }))
+	s.must(s.await("a paused proof", func() bool { _, err := os.Stat(pause); return err != nil }))
 	attached := s.submitCircuit(c, "attached", caller.Attached)()
 	s.must(os.Remove(filepath.Join(s.notes, "paused")))
 	if !bytes.Equal(stored(), want) || !bytes.Equal(attached, want) {

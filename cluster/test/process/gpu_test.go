@@ -23,6 +23,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // failing makes a release whose GPU fails, pauses or is killed halfway through a proof when the test says so. Its Keccak
@@ -85,7 +86,7 @@ var failing = slices.Concat(stopping, []patch{
 
 func (s *sharing) gpuOf(p *process) health.GPU {
 	var status health.NodeStatus
-	s.must(s.await("a status", time.Minute, func() bool {
+	s.must(s.await("a status", func() bool {
 		var err error
 		status, err = p.status()
 		return err == nil
@@ -95,16 +96,16 @@ func (s *sharing) gpuOf(p *process) health.GPU {
 
 // restartOnGPU starts a worker again, and tells it to use a GPU.
 func (s *sharing) restartOnGPU(p *process, gpu string) {
-	s.must(p.terminate(time.Minute))
+	s.must(p.terminate())
 	s.must(p.start("--device", gpu))
-	s.must(p.awaitReady(5 * time.Minute))
-	s.must(s.await("a calibrated worker", 5*time.Minute, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
+	s.must(p.awaitReady())
+	s.must(s.await("a calibrated worker", func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
 }
 
 // metricsOf returns a node's metrics. On a busy machine, a single request can time out.
 func (s *sharing) metricsOf(p *process) string {
 	var page []byte
-	s.must(s.await("the node's metrics", time.Minute, func() bool {
+	s.must(s.await("the node's metrics", func() bool {
 		var err error
 		page, err = p.page("/metrics")
 		return err == nil
@@ -119,7 +120,7 @@ func (s *sharing) awaitAside(p *process, aside bool) {
 	names := func(f health.Finding) bool {
 		return f.Cause == health.GPUFailing && f.Level == health.Degraded && strings.Contains(f.Reason, d.Kind) && strings.Contains(f.Reason, d.UUID)
 	}
-	s.must(s.await(fmt.Sprint("reports that the GPU is set aside: ", aside), 5*time.Minute, func() bool {
+	s.must(s.await(fmt.Sprint("reports that the GPU is set aside: ", aside), func() bool {
 		var own health.Health
 		page, err := p.page("/health")
 		metrics, _ := p.page("/metrics")
@@ -145,36 +146,57 @@ func cpuTicks(pid int) (ticks int) {
 	return ticks
 }
 
-// busyCard restarts a CPU worker on a card whose memory another program holds: the known answers fit, but no proof
-// does. It returns the CPU time of the worker's jobs, divided by that of as many jobs before.
-func (s *sharing) busyCard(p *process) (ratio float64) {
-	full := testenv.Scale(s.t) == 1
-	jobs := func() float64 {
-		s.only(1)
-		pid, devices := p.life().cmd.Process.Pid, p.children()
-		before := cpuTicks(pid)
-		for range map[bool]int{false: 2, true: 100}[full] { // many, because grinding takes a random time
-			s.prove("pruning", nil)
-		}
-		if now := p.children(); !slices.Equal(now, devices) {
-			s.t.Errorf("the worker's processes were %v, and are now %v", devices, now)
-		}
-		return float64(cpuTicks(pid) - before)
-	}
-	onCPU, libraries := jobs(), os.Getenv("LD_LIBRARY_PATH")
+// useBusyCard restarts a worker on a card whose memory another program holds: the known answers fit, but no proof does.
+func (s *sharing) useBusyCard(p *process) {
+	libraries := os.Getenv("LD_LIBRARY_PATH")
 	s.t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(s.t))
 	s.t.Setenv("FREE_MIB", "3")
 	s.restartOnGPU(p, "cuda:0")
 	s.t.Setenv("LD_LIBRARY_PATH", libraries)
 	s.must(os.Unsetenv("FREE_MIB"))
 	s.awaitAside(p, true)
-	if ratio = jobs() / onCPU; full && ratio > 1.2 {
-		s.t.Errorf("with a busy card, jobs take %.2f times the CPU time of a CPU worker; the limit is 1.2", ratio)
+}
+
+// proveOn has one worker make proofs without replacing its device process, and returns the worker's CPU time.
+func (s *sharing) proveOn(p *process, jobs int) time.Duration {
+	const tick = 10 * time.Millisecond
+	s.only(0)
+	s.drain(p, true)
+	pid, devices := p.life().cmd.Process.Pid, p.children()
+	before := cpuTicks(pid)
+	for range jobs {
+		s.prove("pruning", nil)
 	}
+	if now := p.children(); !slices.Equal(now, devices) {
+		s.t.Errorf("the worker's processes were %v, and are now %v", devices, now)
+	}
+	return time.Duration(cpuTicks(pid)-before) * tick
+}
+
+// busyCard checks that a card which is set aside costs a job nothing: no job tries the card, or restarts the device.
+func (s *sharing) busyCard(p *process) {
+	s.useBusyCard(p)
+	s.proveOn(p, testenv.Scaled(s.t, 100))
 	if d := s.gpuOf(p).Devices[0]; d.UUID == "" || d.PCI == "" || d.SetAside == "" || d.Fallbacks > 0 {
 		s.t.Errorf("a busy card: %+v", d)
 	}
-	return ratio
+}
+
+// TestMeasureBusyCard compares the CPU time of a worker whose card is set aside with that of a CPU worker.
+func TestMeasureBusyCard(t *testing.T) {
+	paired.Only(t)
+	const jobs = 20 // Grinding takes a random time.
+	s := newSharing(t, &shardTally{})
+	card, cpu := s.workers()[0], s.workers()[1]
+	s.useBusyCard(card)
+	s.proveOn(card, 1)
+	s.proveOn(cpu, 1)
+	paired.Run(t,
+		func() paired.Times { return paired.Times{"cpu": s.proveOn(card, jobs)} },
+		func() paired.Times { return paired.Times{"cpu": s.proveOn(cpu, jobs)} })
+	if s.n.wrong > 0 {
+		t.Errorf("%d proofs differ from local proofs", s.n.wrong)
+	}
 }
 
 // joinCPU lets a GPU worker join a proof that the second worker has begun alone on its CPU. It returns the GPU's tasks.
@@ -185,15 +207,15 @@ func (s *sharing) joinCPU(p *process, c *noiseCircuit, want []byte) (tasks uint6
 	s.must(os.WriteFile(filepath.Join(s.notes, "crawl"), nil, 0o600))
 	crawls := func() bool { _, err := os.Stat(filepath.Join(s.notes, "crawls")); return err == nil }
 	before, proof := s.gpuOf(p).Devices[0], s.submitCircuit(c, "joined", caller.Stored)
-	s.must(s.await("a proof on the CPU", 2*time.Minute, crawls))
+	s.must(s.await("a proof on the CPU", crawls))
 	s.only(2)
 	if !bytes.Equal(proof(), want) {
 		s.t.Error("a proof that a GPU has joined differs from the whole proof")
 	}
-	s.must(s.await("the GPU's report", time.Minute, func() bool { return crawls() || s.gpuOf(p).Devices[0].Tasks > before.Tasks }))
+	s.must(s.await("the GPU's report", func() bool { return crawls() || s.gpuOf(p).Devices[0].Tasks > before.Tasks }))
 	d := s.gpuOf(p).Devices[0]
 	if crawls() || d.Fallbacks > 0 {
-		s.fatal("the GPU has not shared the proof of a CPU: %+v", d)
+		s.t.Fatalf("the GPU has not shared the proof of a CPU: %+v", d)
 	}
 	return d.Tasks - before.Tasks
 }
@@ -211,7 +233,7 @@ func TestGPUWorkerGate(t *testing.T) {
 	s.only(1)
 	noise := newNoiseCircuit(t, turnLogRows, merkle.Poseidon2)
 	onCPU := s.submitCircuit(noise, "cpu", caller.Stored)()
-	ratio := s.busyCard(card)
+	s.busyCard(card)
 	s.twoSlots(card, gpu, noise, onCPU)
 	s.restartOnGPU(card, gpu)
 	joined := s.joinCPU(card, noise, onCPU)
@@ -248,7 +270,7 @@ func TestGPUWorkerGate(t *testing.T) {
 
 	note("kill")
 	leases = s.leases(s.prove("pruning", func([]byte) {
-		s.must(s.await("half a proof", 2*time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }))
+		s.must(s.await("half a proof", func() bool { _, err := os.Stat(waits); return err == nil }))
 		s.only(2)
 		s.must(os.Remove(waits))
 	}))["prove"]
@@ -260,13 +282,13 @@ func TestGPUWorkerGate(t *testing.T) {
 	jobs, before, right := 0, s.n.wrong, s.n.digests
 	for s.hash = merkle.Keccak; len(s.quarantined()) == 0; jobs++ {
 		if jobs == 20 {
-			s.fatal("no quarantine after %d jobs", jobs)
+			s.t.Fatalf("no quarantine after %d jobs", jobs)
 		}
 		before = s.n.wrong
 		s.prove("pruning", func(id []byte) {
-			s.must(s.await("an attempt's end", 2*time.Minute, func() bool { l := s.leases(id)["prove"]; return len(l) > 0 && l[0].Outcome != "" }))
+			s.must(s.await("an attempt's end", func() bool { l := s.leases(id)["prove"]; return len(l) > 0 && l[0].Outcome != "" }))
 			if s.first(id, "prove").Outcome != "proved" {
-				s.must(s.await("a quarantine", time.Minute, func() bool { return len(s.quarantined()) > 0 }))
+				s.must(s.await("a quarantine", func() bool { return len(s.quarantined()) > 0 }))
 				s.only(2)
 			}
 		})
@@ -282,6 +304,6 @@ func TestGPUWorkerGate(t *testing.T) {
 	if strings.Contains(s.metricsOf(card), "gpu") || !strings.Contains(s.gpuOf(card).Reason, health.GPUSwitch) {
 		t.Errorf("switched off: %+v", s.gpuOf(card))
 	}
-	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d busy_card_cpu_ratio=%.2f joined_tasks=%d\n",
-		s.n.runs, right, jobs, s.n.wrong-before, ratio, joined)
+	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d joined_tasks=%d\n",
+		s.n.runs, right, jobs, s.n.wrong-before, joined)
 }

@@ -144,7 +144,7 @@ func (h *heavyFleet) prove(meanwhile func(id []byte)) (r heavyRun) {
 		h.t.Fatalf("the cluster has made no proof: %s%s", out, caller.lastWords())
 	}
 	r.output = out.String()
-	poll.Holds(15*time.Second, func() bool { // a helper may report after the release
+	poll.Holds(time.Minute, func() bool { // a helper may report after the release
 		r.leases = h.leases(r.id)
 		return !slices.ContainsFunc(r.leases, func(l *rppv1.Span) bool { return l.Outcome == "" })
 	})
@@ -184,6 +184,17 @@ func (h *heavyFleet) leases(id []byte) []*rppv1.Span {
 
 func named(leases []*rppv1.Span, role string) []*rppv1.Span {
 	return slices.DeleteFunc(slices.Clone(leases), func(l *rppv1.Span) bool { return l.Name != role })
+}
+
+// timeOf returns the duration of a run's only lease with a role. It waits until the idle devices have freed their
+// buffers, so that each timed proof starts as cold as a new process.
+func (h *heavyFleet) timeOf(r heavyRun, role string) time.Duration {
+	leases := named(r.leases, role)
+	if len(leases) != 1 {
+		h.t.Fatalf("want one lease to %s, got %v", role, r.leases)
+	}
+	time.Sleep(3 * time.Second)
+	return time.Duration(leases[0].DurationUs) * time.Microsecond
 }
 
 func (h *heavyFleet) workerOf(l *rppv1.Span) *instance { return h.workers[path.Dir(l.Device)] }

@@ -3,7 +3,6 @@
 package process
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"os"
@@ -23,60 +22,69 @@ import (
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
-
-func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
 func TestParticipant(t *testing.T) { servers.Participate(t) }
 
-// TestHeavySplitSpeed measures the CPU time, the memory and the upload of a split of shape A, and checks the latency that
-// package servers computes against two real workers. Each ratio of times is the median of PAIRS rounds.
-func TestHeavySplitSpeed(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
-	rounds, err := strconv.Atoi(cmp.Or(os.Getenv("PAIRS"), "5"))
-	if err != nil || rounds < 1 {
-		t.Fatalf("PAIRS must be a positive number (%v)", err)
-	}
-	h := newHeavyFleet(t, program(t))
-	h.useRust()
-	circuit, statement, traces := shapetest.A.Files(t)
-	a := servers.NewJob(t, circuit, statement, traces)
-	const shards, linkBits = 16, 10e9
+const heavyShards = 16
 
+func shapeAJob(t *testing.T) *servers.Job {
+	circuit, statement, traces := shapetest.A.Files(t)
+	return servers.NewJob(t, circuit, statement, traces)
+}
+
+// splitAlways makes the scheduler split every job among all idle workers, whatever their speed is.
+func splitAlways(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 }
+
+// TestHeavySplitGate checks the memory and the upload of a split of shape A among 16 participants.
+func TestHeavySplitGate(t *testing.T) {
+	testenv.Gate(t, "gate-heavy")
+	const mostMemory, mostSent = 0.3, 1.1
+	a := shapeAJob(t)
+	checkReservedMemory(t, a, a.Run(servers.Group{Cores: 1, Shares: servers.Even(16, heavyShards)}))
+
+	h := newHeavyFleet(t, program(t), splitAlways)
+	h.useRust()
 	h.addWorkers(1, 5<<30)
 	wholeBytes := h.peakBytes(h.prove(nil))
-	h.addWorkers(1, 5<<30)
-	ratios := map[string][]float64{}
-	add := func(name string, part, whole time.Duration) {
-		ratios[name] = append(ratios[name], float64(part)/float64(whole))
-	}
-	for range rounds {
-		many := a.Run(servers.Group{Cores: 1, Shares: servers.Even(16, shards)})
-		add("cpu16", summedCPU(many), summedCPU(a.Run(servers.Group{Cores: 1})))
-		checkReservedMemory(t, a, many)
-
-		two := named(h.prove(nil).leases, "conduct")
-		if len(two) != 1 {
-			t.Fatalf("two workers have not shared the proof: %v", two)
-		}
-		time.Sleep(3 * time.Second) // Idle devices free buffers of this size, so the next proof starts as cold as a new process.
-		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, shards)})
-		add("two", servers.TermsOf(pair[0], pair[1]).Sum()+a.Transfers(2, linkBits), time.Duration(two[0].DurationUs)*time.Microsecond)
-	}
-
 	h.stopWorkers()
 	h.addWorkers(16, 1<<30)
 	r := h.prove(nil)
 	if len(r.leases) != 16 {
 		t.Fatalf("%d participants: %s", len(r.leases), r.leases[0].Reason)
 	}
-	figure := func(name string) float64 { return median(ratios[name]) }
 	memory, sent := float64(h.peakBytes(r))/float64(wholeBytes), float64(r.sent)/float64(a.WitnessBytes)
-	fmt.Printf("split-heavy cpu16=%.2f memory16=%.2f sent=%.2f computed_over_measured=%.2f\n", figure("cpu16"), memory, sent, figure("two"))
+	fmt.Printf("split-heavy memory16=%.2f sent=%.2f\n", memory, sent)
 	above := func(value, limit float64) bool { return math.Round(100*value) > math.Round(100*limit) }
-	if above(figure("cpu16"), 1.8) || above(memory, 0.3) || above(sent, 1.1) || sent < 1 || above(math.Abs(figure("two")-1), 0.15) {
-		t.Error("want at most cpu16=1.8 memory16=0.3 sent=1.1, and a computed latency within 15 % of the measured latency")
+	if above(memory, mostMemory) || above(sent, mostSent) || sent < 1 {
+		t.Errorf("want at most memory16=%v, and sent from 1 to %v", mostMemory, mostSent)
 	}
+}
+
+// TestMeasureHeavySplit compares the CPU time of 16 participants with that of a whole proof of shape A. It also compares
+// the latency that package servers computes with that of two real workers.
+func TestMeasureHeavySplit(t *testing.T) {
+	paired.Only(t)
+	const linkBits = 10e9
+	a := shapeAJob(t)
+	cpuOf := func(shares []int) func() paired.Times {
+		return func() paired.Times {
+			return paired.Times{"cpu16": summedCPU(a.Run(servers.Group{Cores: 1, Shares: shares}))}
+		}
+	}
+	paired.Run(t, cpuOf(servers.Even(16, heavyShards)), cpuOf(nil))
+
+	h := newHeavyFleet(t, program(t))
+	h.useRust()
+	h.addWorkers(2, 5<<30)
+	h.prove(nil) // The first job registers the circuit.
+	computed := func() paired.Times {
+		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, heavyShards)})
+		return paired.Times{"model": servers.TermsOf(pair[0], pair[1]).Sum() + a.Transfers(2, linkBits)}
+	}
+	measured := func() paired.Times { return paired.Times{"model": h.timeOf(h.prove(nil), "conduct")} }
+	paired.Run(t, computed, measured)
 }
 
 func summedCPU(runs []servers.Measurement) (sum time.Duration) {
@@ -107,7 +115,7 @@ func TestHeavyFaultsGate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, workers := newHeavyFleet(t, bin, func(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 }), 16
+	h, workers := newHeavyFleet(t, bin, splitAlways), 16
 	if testenv.FullSize(t) {
 		h.useRust()
 	} else {

@@ -125,7 +125,7 @@ func (r *rig) knocks(who string, certificates []tls.Certificate) {
 // knocksAtRaft offers a connection of Raft's to every voter.
 func (r *rig) knocksAtRaft(who string, certificates []tls.Certificate) {
 	for _, p := range r.voters() {
-		ctx, cancel := context.WithTimeout(r.t.Context(), 3*time.Second)
+		ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 		conn, err := r.client.Dial(ctx, "tcp", p.address())
 		if err != nil {
 			r.t.Error(err)
@@ -136,7 +136,7 @@ func (r *rig) knocksAtRaft(who string, certificates []tls.Certificate) {
 		err = secure.HandshakeContext(ctx)
 		if err == nil {
 			// In TLS 1.3 a client learns of a refusal with the first answer.
-			secure.SetDeadline(time.Now().Add(2 * time.Second))
+			secure.SetDeadline(time.Now().Add(time.Minute))
 			_, err = secure.Read(make([]byte, 1))
 		}
 		var silent net.Error
@@ -239,7 +239,7 @@ func (r *rig) race() {
 		all.Add(1)
 		go func() {
 			defer all.Done()
-			ctx, cancel := context.WithTimeout(r.t.Context(), 30*time.Second)
+			ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 			defer cancel()
 			_, err := bootstrap.Join(ctx, bootstrap.Joining{
 				Token: t, Data: filepath.Join(r.dir, fmt.Sprint("newcomer-", i)), Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,

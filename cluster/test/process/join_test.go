@@ -4,24 +4,22 @@ package process
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 func (h *heavyFleet) drain(worker string, on bool) {
@@ -39,65 +37,41 @@ func (h *heavyFleet) awaitProving(id []byte) time.Time {
 	return time.Now()
 }
 
-// TestLateJoinSpeed measures a proof of shape A that begins on the only worker. A second worker becomes ready just before a tenth
-// of the time on one worker has passed. The ratio is the median of PAIRS rounds, which make their runs in alternating orders.
-// The run on one worker may not be split, so it pays nothing for being open to helpers.
-func TestLateJoinSpeed(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
-	rounds, err := strconv.Atoi(cmp.Or(os.Getenv("PAIRS"), "5"))
-	if err != nil || rounds < 1 {
-		t.Fatalf("PAIRS must be a positive number (%v)", err)
-	}
+// TestMeasureLateJoin times a proof of shape A that begins on the only worker. A second worker becomes ready just before a
+// tenth of the time on one worker has passed, or never. The base may not be split, so it pays nothing for being open to helpers.
+func TestMeasureLateJoin(t *testing.T) {
+	paired.Only(t)
 	h := newHeavyFleet(t, program(t))
 	h.useCommand(shapetest.A)
 	h.addWorkers(2, 5<<30)
 	submit := h.program
-	took := func(r heavyRun, role string) time.Duration {
-		leases := named(r.leases, role)
-		if len(leases) != 1 {
-			t.Fatalf("want one lease to %s, got %v", role, r.leases)
+	beginAlone := func(meanwhile func(id []byte), flags ...string) heavyRun {
+		h.drain("worker-2", true)
+		h.program = func() *exec.Cmd {
+			cmd := submit()
+			cmd.Args = append(cmd.Args, flags...)
+			return cmd
 		}
-		time.Sleep(3 * time.Second) // Idle devices free buffers of this size, so each proof starts equally cold.
-		return time.Duration(leases[0].DurationUs) * time.Microsecond
+		return h.prove(meanwhile)
 	}
-	var alone, unhelped, helped time.Duration
-	runs := []func(){
-		func() {
-			h.program = func() *exec.Cmd {
-				cmd := submit()
-				cmd.Args = append(cmd.Args, "--max-workers", "1")
-				return cmd
-			}
-			alone = took(h.prove(nil), "prove")
-		},
-		func() { unhelped = took(h.prove(nil), "prove") },
-		func() {
-			r := h.prove(func(id []byte) {
-				time.Sleep(time.Until(h.awaitProving(id).Add(alone * 9 / 100)))
-				h.drain("worker-2", false)
-			})
-			if !slices.ContainsFunc(named(r.leases, "help"), func(l *rppv1.Span) bool { return l.Outcome == "helped" }) {
-				t.Fatalf("the second worker has not helped: %v", r.leases)
-			}
-			helped = took(r, "conduct")
-		},
+	var alone time.Duration
+	closed := func() paired.Times {
+		alone = h.timeOf(beginAlone(nil, "--max-workers", "1"), "prove")
+		return paired.Times{"joined": alone, "unjoined": alone}
 	}
-	var joined, open []float64
-	for range rounds {
-		for _, run := range runs {
-			h.drain("worker-2", true)
-			h.program = submit
-			run()
+	open := func() paired.Times {
+		unjoined := h.timeOf(beginAlone(nil), "prove")
+		r := beginAlone(func(id []byte) {
+			time.Sleep(time.Until(h.awaitProving(id).Add(alone * 9 / 100)))
+			h.drain("worker-2", false)
+		})
+		if !slices.ContainsFunc(named(r.leases, "help"), func(l *rppv1.Span) bool { return l.Outcome == "helped" }) {
+			t.Fatalf("the second worker has not helped: %v", r.leases)
 		}
-		slices.Reverse(runs) // On a virtual machine, the cost of new pages depends on what the run before has freed.
-		open = append(open, float64(unhelped)/float64(alone))
-		joined = append(joined, float64(helped)/float64(alone))
-		t.Logf("one worker: %v; ratios: %.2f without a helper, %.2f with a helper", alone, open[len(open)-1], joined[len(joined)-1])
+		return paired.Times{"joined": h.timeOf(r, "conduct"), "unjoined": unjoined}
 	}
-	fmt.Printf("stealing-join late_join=%.2f unjoined=%.2f\n", median(joined), median(open))
-	if median(joined) > 0.8 {
-		t.Error("want at most late_join=0.8")
-	}
+	closed()
+	paired.Run(t, open, closed)
 }
 
 // TestJoinGate has a worker join a running proof, with attached traces and with stored traces. The coordinator waits at
@@ -110,7 +84,7 @@ func TestJoinGate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := newHeavyFleet(t, bin, func(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 })
+	h := newHeavyFleet(t, bin, splitAlways)
 	small := shapetest.A
 	small.Tables = slices.Clone(small.Tables)
 	small.Tables[0].LogRows = 11

@@ -19,7 +19,7 @@ func (r *rig) kill(p *process) {
 // restart starts a node that was ended.
 func (r *rig) restart(p *process) {
 	if err := p.up(); err != nil {
-		r.fatal("restart: %v", err)
+		r.t.Fatalf("restart: %v", err)
 	}
 }
 
@@ -68,7 +68,7 @@ func (r *rig) busy() *process {
 func (r *rig) busyWith(not map[string]bool) (*process, string) {
 	type pair struct{ worker, job string }
 	var found []pair
-	err := r.await("a worker that proves", 20*time.Second, func() bool {
+	err := r.await("a worker that proves", func() bool {
 		s, err := r.clusterStatus()
 		if err != nil {
 			return false
@@ -84,7 +84,7 @@ func (r *rig) busyWith(not map[string]bool) (*process, string) {
 		return len(found) > 0
 	})
 	if err != nil {
-		r.fatal("%v", err)
+		r.t.Fatal(err)
 	}
 	f := found[r.random.IntN(len(found))]
 	return r.node(f.worker), f.job
@@ -103,8 +103,8 @@ func powerLoss(r *rig) {
 			}
 		})
 		for _, p := range r.nodes {
-			if err := p.awaitReady(20 * time.Second); err != nil {
-				r.fatal("after the power loss: %v", err)
+			if err := p.awaitReady(); err != nil {
+				r.t.Fatalf("after the power loss: %v", err)
 			}
 		}
 		r.recoveredSince(began, "all nodes killed and started")

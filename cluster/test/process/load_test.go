@@ -44,7 +44,6 @@ type load struct {
 
 	mu       sync.Mutex // guards the rest
 	promised []promise
-	took     []time.Duration // from the promise to the release, as a client sees it
 }
 
 // promise is a job that a client was told is accepted.
@@ -150,9 +149,8 @@ func (c *client) one(ctx context.Context, i uint64) {
 		job, err := c.submit(ctx, c.caller, key, body)
 		if err == nil {
 			c.load.promise(promise{c.tenant, key, seed, hex.EncodeToString(job.Id)})
-			began := time.Now()
 			if c.await(ctx, key) {
-				c.load.finished(time.Since(began))
+				c.load.released.Add(1)
 			}
 			return
 		}
@@ -172,13 +170,6 @@ func (l *load) promise(p promise) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.promised = append(l.promised, p)
-}
-
-func (l *load) finished(took time.Duration) {
-	l.released.Add(1)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.took = append(l.took, took)
 }
 
 // promises are what was promised so far.

@@ -82,7 +82,7 @@ func (m *machine) shell(ctx context.Context, line string) *exec.Cmd {
 func (m *machine) run(ctx context.Context, line string) (string, error) {
 	limit := 5 * time.Minute
 	if elsewhere.MatchString(line) {
-		limit = 30 * time.Minute
+		limit = 90 * time.Minute
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -112,7 +112,7 @@ func (m *machine) start(ctx context.Context, line string) error {
 	ended := make(chan struct{})
 	go func() { cmd.Wait(); close(ended) }()
 	m.node, m.ended, m.command = cmd, ended, line
-	for limit := time.After(2 * time.Minute); ; {
+	for limit := time.After(patience); ; {
 		if resp, err := m.pages.Get("http://127.0.0.1:7402/health/ready"); err == nil {
 			resp.Body.Close()
 			if resp.StatusCode == http.StatusOK {

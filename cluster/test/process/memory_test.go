@@ -54,7 +54,7 @@ var memoryCases = []memoryCase{
 // TestSplitMemory compares the peak memory of each worker, with its device, with that of 'prove --frugal' and
 // with the memory that the scheduler reserves.
 func TestSplitMemory(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
+	testenv.Gate(t, "gate-heavy")
 	bin := program(t)
 	var worst, reserved float64
 	for _, c := range memoryCases {
@@ -84,7 +84,7 @@ type memoryFigures struct {
 }
 
 func (c memoryCase) measure(t *testing.T, bin string) (m memoryFigures) {
-	h := newHeavyFleet(t, bin, func(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 })
+	h := newHeavyFleet(t, bin, splitAlways)
 	circuit, statement, traces := c.files(t)
 	stem := h.useFiles(circuit, statement, traces)
 	m.frugal, m.reserved = h.frugalPeak(stem), c.reservation(t, circuit, statement)

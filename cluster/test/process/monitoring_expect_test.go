@@ -112,9 +112,6 @@ func (w *watched) expect(list ...expectation) {
 			return
 		}
 		if time.Now().After(end) {
-			for _, p := range w.nodes() {
-				w.t.Logf("%s: %s", p.name, p.lastWords())
-			}
 			w.t.Fatal(err)
 		}
 	}

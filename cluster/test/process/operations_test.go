@@ -18,7 +18,7 @@ import (
 func operations(r *rig) {
 	r.start(6)
 	for _, p := range r.nodes {
-		if err := p.terminate(70 * time.Second); err != nil {
+		if err := p.terminate(); err != nil {
 			r.t.Errorf("%s: %v", p.name, err)
 		}
 		r.restart(p)
@@ -26,11 +26,11 @@ func operations(r *rig) {
 			r.recovered("%s restarted in order", p.name)
 		}
 	}
-	if err := r.awaitWhole(20 * time.Second); err != nil {
-		r.fatal("%v", err)
+	if err := r.awaitWhole(); err != nil {
+		r.t.Fatal(err)
 	}
 	for range 3 {
-		ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 		to := r.follower()
 		resp, err := r.operator().Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: to.name}))
 		cancel()
@@ -42,7 +42,7 @@ func operations(r *rig) {
 	}
 	w := r.worker()
 	r.drain(w, false)
-	err := r.await("a drained worker that does nothing", 15*time.Second, func() bool {
+	err := r.await("a drained worker that does nothing", func() bool {
 		s, err := r.clusterStatus()
 		if err != nil {
 			return false
@@ -57,7 +57,7 @@ func operations(r *rig) {
 }
 
 func (r *rig) drain(p *process, undo bool) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	if _, err := r.operator().Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: undo})); err != nil {
 		r.t.Errorf("draining %s: %v", p.name, api.FromError(err))

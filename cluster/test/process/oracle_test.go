@@ -35,8 +35,8 @@ func (r *rig) check() {
 	r.t.Helper()
 	r.heal()
 	r.load.end()
-	if err := r.awaitWhole(40 * time.Second); err != nil {
-		r.fatal("healed: %v", err)
+	if err := r.awaitWhole(); err != nil {
+		r.t.Fatalf("healed: %v", err)
 	}
 	released := r.checkJobs()
 	r.checkProofs(released)
@@ -74,7 +74,7 @@ func (r *rig) heal() {
 // checkJobs waits for every promise, and returns those that were kept.
 func (r *rig) checkJobs() (released []promise) {
 	waiter := &client{load: r.load, id: 1000}
-	ctx, cancel := context.WithTimeout(r.t.Context(), 90*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	for _, p := range r.load.promises() {
 		waiter.tenant, waiter.caller = p.tenant, r.access(p.tenant)
@@ -165,7 +165,7 @@ func (r *rig) fetch(v *process, p promise) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	resp, err := r.accessAt(p.tenant, v).Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
 	if err != nil {
@@ -180,7 +180,7 @@ func (r *rig) fetch(v *process, p promise) ([]byte, error) {
 // checkReleases asks whether each job was released once: the cluster counts releases, and
 // lists jobs.
 func (r *rig) checkReleases() {
-	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	released := map[string]bool{}
 	for page := ""; ; {
@@ -211,7 +211,7 @@ func (r *rig) checkReleases() {
 // that has come to.
 func (r *rig) checkDigests() {
 	var last string
-	err := r.await("one state", 15*time.Second, func() bool {
+	err := r.await("one state", func() bool {
 		last = ""
 		same := map[string]bool{}
 		for _, v := range r.voters() {

@@ -130,10 +130,10 @@ func partitionWorker(r *rig) {
 		r.isolate(p)
 		time.Sleep(lease + time.Second)
 		last := map[string]string{} // what each device ran when the leases had expired
-		if err := r.await("the end of the isolated worker's last proof", 20*time.Second, func() bool {
+		if err := r.await("the end of the isolated worker's last proof", func() bool {
 			s, err := p.status()
 			if err != nil {
-				r.fatal("%s: %v", p.name, err)
+				r.t.Fatalf("%s: %v", p.name, err)
 			}
 			idle := true
 			for _, d := range s.Node.Devices {

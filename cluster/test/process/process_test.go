@@ -145,18 +145,18 @@ func (p *process) up(more ...string) error {
 	if err := p.start(more...); err != nil {
 		return err
 	}
-	return p.awaitReady(20 * time.Second)
+	return p.awaitReady()
 }
 
-func (p *process) awaitReady(limit time.Duration) error {
+func (p *process) awaitReady() error {
 	r := p.life()
 	select {
 	case <-r.ready:
 		return nil
 	case <-r.ended:
 		return fmt.Errorf("%s has ended: %v: %s", p.name, r.err, p.lastWords())
-	case <-time.After(limit):
-		return fmt.Errorf("%s does not run after %s: %s", p.name, limit, p.lastWords())
+	case <-time.After(patience):
+		return fmt.Errorf("%s does not run after %s: %s", p.name, patience, p.lastWords())
 	}
 }
 
@@ -177,14 +177,14 @@ func (p *process) kill() {
 }
 
 // terminate asks the process to end in order, and waits for that.
-func (p *process) terminate(limit time.Duration) error {
+func (p *process) terminate() error {
 	p.signal(unix.SIGTERM)
 	r := p.life()
 	select {
 	case <-r.ended:
 		return r.err
-	case <-time.After(limit):
-		return fmt.Errorf("%s has not ended %s after SIGTERM", p.name, limit)
+	case <-time.After(patience):
+		return fmt.Errorf("%s has not ended %s after SIGTERM", p.name, patience)
 	}
 }
 
@@ -238,7 +238,7 @@ func (p *process) status() (s health.NodeStatus, err error) {
 
 // newPages makes a client of a host's loopback.
 func newPages(h *netlab.Host) *http.Client {
-	return &http.Client{Timeout: time.Second, Transport: &http.Transport{
+	return &http.Client{Timeout: time.Minute, Transport: &http.Transport{
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			return h.Dial(ctx, network, address)
 		},

@@ -5,7 +5,6 @@ package process
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -15,8 +14,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// probeTimeout is how long who asks whether jobs are accepted waits for an answer before
-// asking again, by way of another node.
+// probeTimeout is how long the first probe waits for an answer, before the next probe asks another node. Later probes
+// wait longer, so that a slow machine can answer too.
 const probeTimeout = time.Second
 
 // tally counts what was done to clusters, and how they stood it.
@@ -34,17 +33,6 @@ func (t *tally) count(n *int) {
 	*n++
 }
 
-// recovery99 is what one recovery in a hundred takes longer than.
-func (t *tally) recovery99() time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if len(t.recoveries) == 0 {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(t.recoveries))
-	return sorted[(len(sorted)*99-1)/100]
-}
-
 // recovered waits until the cluster accepts a job after what has just happened, and writes
 // down how long that took.
 func (r *rig) recovered(what string, args ...any) time.Duration {
@@ -56,9 +44,8 @@ func (r *rig) recovered(what string, args ...any) time.Duration {
 func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Duration {
 	c := r.callAt(tenants[0], r.addresses(r.random.IntN(voterCount))...)
 	body := witness(r.load.size, 1)
-	const limit = 30 * time.Second
-	for time.Since(since) < limit {
-		ctx, cancel := context.WithTimeout(r.t.Context(), probeTimeout)
+	for time.Since(since) < patience {
+		ctx, cancel := context.WithTimeout(r.t.Context(), probeTimeout+time.Since(since)/10)
 		_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: "probe"}))
 		cancel()
 		if err == nil {
@@ -74,6 +61,6 @@ func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Dur
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	r.fatal("%s: nothing is accepted for %s", fmt.Sprintf(what, args...), limit)
+	r.t.Fatalf("%s: nothing is accepted for %s", fmt.Sprintf(what, args...), patience)
 	return 0
 }

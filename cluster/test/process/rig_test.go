@@ -27,6 +27,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
 	"rpp-node/prover/testenv"
@@ -41,6 +42,8 @@ const (
 	diskBytes = 512 << 20
 	// freeBytes of it must be free for jobs to be admitted.
 	freeBytes = 64 << 20
+	// patience ends a wait that hangs. It is no limit on speed, so it is far longer than a busy machine needs.
+	patience = 5 * time.Minute
 )
 
 // options are what scenarios may choose.
@@ -82,6 +85,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 		bin = program(t)
 	}
 	r := &rig{t: t, options: o, tally: tally, dir: t.TempDir(), random: mathrand.New(mathrand.NewPCG(seed, 0)), people: map[string]string{}, accesses: map[string]*caller.Caller{}}
+	nodelog.PrintOnFailure(t, filepath.Join(r.dir, "*.log"))
 	var names []string
 	for i := range voterCount {
 		names = append(names, fmt.Sprintf("voter-%d", i+1))
@@ -108,7 +112,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	}
 	began := time.Now()
 	if err := r.found(); err != nil {
-		r.fatal("founding: %v", err)
+		r.t.Fatalf("founding: %v", err)
 	}
 	t.Logf("a cluster of %d voters and %d workers after %v", voterCount, len(r.workers()), time.Since(began).Round(time.Millisecond))
 	return r
@@ -155,18 +159,6 @@ func (r *rig) keep() {
 			os.WriteFile(filepath.Join(to, p.name+".log"), b, 0o644)
 		}
 	}
-}
-
-// fatal ends the test with the last words of the nodes.
-func (r *rig) fatal(format string, args ...any) {
-	r.t.Helper()
-	for _, p := range r.nodes {
-		if p.life() != nil {
-			w := p.words()
-			r.t.Logf("%s: …%s", p.name, w[max(0, len(w)-600):])
-		}
-	}
-	r.t.Fatalf(format, args...)
 }
 
 // configure writes a node's configuration.
@@ -219,16 +211,16 @@ func (r *rig) found() error {
 		}
 	}
 	for _, p := range r.nodes[1:] {
-		if err := p.awaitReady(20 * time.Second); err != nil {
+		if err := p.awaitReady(); err != nil {
 			return err
 		}
 	}
-	return r.awaitWhole(30 * time.Second)
+	return r.awaitWhole()
 }
 
 // token makes a join token as the operator.
 func (r *rig) token(role identity.Role, tenant string) (string, error) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	var last error
 	for ctx.Err() == nil { // making one is not repeated by the client: it might make two
@@ -270,28 +262,28 @@ func (r *rig) callAt(person string, addresses ...string) *caller.Caller {
 func (r *rig) validator(tenant string) {
 	text, err := r.token(identity.Validator, tenant)
 	if err != nil {
-		r.fatal("a token for %s: %v", tenant, err)
+		r.t.Fatalf("a token for %s: %v", tenant, err)
 	}
 	t, err := identity.ParseToken(text)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	dir := filepath.Join(r.dir, "validator-"+tenant)
-	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	_, err = bootstrap.Join(ctx, bootstrap.Joining{
 		Token: t, Data: dir, Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) { return r.client.Dial(ctx, "tcp", address) },
 	})
 	if err != nil {
-		r.fatal("validator of %s: %v", tenant, err)
+		r.t.Fatalf("validator of %s: %v", tenant, err)
 	}
 	r.people[tenant] = dir
 }
 
 // clusterStatus is what the cluster says of itself, by way of any voter.
 func (r *rig) clusterStatus() (*rppv1.StatusResponse, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	resp, err := r.operator().Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 	if err != nil {
@@ -304,17 +296,17 @@ func (r *rig) clusterStatus() (*rppv1.StatusResponse, error) {
 func (r *rig) operator() *caller.Caller { return r.access("operator") }
 
 // await waits until ok, which is asked often.
-func (r *rig) await(what string, limit time.Duration, ok func() bool) error {
-	if !poll.Holds(limit, ok) {
-		return fmt.Errorf("waiting for %q: gave up after %v", what, limit)
+func (r *rig) await(what string, ok func() bool) error {
+	if !poll.Holds(patience, ok) {
+		return fmt.Errorf("waiting for %q: gave up after %v", what, patience)
 	}
 	return nil
 }
 
 // awaitWhole waits until every voter votes and every worker is connected.
-func (r *rig) awaitWhole(limit time.Duration) error {
+func (r *rig) awaitWhole() error {
 	var last string
-	err := r.await("a whole cluster", limit, func() bool {
+	err := r.await("a whole cluster", func() bool {
 		s, err := r.clusterStatus()
 		if err != nil {
 			last = err.Error()
@@ -353,7 +345,7 @@ func (r *rig) workers() []*process { return r.nodes[voterCount:] }
 // leader waits until a voter says that it leads.
 func (r *rig) leader() *process {
 	var found *process
-	err := r.await("a leader", 20*time.Second, func() bool {
+	err := r.await("a leader", func() bool {
 		var term uint64
 		for _, p := range r.voters() {
 			if !p.alive() {
@@ -366,7 +358,7 @@ func (r *rig) leader() *process {
 		return found != nil
 	})
 	if err != nil {
-		r.fatal("%v", err)
+		r.t.Fatal(err)
 	}
 	return found
 }

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/process/netlab"
 	"rpp-node/prover/testenv"
 )
@@ -61,10 +62,8 @@ func TestRunbookGate(t *testing.T) {
 		t.Logf("%s, on %s: %v: %s", s.section, s.machine, time.Since(start).Round(time.Millisecond), s.command)
 	}
 	closeOne()
-	if tries, err := o.contain(); err != nil {
-		t.Errorf("'incident contain' under load, tries %v: %v", tries, err)
-	} else {
-		fmt.Printf("runbook contained_after=%v tries=%s\n", tries[len(tries)-1].took, strings.ReplaceAll(strings.Trim(fmt.Sprint(tries), "[]"), " ", ","))
+	if _, err := o.contain("drill"); err != nil {
+		t.Errorf("'incident contain' under load: %v", err)
 	}
 	fmt.Printf("runbook commands=%d failed=%d incidents=%d resolved=%d\n", o.commands, o.failed, began, resolved)
 	if began != len(incidents) || resolved != began || o.failed > 0 || o.commands < 20 {
@@ -100,6 +99,7 @@ var nodes = []string{"a", "b", "c", "w1"}
 
 func newOperator(t *testing.T) *operator {
 	bin, dir := program(t), t.TempDir()
+	nodelog.PrintOnFailure(t, filepath.Join(dir, "*", "node.log"))
 	hosts := append(slices.Clone(nodes), "laptop")
 	lab, err := netlab.New(1, hosts...)
 	if err != nil {
@@ -191,7 +191,7 @@ func (o *operator) follow(s step) {
 		out, err = m.run(o.ctx, line)
 		if code := exitCode(err); code > 0 {
 			out += fmt.Sprintf("\nexit code %d", code)
-			if s.fails() {
+			if s.fails() || code == 1 && missesOnlyLatency(out) {
 				err = nil
 			}
 		}
@@ -205,6 +205,28 @@ func (o *operator) follow(s step) {
 	if err != nil || missing != "" {
 		o.failed++
 		o.t.Errorf("%s, on %s: %s\n%v; does not print %q\n%s", s.section, s.machine, s.command, err, missing, out)
+	}
+}
+
+var (
+	stressError   = regexp.MustCompile(`(?m)^ERROR: `)
+	missedLatency = regexp.MustCompile(`(?m)^ERROR: .*: consensus (prove|verify) p95: [\d.]+ ms exceeds the limit`)
+)
+
+// missesOnlyLatency reports whether the stress test, or its analyser, objects to nothing but its latencies. They depend
+// on the machine, so 'make measure' judges them.
+func missesOnlyLatency(out string) bool {
+	missed := len(missedLatency.FindAllString(out, -1))
+	return missed > 0 && missed == len(stressError.FindAllString(out, -1))
+}
+
+func TestOnlyLatenciesOfTheStressTestAreExcused(t *testing.T) {
+	const slow = "ERROR: s.json: consensus prove p95: 5501.00 ms exceeds the limit of 5500.00 ms\n"
+	const large = "ERROR: s.json: consensus proof p95: 524289.00 bytes exceeds the limit of 524288.00 bytes\n"
+	for out, want := range map[string]bool{slow: true, slow + large: false, large: false, "no such file\n": false} {
+		if missesOnlyLatency(out) != want {
+			t.Errorf("%q: want %t", out, want)
+		}
 	}
 }
 

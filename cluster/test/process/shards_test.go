@@ -94,7 +94,7 @@ func newSharing(t *testing.T, n *shardTally) *sharing {
 		t.Fatal(err)
 	}
 	s.rig = newRig(t, seed(t), &tally{}, options{program: bin, adapt: func(_ string, c *config.Config) {
-		c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000
+		splitAlways(c)
 		c.Advanced.Lease, c.Advanced.Election = config.Default().Advanced.Lease, config.Duration(time.Second)
 	}})
 	s.validator("acme")
@@ -103,16 +103,16 @@ func newSharing(t *testing.T, n *shardTally) *sharing {
 
 func (s *sharing) must(err error) {
 	if s.t.Helper(); err != nil {
-		s.fatal("%v", err)
+		s.t.Fatal(err)
 	}
 }
 
 // only drains all workers but so many.
 func (s *sharing) only(count int) {
 	for _, p := range s.workers() { // the devices of one that was killed are listed while its leases run
-		s.must(s.await("a session of "+p.name, time.Minute, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
+		s.must(s.await("a session of "+p.name, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
 	}
-	s.must(s.awaitWhole(time.Minute))
+	s.must(s.awaitWhole())
 	for i, p := range s.workers() {
 		_, err := s.operator().Cluster.Drain(s.t.Context(), connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: i < count}))
 		s.must(err)
@@ -135,7 +135,7 @@ func (s *sharing) leases(id []byte) map[string][]*rppv1.Span {
 func (s *sharing) first(id []byte, role string) *rppv1.Span {
 	leases := s.leases(id)
 	if len(leases[role]) == 0 {
-		s.fatal("nobody is to %s: %v", role, leases)
+		s.t.Fatalf("nobody is to %s: %v", role, leases)
 	}
 	return leases[role][0]
 }
@@ -148,7 +148,7 @@ func (s *sharing) prove(family string, meanwhile func(id []byte)) (id []byte) {
 	w, err := f.Sample(f.DefaultSize, s.samples)
 	s.must(err)
 	want := newTask(s.t, family, w.Binary(), soundness.Profiles()[0], s.hash).file
-	ctx, cancel := context.WithTimeout(s.t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
 	defer cancel()
 	c := s.access("acme")
 	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()}))
@@ -187,7 +187,7 @@ func (s *sharing) stopAt(stage stark.Stage) {
 // awaitStop returns when a coordinator waits at a stage, with the function that lets it continue.
 func (s *sharing) awaitStop(stage stark.Stage) (resume func()) {
 	waits := filepath.Join(s.notes, "waits")
-	s.must(s.await("a conductor at "+string(stage), time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }))
+	s.must(s.await("a conductor at "+string(stage), func() bool { _, err := os.Stat(waits); return err == nil }))
 	return func() { s.must(os.Remove(waits)) }
 }
 
@@ -203,7 +203,7 @@ func (s *sharing) killAt(role string, stage stark.Stage, workers int) {
 		}
 		victim.kill()
 		if role == "leader" { // or the next one would hear of some reports only
-			s.must(s.await("the crew under a new leader", time.Minute, func() bool { l := s.leases(id); return len(l["conduct"])+len(l["help"]) == workers }))
+			s.must(s.await("the crew under a new leader", func() bool { l := s.leases(id); return len(l["conduct"])+len(l["help"]) == workers }))
 		}
 		resume()
 	})
@@ -271,7 +271,7 @@ func (s *sharing) lie() {
 	s.must(os.WriteFile(filepath.Join(s.notes, "lie"), nil, 0o600))
 	liar := s.first(s.prove("pruning", nil), "help").Device
 	s.n.flips++
-	s.must(s.await("a device in quarantine", 5*time.Minute, func() bool { return len(s.quarantined()) > 0 }))
+	s.must(s.await("a device in quarantine", func() bool { return len(s.quarantined()) > 0 }))
 	_, err := s.operator().Cluster.LiftQuarantine(s.t.Context(), connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar}))
 	s.must(err)
 }
@@ -296,7 +296,7 @@ func TestShardsGate(t *testing.T) {
 	testenv.Gate(t, "gate-shards")
 	scale := testenv.Scale(t)
 	n := &shardTally{digests: 1, kills: map[string]int{}, moves: map[string]int{}}
-	playCrews(t, uint64(500/scale), n)
+	t.Run("crews", func(t *testing.T) { playCrews(t, uint64(500/scale), n) })
 	t.Logf("crews by size: %v; results: %v", n.crews[1:], n.moves)
 	for _, step := range strings.Fields("commit-trace commit-lookup evaluate commit-quotient open reduce commit-fold fold gather grind query") {
 		if scale == 1 && (n.moves["hedged "+step]+n.moves["inherited "+step] == 0 || n.moves["stolen commit-trace"] == 0) {

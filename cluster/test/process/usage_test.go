@@ -83,7 +83,7 @@ func (p *process) dump() (goroutines int, err error) {
 	p.signal(unix.SIGQUIT)
 	select {
 	case <-p.life().ended:
-	case <-time.After(5 * time.Second):
+	case <-time.After(patience):
 		p.kill()
 		return 0, fmt.Errorf("%s does not end on SIGQUIT", p.name)
 	}

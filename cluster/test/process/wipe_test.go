@@ -24,7 +24,7 @@ func (r *rig) rejoin(p *process) error {
 	if err := os.RemoveAll(p.data()); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	if _, err := r.operator().Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: p.name})); err != nil {
 		return fmt.Errorf("removing %s: %w", p.name, api.FromError(err))
@@ -44,10 +44,10 @@ func (r *rig) rejoin(p *process) error {
 }
 
 // covered waits until a node has every key of the cluster.
-func (r *rig) covered(p *process, limit time.Duration) error {
+func (r *rig) covered(p *process) error {
 	var last string
-	err := r.await("every key on "+p.name, limit, func() bool {
-		ctx, cancel := context.WithTimeout(r.t.Context(), 3*time.Second)
+	err := r.await("every key on "+p.name, func() bool {
+		ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 		defer cancel()
 		resp, err := r.operator().Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
@@ -72,7 +72,7 @@ func (r *rig) covered(p *process, limit time.Duration) error {
 // again, and gets every key from the others.
 func wipe(r *rig) {
 	r.start(4)
-	ctx, cancel := context.WithTimeout(r.t.Context(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	if _, err := r.operator().Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})); err != nil {
 		r.t.Errorf("preload: %v", api.FromError(err))
@@ -80,9 +80,9 @@ func wipe(r *rig) {
 	for _, p := range []*process{r.worker(), r.follower(), r.leader()} {
 		began := time.Now()
 		if err := r.rejoin(p); err != nil {
-			r.fatal("%v", err)
+			r.t.Fatal(err)
 		}
-		if err := r.covered(p, 30*time.Second); err != nil {
+		if err := r.covered(p); err != nil {
 			r.tally.count(&r.tally.wrong)
 			r.t.Error(err)
 		}
@@ -91,8 +91,8 @@ func wipe(r *rig) {
 			r.t.Errorf("%s has derived a key that the others have", p.name)
 		}
 		r.t.Logf("%s has lost its disk and is whole again after %v", p.name, time.Since(began).Round(time.Millisecond))
-		if err := r.awaitWhole(20 * time.Second); err != nil {
-			r.fatal("%v", err)
+		if err := r.awaitWhole(); err != nil {
+			r.t.Fatal(err)
 		}
 	}
 }
