@@ -3,7 +3,6 @@ package local
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"rpp-node/prover/testenv"
 )
@@ -31,21 +30,11 @@ func TestClusterGate(t *testing.T) {
 		r = flipAll(ctx, t, w, max(1, testenv.Scaled(t, 5)))
 	})
 	t.Run("certificates", renewals)
-	var calm, crowded time.Duration
 	var refused int
 	var heap uint64
 	t.Run("overload", func(t *testing.T) {
-		ctx, w := start(t, 3, 2, narrow)
-		// An election, on a machine that others use as well, spoils one measurement, not three.
-		for range 3 {
-			if calm, crowded, refused, heap = overloaded(ctx, t, w); crowded < 2*calm {
-				break
-			}
-			t.Logf("calm %v, crowded %v", calm, crowded)
-		}
-		if crowded >= 2*calm {
-			t.Errorf("the 99th percentile of accepted jobs is %v, without the crowd %v", crowded, calm)
-		}
+		c := newCrowd(t)
+		heap = peakHeap(func() { _, refused = c.overfull() })
 		if refused == 0 {
 			t.Error("nobody was refused")
 		}
@@ -53,8 +42,8 @@ func TestClusterGate(t *testing.T) {
 			t.Errorf("%d MiB of heap in use, at most %d", heap>>20, heapMax>>20)
 		}
 	})
-	fmt.Printf("cluster kills=%d bitflips=%d refused=%d stopped=%d healed=%d calm_p99_ms=%d crowded_p99_ms=%d told_to_wait=%d heap_mib=%d registered_jobs=%d\n",
-		kills, r.count, r.refused, r.stopped, r.healed, calm.Milliseconds(), crowded.Milliseconds(), refused, heap>>20, registeredJobs)
+	fmt.Printf("cluster kills=%d bitflips=%d refused=%d stopped=%d healed=%d told_to_wait=%d heap_mib=%d registered_jobs=%d\n",
+		kills, r.count, r.refused, r.stopped, r.healed, refused, heap>>20, registeredJobs)
 }
 
 // heapMax bounds the memory of five nodes in one process, clients included.

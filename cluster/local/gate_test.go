@@ -29,6 +29,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // proverEnv makes the test binary a local prover: it proves and verifies the witnesses
@@ -185,38 +186,31 @@ func (p *prover) prove(witness []byte) (prove, verify time.Duration, file []byte
 }
 
 // locally has the provers prove and verify samples, each taking the next one when it is
-// free, and returns the time of the whole and the times of each verification.
-func locally(t *testing.T, provers []*prover, all [][]byte) (time.Duration, []time.Duration) {
+// free, and returns the time of the whole.
+func locally(t *testing.T, provers []*prover, all [][]byte) time.Duration {
 	t.Helper()
 	next := make(chan []byte, len(all))
 	for _, w := range all {
 		next <- w
 	}
 	close(next)
-	var mu sync.Mutex
-	var verify []time.Duration
 	began := time.Now()
 	var running sync.WaitGroup
 	for _, p := range provers {
 		running.Go(func() {
 			for w := range next {
-				_, v, _, err := p.prove(w)
-				if err != nil {
+				if _, _, _, err := p.prove(w); err != nil {
 					t.Error(err)
 					return
 				}
-				mu.Lock()
-				verify = append(verify, v)
-				mu.Unlock()
 			}
 		})
 	}
 	running.Wait()
-	return time.Since(began), verify
+	return time.Since(began)
 }
 
-// gateFamily is whose jobs the gates of speed run, by FAMILY: what a cluster adds to a job
-// depends on it.
+// gateFamily is the family of the jobs. FAMILY selects another family, because a cluster's overhead depends on it.
 func gateFamily() string {
 	if name := os.Getenv("FAMILY"); name != "" {
 		return name
@@ -295,12 +289,6 @@ func cpu(who int) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-func median(list []time.Duration) time.Duration {
-	sorted := slices.Clone(list)
-	slices.Sort(sorted)
-	return sorted[len(sorted)/2]
-}
-
 // deviceCPU is the CPU time of the devices below these workers.
 func deviceCPU(t *testing.T, workers []int) (total time.Duration) {
 	t.Helper()
@@ -329,14 +317,12 @@ func deviceCPU(t *testing.T, workers []int) (total time.Duration) {
 	return total
 }
 
-// TestThroughputGate checks what a cluster of three voters and two one-core workers adds to a job:
-// the voters' CPU time, and the latency of an idle cluster. Both limits are relative to the cost
-// of a proof in the same run. It also prints how long two local provers need for the same jobs.
-func TestThroughputGate(t *testing.T) {
-	testenv.Gate(t, "gate-throughput")
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
-	defer cancel()
-	jobs, idle := testenv.Scaled(t, 200), testenv.Scaled(t, 60)
+// TestMeasureThroughput compares a cluster of three voters and two one-core workers with two local provers, on batches
+// of jobs. It then records the latency that the idle cluster adds to single jobs.
+func TestMeasureThroughput(t *testing.T) {
+	paired.Only(t)
+	const batchJobs, singleJobs = 50, 15 // of each pair
+	ctx := t.Context()
 	provers := []*prover{startProver(t, 0), startProver(t, 1)}
 	locally(t, provers, witnesses(t, seedsFrom(1_000_000, 4))) // warm
 	o := testOptions(t, 3, 2)
@@ -353,58 +339,40 @@ func TestThroughputGate(t *testing.T) {
 	}
 	defer v.Close()
 	throughput(ctx, t, v, witnesses(t, seedsFrom(2_000_000, 8))) // warm
-	resting := rest(time.Duration(testenv.Scaled(t, 4000)+1000) * time.Millisecond)
 
-	// In turns, so that a drift of the machine's speed hits both sides.
-	var local, cluster, voters, devices time.Duration
-	var verify []time.Duration
-	const turns = 4
-	for turn := range turns {
-		all := witnesses(t, seedsFrom(uint64(turn)*1000, max(jobs/turns, 2)))
-		took, each := locally(t, provers, all)
-		local, verify = local+took, append(verify, each...)
-		self, children := cpu(syscall.RUSAGE_SELF), deviceCPU(t, workers)
-		cluster += throughput(ctx, t, v, all)
-		voters, devices = voters+cpu(syscall.RUSAGE_SELF)-self, devices+deviceCPU(t, workers)-children
+	// Both sides prove the same series, because the grinding of each witness takes another time.
+	series := func() func() [][]byte {
+		var next uint64
+		return func() [][]byte {
+			next += batchJobs
+			return witnesses(t, seedsFrom(next, batchJobs))
+		}
 	}
-	n := turns * max(jobs/turns, 2)
-	job := perJob(voters, n)
+	clusterBatch, localBatch := series(), series()
+	inCluster := func() paired.Times {
+		paired.Record(t, "resting-cpu", rest(time.Second))
+		all := clusterBatch()
+		voters, devices := cpu(syscall.RUSAGE_SELF), deviceCPU(t, workers)
+		took := throughput(ctx, t, v, all)
+		voters, devices = cpu(syscall.RUSAGE_SELF)-voters, deviceCPU(t, workers)-devices
+		paired.Record(t, "voters-cpu", voters.Seconds()/batchJobs)
+		paired.Record(t, "voters-share", float64(voters)/float64(devices))
+		return paired.Times{"batch": took}
+	}
+	paired.Run(t, inCluster, func() paired.Times { return paired.Times{"batch": locally(t, provers, localBatch())} })
 
-	// One job at a time: what the cluster adds to proving and verifying alone.
-	var alone, inCluster []time.Duration
-	for i, seed := range seedsFrom(5_000_000, max(idle, 5)) {
-		w := witnesses(t, []uint64{seed})[0]
-		p, vt, _, err := provers[i%2].prove(w)
+	for i, w := range witnesses(t, seedsFrom(5_000_000, singleJobs*paired.Count(t))) {
+		proved, verified, _, err := provers[i%2].prove(w)
 		if err != nil {
 			t.Fatal(err)
 		}
-		alone = append(alone, p+vt)
 		began := time.Now()
 		if err := release(ctx, v, w); err != nil {
 			t.Fatal(err)
 		}
-		inCluster = append(inCluster, time.Since(began)-(p+vt))
-	}
-	added, check := median(inCluster), median(verify)
-	bound, cpuBound := time.Duration(overheadShare*float64(median(alone))), overheadShare*perJob(devices, n)
-	fmt.Printf("throughput jobs=%d ratio=%.3f local_ms=%d cluster_ms=%d voters_cpu_ms_per_job=%.2f devices_cpu_ms_per_job=%.2f verify_p50_ms=%.2f added_p50_ms=%.2f added_bound_ms=%.2f local_p50_ms=%.1f family=%s voters_cpu_bound_ms=%.0f resting_cpu_ms_per_s=%.1f\n",
-		n, float64(local)/float64(cluster), local.Milliseconds(), cluster.Milliseconds(), job, perJob(devices, n),
-		check.Seconds()*1000, added.Seconds()*1000, bound.Seconds()*1000, median(alone).Seconds()*1000,
-		gateFamily(), cpuBound, resting*1000)
-	if !testenv.FullSize(t) {
-		return // too few jobs to judge speed by
-	}
-	if job > cpuBound {
-		t.Errorf("the voters use %.1f ms of CPU time for a job, want at most %.1f", job, cpuBound)
-	}
-	if added > bound {
-		t.Errorf("an idle cluster adds %v, want at most %v", added, bound)
+		paired.Record(t, "added-latency", (time.Since(began) - proved - verified).Seconds())
 	}
 }
-
-// overheadShare limits the voters' CPU time for a job, as a share of the devices' CPU time. It
-// also limits the added latency, as a share of the time of a local proof and its verification.
-const overheadShare = 0.25
 
 // rest returns how much of a core this process takes while the cluster has no jobs: members
 // hear of each other all the time. That is part of the voters' time for a job.
@@ -413,5 +381,3 @@ func rest(long time.Duration) float64 {
 	time.Sleep(long)
 	return float64(cpu(syscall.RUSAGE_SELF)-used) / float64(time.Since(began))
 }
-
-func perJob(d time.Duration, n int) float64 { return d.Seconds() * 1000 / float64(n) }

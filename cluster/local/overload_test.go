@@ -4,20 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net/http"
-	"runtime"
-	"slices"
 	"strconv"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -116,90 +110,4 @@ func (w *world) post(ctx context.Context, t *testing.T, path string, message any
 	defer resp.Body.Close()
 	io.Copy(io.Discard, resp.Body)
 	return resp.StatusCode, resp.Header.Get("Retry-After")
-}
-
-// overloaded has as many clients as fit keep the cluster full, then sixty-four more come,
-// who wait as they are told. It returns the 99th percentiles of the accepted ones' times
-// before and after, how many were refused, and the most memory that was in use.
-func overloaded(ctx context.Context, t *testing.T, w *world) (calm, crowded time.Duration, refused int, heap uint64) {
-	t.Helper()
-	w.validator(ctx, t, "acme")
-	impatient := w.callAt(t, w.validatorDir("acme"), w.Addresses()...)
-	run := func(clients, jobs int) []time.Duration {
-		next := make(chan []byte, jobs)
-		for range jobs {
-			next <- w.witness(t)
-		}
-		close(next)
-		var mu sync.Mutex
-		var took []time.Duration
-		var no atomic.Int64
-		var all sync.WaitGroup
-		for range clients {
-			all.Go(func() {
-				for b := range next {
-					d, n, err := persist(ctx, impatient, b)
-					no.Add(int64(n))
-					if err != nil {
-						t.Error(err)
-						return
-					}
-					mu.Lock()
-					took = append(took, d)
-					mu.Unlock()
-				}
-			})
-		}
-		all.Wait()
-		if len(took) != jobs {
-			t.Errorf("%d of %d jobs were released", len(took), jobs)
-		}
-		refused = int(no.Load())
-		slices.Sort(took)
-		return took
-	}
-	stop := make(chan struct{})
-	var watching sync.WaitGroup
-	watching.Go(func() {
-		for {
-			var m runtime.MemStats
-			runtime.ReadMemStats(&m)
-			heap = max(heap, m.HeapInuse)
-			select {
-			case <-stop:
-				return
-			case <-time.After(100 * time.Millisecond):
-			}
-		}
-	})
-	run(narrowJobs, 2*narrowJobs) // warm
-	before := run(narrowJobs, 64)
-	after := run(narrowJobs+64, 64+2*narrowJobs)
-	close(stop)
-	watching.Wait()
-	at := func(list []time.Duration) time.Duration { return list[len(list)*99/100] }
-	return at(before), at(after), refused, heap
-}
-
-// persist submits until the cluster takes the job, and waits for its release. The time is
-// that of the job, from the call that was answered well.
-func persist(ctx context.Context, c *caller.Caller, b []byte) (took time.Duration, refused int, err error) {
-	for {
-		began := time.Now()
-		resp, err := submit(ctx, c, b, "")
-		if err == nil {
-			_, _, err := finish(ctx, c, resp.Job.Id)
-			return time.Since(began), refused, err
-		}
-		f := fault.Of(err)
-		if f.Kind != fault.Exhausted || f.RetryAfter <= 0 {
-			return 0, refused, fmt.Errorf("refused without a time to retry: %w", err)
-		}
-		refused++
-		select {
-		case <-ctx.Done():
-			return 0, refused, ctx.Err()
-		case <-time.After(f.RetryAfter):
-		}
-	}
 }

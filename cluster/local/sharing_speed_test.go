@@ -1,15 +1,11 @@
 package local
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math"
 	"net"
-	"os"
 	"runtime"
-	"slices"
-	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -28,7 +24,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // paced is a connection of one gigabit a second each way, while on is set.
@@ -59,20 +55,13 @@ func (c *paced) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// took is what a proof has taken: until its end, of all processors, and of one device's memory.
-type took struct {
-	wall, cpu time.Duration
-	peak      uint64
-}
+// took is the wall time of a proof, and the CPU time of all its devices.
+type took struct{ wall, cpu time.Duration }
 
-func medianOver(list, base []took) string {
-	var wall, cpu []float64
-	for i := range list {
-		wall, cpu = append(wall, float64(list[i].wall)/float64(base[i].wall)), append(cpu, float64(list[i].cpu)/float64(base[i].cpu))
-	}
-	slices.Sort(wall)
-	slices.Sort(cpu)
-	return fmt.Sprintf("%.3f/%.2f", wall[len(wall)/2], cpu[len(cpu)/2])
+// into enters both times under a name.
+func (k took) into(times paired.Times, name string) paired.Times {
+	times[name+"-wall"], times[name+"-cpu"] = k.wall, k.cpu
+	return times
 }
 
 // inTurns is a runner whose participants work one after another. It counts what a barrier would not wait for.
@@ -161,47 +150,40 @@ func timeBlock(ctx context.Context, t *testing.T, c *caller.Caller, witness []by
 		t.Fatalf("want %d devices: %v: %v", devices, leases, err)
 	}
 	for _, l := range leases {
-		k.cpu, k.peak = k.cpu+time.Duration(l.CpuUs)*time.Microsecond, max(k.peak, l.PeakBytes)
+		k.cpu += time.Duration(l.CpuUs) * time.Microsecond
 	}
 	k.wall = time.Duration(job.FinishedMs-job.AcceptedMs) * time.Millisecond
-	t.Logf("%d devices: %v, processor %v", devices, k.wall, k.cpu)
 	return k
 }
 
-func wantedPairs(t *testing.T) int {
-	pairs, _ := strconv.Atoi(os.Getenv("PAIRS"))
-	if !testenv.InGate() || pairs < 1 {
-		testenv.SkipToStep(t, "make compare-shards")
-	}
-	return pairs
-}
-
-// TestSharingSpeed prints what state/block-512 takes on several one-core workers, over what it takes on one,
-// as time/processor time. It judges none of them.
-func TestSharingSpeed(t *testing.T) {
-	pairs := wantedPairs(t)
-	var cold, warm, slow [2][]took // on one worker, on two
-	var local, four []took
-	all := chainOf(t, "state", 1+2*pairs, 1)
-	for pair := range pairs {
-		for _, i := range []int{pair % 2, 1 - pair%2} {
-			// A cluster for each turn: its first proof is cold, and no other idles on its cores.
-			t.Run(fmt.Sprint(1+i), func(t *testing.T) {
+// TestMeasureSharing compares state/block-512 on two one-core workers with the same jobs on one such worker.
+func TestMeasureSharing(t *testing.T) {
+	paired.Only(t)
+	all := chainOf(t, "state", 3, 1)
+	on := func(workers int) func() paired.Times {
+		return func() paired.Times {
+			times := paired.Times{}
+			// Each run has its own cluster, so its first proof is cold, and no other cluster idles on its cores.
+			t.Run(fmt.Sprint(workers), func(t *testing.T) {
 				var gigabit atomic.Bool
-				ctx, w := oneCoreWorkers(t, 1+i, &gigabit)
+				ctx, w := oneCoreWorkers(t, workers, &gigabit)
 				c := w.validator(ctx, t, "acme")
-				cold[i] = append(cold[i], timeBlock(ctx, t, c, all[0], 1+i))
-				warm[i] = append(warm[i], timeBlock(ctx, t, c, all[1+pair], 1+i))
+				timeBlock(ctx, t, c, all[0], workers).into(times, "first")
+				timeBlock(ctx, t, c, all[1], workers).into(times, "next")
 				gigabit.Store(true)
-				slow[i] = append(slow[i], timeBlock(ctx, t, c, all[1+pairs+pair], 1+i))
+				timeBlock(ctx, t, c, all[2], workers).into(times, "gigabit")
 			})
+			return times
 		}
 	}
-	if t.Failed() {
-		return
-	}
+	paired.Run(t, on(2), on(1))
+}
 
-	p, err := proving.Prepare("state", all[0])
+// TestMeasureFourParticipants compares the computed times of four participants with those of a whole proof.
+func TestMeasureFourParticipants(t *testing.T) {
+	paired.Only(t)
+	block := chainOf(t, "state", 1, 1)[0]
+	p, err := proving.Prepare("state", block)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,20 +198,16 @@ func TestSharingSpeed(t *testing.T) {
 	pk.Programs.Compile()
 	memory.Keep(math.MaxInt64) // warm, as a worker's device is
 	defer memory.Keep(0)
-	accounted(t, pk, all[0], 4)
-	accounted(t, pk, all[0], 1)
-	for _, w := range all[:pairs] {
-		local, four = append(local, accounted(t, pk, w, 1)), append(four, accounted(t, pk, w, 4))
-	}
-	most := slices.MaxFunc(warm[1], func(a, b took) int { return cmp.Compare(a.peak, b.peak) })
-	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s seat_peak_mib=%d\n", medianOver(cold[1], cold[0]),
-		medianOver(warm[1], warm[0]), medianOver(slow[1], slow[0]), medianOver(four, local), most.peak>>20)
+	four := func() paired.Times { return accounted(t, pk, block, 4).into(paired.Times{}, "four") }
+	one := func() paired.Times { return accounted(t, pk, block, 1).into(paired.Times{}, "four") }
+	four()
+	one()
+	paired.Run(t, four, one)
 }
 
-// TestBundleSpeed prints the same for a bundle of eight such blocks, from its submission to its file.
-func TestBundleSpeed(t *testing.T) {
-	pairs := wantedPairs(t)
-	var times [2][]took
+// TestMeasureBundle compares two workers with one worker on a bundle of eight blocks, from its submission to its file.
+func TestMeasureBundle(t *testing.T) {
+	paired.Only(t)
 	// One cluster, of which a worker is drained in turns: a second would idle on the same cores.
 	ctx, w := oneCoreWorkers(t, 2, new(atomic.Bool))
 	c := w.validator(ctx, t, "acme")
@@ -238,13 +216,16 @@ func TestBundleSpeed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer operator.Close()
-	for pair := range pairs {
-		ctx := t.Context()
-		for _, i := range []int{pair % 2, 1 - pair%2} {
-			if _, err := operator.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: i == 1})); err != nil {
+	seed := uint64(1)
+	on := func(workers int) func() paired.Times {
+		return func() paired.Times {
+			ctx := t.Context()
+			if _, err := operator.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: workers == 2})); err != nil {
 				t.Fatal(err)
 			}
-			blocks, began := chainOf(t, "state", 8, uint64(2+2*pair+i)), time.Now()
+			seed++
+			blocks := chainOf(t, "state", 8, seed)
+			began := time.Now()
 			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int, bool) {})
 			if err == nil {
 				_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
@@ -258,9 +239,8 @@ func TestBundleSpeed(t *testing.T) {
 					k.cpu += time.Duration(l.CpuUs) * time.Microsecond
 				}
 			}
-			t.Logf("%d workers: %v, processor %v", 1+i, k.wall, k.cpu)
-			times[i] = append(times[i], k)
+			return k.into(paired.Times{}, "bundle")
 		}
 	}
-	fmt.Printf("sharing bundle=%s\n", medianOver(times[1], times[0]))
+	paired.Run(t, on(2), on(1))
 }

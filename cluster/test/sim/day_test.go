@@ -141,7 +141,7 @@ func (d stealingDay) compare(t *testing.T) {
 
 // TestStealingDay measures how much sooner long proofs end if idle workers join them.
 func TestStealingDay(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
+	testenv.Gate(t, "gate-heavy")
 	stealingDay{min(*dayFlag, comparedHours)}.compare(t)
 	stealingDay{*dayFlag}.check(t)
 }
