@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/test/extremes"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 var firstDefinition = flag.Uint64("first-definition", 0, "the first seed of TestAdmissionGate")
@@ -101,61 +102,91 @@ func cpuSeconds(t *testing.T) float64 {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano()).Seconds()
 }
 
-// TestAdmissionGate measures the CPU time of the whole process, which includes the garbage collector and the store.
+// tryExtremes tries the corner cases and some random definitions. A quarter of the jobs must be accepted.
+func (a *admissions) tryExtremes(count uint64) (outcomes map[string]int) {
+	outcomes = map[string]int{}
+	corners := 0
+	for c := range extremes.Corners() {
+		corners++
+		outcomes[a.try(fmt.Sprint("corner-", corners), c)]++
+	}
+	for seed := *firstDefinition; seed < *firstDefinition+count; seed++ {
+		outcomes[a.try(fmt.Sprint("seed-", seed), extremes.Random(seed))]++
+		if seed%20 == 0 {
+			check(a.t, a.leader().CollectIn(a.ctx, 3*time.Hour))
+			a.t.Logf("seed %d: %v", seed, outcomes)
+		}
+	}
+	if outcomes["accepted"] < int(count)/4 {
+		a.t.Errorf("too few jobs have passed all steps of admission: %v", outcomes)
+	}
+	return outcomes
+}
+
+// allocatedBy returns the bytes that the whole process allocates during a call. They stand for the call's work, because
+// they do not depend on the machine.
+func allocatedBy(run func() error) (bytes uint64, err error) {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	err = run()
+	runtime.ReadMemStats(&after)
+	return after.TotalAlloc - before.TotalAlloc, err
+}
+
+// TestAdmissionGate limits the bytes that the leader allocates to register an extreme circuit, and to admit its job.
 func TestAdmissionGate(t *testing.T) {
 	testenv.Gate(t, "gate-tenants")
-	const limitSeconds = 0.5
+	// The costliest corner case allocates 256 MiB, for a definition of 16 MiB.
+	const limitBytes = 384 << 20
 	count := uint64(testenv.Scaled(t, 1000))
 	synctest.Test(t, func(t *testing.T) {
 		a := startAdmissions(t)
-		most, shapes, outcomes := map[string]float64{}, map[string]string{}, map[string]int{}
-		var name string
+		most, shapes := map[string]uint64{}, map[string]string{}
 		a.measure = func(call string, c extremes.Case, run func() error) error {
-			runtime.GC() // The generator's garbage is not the leader's.
-			began := cpuSeconds(t)
-			err := run()
-			took := cpuSeconds(t) - began
-			if took > limitSeconds {
-				t.Errorf("%s of %s took %.2f CPU seconds: %s", call, name, took, c.Shape)
+			bytes, err := allocatedBy(run)
+			if bytes > limitBytes {
+				t.Errorf("%s has allocated %d MiB, want at most %d: %s", call, bytes>>20, limitBytes>>20, c.Shape)
 			}
-			if took > most[call] {
-				most[call], shapes[call] = took, name+": "+c.Shape
+			if bytes > most[call] {
+				most[call], shapes[call] = bytes, c.Shape
 			}
 			return err
 		}
-		corners := 0
-		for c := range extremes.Corners() {
-			corners++
-			name = fmt.Sprint("corner-", corners)
-			outcomes[a.try(name, c)]++
-		}
-		for seed := *firstDefinition; seed < *firstDefinition+count; seed++ {
-			name = fmt.Sprint("seed-", seed)
-			outcomes[a.try(name, extremes.Random(seed))]++
-			if seed%20 == 0 {
-				check(t, a.leader().CollectIn(a.ctx, 3*time.Hour))
-				t.Logf("%s: the most is %.2f s to register, and %.2f s to submit", name, most["register"], most["submit"])
-			}
-		}
-		if outcomes["accepted"] < int(count)/4 {
-			t.Errorf("too few jobs have passed all steps of admission: %v", outcomes)
-		}
-		fmt.Printf("admission definitions=%d register_max_cpu_s=%.2f submit_max_cpu_s=%.2f outcomes=%v\n", count, most["register"], most["submit"], outcomes)
+		outcomes := a.tryExtremes(count)
+		fmt.Printf("admission definitions=%d register_max_mib=%d submit_max_mib=%d outcomes=%v\n", count, most["register"]>>20, most["submit"]>>20, outcomes)
 		fmt.Printf("admission costliest to register: %s\nadmission costliest to submit: %s\n", shapes["register"], shapes["submit"])
 	})
 }
 
-// The work of admission must not be the product of the chunks, the cosets and the numbers of threads. Allocated bytes
-// stand for that work, because they do not depend on the machine.
+// TestMeasureAdmission records the CPU time of the costliest call among the corner cases and 100 random definitions.
+// It is the time of the whole process, which includes the garbage collector and the store.
+func TestMeasureAdmission(t *testing.T) {
+	paired.Only(t)
+	for range paired.Count(t) {
+		synctest.Test(t, func(t *testing.T) {
+			a, most := startAdmissions(t), map[string]float64{}
+			a.measure = func(call string, _ extremes.Case, run func() error) error {
+				runtime.GC() // The generator's garbage is not the leader's.
+				began := cpuSeconds(t)
+				err := run()
+				most[call] = max(most[call], cpuSeconds(t)-began)
+				return err
+			}
+			a.tryExtremes(100)
+			for call, seconds := range most {
+				paired.Record(t, call, seconds)
+			}
+		})
+	}
+}
+
+// The work of admission must not be the product of the chunks, the cosets and the numbers of threads.
 func TestAdmissionVisitsTheChunksOnlyAFewTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := startAdmissions(t)
 		a.measure = func(call string, _ extremes.Case, run func() error) error {
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			err := run()
-			runtime.ReadMemStats(&after)
-			if mebibytes := (after.TotalAlloc - before.TotalAlloc) >> 20; mebibytes > 128 {
+			bytes, err := allocatedBy(run)
+			if mebibytes := bytes >> 20; mebibytes > 128 {
 				t.Errorf("%s has allocated %d MiB", call, mebibytes)
 			}
 			return err
