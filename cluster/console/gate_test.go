@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,8 +12,11 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
+	"rpp-node/cluster/test/nodelog"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 func compressedKB(t *testing.T) int {
@@ -28,29 +32,8 @@ func compressedKB(t *testing.T) int {
 	return out.Len()/1000 + 1
 }
 
-// cost is a measurement, together with a reference from the same run.
-type cost struct{ measured, reference float64 }
-
-func (c cost) ratio() float64 { return c.measured / c.reference }
-
-// The budgets. The reference of the ratios is a plain table of 1,000 cells in the same run. The last column was
-// measured on two shared cores of an AMD EPYC (Zen 1), in revision 4b03857.
-//
-//	gzipped page                                    150 KB                            57 KB
-//	first paint, median of five windows             3 times the reference             156 ms
-//	script, style and layout of the slowest update  0.4 times rebuilding it           5.2 ms
-//	CPU use of five idle nodes with an open page    1.25 times their use without one  0.7 % of a core more
-//	from a leader's death to showing its successor  3 s                               1.6 s
-//
-// Updates are timed with a simulated status of 64 workers and 10,000 jobs, 20 to a page, and the fleet with 200 workers. Tenants was the slowest view.
-// The nodes' total CPU use, idle_core_percent, varies by half a percentage point between runs.
-const (
-	// leaderLimitMS follows from the election timeout and from the interval of the page's updates.
-	leaderLimitMS = 3000
-	sizeLimitKB   = 150
-	// The limits of the ratios. web/gate/budgets.mts describes the references.
-	paintLimit, updateLimit, idleLimit = 3.0, 0.4, 1.25
-)
+// sizeLimitKB limits the gzipped page.
+const sizeLimitKB = 150
 
 // browserEnv serves the simulated clusters, and returns the environment of the scripts in web/gate. They save their
 // screenshots in the directory shots.
@@ -79,6 +62,7 @@ func simulate(t *testing.T, status Status, workers int) string {
 
 // clusterEnv builds the program, and returns the environment of the scripts that start a cluster in a folder.
 func clusterEnv(t *testing.T, dir string) []string {
+	nodelog.PrintOnFailure(t, dir+"/*.log")
 	run(t, nil, "go", "build", "-o", dir, "rpp-node/cmd/rpp-node")
 	return []string{"PROGRAM=" + dir + "/rpp-node", "FOLDER=" + dir}
 }
@@ -95,8 +79,7 @@ func run(t *testing.T, env []string, name string, args ...string) string {
 }
 
 // TestConsoleGate runs web/gate, which checks every view of a cluster of five processes in Chromium with axe-core, light
-// at desktop size and dark at 390 px. The test checks times only at full size, because a smaller run has too
-// few samples.
+// at desktop size and dark at 390 px.
 func TestConsoleGate(t *testing.T) {
 	testenv.Gate(t, "gate-console")
 	dir := t.TempDir()
@@ -105,20 +88,49 @@ func TestConsoleGate(t *testing.T) {
 	said := run(t, append(env, clusterEnv(t, dir)...), "npm", "run", "--silent", "--prefix", "web", "gate")
 	before, figures, _ := strings.Cut(said, "\nfigures ")
 	t.Log(before)
-	var views, faults, leader int
-	var paint, update, idle cost
-	if _, err := fmt.Sscan(figures, &views, &faults, &leader, &paint.measured, &paint.reference, &update.measured, &update.reference, &idle.measured, &idle.reference); err != nil {
+	var views, faults int
+	if _, err := fmt.Sscan(figures, &views, &faults); err != nil {
 		t.Fatal(err)
 	}
 	size := compressedKB(t)
-	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f first_paint_ratio=%.2f update_ratio=%.2f idle_ratio=%.2f\n",
-		views, faults, leader, size, paint.measured, update.measured, idle.measured, paint.ratio(), update.ratio(), idle.ratio())
+	fmt.Printf("console views=%d faults=%d kb=%d\n", views, faults, size)
 	if views != 14 || faults > 0 || size >= sizeLimitKB {
 		t.Errorf("want 14 views, no fault, and less than %d KB", sizeLimitKB)
 	}
-	inTime := leader <= leaderLimitMS && paint.ratio() <= paintLimit && update.ratio() <= updateLimit && idle.ratio() <= idleLimit
-	if testenv.FullSize(t) && !inTime {
-		t.Errorf("want at most leader_ms=%d first_paint_ratio=%v update_ratio=%v idle_ratio=%v", leaderLimitMS, paintLimit, updateLimit, idleLimit)
+}
+
+// TestMeasureConsole compares the console's costs with those of a plain table of 1,000 cells, and with idle nodes that
+// no page watches. It then times how soon the page shows the successor of a killed leader. web/gate/costs.mts takes the times.
+func TestMeasureConsole(t *testing.T) {
+	paired.Only(t)
+	env := append(browserEnv(t, t.TempDir()), clusterEnv(t, t.TempDir())...)
+	run(t, nil, "npm", "ci", "--silent", "--prefix", "web")
+	script := testenv.Command(t, "npm", "run", "--silent", "--prefix", "web", "costs")
+	script.Env, script.Stderr = append(os.Environ(), env...), os.Stderr
+	requests, inErr := script.StdinPipe()
+	out, outErr := script.StdoutPipe()
+	if err := cmp.Or(inErr, outErr, script.Start()); err != nil {
+		t.Fatal(err)
+	}
+	answers := json.NewDecoder(out)
+	ask := func(request string) paired.Times {
+		var milliseconds map[string]float64
+		fmt.Fprintln(requests, request) // If the script has ended, the answer is missing too.
+		if err := answers.Decode(&milliseconds); err != nil {
+			t.Fatalf("%s: %v", request, err)
+		}
+		times := paired.Times{}
+		for name, ms := range milliseconds {
+			times[name] = time.Duration(ms * float64(time.Millisecond))
+		}
+		return times
+	}
+	paired.Run(t, func() paired.Times { return ask("page") }, func() paired.Times { return ask("reference") })
+	for range paired.Count(t) {
+		paired.Record(t, "failover", ask("failover")["failover"].Seconds())
+	}
+	if err := cmp.Or(requests.Close(), script.Wait()); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -5,12 +5,14 @@ import { chromium, type Locator, type Page } from "playwright-core";
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu"] });
 export const faults: string[] = [];
 export const seen = new Set<string>();
+/** Ends a wait that hangs. It is no limit on speed. */
+export const patience = 300e3;
 export const phone = { width: 390, height: 664 };
 export const desk = { width: 1280, height: 720 };
 
 export async function open(address: string): Promise<Page> {
   const page = await browser.newPage({ viewport: desk });
-  page.setDefaultTimeout(60e3);
+  page.setDefaultTimeout(patience);
   page.on("pageerror", (error) => faults.push(String(error)));
   page.on("console", (message) => message.text().includes("Content Security Policy") && faults.push(message.text()));
   await page.goto(address);

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const { PROGRAM: program = "", FOLDER: folder = "" } = process.env;
@@ -13,9 +13,11 @@ export const operator = (...args: string[]) => run(...args, "--data", "voter-1")
 
 /** Starts a command of a program that goes on, and returns what it says first. */
 export async function startProgram(path: string, ...args: string[]) {
-  const child = spawn(path, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", "ignore"] });
+  const log = openSync(join(folder, `${children.length + 1}-${args[0]}.log`), "w"); // A failed test prints it.
+  const child = spawn(path, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", log] });
+  closeSync(log);
   children.push(child);
-  const [said] = await once(child.stdout, "data", { signal: AbortSignal.timeout(60e3) });
+  const [said] = await once(child.stdout!, "data", { signal: AbortSignal.timeout(300e3) });
   return { child, said: JSON.parse(String(said)) as Record<string, string> };
 }
 

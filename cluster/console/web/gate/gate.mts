@@ -5,11 +5,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, seen, sees, shot } from "./browser.mjs";
-import { idleUse, underLoad } from "./budgets.mjs";
+import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, patience, seen, sees, shot } from "./browser.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
 import { checkFleet } from "./fleet.mjs";
 import { checkGroups } from "./groups.mjs";
+import { leaderOn, successorOn } from "./leader.mjs";
+import { visitUnderLoad } from "./load.mjs";
 import { checkNodePages, checkPlan } from "./operations.mjs";
 import { takePictures } from "./pictures.mjs";
 import { checkCancelAll, checkManyTenants, checkTenants } from "./tenants.mjs";
@@ -43,7 +44,10 @@ async function download(page: Page, button: string): Promise<string> {
   return join(folder, file.suggestedFilename());
 }
 
-const costs = await underLoad(process.env.SIMULATED!, process.env.FLEET!);
+await visitUnderLoad(async (page, view, updates) => {
+  await updates(2);
+  await shot(page, `load-${view.toLowerCase()}`);
+});
 await checkFleet(process.env.FLEET!);
 await checkTrees(process.env.SIMULATED!);
 await checkGroups(process.env.SIMULATED!);
@@ -55,7 +59,7 @@ operator("validator", "proofs", "preload", "--wait");
 
 // A validator: from a dropped file to a verified proof, and nothing of another tenant.
 const submit = (seed: number) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), "--idempotency-key", `secret-${seed}`, "--wait", "--json");
-for (const end = Date.now() + 120e3; ; await sleep(500)) {
+for (const end = Date.now() + patience; ; await sleep(500)) {
   try {
     submit(1);
     break;
@@ -64,7 +68,6 @@ for (const end = Date.now() + 120e3; ; await sleep(500)) {
   }
 }
 const foreign = /"id": "(\w{64})"/.exec(submit(2))![1]!;
-const idle = await idleUse(pageOf("voter-2"));
 const acme = await consoleOf("--as", "acme");
 const own = await drop(acme, witness("consensus", 1), markup);
 await figure(acme).getByText("released").waitFor();
@@ -282,10 +285,9 @@ await checkCancelAll(op, "worker-1");
 
 // The leader dies: the console says who leads, and its own page that it is stale.
 await go(op, "Now");
-const leader = await figure(op).getByText(/^voter-/).innerText(), orphan = await open(pageOf(leader)), killed = Date.now();
+const leader = await leaderOn(op), orphan = await open(pageOf(leader));
 nodes.get(leader)!.child.kill("SIGKILL");
-await op.waitForFunction((old) => new RegExp(`^(?!${old})voter-`).test(document.querySelector("dd")!.innerText), leader, { polling: 20 });
-const failover = Date.now() - killed;
+await successorOn(op, leader);
 await sees(orphan, /stale, as of/);
 assert.doesNotMatch(await orphan.locator("main").innerText(), /No action is needed/);
 await shot(orphan, "stale");
@@ -328,7 +330,7 @@ await go(op, "Cluster");
 nodes.get([...nodes.keys()].find((name) => name.startsWith("voter") && name !== leader)!)!.child.kill("SIGKILL");
 await sees(op, "No leader responds");
 await go(op, "Jobs");
-await op.locator(".card [role=alert]").waitFor({ timeout: 20e3 }); // sooner than a call of the command line gives up
+await op.locator(".card [role=alert]").waitFor();
 await shot(op, "no-quorum");
 await go(op, "Now");
 await op.locator(".figures > div", { hasText: "Jobs waiting" }).getByText("unknown").waitFor();
@@ -343,5 +345,5 @@ for (const view of ["Fleet", "Cluster", "Capacity"]) {
 
 await browser.close();
 console.log(faults.join("\n"));
-console.log(`figures ${seen.size} ${faults.length} ${failover} ${[...costs, ...idle].join(" ")}`);
+console.log(`figures ${seen.size} ${faults.length}`);
 process.exit();

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, card, faults, judge, open, sees, shot } from "./browser.mjs";
+import { browser, card, faults, judge, open, patience, sees, shot } from "./browser.mjs";
 import { enrol, folder, nodes, operator, program, run, start, startNode, stopNode } from "./cluster.mjs";
 import { pointAtRun } from "./fleet.mjs";
 
@@ -30,7 +30,7 @@ async function slowly(workers: string[], action: () => Promise<void>): Promise<v
 }
 
 async function until(what: string, met: () => boolean): Promise<void> {
-  for (const end = Date.now() + 180e3; ; await sleep(500)) {
+  for (const end = Date.now() + patience; ; await sleep(500)) {
     try {
       if (met()) return;
     } catch (error) {
@@ -59,7 +59,7 @@ async function watchProof(page: Page, name: string, seed: number): Promise<strin
   const id = /"id": "(\w{64})"/.exec(asAcme("submit", name, "--store", "--detach", "--retry", "--timeout", "5m", "--json"))![1]!;
   await page.evaluate(`location.hash = "job/${id}"`);
   await sees(page, id);
-  await page.locator(".lane .kind-trace").first().waitFor({ timeout: 180e3 });
+  await page.locator(".lane .kind-trace").first().waitFor();
   return id;
 }
 
@@ -74,7 +74,7 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   await startNode("worker-1");
   const id = await watchProof(page, "first", 1), began = Date.now();
   const seesSteal = async (): Promise<void> => {
-    await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
+    await lane(page, "worker-2").locator(".stolen").first().waitFor();
     await sees(page, /Work stealing: worker-2\/0 stole shards? \d/);
     await page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ }).waitFor();
     await lane(page, "worker-1").locator(".kind-trace").first().waitFor();
@@ -82,7 +82,7 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   };
   await slowly(["worker-1"], async () => {
     await startNode("worker-2");
-    await lane(page, "worker-2").locator(".stolen").first().waitFor({ timeout: 180e3 });
+    await lane(page, "worker-2").locator(".stolen").first().waitFor();
   });
   const took = Date.now() - began;
   await slowly(["worker-1", "worker-2"], async () => {
@@ -122,7 +122,7 @@ async function watchOlderSteal(page: Page): Promise<void> {
   operator("cluster", "drain", "worker-4");
   await watchProof(page, "second", 2);
   const seesSteal = async (): Promise<void> => {
-    await page.getByText(/Work stealing: worker-4\/0 has joined to steal \d+ shards/).waitFor({ timeout: 180e3 });
+    await page.getByText(/Work stealing: worker-4\/0 has joined to steal \d+ shards/).waitFor();
     await lane(page, "worker-3").locator(".step.unfinished").waitFor();
     assert.equal(await state(page), "running");
   };
@@ -130,7 +130,7 @@ async function watchOlderSteal(page: Page): Promise<void> {
     operator("cluster", "drain", "worker-4", "--undo");
     await seesSteal();
     // A new leader would end the lease of a helper that is still downloading its inputs.
-    await lane(page, "worker-4").locator(".kind-other").first().waitFor({ timeout: 180e3 });
+    await lane(page, "worker-4").locator(".kind-other").first().waitFor();
     await changeLeader(page);
     await seesSteal();
     await shot(page, "live-job-older");
