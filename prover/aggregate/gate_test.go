@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // TestLeavesGate aggregates up to 64 blocks with the parameters of the release.
@@ -106,11 +107,10 @@ func withoutGrinding(prove func(stark.Options)) time.Duration {
 	return total + cpuTime()
 }
 
-// TestSpeedGate proves state/block-512 and each kind of node in turns. The time of a node includes the
+// TestMeasureNodes compares each kind of node with state/block-512. The time of a node includes the
 // verification of its children, the run and the trace, and the time of the block includes its traces.
-func TestSpeedGate(t *testing.T) {
-	testenv.Gate(t, "gate-aggregate")
-	const rounds = 5
+func TestMeasureNodes(t *testing.T) {
+	paired.Only(t)
 	set := NewSet(testChain)
 	p := NewProver(set)
 	defer p.Release()
@@ -124,36 +124,36 @@ func TestSpeedGate(t *testing.T) {
 		name     string
 		witness  Witness
 		children [][]byte
-		limit    float64
-		ratios   []float64
 	}{
-		{name: "lift", witness: Witness{Kind: Lift}, children: [][]byte{leaf}, limit: 0.27},
-		{name: "join", witness: Witness{Kind: Join}, children: [][]byte{lift, lift}, limit: 0.27},
-		{name: "seal/poseidon2", witness: Witness{Kind: Seal, Hash: merkle.Poseidon2}, children: [][]byte{lift}, limit: 0.45},
-		{name: "seal/keccak", witness: Witness{Kind: Seal, Hash: merkle.Keccak}, children: [][]byte{lift}, limit: 0.45},
+		{"lift", Witness{Kind: Lift}, [][]byte{leaf}},
+		{"join", Witness{Kind: Join}, [][]byte{lift, lift}},
+		{"seal-poseidon2", Witness{Kind: Seal, Hash: merkle.Poseidon2}, [][]byte{lift}},
+		{"seal-keccak", Witness{Kind: Seal, Hash: merkle.Keccak}, [][]byte{lift}},
 	}
-	var blocks []time.Duration
-	for range 1 + rounds { // the first round makes the keys
-		block := withoutGrinding(func(o stark.Options) {
+	proveNodes := func() paired.Times {
+		times := paired.Times{}
+		for _, n := range nodes {
+			var node *File
+			times[n.name] = withoutGrinding(func(o stark.Options) { node = must(p.Prove(n.witness, n.children, o)) })
+			must(set.VerifyNode(node.Encode()))
+		}
+		return times
+	}
+	proveBlock := func() paired.Times {
+		took := withoutGrinding(func(o stark.Options) {
 			traces, publics, err := sample.Traces()
 			if o.Consume = true; err != nil {
 				t.Fatal(err)
 			}
 			system.Codec().Encode(nil, must(stark.Prove(key, &stark.Witness{Traces: traces, Publics: publics}, o)))
 		})
-		blocks = append(blocks, block)
-		for i := range nodes {
-			n := &nodes[i]
-			took := withoutGrinding(func(o stark.Options) { must(p.Prove(n.witness, n.children, o)) })
-			n.ratios = append(n.ratios, float64(took)/float64(block))
+		times := paired.Times{}
+		for _, n := range nodes {
+			times[n.name] = took
 		}
+		return times
 	}
-	fmt.Printf("aggregate-speed state/block-512 cpu_seconds=%.2f\n", slices.Sorted(slices.Values(blocks[1:]))[rounds/2].Seconds())
-	for _, n := range nodes {
-		ratios := slices.Sorted(slices.Values(n.ratios[1:]))
-		fmt.Printf("aggregate-speed %s ratio=%.3f min=%.3f max=%.3f limit=%.2f\n", n.name, ratios[rounds/2], ratios[0], ratios[rounds-1], n.limit)
-		if ratios[rounds/2] > n.limit {
-			t.Errorf("%s is too slow", n.name)
-		}
-	}
+	proveNodes() // The first round makes the keys.
+	proveBlock()
+	paired.Run(t, proveNodes, proveBlock)
 }

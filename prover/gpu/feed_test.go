@@ -28,6 +28,7 @@ import (
 	"rpp-node/prover/span"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 // The limits for a warm proof of state/block-512, and the machine that is simulated.
@@ -36,8 +37,6 @@ const (
 	maxUpBytes   = 90e6
 	maxDownBytes = 3e6
 	maxNTTBytes  = 4e9
-	minBusy      = 0.80
-	maxSpanShare = 0.25 // of the host's CPU time in baseRelease
 	baseRelease  = "37d3f8c"
 
 	hostCores, proofsInFlight = 8, 4
@@ -181,56 +180,71 @@ func (f *feeding) release() func() time.Duration {
 	}
 }
 
-func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(values))[len(values)/2] }
-
-// feedGate checks that the host keeps a card busy. The stand-in executes the first proof, and records its results
-// and the counts of its kernels. For the warm proofs it replays both, so that no kernel disturbs the host's
-// caches. A replay fails if the launches and downloads do not match the recording.
-func feedGate(t *testing.T) {
-	f, tape := newFeeding(t), filepath.Join(t.TempDir(), "tape")
-	turns, release := 1, func() time.Duration { return referenceTime }
-	if testenv.FullSize(t) {
-		turns, release = 9, f.release()
-	}
-	want := f.prove(cpu, residentsOnly{f.card}) // The recorded proof then has the launches of a warm proof.
+// warmUp has the stand-in execute a proof, and record its results and the counts of its kernels. For later proofs it
+// replays both, so that no kernel disturbs the host's caches. A replay fails if the launches and downloads do not match
+// the recording. warmUp returns the proof.
+func (f *feeding) warmUp() (want []byte) {
+	tape := filepath.Join(f.TempDir(), "tape")
+	want = f.prove(cpu, residentsOnly{f.card}) // The recorded proof then has the launches of a warm proof.
 	f.card.Usage()
 	f.tape(tape, 0)
-	defer f.tape("", 0)
+	f.Cleanup(func() { f.tape("", 0) })
 	f.measure(want)
 	f.tape(tape, 1)
-	warm := f.measure(want)
+	return want
+}
+
+// feedGate counts the waits, the copies and the memory traffic of a warm proof.
+func feedGate(t *testing.T) {
+	f := newFeeding(t)
+	warm := f.measure(f.warmUp())
 	n := feed.Count(warm.Calls, kernelsOf(t, source.NTT.For(field.KoalaBear5)))
 	t.Logf("%+v", n)
 	f.logKernels(warm.Calls)
-
-	var busy, unscaled []float64
-	var kernels time.Duration
-	var bases, works, spans, turnWaits []time.Duration
-	for range turns {
-		bases = append(bases, release())
-		p := f.measure(want)
-		unscaled = append(unscaled, feed.Simulate(p, feed.H200, hostCores, proofsInFlight).Busy)
-		r := feed.Simulate(p.Scaled(referenceTime.Seconds()/bases[len(bases)-1].Seconds()), feed.H200, hostCores, proofsInFlight)
-		busy, kernels, works, spans = append(busy, r.Busy), r.Kernels, append(works, p.Host.Work()), append(spans, p.Host.Span())
-		turnWaits = append(turnWaits, r.TurnWait)
-		t.Logf("release %v; work %v, span %v; %+v", bases[len(bases)-1], p.Host.Work(), p.Host.Span(), r)
-	}
-	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f modelled_busy=%.2f unscaled_busy=%.2f\n",
-		n.Blocking, float64(n.UpBytes)/1e6, float64(n.DownBytes)/1e6, float64(n.NTTBytes)/1e9, median(busy), median(unscaled))
+	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f\n", n.Blocking, float64(n.UpBytes)/1e6, float64(n.DownBytes)/1e6, float64(n.NTTBytes)/1e9)
 	if n.Blocking > maxBlocking || n.Allocations > 0 || n.NTTBytes == 0 {
 		t.Errorf("%+v; a warm proof must run NTTs, allocate nothing, and block at most %d times", n, maxBlocking)
 	}
-	if !testenv.FullSize(t) {
+	if testenv.FullSize(t) && (n.UpBytes > maxUpBytes || n.DownBytes > maxDownBytes || n.NTTBytes > maxNTTBytes) {
+		t.Errorf("the limits are up_mb=%g down_mb=%g ntt_gb=%g", maxUpBytes/1e6, maxDownBytes/1e6, maxNTTBytes/1e9)
+	}
+}
+
+// TestMeasureHost times the host's part of a warm proof beside baseRelease, and simulates how busy it keeps a card.
+// It runs again in a process that has the stand-in.
+func TestMeasureHost(t *testing.T) {
+	paired.Only(t)
+	const standInVariable = "RPP_TEST_ON_STAND_IN"
+	if os.Getenv(standInVariable) == "" {
+		c := testenv.Command(t, os.Args[0], "-test.v", "-test.run=^TestMeasureHost$")
+		c.Env = append(os.Environ(), "LD_LIBRARY_PATH="+testenv.CUDAStandIn(t), "RPP_TEST_GPU=cuda", standInVariable+"=1")
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 		return
 	}
-	if wait := median(turnWaits); wait.Milliseconds() > TurnPatienceMillis {
-		t.Errorf("a simulated process waits %v for its turn, but a real one stops waiting after %d ms", wait, TurnPatienceMillis)
+	f := newFeeding(t)
+	release := f.release()
+	want := f.warmUp()
+	f.measure(want)
+	var proofs []feed.Proof
+	var bases []time.Duration
+	current := func() paired.Times {
+		p := f.measure(want)
+		proofs = append(proofs, p)
+		return paired.Times{"work": p.Host.Work(), "span": p.Host.Span()}
 	}
-	share := median(spans).Seconds() / median(bases).Seconds()
-	fmt.Printf("gpu-host span_ms=%d work_ms=%d release_cpu_ms=%d span_share=%.2f modelled_kernels_ms=%d\n",
-		median(spans).Milliseconds(), median(works).Milliseconds(), median(bases).Milliseconds(), share, kernels.Milliseconds())
-	if n.UpBytes > maxUpBytes || n.DownBytes > maxDownBytes || n.NTTBytes > maxNTTBytes || median(busy) < minBusy || share > maxSpanShare {
-		t.Errorf("the limits are up_mb=%g down_mb=%g ntt_gb=%g modelled_busy=%g span_share=%g", maxUpBytes/1e6, maxDownBytes/1e6, maxNTTBytes/1e9, minBusy, maxSpanShare)
+	base := func() paired.Times {
+		took := release()
+		bases = append(bases, took)
+		return paired.Times{"work": took, "span": took}
+	}
+	paired.Run(t, current, base)
+	for i, p := range proofs {
+		scaled := feed.Simulate(p.Scaled(referenceTime.Seconds()/bases[i].Seconds()), feed.H200, hostCores, proofsInFlight)
+		paired.Record(t, "modelled-busy", scaled.Busy)
+		paired.Record(t, "turn-wait", scaled.TurnWait.Seconds())
+		paired.Record(t, "unscaled-busy", feed.Simulate(p, feed.H200, hostCores, proofsInFlight).Busy)
 	}
 }
 

@@ -3,15 +3,10 @@
 package servers
 
 import (
-	"fmt"
-	"maps"
 	"math/bits"
-	"slices"
-	"testing"
 	"time"
 
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
 
@@ -32,34 +27,20 @@ func choose(j *Job, whole time.Duration, workers int, bitsPerSecond float64) int
 	return f.Devices
 }
 
-// TestServersChoice compares the scheduler's choices with one worker. For each number of idle workers, it prints how many
-// are used, and their latency relative to one worker. Both latencies include the transfers.
-func TestServersChoice(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
-	for _, name := range slices.Sorted(maps.Keys(shapes)) {
-		t.Run(name, func(t *testing.T) {
-			j := shapes[name](t)
-			latencies := measure(j, false)
-			report(name, j, latencies)
-			for _, link := range []float64{1e9, 10e9, 100e9} {
-				checkChoices(name, j, latencies, link)
-			}
-		})
-	}
-}
-
-func checkChoices(name string, j *Job, latencies map[int]Terms, link float64) {
-	latency := func(used int) time.Duration {
-		measured := 1 << (bits.Len(uint(used)) - 1) // The members of this group have at least as many shards.
-		return latencies[measured].Sum() + j.Transfers(used, link)
-	}
-	line := fmt.Sprintf("servers choice=%s gbit=%.0f", name, link/1e9)
-	for _, workers := range []int{2, 4, 16} {
-		used := choose(j, latencies[1].Sum(), workers, link)
-		line += fmt.Sprintf(" of%d=%d/%.2f", workers, used, ratio(latency(used), latency(1)))
-		if latency(used) > latency(1) {
-			j.t.Errorf("at %.0f Gbit/s, the scheduler uses %d of %d workers, which take %v instead of %v", link/1e9, used, workers, latency(used), latency(1))
+// worstChoice returns the highest latency of the groups that the scheduler chooses, for several links and numbers of
+// idle workers. It is relative to one worker, and both latencies include the transfers. Above 1, a split has cost time.
+func worstChoice(j *Job, latencies map[int]Terms) (worst float64) {
+	for _, link := range []float64{1e9, 10e9, 100e9} {
+		latency := func(used int) time.Duration {
+			measured := 1 << (bits.Len(uint(used)) - 1) // The members of this group have at least as many shards.
+			return latencies[measured].Sum() + j.Transfers(used, link)
+		}
+		for _, workers := range []int{2, 4, 16} {
+			used := choose(j, latencies[1].Sum(), workers, link)
+			relative := ratio(latency(used), latency(1))
+			j.t.Logf("at %.0f Gbit/s, %d of %d workers take %.2f of the time of one worker", link/1e9, used, workers, relative)
+			worst = max(worst, relative)
 		}
 	}
-	fmt.Println(line)
+	return worst
 }

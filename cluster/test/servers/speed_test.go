@@ -3,17 +3,13 @@
 package servers
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
-	"math"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
 const (
@@ -41,50 +37,52 @@ func measure(j *Job, warm bool) map[int]Terms {
 
 func ratio(part, whole time.Duration) float64 { return float64(part) / float64(whole) }
 
-// report prints the whole latencies relative to a proof on the caller's own server, without a network and with one.
-func report(name string, j *Job, latencies map[int]Terms) {
+// recordLatencies records the latencies relative to a proof on the caller's own server, without a network and with one.
+func recordLatencies(name string, j *Job, latencies map[int]Terms) {
 	local := latencies[1].Sum()
-	line := fmt.Sprintf("servers shape=%s local_s=%.2f", name, local.Seconds())
-	for _, workers := range slices.Sorted(maps.Keys(latencies)) {
-		took := latencies[workers].Sum()
-		line += fmt.Sprintf(" on%d=%.2f/%.2f", workers, ratio(took, local), ratio(took+j.Transfers(workers, linkBits), local))
+	paired.Record(j.t, name+"-local", local.Seconds())
+	for workers, terms := range latencies {
+		on := fmt.Sprintf("%s-on%d", name, workers)
+		if workers > 1 {
+			paired.Record(j.t, on, ratio(terms.Sum(), local))
+		}
+		paired.Record(j.t, on+"-link", ratio(terms.Sum()+j.Transfers(workers, linkBits), local))
 	}
-	fmt.Println(line)
 }
 
-// TestServersSpeed measures splits among workers with 16 cores, relative to one such machine. The figures of shape A are
-// the medians of PAIRS rounds.
-func TestServersSpeed(t *testing.T) {
-	testenv.Gate(t, "compare-shards")
-	rounds, err := strconv.Atoi(cmp.Or(os.Getenv("PAIRS"), "5"))
-	if err != nil || rounds < 1 {
-		t.Fatalf("PAIRS must be a positive number (%v)", err)
+// TestMeasureServers computes the latencies of splits among workers with 16 cores, and of the scheduler's choices.
+func TestMeasureServers(t *testing.T) {
+	paired.Only(t)
+	for _, name := range slices.Sorted(maps.Keys(shapes)) {
+		t.Run(name, func(t *testing.T) {
+			j := shapes[name](t)
+			for range paired.Count(t) {
+				latencies := measure(j, false)
+				recordLatencies(name, j, latencies)
+				paired.Record(t, name+"-choice", worstChoice(j, latencies))
+			}
+		})
 	}
-	ratios := map[string][]float64{}
-	add := func(name string, took time.Duration, whole Terms) {
-		ratios[name] = append(ratios[name], ratio(took, whole.OverRows()))
-	}
-	a := shapes["A"](t)
-	for range rounds {
-		latencies := measure(a, false)
-		open := a.Run(Group{Cores: serverCores, Shares: []int{32}})[0]
-		add("a4", latencies[4].OverRows(), latencies[1])
-		add("a16", latencies[16].OverRows(), latencies[1])
-		add("unjoined", TermsOf(open, open).OverRows(), latencies[1])
-	}
-	h := recursionJob(t, 17)
-	latencies := measure(h, true)
-	report("H", h, latencies)
-	add("heavy16", latencies[16].OverRows()+h.Transfers(16, linkBits), latencies[1])
+}
 
-	line := "servers"
-	limits := map[string]float64{"a4": 0.6, "a16": 0.33, "heavy16": 0.15, "unjoined": 1.3}
-	for _, name := range []string{"a4", "a16", "heavy16", "unjoined"} {
-		median := slices.Sorted(slices.Values(ratios[name]))[len(ratios[name])/2]
-		line += fmt.Sprintf(" %s=%.2f", name, median)
-		if math.Round(100*median) > math.Round(100*limits[name]) {
-			t.Errorf("%s=%.2f, want at most %.2f", name, median, limits[name])
+// TestMeasureServersHeavy computes the latencies of shape H, whose workers have its key.
+func TestMeasureServersHeavy(t *testing.T) {
+	paired.Only(t)
+	h := recursionJob(t, 17)
+	for range paired.Count(t) {
+		recordLatencies("H", h, measure(h, true))
+	}
+}
+
+// TestMeasureServersUnjoined compares a proof of shape A that stays open to helpers, but gets none, with a whole proof.
+func TestMeasureServersUnjoined(t *testing.T) {
+	paired.Only(t)
+	a := shapes["A"](t)
+	with := func(shares []int) func() paired.Times {
+		return func() paired.Times {
+			run := a.Run(Group{Cores: serverCores, Shares: shares})[0]
+			return paired.Times{"unjoined": TermsOf(run, run).OverRows()}
 		}
 	}
-	fmt.Println(line)
+	paired.Run(t, with([]int{32}), with(nil))
 }

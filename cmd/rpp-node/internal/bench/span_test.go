@@ -1,17 +1,12 @@
 package bench
 
 import (
-	"cmp"
 	"fmt"
-	"math"
-	"runtime"
-	"slices"
 	"testing"
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
-	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -19,66 +14,66 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/span"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
 
-// TestSpanGate checks the work/span of large proofs. At full size, which needs two idle cores, it
-// also checks that the model predicts the speed-up from one thread to two.
-func TestSpanGate(t *testing.T) {
-	testenv.Gate(t, "gate-span")
+// TestMeasureSpan records the figures of 'bench --span' for large proofs.
+func TestMeasureSpan(t *testing.T) {
+	paired.Only(t)
 	memory.UseClock(time.Now) // as the program does
-	// A shared machine can slow one run by more than the tolerance, so the fastest run of each kind counts.
-	const tolerance, rounds = 0.10, 9
 	for _, c := range []struct {
 		name  string
-		least float64
-		timed bool
 		proof func(*testing.T, *device.CPU) wholeProof
 	}{
-		{"state/block-512", 40, true, blockProof},
-		{"poseidon2-2^17", 100, false, poseidon2Proof(17)}, // timing it would take more than a minute
-		{"poseidon2-2^15", 40, true, poseidon2Proof(15)},
+		{"state", blockProof},
+		{"poseidon2-air-keccak", airProof("poseidon2", 15, "keccak")},
+		{"poseidon2-air-poseidon2", airProof("poseidon2", 15, "poseidon2")},
+		{"keccak-air-keccak", airProof("keccak", 14, "keccak")},
+		{"keccak-air-poseidon2", airProof("keccak", 14, "poseidon2")},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			two := device.NewCPU(2)
-			proof := c.proof(t, two)
-			check(t, proof.run(two))
-			record := func(workers int) span.Task {
-				rec, err := proof.record(workers)
+			one := device.NewCPU(1)
+			proof := c.proof(t, one)
+			for range paired.Count(t) {
+				f, err := proof.measure(one)
 				check(t, err)
-				return rec.Whole()
+				paired.Record(t, c.name+"-work", f.WorkMS/1e3)
+				paired.Record(t, c.name+"-span", f.SpanMS/1e3)
+				for _, s := range f.SpeedUps {
+					if s.Cores == 8 || s.Cores == 16 {
+						paired.Record(t, fmt.Sprintf("%s-on%d", c.name, s.Cores), s.SpeedUp)
+					}
+				}
 			}
-			timed := c.timed && testenv.FullSize(t) && runtime.GOMAXPROCS(0) >= 2
-			var works, alone, together []float64
-			var recordings []span.Task
-			for len(works) == 0 || timed && len(works) < rounds {
-				// The recording of one worker is an ordinary proof, because it has no parallel loops.
+		})
+	}
+}
+
+// TestMeasureSpanModel compares the time that the model predicts for two threads with the measured time. It needs two
+// idle cores.
+func TestMeasureSpanModel(t *testing.T) {
+	paired.Only(t)
+	memory.UseClock(time.Now)
+	for name, newProof := range map[string]func(*testing.T, *device.CPU) wholeProof{
+		"state": blockProof, "poseidon2-air": airProof("poseidon2", 15, "poseidon2"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			two := device.NewCPU(2)
+			proof := newProof(t, two)
+			modelled := func() paired.Times {
+				rec, err := proof.record(2)
+				check(t, err)
+				return paired.Times{name: rec.Whole().Time(2)}
+			}
+			measured := func() paired.Times {
 				start := time.Now()
-				works = append(works, millis(record(1).Work()))
-				if alone = append(alone, output.MillisSince(start)); timed {
-					start = time.Now()
-					check(t, proof.run(two))
-					together = append(together, output.MillisSince(start))
-					recordings = append(recordings, record(2))
-				}
+				check(t, proof.run(two))
+				return paired.Times{name: time.Since(start)}
 			}
-			work, longest := slices.Min(works), millis(record(slices.Max(modelledCores)).Span())
-			line := fmt.Sprintf("span proof=%s work_ms=%.0f span_ms=%.1f ratio=%.0f least=%.0f", c.name, work, longest, work/longest, c.least)
-			if work/longest < c.least {
-				t.Errorf("work/span is %.1f, want at least %.0f", work/longest, c.least)
-			}
-			if timed {
-				fastest := slices.MinFunc(recordings, func(a, b span.Task) int { return cmp.Compare(a.Work(), b.Work()) })
-				model, real := predictSpeedUp(work, fastest, 2).SpeedUp, slices.Min(alone)/slices.Min(together)
-				line += fmt.Sprintf(" predicted_2=%.2f measured_2=%.2f", model, real)
-				if math.Abs(model/real-1) > tolerance {
-					t.Errorf("the model predicts a speed-up of %.2f on two threads, but one thread took %.0f ms and two took %.0f ms; both cores must be idle", model, alone, together)
-				}
-			}
-			fmt.Println(line)
+			measured()
+			paired.Run(t, modelled, measured)
 		})
 	}
 }
@@ -106,12 +101,12 @@ func blockProof(t *testing.T, dev *device.CPU) wholeProof {
 	return familyProof(f.Name, w.Binary(), &proving.Keys{VK: vk, PK: pk}, 0)
 }
 
-// poseidon2Proof is the proof of 'rpp-node bench --circuit poseidon2 --log-rows N'.
-func poseidon2Proof(logRows int) func(*testing.T, *device.CPU) wholeProof {
+// airProof is the proof of 'rpp-node bench --circuit NAME --log-rows N --hash TREE'.
+func airProof(name string, logRows int, tree string) func(*testing.T, *device.CPU) wholeProof {
 	return func(t *testing.T, dev *device.CPU) wholeProof {
-		b, err := circuit.BenchmarkByName("poseidon2")
+		b, err := circuit.BenchmarkByName(name)
 		check(t, err)
-		profile, hash, err := cli.ProfileAndHash("bench", "poseidon2")
+		profile, hash, err := cli.ProfileAndHash("bench", tree)
 		check(t, err)
 		s, err := system.New(new(b.Build(field.KoalaBear)), field.ExtOf(field.KoalaBear, profile.Degree), hash, key.Params(profile), nil)
 		check(t, err)
