@@ -257,7 +257,7 @@ func TestRun(t *testing.T) {
 }
 
 // A leader is cut off under load: the others go on, and nothing is lost. How long that takes
-// is the machine's matter, and the gates'.
+// depends on the machine.
 func TestOperation(t *testing.T) {
 	testenv.FullOnly(t, "starts a cluster")
 	dir := t.TempDir()

@@ -1,4 +1,282 @@
 package main
 
+import (
+	"fmt"
+	"slices"
+)
+
 // testMeasurements lists the Go tests named TestMeasureXxx.
-var testMeasurements = []measurement{}
+var testMeasurements = slices.Concat(proverMeasurements, clusterMeasurements, splitMeasurements, faultMeasurements)
+
+const (
+	localTests      = "./cluster/local"
+	processTests    = "./cluster/test/process"
+	predictionTests = "./cluster/test/prediction"
+	serversTests    = "./cluster/test/servers"
+	benchTests      = "./cmd/rpp-node/internal/bench"
+)
+
+var proverMeasurements = []measurement{
+	{
+		Name: "stress", About: "the runbook's stress test of consensus proofs",
+		Package: "./cmd/simnet", Test: "TestMeasureStress", Pairs: 1,
+		Figures: []figure{
+			{Name: "prove-p95", About: "time to prove, p95", Unit: seconds, Limit: 5.5},
+			{Name: "verify-p95", About: "time to verify, p95", Unit: milliseconds, Limit: 3.2},
+		},
+	},
+	{
+		Name: "aggregate", About: "each kind of node of an aggregate, beside state/block-512",
+		Package: "./prover/aggregate", Test: "TestMeasureNodes",
+		Figures: []figure{
+			{Name: "lift", About: "CPU time of a lift ÷ the block"},
+			{Name: "join", About: "CPU time of a join ÷ the block"},
+			{Name: "seal-poseidon2", About: "CPU time of a seal with the Poseidon2 tree ÷ the block"},
+			{Name: "seal-keccak", About: "CPU time of a seal with the Keccak tree ÷ the block"},
+		},
+	},
+	{
+		Name: "span", About: "work, span and modelled speed-ups of large proofs",
+		Package: benchTests, Test: "TestMeasureSpan",
+		Figures: slices.Concat(
+			spanFigures("state"), spanFigures("poseidon2-air-keccak"), spanFigures("poseidon2-air-poseidon2"),
+			spanFigures("keccak-air-keccak"), spanFigures("keccak-air-poseidon2"),
+		),
+	},
+	{
+		Name: "span-model", About: "the model of many cores beside two real, idle cores",
+		Package: benchTests, Test: "TestMeasureSpanModel",
+		Figures: []figure{
+			{Name: "state", About: "modelled ÷ measured time of state/block-512", Worse: neither},
+			{Name: "poseidon2-air", About: "modelled ÷ measured time of the Poseidon2 AIR", Worse: neither},
+		},
+	},
+	{
+		Name: "gpu-host", About: "the host's part of a GPU's proof, on the CUDA stand-in",
+		Package: "./prover/gpu", Test: "TestMeasureHost", Needs: []string{needLinux, "cc", "git"},
+		Figures: []figure{
+			{Name: "work", About: "the host's CPU time ÷ that of revision 37d3f8c"},
+			{Name: "span", About: "the host's span ÷ its CPU time in revision 37d3f8c"},
+			{Name: "modelled-busy", About: "simulated share of time in which a kernel runs, with the reference CPU", Worse: lower},
+			{Name: "unscaled-busy", About: "the same with this CPU", Worse: lower},
+			{Name: "turn-wait", About: "longest simulated wait for the turn", Unit: milliseconds},
+		},
+	},
+}
+
+func spanFigures(proof string) []figure {
+	return []figure{
+		{Name: proof + "-work", About: "work", Unit: milliseconds},
+		{Name: proof + "-span", About: "span", Unit: milliseconds},
+		{Name: proof + "-on8", About: "modelled speed-up on 8 cores", Worse: lower},
+		{Name: proof + "-on16", About: "modelled speed-up on 16 cores", Worse: lower},
+	}
+}
+
+var clusterMeasurements = []measurement{
+	{
+		Name: "throughput", About: "a cluster beside two local provers",
+		Package: localTests, Test: "TestMeasureThroughput", Needs: []string{needLinux},
+		Figures: []figure{
+			{Name: "batch", About: "time of the cluster ÷ two local provers"},
+			{Name: "batch/base", About: "time of two local provers for 50 jobs", Unit: seconds, Worse: neither},
+			{Name: "batch/subject", About: "time of the cluster for 50 jobs", Unit: seconds, Worse: neither},
+			{Name: "voters-cpu", About: "the voters' CPU time per job", Unit: milliseconds},
+			{Name: "voters-share", About: "CPU time of the voters ÷ the devices"},
+			{Name: "resting-cpu", About: "the idle voters' CPU time per second", Unit: milliseconds},
+			{Name: "added-latency", About: "latency that an idle cluster adds", Unit: milliseconds},
+		},
+	},
+	{
+		Name: "overhead", About: "users' circuits on a cluster beside local mode",
+		Package: predictionTests, Test: "TestMeasureOverhead", Needs: []string{needLinux},
+		Figures: slices.Concat(overheadFigures("attached"), overheadFigures("stored"), overheadFigures("light")),
+	},
+	{
+		Name: "prediction", About: "predicted times of ten unseen circuits",
+		Package: predictionTests, Test: "TestMeasurePrediction", Needs: []string{needLinux},
+		Figures: []figure{
+			{Name: "least", About: "lowest ratio of a time to its prediction", Worse: lower},
+			{Name: "most", About: "highest ratio of a time to its prediction"},
+		},
+	},
+	{
+		Name: "handle", About: "the light set-up and later calls of a Rust program",
+		Package: processTests, Test: "TestMeasureHandle", Needs: []string{needLinux, "cargo"},
+		Figures: []figure{
+			{Name: "set-up", About: "CPU time of the light set-up ÷ Plonky3's set-up"},
+			{Name: "call", About: "CPU time of a later proof ÷ a proof without preprocessed columns"},
+			{Name: "set-up/base", About: "CPU time of Plonky3's set-up", Unit: seconds, Worse: neither},
+			{Name: "set-up/subject", About: "CPU time of the light set-up", Unit: seconds, Worse: neither},
+			{Name: "first", About: "CPU time of a first proof", Unit: seconds, Worse: neither},
+			{Name: "call/subject", About: "CPU time of a later proof", Unit: seconds, Worse: neither},
+			{Name: "call/base", About: "CPU time of a proof without preprocessed columns", Unit: seconds, Worse: neither},
+			{Name: "plonky3-peak", About: "peak memory of Plonky3's set-up", Unit: mebibytes, Worse: neither},
+			{Name: "light-peak", About: "peak memory of the light set-up", Unit: mebibytes},
+			{Name: "first-peak", About: "peak memory of a first proof", Unit: mebibytes, Worse: neither},
+			{Name: "later-peak", About: "peak memory of a later proof", Unit: mebibytes},
+			{Name: "plain-peak", About: "peak memory of a proof without preprocessed columns", Unit: mebibytes},
+		},
+	},
+	{
+		Name: "admission", About: "the leader's costliest call for an extreme circuit",
+		Package: "./cluster/node", Test: "TestMeasureAdmission",
+		Figures: []figure{
+			{Name: "register", About: "CPU time to register a circuit", Unit: milliseconds},
+			{Name: "submit", About: "CPU time to admit a job", Unit: milliseconds},
+		},
+	},
+	{
+		Name: "feed", About: "a feed of 4 GB over a link of 1 Gbit/s, which needs 20 GiB",
+		Package: processTests, Test: "TestMeasureFeed", Needs: []string{needLinux},
+		Figures: []figure{
+			{Name: "direct", About: "share of the link's rate", Worse: lower},
+			{Name: "relayed", About: "share of the link's rate through a voter", Worse: lower},
+		},
+	},
+	{
+		Name: "history", About: "late blocks of a long history",
+		Package: processTests, Test: "TestMeasureHistory", Needs: []string{needLinux}, Pairs: 40, MaxPairs: 80,
+		Figures: []figure{{Name: "cpu", About: "the cluster's CPU time for a block from the 100th on ÷ a second block"}},
+	},
+	{
+		Name: "capacity", About: "forecasts and a plan beside real clusters of two and three devices",
+		Package: processTests, Test: "TestMeasureCapacity", Needs: []string{needLinux, needRoot}, Pairs: 1,
+		Figures: []figure{
+			{Name: "load", About: "utilisation of the two devices", Worse: neither},
+			{Name: "change-error", About: "relative error in the predicted difference of p95"},
+			{Name: "ratio-error", About: "relative error in the predicted ratio of p95"},
+			{Name: "held", About: "share of the episodes inside the predicted 80 % interval", Worse: lower},
+			{Name: "planned-devices", About: "devices that are planned from the first half", Worse: neither},
+			{Name: "two-over-target", About: "p95 of two devices in the second half ÷ the target", Worse: neither},
+			{Name: "three-over-target", About: "p95 of three devices in the second half ÷ the target"},
+		},
+	},
+	{
+		Name: "console", About: "the console's costs in Chromium",
+		Package: "./cluster/console", Test: "TestMeasureConsole", Needs: []string{needLinux, "chromium", "npm"},
+		Figures: []figure{
+			{Name: "paint", About: "time to the first paint ÷ a plain table"},
+			{Name: "update", About: "CPU time of the slowest view's update ÷ rebuilding that table"},
+			{Name: "idle", About: "CPU time of five idle nodes with an open page ÷ without"},
+			{Name: "failover", About: "time from a leader's death until the page shows its successor", Unit: seconds},
+		},
+	},
+}
+
+func overheadFigures(traces string) []figure {
+	return []figure{
+		{Name: traces, About: "CPU time of the cluster ÷ local mode"},
+		{Name: traces + "/base", About: "CPU time of local mode", Unit: seconds, Worse: neither},
+		{Name: traces + "-client/subject", About: "CPU time of the client", Unit: seconds, Worse: neither},
+		{Name: traces + "-voters/subject", About: "CPU time of the voters", Unit: seconds, Worse: neither},
+		{Name: traces + "-worker/subject", About: "CPU time of the worker", Unit: seconds, Worse: neither},
+	}
+}
+
+var splitMeasurements = []measurement{
+	{
+		Name: "sharing", About: "state/block-512 on two workers beside one worker",
+		Package: localTests, Test: "TestMeasureSharing",
+		Figures: slices.Concat(
+			sharingFigures("first", "a first proof"), sharingFigures("next", "the next proof"), sharingFigures("gigabit", "the next proof at 1 Gbit/s"),
+		),
+	},
+	{
+		Name: "four-participants", About: "state/block-512 with four participants, computed without a network",
+		Package: localTests, Test: "TestMeasureFourParticipants", Figures: sharingFigures("four", "four participants"),
+	},
+	{
+		Name: "bundle", About: "a bundle of 8 blocks on two workers beside one worker",
+		Package: localTests, Test: "TestMeasureBundle", Figures: sharingFigures("bundle", "a bundle"),
+	},
+	{
+		Name: "heavy-split", About: "splits of shape A, which need 12 GiB",
+		Package: processTests, Test: "TestMeasureHeavySplit", Needs: []string{needLinux, "cargo"},
+		Figures: []figure{
+			{Name: "cpu16", About: "CPU time of 16 participants ÷ a whole proof"},
+			{Name: "model", About: "computed ÷ measured latency on two workers", Worse: neither},
+		},
+	},
+	{
+		Name: "late-join", About: "a second worker that joins a running proof of shape A",
+		Package: processTests, Test: "TestMeasureLateJoin", Needs: []string{needLinux},
+		Figures: []figure{
+			{Name: "joined", About: "time with a late helper ÷ one worker"},
+			{Name: "unjoined", About: "time of an open proof without a helper ÷ one worker"},
+		},
+	},
+	{
+		Name: "servers", About: "modelled splits among workers with 16 cores",
+		Package: serversTests, Test: "TestMeasureServers", Needs: []string{needLinux},
+		Figures: slices.Concat(choiceFigures("A"), choiceFigures("tall"), choiceFigures("B"), choiceFigures("keccak-poseidon2"), choiceFigures("keccak")),
+	},
+	{
+		Name: "servers-heavy", About: "modelled splits of shape H among workers with 16 cores",
+		Package: serversTests, Test: "TestMeasureServersHeavy", Needs: []string{needLinux}, Pairs: 1, Figures: serverFigures("H"),
+	},
+	{
+		Name: "servers-unjoined", About: "an open proof of shape A without helpers on 16 cores",
+		Package: serversTests, Test: "TestMeasureServersUnjoined", Needs: []string{needLinux},
+		Figures: []figure{{Name: "unjoined", About: "modelled latency ÷ a whole proof"}},
+	},
+}
+
+func sharingFigures(name, about string) []figure {
+	return []figure{
+		{Name: name + "-wall", About: "wall time of " + about + " ÷ one worker"},
+		{Name: name + "-cpu", About: "CPU time of " + about + " ÷ one worker"},
+	}
+}
+
+func serverFigures(shape string) []figure {
+	figures := []figure{{Name: shape + "-local", About: "modelled time of a local proof", Unit: seconds, Worse: neither}}
+	for _, workers := range []int{1, 2, 4, 8, 16} {
+		name, about := fmt.Sprintf("%s-on%d", shape, workers), fmt.Sprintf("latency of a group of %d ÷ a local proof", workers)
+		if workers > 1 {
+			figures = append(figures, figure{Name: name, About: about})
+		}
+		figures = append(figures, figure{Name: name + "-link", About: about + ", at 10 Gbit/s"})
+	}
+	return figures
+}
+
+func choiceFigures(shape string) []figure {
+	return append(serverFigures(shape), figure{Name: shape + "-choice", About: "latency of the scheduler's worst choice ÷ one worker"})
+}
+
+var faultMeasurements = []measurement{
+	{
+		Name: "slow-worker", About: "one of four workers that becomes ten times slower",
+		Package: localTests, Test: "TestMeasureSlowWorker",
+		Figures: []figure{{Name: "batch", About: "time of 200 jobs with a slow worker ÷ without"}},
+	},
+	{
+		Name: "overload", About: "64 more clients than a cluster has places",
+		Package: localTests, Test: "TestMeasureOverload",
+		Figures: []figure{{Name: "longest", About: "longest time of an accepted job with these clients ÷ without"}},
+	},
+	{
+		Name: "recovery", About: "the time from a fault, or from its end, to the next accepted job",
+		Package: processTests, Test: "TestMeasureRecovery", Needs: []string{needLinux, needRoot},
+		Figures: []figure{
+			{Name: "kill-leader", About: "after a killed leader", Unit: seconds},
+			{Name: "partition-leader", About: "after a partition of the leader", Unit: seconds},
+			{Name: "power-loss", About: "after all nodes were killed", Unit: seconds},
+			{Name: "disk-full", About: "after full disks were freed", Unit: seconds},
+		},
+	},
+	{
+		Name: "containment", About: "'incident contain' under load",
+		Package: processTests, Test: "TestMeasureContainment", Needs: []string{needLinux, needRoot},
+		Figures: []figure{
+			{Name: "frozen", About: "time until the family is frozen", Unit: milliseconds},
+			{Name: "over-command", About: "that time ÷ a command that lists one job"},
+		},
+	},
+	{
+		Name: "busy-card", About: "a worker whose GPU is set aside",
+		Package: processTests, Test: "TestMeasureBusyCard", Needs: []string{needLinux, needRoot, "cc"},
+		Figures: []figure{{Name: "cpu", About: "CPU time ÷ a CPU worker"}},
+	},
+}

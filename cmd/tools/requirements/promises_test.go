@@ -111,7 +111,7 @@ var promises = map[string][]string{
 		"make gate-process",
 	},
 	"Workers join and leave without an operator":            {"make gate-fleet", "cluster/node.TestWorkerThatLeftBlocksNothing"},
-	"A slow worker delays only the work that it is running": {"make gate-slow", "make gate-sim"},
+	"A slow worker delays only the work that it is running": {"cluster/test/sim.TestSlowWorkerCostsLittle", "cluster/local.TestSlowWorkerGate", "make gate-sim"},
 	"Corrupt data is never served":                          {"store", "make gate-process"},
 	"A full disk causes refusals, not damage":               {"store", "make gate-process"},
 	"One stalled disk does not stop a cluster of three or more voters": {
