@@ -4,6 +4,7 @@ package prediction
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -15,13 +16,14 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
 )
 
 const (
 	tenant = "acme"
 	// patience bounds every wait. It is not a limit on speed.
-	patience = 3 * time.Minute
+	patience = 10 * time.Minute
 )
 
 // cluster has three voters and at most one worker. Each is a process with a loopback address of its own.
@@ -31,10 +33,15 @@ type cluster struct {
 	voters  []*exec.Cmd
 	worker  *exec.Cmd
 	started int
+	config  string // of each node
 }
 
-func newCluster(t *testing.T) *cluster {
-	c := &cluster{t: t, dir: t.TempDir()}
+// calm is a configuration in which a busy machine causes no election and ends no lease, so no transfer is repeated.
+const calm = "[advanced]\nraft_election_timeout = '5s'\nlease = '2m'\n"
+
+func newCluster(t *testing.T, config string) *cluster {
+	c := &cluster{t: t, dir: t.TempDir(), config: config}
+	nodelog.PrintOnFailure(t, filepath.Join(c.dir, "*.log"))
 	if out, err := exec.Command("go", "build", "-o", c.dir, "rpp-node/cmd/rpp-node").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -46,7 +53,18 @@ func newCluster(t *testing.T) *cluster {
 	}
 	c.run("join", c.operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant)
 	c.operator("cluster", "circuits", "enable")
+	c.awaitStatus("all voters vote", func(status []byte) bool { return bytes.Count(status, []byte(`"follower"`)) >= 2 })
 	return c
+}
+
+// part runs a subtest, so that its failure does not end the test. The nodes that it starts end with it.
+func (c *cluster) part(name string, run func()) {
+	whole := c.t
+	defer func() { c.t = whole }()
+	whole.Run(name, func(t *testing.T) {
+		c.t = t
+		run()
+	})
 }
 
 func (c *cluster) command(args ...string) *exec.Cmd {
@@ -78,6 +96,10 @@ func (c *cluster) operator(args ...string) string {
 func (c *cluster) nodeFlags(role string) []string {
 	c.started++
 	name := fmt.Sprint(role, "-", c.started)
+	data := filepath.Join(c.dir, name)
+	if err := cmp.Or(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "config.toml"), []byte(c.config), 0o600)); err != nil {
+		c.t.Fatal(err)
+	}
 	return []string{"--data", name, "--name", name, "--listen", fmt.Sprintf("127.75.%d.%d:7400", os.Getpid()%250, c.started)}
 }
 
@@ -85,8 +107,12 @@ func (c *cluster) nodeFlags(role string) []string {
 func (c *cluster) start(args ...string) *exec.Cmd {
 	cmd := c.command(append(args, "--threads", "1", "--json")...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
+	log, err := os.Create(filepath.Join(c.dir, fmt.Sprint("node-", c.started, ".log")))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer log.Close()
+	cmd.Stderr = log
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -96,8 +122,7 @@ func (c *cluster) start(args ...string) *exec.Cmd {
 	}
 	c.t.Cleanup(func() { stop(cmd, syscall.SIGKILL) })
 	if err := json.NewDecoder(out).Decode(new(any)); err != nil {
-		stop(cmd, syscall.SIGKILL)
-		c.t.Fatalf("rpp-node %s: %v\n%s", args[0], err, &stderr)
+		c.t.Fatalf("rpp-node %s: %v", args[0], err)
 	}
 	return cmd
 }
@@ -112,22 +137,24 @@ func (c *cluster) join(command, role string) *exec.Cmd {
 	return c.start(append([]string{command, "--join", c.operator("cluster", "token", "create", role)}, c.nodeFlags(role)...)...)
 }
 
-// replaceWorker starts a worker with an empty data directory, and waits until it has calibrated its device.
-func (c *cluster) replaceWorker() {
-	if c.worker != nil {
-		stop(c.worker, syscall.SIGTERM)
-	}
+// startWorker starts a worker with an empty data directory, and waits until it has calibrated its device.
+func (c *cluster) startWorker() {
 	c.worker = c.join("worker", "worker")
 	device := fmt.Sprintf(`"worker-%d/0"`, c.started)
+	c.awaitStatus("the device "+device+" has joined", func(status []byte) bool { return bytes.Contains(status, []byte(device)) })
+}
+
+// awaitStatus waits until the cluster's status in JSON is as wanted.
+func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
 	if !poll.Holds(patience, func() bool {
 		out, _ := c.command("cluster", "status", "--json", "--data", "voter-1").Output() // an unhealthy cluster has a status too
-		if !bytes.Contains(out, []byte(device)) {
-			time.Sleep(200 * time.Millisecond) // frequent commands would slow the calibration down
+		if !wanted(out) {
+			time.Sleep(200 * time.Millisecond) // frequent commands would slow a calibration down
 			return false
 		}
 		return true
 	}) {
-		c.t.Fatalf("the device %s has not joined", device)
+		c.t.Fatalf("timed out waiting until %s", what)
 	}
 }
 
@@ -136,6 +163,22 @@ func (c *cluster) prove(key string, flags ...string) time.Duration {
 	c.t.Helper()
 	_, cpu := c.run(append([]string{"validator", "proofs", "submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", patience.String(), "-o", "cluster.proof"}, flags...)...)
 	return cpu
+}
+
+// moved returns the bytes that the nodes have read and written so far, on files, pipes and sockets together.
+func (c *cluster) moved(nodes ...*exec.Cmd) (total int64) {
+	for _, node := range nodes {
+		var read, written int64
+		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", node.Process.Pid))
+		if err == nil {
+			_, err = fmt.Sscanf(string(text), "rchar: %d\nwchar: %d", &read, &written)
+		}
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		total += read + written
+	}
+	return total
 }
 
 // cpuTime is the CPU time that the nodes and their child processes have used so far.

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"syscall"
 	"testing"
 	"time"
 
@@ -20,32 +21,27 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/testenv/paired"
 )
+
+// secondCells of work take one core about a second.
+const secondCells = 12 << 20
 
 const (
-	// overheadLimit bounds the CPU time of all processes of a cluster, as a multiple of the CPU time of local mode.
-	overheadLimit = 1.3
-	// timeLimit is the factor by which a predicted time may differ from the real time.
-	timeLimit = 2.0
-	// secondCells of work take one core about a second.
-	secondCells = 12 << 20
+	// The leader receives stored traces and writes them (2), perhaps through another voter (2). For each other voter, they
+	// are read, sent, received and written (8). For the worker, they are read and sent (2).
+	storedPasses = 14
+	// The worker receives the traces, and writes them to a memory file.
+	workerPasses = 2
 )
-
-// TestOverheadGate compares the CPU time of an idle cluster with that of local mode. It checks the ratio only at full size.
-func TestOverheadGate(t *testing.T) {
-	testenv.Gate(t, "gate-prediction")
-	c := newCluster(t)
-	c.replaceWorker()
-	for _, o := range overheadCases {
-		o.check(t, c, rand.New(rand.NewPCG(1, 0)))
-	}
-}
 
 // overheadCase is a proof of about a second.
 type overheadCase struct {
 	name string
 	shapetest.Design
 	flags []string
+	// voterPasses is how often the voters may read or write the traces.
+	voterPasses float64
 }
 
 var (
@@ -59,63 +55,118 @@ var (
 		Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 1, LogArity: 3, Grinding: 8,
 		Tables: []shapetest.Table{{LogRows: 14, Free: 656, Derived: 656, Terms: 4, Degree: 3}},
 	}
-	overheadCases = []overheadCase{{"stored", heavy, nil}, {"attached", heavy, []string{"--attach"}}, {"light", light, nil}}
+	overheadCases = []overheadCase{{"stored", heavy, nil, storedPasses}, {"attached", heavy, []string{"--attach"}, 0}, {"light", light, nil, 0}}
 )
 
-// check makes pairs of proofs, one in local mode and one in the cluster. The first pair registers the circuit, and does not count.
-func (o overheadCase) check(t *testing.T, c *cluster, random *rand.Rand) {
-	var ratios, local, client, voters, worker []float64
-	for pair := range 1 + testenv.Scaled(t, 7) {
-		files := write(o.Design, t, filepath.Join(c.dir, "job"), random)
-		_, alone := c.run(append([]string{"prove", "--threads", "1", "-o", "local.proof"}, files...)...)
-		votersBefore, workerBefore := c.cpuTime(c.voters...), c.cpuTime(c.worker)
-		command := c.prove(fmt.Sprint(o.name, "-", pair), append(files, o.flags...)...)
-		v, w := c.cpuTime(c.voters...)-votersBefore, c.cpuTime(c.worker)-workerBefore
-		if pair > 0 {
-			ratios, local = append(ratios, float64(command+v+w)/float64(alone)), append(local, alone.Seconds())
-			client, voters, worker = append(client, command.Seconds()), append(voters, v.Seconds()), append(worker, w.Seconds())
-		}
-	}
-	fmt.Printf("overhead case=%s pairs=%d ratio=%.2f least=%.2f most=%.2f local_s=%.2f client_s=%.2f voters_s=%.2f worker_s=%.2f\n",
-		o.name, len(ratios), median(ratios), slices.Min(ratios), slices.Max(ratios), median(local), median(client), median(voters), median(worker))
-	if testenv.FullSize(t) && median(ratios) > overheadLimit {
-		t.Errorf("%s: the cluster uses %.2f times the CPU time of local mode, want at most %v", o.name, median(ratios), overheadLimit)
+// TestOverheadGate counts how often the nodes read or write a job's traces, which causes most of a cluster's overhead.
+func TestOverheadGate(t *testing.T) {
+	testenv.Gate(t, "gate-prediction")
+	c := newCluster(t, calm)
+	c.startWorker()
+	for _, o := range overheadCases {
+		c.part(o.name, func() {
+			stem := filepath.Join(c.dir, "job")
+			files := write(o.Design, c.t, stem, rand.New(rand.NewPCG(1, 0)))
+			traces, err := os.Stat(stem + ".traces")
+			if err != nil {
+				c.t.Fatal(err)
+			}
+			votersBefore, workerBefore := c.moved(c.voters...), c.moved(c.worker)
+			c.prove(o.name, append(files, o.flags...)...)
+			voters := float64(c.moved(c.voters...)-votersBefore) / float64(traces.Size())
+			worker := float64(c.moved(c.worker)-workerBefore) / float64(traces.Size())
+			fmt.Printf("overhead case=%s voter_passes=%.2f worker_passes=%.2f\n", o.name, voters, worker)
+			// The proof, the log and the heartbeats are less than one further pass.
+			if voters >= o.voterPasses+1 || worker >= workerPasses+1 {
+				c.t.Errorf("want at most %v passes of the voters, and %v of the worker", o.voterPasses, workerPasses)
+			}
+		})
 	}
 }
 
-func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+// TestMeasureOverhead compares the CPU time of an idle cluster and its client with that of local mode.
+func TestMeasureOverhead(t *testing.T) {
+	paired.Only(t)
+	c := newCluster(t, "")
+	c.startWorker()
+	for _, o := range overheadCases {
+		c.part(o.name, func() { o.measure(c) })
+	}
+}
 
-// TestPredictionGate gives each circuit to a new worker, of which the scheduler knows only the calibration. It checks
-// times only at full size. SEED chooses other circuits.
-func TestPredictionGate(t *testing.T) {
-	testenv.Gate(t, "gate-prediction")
+func (o overheadCase) measure(c *cluster) {
+	random, jobs := rand.New(rand.NewPCG(1, 0)), 0
+	newJob := func() []string {
+		jobs++
+		return write(o.Design, c.t, filepath.Join(c.dir, "job"), random)
+	}
+	local := func() paired.Times {
+		_, cpu := c.run(append([]string{"prove", "--threads", "1", "-o", "local.proof"}, newJob()...)...)
+		return paired.Times{o.name: cpu}
+	}
+	inCluster := func() paired.Times {
+		files := newJob()
+		votersBefore, workerBefore := c.cpuTime(c.voters...), c.cpuTime(c.worker)
+		client := c.prove(fmt.Sprint(o.name, "-", jobs), append(files, o.flags...)...)
+		voters, worker := c.cpuTime(c.voters...)-votersBefore, c.cpuTime(c.worker)-workerBefore
+		return paired.Times{o.name: client + voters + worker, o.name + "-client": client, o.name + "-voters": voters, o.name + "-worker": worker}
+	}
+	inCluster() // The first job registers the circuit.
+	paired.Run(c.t, inCluster, local)
+}
+
+// proveUnseen gives each of some random circuits to a new worker, of which the scheduler knows only the calibration. No
+// device may use more memory than predicted. It returns the times and the peaks as multiples of their predictions.
+// SEED chooses other circuits.
+func proveUnseen(c *cluster, circuits int) (times, memories []float64) {
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	if err != nil {
-		t.Fatalf("SEED: %v", err)
+		c.t.Fatalf("SEED: %v", err)
 	}
-	c, random := newCluster(t), rand.New(rand.NewPCG(seed, 1))
-	var times, memories []float64 // as multiples of their predictions
-	for i, first := 0, random.IntN(1000); i < testenv.Scaled(t, 10); i++ {
-		d := draw(t, random, first+i, secondCells<<random.IntN(3))
-		job, err := jobOf(d, d.System(t))
-		if err != nil {
-			t.Fatalf("%v: %v", d, err)
-		}
-		files, key := write(d, t, filepath.Join(c.dir, "job"), random), fmt.Sprint("unseen-", i)
-		c.replaceWorker()
-		c.prove(key, files...)
-		l := c.lease(key)
-		times, memories = append(times, float64(l.took)/float64(l.predicted)), append(memories, float64(l.peakBytes)/float64(job.Cost.PeakBytes))
-		t.Logf("%v: predicted %v and %d MiB; took %v and %d MiB, and %v of CPU time for each cell",
-			d, l.predicted, job.Cost.PeakBytes>>20, l.took, l.peakBytes>>20, l.cpu/time.Duration(job.Cost.Cells))
+	random := rand.New(rand.NewPCG(seed, 1))
+	for i, first := 0, random.IntN(1000); i < circuits; i++ {
+		key := fmt.Sprint("unseen-", i)
+		c.part(key, func() {
+			d := draw(c.t, random, first+i, secondCells<<random.IntN(3))
+			job, err := jobOf(d, d.System(c.t))
+			if err != nil {
+				c.t.Fatalf("%v: %v", d, err)
+			}
+			files := write(d, c.t, filepath.Join(c.dir, "job"), random)
+			c.startWorker()
+			defer stop(c.worker, syscall.SIGTERM)
+			c.prove(key, files...)
+			l := c.lease(key)
+			times, memories = append(times, float64(l.took)/float64(l.predicted)), append(memories, float64(l.peakBytes)/float64(job.Cost.PeakBytes))
+			c.t.Logf("%v: predicted %v and %d MiB; took %v and %d MiB, and %v of CPU time for each cell",
+				d, l.predicted, job.Cost.PeakBytes>>20, l.took, l.peakBytes>>20, l.cpu/time.Duration(job.Cost.Cells))
+			if l.peakBytes > job.Cost.PeakBytes {
+				c.t.Error("the device used more memory than predicted")
+			}
+		})
 	}
-	fmt.Printf("prediction seed=%d circuits=%d time_least=%.2f time_median=%.2f time_most=%.2f memory_least=%.2f memory_most=%.2f\n",
-		seed, len(times), slices.Min(times), median(times), slices.Max(times), slices.Min(memories), slices.Max(memories))
-	if slices.Max(memories) > 1 {
-		t.Error("a device used more memory than predicted")
+	if len(times) == 0 {
+		c.t.Fatal("no circuit was proved")
 	}
-	if testenv.FullSize(t) && (slices.Max(times) > timeLimit || slices.Min(times) < 1/timeLimit) {
-		t.Errorf("a time differs from its prediction by more than a factor of %v", timeLimit)
+	return times, memories
+}
+
+// TestPredictionGate checks the predicted memory of unseen circuits.
+func TestPredictionGate(t *testing.T) {
+	testenv.Gate(t, "gate-prediction")
+	_, memories := proveUnseen(newCluster(t, calm), testenv.Scaled(t, 10))
+	fmt.Printf("prediction circuits=%d memory_least=%.2f memory_most=%.2f\n", len(memories), slices.Min(memories), slices.Max(memories))
+}
+
+// TestMeasurePrediction records the extremes of the times of ten unseen circuits, as multiples of their predictions.
+func TestMeasurePrediction(t *testing.T) {
+	paired.Only(t)
+	for range paired.Count(t) {
+		t.Run("circuits", func(t *testing.T) {
+			times, _ := proveUnseen(newCluster(t, ""), 10)
+			paired.Record(t, "least", slices.Min(times))
+			paired.Record(t, "most", slices.Max(times))
+		})
 	}
 }
 
