@@ -1,6 +1,15 @@
 package main
 
-import "slices"
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+
+	"rpp-node/prover/testenv/paired"
+)
 
 // A measurement is one workload that yields samples of some figures.
 type measurement struct {
@@ -22,6 +31,11 @@ type measurement struct {
 	Pairs, MaxPairs int
 
 	Figures []figure
+
+	// sample replaces the Go test for a measurement that runs the program.
+	sample func(s *session, done, count int) ([]paired.Sample, error)
+	// ofBase says that every figure is a ratio of the subject's time to that of the base, which is the last release.
+	ofBase bool
 }
 
 // These needs are not programs.
@@ -48,7 +62,7 @@ type figure struct {
 type unit int
 
 const (
-	ratio        unit = iota // a number without a unit
+	ratio        unit = iota // a number without a unit, such as a ratio or a count
 	seconds                  // printed in s
 	milliseconds             // printed in ms
 	mebibytes                // samples are bytes, printed in MiB
@@ -68,7 +82,55 @@ type cell struct {
 	Table  string // the name in the table's marker
 	Row    string // the text of the row's first cell, or of its first cells joined by " | "
 	Column string // the text of the column's heading
+	// Part selects a number of a cell such as "0.58 / 0.59" or "7.6 and 14.4", counted from 1. Zero means the whole cell.
+	Part int
+	// Range shows the smallest and the largest sample instead of the median.
+	Range bool
 }
 
 // catalog returns all measurements in the order in which they run.
-func catalog() []measurement { return slices.Clone(testMeasurements) }
+func catalog() []measurement {
+	return slices.Concat(releaseMeasurements(), familyMeasurements(), testMeasurements, rustMeasurements())
+}
+
+// named returns the measurements that have one of the names, or that are in a group with one of the names.
+// A group is a first word that is no measurement's whole name, such as "release".
+func named(all []measurement, names []string) ([]measurement, error) {
+	matches := func(m measurement, name string) bool {
+		isGroup := !slices.ContainsFunc(all, func(other measurement) bool { return other.Name == name })
+		return m.Name == name || (isGroup && strings.HasPrefix(m.Name, name+"-"))
+	}
+	for _, name := range names {
+		if !slices.ContainsFunc(all, func(m measurement) bool { return matches(m, name) }) {
+			return nil, fmt.Errorf("no measurement has the name %q; --list shows the names", name)
+		}
+	}
+	return those(all, func(m measurement) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return matches(m, name) })
+	}), nil
+}
+
+func those(all []measurement, keep func(measurement) bool) []measurement {
+	return slices.DeleteFunc(slices.Clone(all), func(m measurement) bool { return !keep(m) })
+}
+
+// isTest reports whether the measurement is a Go test, which always measures the working tree.
+func (m measurement) isTest() bool { return m.sample == nil }
+
+func (m measurement) isPublished() bool {
+	return slices.ContainsFunc(m.Figures, func(f figure) bool { return f.Cell.Table != "" })
+}
+
+// unmetNeeds returns the needs that this machine does not meet.
+func (m measurement) unmetNeeds() []string {
+	return slices.DeleteFunc(slices.Clone(m.Needs), func(need string) bool {
+		switch need {
+		case needRoot:
+			return os.Geteuid() == 0
+		case needLinux:
+			return runtime.GOOS == "linux"
+		}
+		_, err := exec.LookPath(need)
+		return err == nil
+	})
+}

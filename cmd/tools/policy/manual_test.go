@@ -62,7 +62,8 @@ func geometricMean(values []float64) float64 {
 // The README's figures follow from the tables of docs/reference/benchmarks.md.
 func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	readme := strings.Join(strings.Fields(readPage(t, "README.md")), " ")
-	page := readPage(t, "docs/reference/benchmarks.md")
+	interval := regexp.MustCompile(` \([\d.,]+–[\d.,]+\)`) // 'make measure' writes it after a median.
+	page := interval.ReplaceAllString(readPage(t, "docs/reference/benchmarks.md"), "")
 	projects := func(columns ...string) []float64 { return columnValues(t, page, "Projects' shapes", columns...) }
 	row := func(pattern string) []string {
 		m := regexp.MustCompile(`(?m)^\| ` + pattern).FindStringSubmatch(page)

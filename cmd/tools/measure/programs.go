@@ -1,0 +1,144 @@
+package main
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// releasesPage lists the releases from oldest to newest.
+const releasesPage = "docs/reference/compatibility.md"
+
+var releaseItem = regexp.MustCompile("(?m)^- `([0-9a-f]{7,40})`")
+
+func lastRelease(page string) (string, error) {
+	_, section, _ := strings.Cut(page, "\n## Releases\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	items := releaseItem.FindAllStringSubmatch(section, -1)
+	if len(items) == 0 {
+		return "", fmt.Errorf("%s lists no release; name a commit with --base", releasesPage)
+	}
+	return items[len(items)-1][1], nil
+}
+
+// goCommand runs Go with the build flags of the given source tree. It drops the caller's flags, through which
+// 'make' would give today's flags to an earlier release, and so hide a change that made all builds slower.
+func (s *session) goCommand(tree string, args ...string) *exec.Cmd {
+	const script = `unset GOFLAGS; export CGO_ENABLED=0; [ ! -f .ci/env ] || . ./.ci/env; exec go "$@"`
+	cmd := s.command("sh", append([]string{"-c", script, "go"}, args...)...)
+	cmd.Dir = tree
+	return cmd
+}
+
+func (s *session) git(args ...string) *exec.Cmd {
+	cmd := s.command("git", args...)
+	cmd.Dir = s.root
+	return cmd
+}
+
+// isProgram reports whether the argument of --base or --subject is a file. Otherwise it is a commit.
+func isProgram(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// install puts a program at the target. The name is that of a file or a commit, or empty for the working tree.
+// Both programs are copied in the same way, so that neither gains from its file system or from its place in the page cache.
+func (s *session) install(name, target string) error {
+	program := name
+	var err error
+	switch {
+	case name == "":
+		program = s.path("rpp-node")
+		err = s.build(s.root, program)
+	case !isProgram(name):
+		program, err = s.buildCommit(name)
+	}
+	if err != nil {
+		return err
+	}
+	content, err := os.ReadFile(program)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(target, content, 0o700)
+}
+
+func (s *session) build(tree, program string) error {
+	if _, err := timed(s.goCommand(tree, "build", "-buildvcs=false", "-o", program, "./cmd/rpp-node")); err != nil {
+		return fmt.Errorf("build the program: %w", err)
+	}
+	return nil
+}
+
+// buildCommit returns the program of a commit from the user's cache, and builds it if necessary.
+func (s *session) buildCommit(name string) (string, error) {
+	commit, err := line(s.git("rev-parse", "--verify", "--end-of-options", name+"^{commit}"))
+	if err != nil {
+		return "", fmt.Errorf("%s is neither a file nor a commit; in a shallow clone, run 'git fetch --unshallow'", name)
+	}
+	toolchain, err := line(s.goCommand(s.root, "env", "GOVERSION", "GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOEXPERIMENT"))
+	if err != nil {
+		return "", err
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		cache = s.dir // A user without a home has the program built in every run.
+	}
+	cache = filepath.Join(cache, "rpp-node", "measure")
+	program := filepath.Join(cache, fmt.Sprintf("%s-%.4x", commit, sha256.Sum256([]byte(toolchain))))
+	if isProgram(program) {
+		return program, nil
+	}
+	if err := os.MkdirAll(cache, 0o700); err != nil {
+		return "", err
+	}
+	tree := s.path("source")
+	if err := s.checkOut(commit, tree); err != nil {
+		return "", err
+	}
+	// The rename keeps an interrupted build out of the cache.
+	partial := fmt.Sprintf("%s.%d", program, os.Getpid())
+	defer os.Remove(partial)
+	if err := s.build(tree, partial); err != nil {
+		return "", err
+	}
+	return program, os.Rename(partial, program)
+}
+
+// checkOut copies the files of a commit through an index of its own, so the repository stays as it is.
+func (s *session) checkOut(commit, tree string) error {
+	for _, args := range [][]string{{"read-tree", commit}, {"checkout-index", "--all", "--prefix", tree + "/"}} {
+		cmd := s.git(args...)
+		cmd.Env = append(os.Environ(), "GIT_INDEX_FILE="+s.path("index"))
+		if _, err := timed(cmd); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// changedSuffix follows the revision of a working tree with uncommitted changes.
+const changedSuffix = "+changes"
+
+// revision names the working tree. Changes to Markdown files do not count, so tables can be written in several runs.
+func (s *session) revision() (string, error) {
+	commit, err := line(s.git("rev-parse", "--short=8", "HEAD"))
+	if err != nil {
+		return "", err
+	}
+	status, err := line(s.git("status", "--porcelain"))
+	isSource := func(entry string) bool { return !strings.HasSuffix(entry, ".md") }
+	if status != "" && slices.ContainsFunc(strings.Split(status, "\n"), isSource) {
+		commit += changedSuffix
+	}
+	return commit, err
+}
