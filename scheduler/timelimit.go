@@ -8,10 +8,13 @@ import (
 
 // timeLimit is how long an attempt at the job may run on the device. All tenants' circuits share a rate, so other
 // circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
-// rate of one thread, and the longest time if it has run out of time before.
+// rate of one thread. Every job has the longest time if it has run out of time before, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.run(j))
 	if !j.registered() {
+		if j.blame.timedOut {
+			return s.config.TimeLimitMax
+		}
 		return min(s.config.timeFor(predicted), s.config.TimeLimitMax)
 	}
 	limit := s.config.timeFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
@@ -70,6 +73,7 @@ func (p *blame) overran(l *lease) {
 func (p *blame) outOfTime(l *lease, said string) {
 	j, d := l.job, l.device
 	if !j.registered() {
+		j.blame.noteTimeout()
 		p.suspect(j, d, TimeLimit, said)
 		return
 	}

@@ -22,6 +22,7 @@ func TestJobThatNeverFinishes(t *testing.T) {
 		"a long circuit on three workers":  {circuit, long, []WorkerID{"w", "x", "y"}, []time.Duration{time.Hour, time.Hour}, CodeTimeLimit},
 		"a short circuit on one worker":    {circuit, short, []WorkerID{"w"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
 		"a short circuit on three workers": {circuit, short, []WorkerID{"w", "x", "y"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
+		"a short job of a built-in family": {"k", short, []WorkerID{"w", "x", "y"}, []time.Duration{2 * time.Minute, 10 * time.Minute, 10 * time.Minute}, ""},
 		"a built-in family":                {"k", long, []WorkerID{"w", "x", "y"}, slices.Repeat([]time.Duration{10 * time.Minute}, 3), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
