@@ -72,6 +72,13 @@ func (p *process) within(ctx context.Context, a *allowance) (context.Context, co
 	return a.watch(ctx, func() time.Duration { return cpuTimeOf(p.cmd.Process.Pid) }, idleShare)
 }
 
+// WatchGPUProcess returns a context that ends once another process that uses a GPU has been idle, or has computed, for
+// the whole limit.
+func WatchGPUProcess(ctx context.Context, pid int, limit time.Duration) (context.Context, context.CancelFunc) {
+	a := &allowance{name: "a GPU's process", first: limit}
+	return a.watch(ctx, func() time.Duration { return cpuTimeOf(pid) }, gpuIdleShare)
+}
+
 // expiry returns the error of the allowance that has ended ctx, or nil.
 func expiry(ctx context.Context) error {
 	if cause := context.Cause(ctx); errors.Is(cause, errExpired) {

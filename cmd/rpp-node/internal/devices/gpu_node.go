@@ -1,6 +1,7 @@
 package devices
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -16,6 +17,7 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/health"
+	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -49,15 +51,15 @@ func askGPUs(log *slog.Logger, answer any, args ...string) error {
 }
 
 // runPatiently returns the output of a program that asks a GPU's driver. It logs that it is still waiting after each
-// tenth of the time limit.
+// tenth of the time limit. Time in which the program waits for a busy CPU does not count toward that limit.
 func runPatiently(log *slog.Logger, limit time.Duration, program string, args ...string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	ctx, cancel := context.WithCancel(context.Background())
 	var progress sync.WaitGroup
 	defer progress.Wait()
 	defer cancel()
 	question := strings.Join(slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "--json" }), " ")
 	progress.Go(func() {
-		for waited := limit / 10; waited < limit; waited += limit / 10 {
+		for waited := limit / 10; ; waited += limit / 10 {
 			select {
 			case <-time.After(limit / 10):
 				log.Info("still waiting for the GPU's driver, which may be compiling the kernels", "command", question, "waited", waited, "limit", limit)
@@ -69,19 +71,27 @@ func runPatiently(log *slog.Logger, limit time.Duration, program string, args ..
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(device.HaltSignal) }
 	cmd.WaitDelay = device.HaltTimeout
-	out, err := cmd.Output()
+	var out, complaints bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &complaints
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	limited, stop := child.WatchGPUProcess(ctx, cmd.Process.Pid, limit)
+	defer stop()
+	context.AfterFunc(limited, cancel)
+	err := cmd.Wait()
 	if err != nil && ctx.Err() != nil {
 		return nil, fmt.Errorf("'rpp-node %s' timed out after %s; the driver hangs or is still compiling the kernels, "+
 			"so run that command by hand, and restart the node once it passes", question, limit)
 	}
-	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
-		words, _, _ := strings.Cut(strings.TrimPrefix(string(ended.Stderr), "rpp-node: "), "\n")
+	if _, ok := errors.AsType[*exec.ExitError](err); ok {
+		words, _, _ := strings.Cut(strings.TrimPrefix(complaints.String(), "rpp-node: "), "\n")
 		return nil, errors.New(cmp.Or(words, err.Error()))
 	}
 	if errors.Is(err, exec.ErrWaitDelay) { // The program has succeeded, but a helper of the driver keeps its output open.
 		err = nil
 	}
-	return out, err
+	return out.Bytes(), err
 }
 
 // NodeGPUs returns the configured GPUs that pass the self-test, and the GPU section of the node's
