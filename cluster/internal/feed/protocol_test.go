@@ -173,6 +173,41 @@ func TestBadFeedsAreRejected(t *testing.T) {
 	}
 }
 
+func TestAdvancingFeedsFinish(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		blob := make([]byte, 2*chunkBytes)
+		caller, link := net.Pipe()
+		linkEnd, worker := net.Pipe()
+		var buffered bytes.Buffer
+		go func() { // The link accepts the whole feed at once, and then delivers 64 kbit/s.
+			defer link.Close()
+			go io.Copy(link, linkEnd)
+			request := make([]byte, 1<<10)
+			n, _ := link.Read(request)
+			linkEnd.Write(request[:n])
+			io.CopyN(&buffered, link, int64(len(blob)+3*headBytes))
+			for buffered.Len() > 0 {
+				time.Sleep(time.Second)
+				linkEnd.Write(buffered.Next(8 << 10))
+			}
+			time.Sleep(time.Second)
+		}()
+		received := make(chan error, 1)
+		go func() {
+			defer worker.Close()
+			err := Receive(worker, must(ReadRequest(worker)), witnessOf(blob), io.Discard, DefaultPace)
+			Answer(worker, err)
+			received <- err
+		}()
+		began := time.Now()
+		err := errors.Join(send(caller, Request{Size: int64(len(blob))}, Blob{Pieces: [][]byte{blob}}), <-received)
+		if took := time.Since(began); err != nil || took < 4*time.Minute {
+			t.Errorf("after %s: %v", took, err)
+		}
+		time.Sleep(time.Minute) // until the link has closed
+	})
+}
+
 func TestSlowFeedsEnd(t *testing.T) {
 	body := chunk(make([]byte, chunkBytes), 0)
 	for name, c := range map[string]struct {
@@ -180,8 +215,8 @@ func TestSlowFeedsEnd(t *testing.T) {
 		pause time.Duration
 		ends  time.Duration
 	}{
-		"a byte every second":       {1, time.Second, DefaultPace.Silence},
-		"a chunk every ten seconds": {len(body), 10 * time.Second, DefaultPace.Grace + 5*DefaultPace.PerChunk},
+		"a byte every second": {1, time.Second, DefaultPace.Silence},
+		"half a step in time": {DefaultPace.StepBytes / 2, DefaultPace.Silence + time.Second, DefaultPace.Silence},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()

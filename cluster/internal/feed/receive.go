@@ -14,16 +14,36 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Pace is the lowest speed at which a feed may arrive.
+// Pace is the lowest speed at which a feed may arrive. The scheduler limits the whole time of a feed, because only the
+// scheduler knows whether other jobs are waiting.
 type Pace struct {
-	// Silence is the longest time that one chunk may take.
-	Silence time.Duration
-	// The first n chunks together may take Grace plus n times PerChunk.
-	Grace, PerChunk time.Duration
+	// Each StepBytes must arrive within Silence.
+	StepBytes int
+	Silence   time.Duration
 }
 
-// DefaultPace requires 1 MiB a second on average, after the first 30 seconds.
-var DefaultPace = Pace{Silence: 20 * time.Second, Grace: 30 * time.Second, PerChunk: time.Second}
+// DefaultPace ends only a feed that has practically stopped.
+var DefaultPace = Pace{StepBytes: 64 << 10, Silence: 20 * time.Second}
+
+// pacedReader reads from a connection, and fails with os.ErrDeadlineExceeded if the bytes arrive too slowly.
+type pacedReader struct {
+	conn net.Conn
+	pace Pace
+	due  int // the bytes that must still arrive before the deadline
+}
+
+func (r *pacedReader) extend() {
+	r.due = r.pace.StepBytes
+	_ = r.conn.SetReadDeadline(time.Now().Add(r.pace.Silence)) // the read reports a closed connection
+}
+
+func (r *pacedReader) Read(p []byte) (int, error) {
+	n, err := r.conn.Read(p)
+	if r.due -= n; r.due <= 0 {
+		r.extend()
+	}
+	return n, err
+}
 
 // Witness is what a lease says about the blob that must arrive.
 type Witness struct {
@@ -48,10 +68,10 @@ func Receive(c net.Conn, r Request, want Witness, w io.Writer, pace Pace) error 
 	if err := write(c, answerYes); err != nil {
 		return errorOf(0, err)
 	}
-	in := receiver{conn: c, raw: make([]byte, min(want.Size, chunkBytes)), previous: make([]byte, min(want.Size, chunkBytes))}
+	in := receiver{conn: &pacedReader{conn: c, pace: pace}, raw: make([]byte, min(want.Size, chunkBytes)), previous: make([]byte, min(want.Size, chunkBytes))}
 	defer in.close()
 	sink := NewSink(w)
-	readErr := in.copyTo(sink, want.Size, pace)
+	readErr := in.copyTo(sink, want.Size)
 	digest, writeErr := sink.Wait()
 	if err := cmp.Or(writeErr, readErr); err != nil {
 		return err
@@ -78,21 +98,20 @@ func rejected(format string, args ...any) error {
 
 // receiver reads the chunks of one feed.
 type receiver struct {
-	conn        net.Conn
+	conn        *pacedReader
 	raw, packed []byte
 	previous    []byte        // the chunk that the sink may still read
 	decoder     *zstd.Decoder // nil until a chunk is compressed
 }
 
 // copyTo reads the chunks of so many bytes, and the end mark.
-func (r *receiver) copyTo(sink *Sink, size int64, pace Pace) error {
-	due := time.Now().Add(pace.Grace)
+func (r *receiver) copyTo(sink *Sink, size int64) error {
 	for left := size; ; {
-		due = due.Add(pace.PerChunk)
-		_ = r.conn.SetReadDeadline(time.Now().Add(min(pace.Silence, time.Until(due)))) // the read reports a closed connection
+		r.conn.extend()
 		chunk, err := r.chunk(int(min(left, chunkBytes)))
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received", ErrStalled, size-left, size)
+			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received, and then less than %d KiB within the worker's limit of %s",
+				ErrStalled, size-left, size, r.conn.pace.StepBytes>>10, r.conn.pace.Silence)
 		}
 		if err != nil || left == 0 {
 			return err

@@ -41,8 +41,9 @@ func (b Blob) size() (n int64) {
 const (
 	// directTimeout is how long a caller tries to connect to the worker before it uses a relay.
 	directTimeout = 2 * time.Second
-	// sendTimeout bounds the sending of a chunk, and the wait for the worker's last answer.
-	sendTimeout = 30 * time.Second
+	// sendTimeout bounds the sending of a chunk, and the wait for the worker's last answer. It lets the buffers of a slow
+	// link drain, which the sender cannot observe. A stalled feed ends much earlier, by the worker's Pace or with its lease.
+	sendTimeout = 10 * time.Minute
 )
 
 // Send makes one attempt to feed a blob to a worker: directly, or else through one of the voters.
