@@ -69,8 +69,8 @@ func limitBody(w *response, r *http.Request, rt *route, t *ticket) error {
 		}
 	}
 	b := &body{ReadCloser: r.Body, limit: limit, total: limit, admit: t.arrive}
-	if rt.read > 0 {
-		b.pace = &pace{control: w.control, end: time.Now().Add(rt.read)}
+	if rt.class != stream {
+		b.pace = &pace{control: w.control}
 		b.pace.extend()
 	}
 	r.Body = b
@@ -78,20 +78,15 @@ func limitBody(w *response, r *http.Request, rt *route, t *ticket) error {
 }
 
 // pace enforces the minimum upload rate: each uploadStepBytes of a body must arrive within
-// readTimeout, and all of it by the end of the route's time.
+// readTimeout.
 type pace struct {
 	control *http.ResponseController
-	end     time.Time
 	pending int // bytes since the deadline was last extended
 }
 
 func (p *pace) extend() {
-	deadline := time.Now().Add(readTimeout)
-	if p.end.Before(deadline) {
-		deadline = p.end
-	}
 	p.pending = 0
-	p.control.SetReadDeadline(deadline)
+	p.control.SetReadDeadline(time.Now().Add(readTimeout))
 }
 
 // read takes the result of a read, and returns its error with the reason if the body was late.
@@ -101,7 +96,7 @@ func (p *pace) read(n int, err error) error {
 		p.control.SetReadDeadline(time.Time{})
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf(
-			"the request body arrived too slowly: send at least %d KiB every %s, and finish before the call's deadline", uploadStepBytes>>10, readTimeout))
+			"the request body arrived too slowly: the node's limit is %d KiB every %s", uploadStepBytes>>10, readTimeout))
 	case p.pending >= uploadStepBytes:
 		p.extend()
 	}

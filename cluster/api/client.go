@@ -45,11 +45,15 @@ type ClientConfig struct {
 	// RetryFor, if set, limits how long a call is made again after its first failure. It does not end an attempt, so it
 	// suits calls that take long when they work.
 	RetryFor time.Duration
+
+	// StallLimit applies to calls, but not streams, whose context has neither a deadline nor a limit of
+	// [WithStallLimit]. The default is 30 seconds.
+	StallLimit StallLimit
 }
 
 // Client calls a cluster through any of its nodes. Errors of all calls are *fault.Error,
 // of streams too. A call that found no leader, or no node, is made again until its context
-// ends, 30 seconds if that has none, at other addresses and ever more slowly. All attempts of a mutation have the same
+// ends or its [StallLimit] expires, at other addresses and ever more slowly. All attempts of a mutation have the same
 // request ID, so the mutation takes effect once. If the client gives up without knowing the result, the error wraps
 // ErrUncertain.
 //
@@ -78,6 +82,9 @@ type Client struct {
 	retrying func(*fault.Error)
 	retryFor time.Duration
 
+	stallLimit StallLimit
+	transfers  transfers
+
 	mu        sync.Mutex // guards the rest
 	rand      *rand.Rand
 	addresses []string
@@ -90,6 +97,10 @@ func NewClient(c ClientConfig) *Client {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
 	}
 	client := &Client{http: c.HTTP, patient: c.Patient, once: c.Once, retrying: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
+	client.stallLimit = c.StallLimit
+	if c.StallLimit.After <= 0 {
+		client.stallLimit = StallLimit{After: retrySpan}
+	}
 	client.SetAddresses(c.Addresses)
 	through := addressed{client}
 	options := connect.WithClientOptions(
@@ -179,6 +190,9 @@ type attempt struct {
 	address   string
 	requestID string
 	resent    bool // see resentSuffix
+
+	patience time.Duration // until its first progress, if it has a StallLimit
+	traffic  *traffic
 }
 
 type attemptKey struct{}
@@ -213,7 +227,12 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp, err := a.c.http.Do(r)
+	var resp *http.Response
+	if limit := stallLimitOf(r.Context()); limit.After > 0 {
+		resp, err = a.c.doWatched(r, try, limit)
+	} else {
+		resp, err = a.c.http.Do(r)
+	}
 	if rt := routes[r.URL.Path]; err == nil && rt != nil && rt.answerMax > 0 {
 		resp.Body = http.MaxBytesReader(nil, resp.Body, rt.answerMax)
 	}

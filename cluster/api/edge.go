@@ -78,9 +78,9 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	ctx, cancel := s.bounded(r.Context(), rt, caller)
 	defer cancel()
 	r = r.WithContext(ctx)
-	if rt.timeout > 0 {
-		w.control.SetWriteDeadline(time.Now().Add(rt.timeout + answerTimeout))
-	}
+	w.toNode = caller.Role.Node()
+	w.reportProgress(r, rt, caller)
+	defer w.reports.stop()
 	address, away, err := s.destination(rt, caller)
 	if err != nil {
 		return err
@@ -91,8 +91,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 				return tooBig(limit)
 			}
 			r.Body = &body{ReadCloser: r.Body, limit: limit, total: limit}
+			var stop func()
+			r, stop = limitForwarding(w, r, rt.timeout)
+			defer stop()
 		}
-		c.passedOn = true
+		c.passedOn, w.forwarded = true, true
 		return s.forward(w, r, rt, caller, address)
 	}
 	if err := s.identifyRequest(r, c); err != nil {
@@ -142,12 +145,9 @@ func (s *Server) admit(id identity.Identity) error {
 	return nil
 }
 
-// bounded ends a call in its route's time, a stream when the caller's certificate ends.
+// bounded ends a stream when the caller's certificate ends. limitHandling and limitForwarding end the other calls.
 func (s *Server) bounded(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
-	switch {
-	case rt.timeout > 0:
-		return context.WithTimeout(ctx, rt.timeout)
-	case !c.NotAfter.IsZero():
+	if rt.class == stream && !c.NotAfter.IsZero() {
 		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errExpired)
 	}
 	return context.WithCancel(ctx)

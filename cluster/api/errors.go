@@ -98,6 +98,11 @@ func FromError(err error) *fault.Error {
 	if errors.As(err, &e) {
 		return e
 	}
+	if stall, ok := errors.AsType[*stallError](err); ok {
+		e = fault.New(fault.CodeUnreachable, "%w", err)
+		e.Message = stall.Error()
+		return e
+	}
 	var sent *connect.Error
 	if !errors.As(err, &sent) {
 		return fault.New(fault.CodeUnreachable, "%w", err)

@@ -128,18 +128,30 @@ const (
 // uploadStepBytes of a body must arrive within each readTimeout.
 const uploadStepBytes = 64 << 10
 
-// How long things may take.
+// Transfers over slow links.
+const (
+	// pieceBytes is the size of an HTTP/2 frame on a link that may be slow. It must arrive well within readTimeout.
+	pieceBytes = 32 << 10
+	// nodePieceBytes replaces it in answers to nodes, which adapt the size of their messages to the link.
+	nodePieceBytes = 512 << 10
+	// An upload uses full frames once it has exceeded fastLinkRate, in bytes a second. bufferedBytesMax of a user's
+	// upload may not have arrived yet, so they do not count.
+	fastLinkRate     = 4 << 20
+	bufferedBytesMax = 4 << 20
+	// progressInterval is the least time between two reports on the arrival of a body.
+	progressInterval = 100 * time.Millisecond
+)
+
+// How long things may take. The time of a call starts when its request has arrived.
 const (
 	smallTimeout   = 30 * time.Second
-	largeTimeout   = 2 * time.Minute  // 64 MiB at half a MiB a second
+	largeTimeout   = 2 * time.Minute  // parses and replicates up to 72 MiB
 	patientTimeout = 10 * time.Minute // waits for other nodes on purpose
 
-	// readTimeout is for a small body, and for each step of a large one.
+	// readTimeout is for each step of a body.
 	readTimeout = 15 * time.Second
-	// writeTimeout is for one write to a stream: whoever reads slower loses it.
+	// writeTimeout is for each piece of an answer.
 	writeTimeout = 30 * time.Second
-	// answerTimeout is for what is left to write after a call's own timeout.
-	answerTimeout = 30 * time.Second
 )
 
 // A call that is passed on.
@@ -160,6 +172,8 @@ const (
 const (
 	retryFirst = 25 * time.Millisecond
 	retryMax   = 2 * time.Second
-	// retrySpan is how long a client goes on trying when its context has no end.
+	// retrySpan is the StallLimit of a call that has neither another limit nor a deadline.
 	retrySpan = 30 * time.Second
+	// attemptPatienceMin lets the last attempt before a StallLimit get an answer, which says more than a timeout.
+	attemptPatienceMin = 2 * time.Second
 )

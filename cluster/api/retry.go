@@ -36,10 +36,8 @@ func (retrying) WrapStreamingHandler(next connect.StreamingHandlerFunc) connect.
 }
 
 func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.UnaryFunc) (connect.AnyResponse, error) {
-	if _, ok := ctx.Deadline(); !ok {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, retrySpan)
-		defer cancel()
+	if _, limited := ctx.Deadline(); !limited && stallLimitOf(ctx).After == 0 {
+		ctx = WithStallLimit(ctx, c.stallLimit)
 	}
 	r := c.newRetry(req.Spec().Procedure)
 	r.deadline = countdownOf(req)
@@ -57,7 +55,7 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 // ends the call.
 func (c *Client) Stream(ctx context.Context, procedure string, use func(context.Context) error) error {
 	r := c.newRetry(procedure)
-	if _, limited := ctx.Deadline(); !limited && r.limit == 0 {
+	if _, limited := ctx.Deadline(); !limited && r.limit == 0 && stallLimitOf(ctx).After == 0 {
 		r.limit = retrySpan
 	}
 	var own error
@@ -101,10 +99,12 @@ func (c *Client) newRetry(procedure string) *retry {
 func (r *retry) run(ctx context.Context, try func(context.Context) error) error {
 	c := r.client
 	pause := retryFirst
+	budget := newStallBudget(stallLimitOf(ctx))
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
 		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.effect == unique}
+		a.patience, a.traffic = budget.patience(), new(traffic)
 		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
 			return nil
@@ -114,16 +114,21 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 			r.doubt = e
 		}
 		cause := r.report(r.answer.cause(e, err, failures, c.addressCount()))
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		advanced := budget.record(a.traffic)
+		if budget.reached {
+			cause = withReachedRemedy(cause)
+		}
+		stalled := errors.As(err, new(*stallError))
+		if stalled || errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			c.Avoid(a.address, "") // it may stand still: the next call asks another
 		}
-		if ctx.Err() != nil || !r.again(e, err) {
+		if stalled || ctx.Err() != nil || !r.again(e, err) {
 			return cause
 		}
 		switch {
 		case failures == 1 && neverSent(err):
 			firstFailure = sent
-		case failures == 1, time.Since(sent) > retrySpan: // A node has worked on such a long attempt.
+		case failures == 1, advanced, time.Since(sent) > retrySpan: // A node has worked on such a long attempt.
 			firstFailure = time.Now()
 		}
 		if r.watching { // The time for which a stream has worked does not count.
@@ -134,13 +139,38 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 		}
 		c.noteRetry(e, failures, time.Since(began))
 		wait := max(e.RetryAfter, pause)
-		exhausted := r.limit > 0 && time.Since(firstFailure)+wait > r.limit
-		if exhausted || r.deadline.endsWithin(wait) || !c.sleep(ctx, wait) {
+		jittered := c.jitter(wait)
+		switch {
+		case r.limit > 0 && time.Since(firstFailure)+wait > r.limit:
+			return gaveUp(cause, StallLimit{After: r.limit, Name: c.stallLimit.Name})
+		case budget.endsWithin(jittered, isBusy(e)):
+			return gaveUp(cause, budget.limit)
+		case r.deadline.endsWithin(wait) || !sleep(ctx, jittered):
 			return cause
 		}
 		r.deadline.update()
 		pause = min(2*pause, retryMax)
 	}
+}
+
+// gaveUp adds the limit that has ended the retries to their last error, if the user can change that limit.
+func gaveUp(last *fault.Error, limit StallLimit) *fault.Error {
+	if limit.Name == "" {
+		return last
+	}
+	e := *last
+	e.Message += ", and " + limit.String() + " allows no further attempt"
+	return &e
+}
+
+// withReachedRemedy replaces the advice to check the address and the firewall, for a call that has reached a node.
+func withReachedRemedy(last *fault.Error) *fault.Error {
+	if last.Code != fault.CodeUnreachable || last.Remedy != fault.New(fault.CodeUnreachable, "").Remedy {
+		return last
+	}
+	e := *last
+	e.Remedy = "a node was reached, so check that it still runs, and whether it or the link is overloaded"
+	return &e
 }
 
 // ErrUncertain is in the chain of an error if a mutation has failed, but may have taken effect.
@@ -231,18 +261,28 @@ func (r *retry) again(e *fault.Error, err error) bool {
 	switch e.Code {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
 		return r.effect != unrepeatable || !leavesDoubt(e, err)
+	}
+	return isBusy(e) && r.client.patient
+}
+
+// isBusy reports whether an error is a refusal after which a patient client waits.
+func isBusy(e *fault.Error) bool {
+	switch e.Code {
 	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeStorageQuota, fault.CodeNoDevice:
-		return r.client.patient
+		return true
 	}
 	return false
 }
 
-// sleep waits at least d, a little more at random, so that many clients do not come back
-// at once. It reports false if the context would end first.
-func (c *Client) sleep(ctx context.Context, d time.Duration) bool {
+// jitter lengthens a wait a little at random, so that many clients do not come back at once.
+func (c *Client) jitter(d time.Duration) time.Duration {
 	c.mu.Lock()
-	d += time.Duration(c.rand.Int63n(int64(d)/2 + 1))
-	c.mu.Unlock()
+	defer c.mu.Unlock()
+	return d + time.Duration(c.rand.Int63n(int64(d)/2+1))
+}
+
+// sleep waits for d. It reports false if the context would end first.
+func sleep(ctx context.Context, d time.Duration) bool {
 	if end, ok := ctx.Deadline(); ok && time.Until(end) < d {
 		return false
 	}

@@ -44,7 +44,6 @@ type route struct {
 	// bodyMax bounds the whole body; in streams of requests, each message.
 	bodyMax int64
 	timeout time.Duration // of a stream: none
-	read    time.Duration // for the body
 
 	// answerMax bounds the body that a client reads of an answer. It is 0 for no bound.
 	answerMax int64
@@ -78,7 +77,7 @@ func (e effect) mutates() bool { return e == keyed || e.hasRequestID() }
 func (e effect) hasRequestID() bool { return e == idempotent || e == unique }
 
 func short(where place, e effect) route {
-	return route{where: where, class: small, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout, effect: e}
+	return route{where: where, class: small, bodyMax: smallBodyMax, timeout: smallTimeout, effect: e}
 }
 
 func long(where place, e effect) route {
@@ -88,7 +87,7 @@ func long(where place, e effect) route {
 }
 
 func heavy(where place, c class, bodyMax int64, e effect) route {
-	return route{where: where, class: c, bodyMax: bodyMax, timeout: largeTimeout, read: largeTimeout, effect: e}
+	return route{where: where, class: c, bodyMax: bodyMax, timeout: largeTimeout, effect: e}
 }
 
 func withWitness(where place, c class, e effect) route {
@@ -171,7 +170,7 @@ var routes = actions(map[identity.Action]route{
 	identity.TenantSet:        short(leader, idempotent),
 	identity.TenantSuspend:    short(leader, idempotent),
 	identity.TenantCancelJobs: long(leader, idempotent),
-	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, read: readTimeout, effect: unique},
+	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, effect: unique},
 	identity.TenantUsage:      short(leader, harmless),
 
 	identity.IncidentContain:    short(leader, unique),
@@ -190,7 +189,7 @@ var routes = actions(map[identity.Action]route{
 
 	identity.CapacityReadLoad: streaming(voter, smallBodyMax, harmless),
 
-	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout, effect: harmless},
+	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, effect: harmless},
 
 	identity.PeerRenew:         short(voter, harmless),
 	identity.PeerAdmitOperator: short(direct, idempotent),
@@ -209,7 +208,7 @@ var routes = actions(map[identity.Action]route{
 	identity.PeerCountFiles:    short(voter, harmless),
 	identity.PeerNoteFetched:   short(direct, harmless),
 	identity.PeerGossipKey:     short(here, harmless),
-	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, effect: harmless},
+	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, effect: harmless},
 
 	identity.WorkerSession: streaming(direct, releasedBodyMax+journalBytesMax, unrepeatable),
 	identity.ShardConduct:  streaming(here, pieceBodyMax, unrepeatable),

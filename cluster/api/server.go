@@ -136,7 +136,7 @@ func New(c Config) (*Server, error) {
 	handlers := append([]connect.HandlerOption{
 		connect.WithConditionalHandlerOptions(options),
 		connect.WithRecover(s.recovered),
-		connect.WithInterceptors(connect.UnaryInterceptorFunc(decodeBulk)),
+		connect.WithInterceptors(connect.UnaryInterceptorFunc(limitHandling), connect.UnaryInterceptorFunc(decodeBulk)),
 		// Witnesses and proofs do not compress, and a body's size is what was counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)

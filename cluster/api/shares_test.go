@@ -110,15 +110,18 @@ func TestLargestRequestsFitTheSmallestRoom(t *testing.T) {
 }
 
 func TestMinimumUploadRate(t *testing.T) {
-	for step, want := range map[int]time.Duration{1: readTimeout, uploadStepBytes: largeTimeout} {
+	for step, want := range map[int]time.Duration{1: readTimeout, uploadStepBytes: 19*14*time.Second + readTimeout} {
 		bubble(t, func(t *testing.T, _ *desk, p *pipes, _ *Server) {
 			c := p.dial()
 			io.WriteString(c, "POST /rpp.v1.JobService/Submit HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9000000\r\n\r\n")
 			started, sent := time.Now(), make(chan struct{})
 			go func() {
 				defer close(sent)
-				for err := error(nil); err == nil; time.Sleep(14 * time.Second) {
-					_, err = c.Write(make([]byte, step))
+				for range 20 { // The upload outlasts the route's time, and then stops.
+					if _, err := c.Write(make([]byte, step)); err != nil {
+						return
+					}
+					time.Sleep(14 * time.Second)
 				}
 			}()
 			answer, _ := io.ReadAll(readUntil{c, "too slowly"})
@@ -127,6 +130,7 @@ func TestMinimumUploadRate(t *testing.T) {
 			}
 			c.Close()
 			<-sent
+			time.Sleep(time.Second) // The server lingers before it closes the connection.
 		})
 	}
 }

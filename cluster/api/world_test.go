@@ -29,6 +29,8 @@ type world struct {
 	t        testing.TB
 	ca       *identity.CA
 	verifier *identity.Verifier
+	listen   func() (net.Listener, error)
+	dial     func(context.Context, string) (net.Conn, error) // between nodes
 
 	mu     sync.Mutex
 	leader *node
@@ -40,7 +42,8 @@ func newWorld(t testing.TB) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &world{t: t, ca: ca, all: map[string]*node{}, verifier: identity.NewVerifier(identity.Trust{
+	listen := func() (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
+	return &world{t: t, ca: ca, listen: listen, dial: transport.TCP, all: map[string]*node{}, verifier: identity.NewVerifier(identity.Trust{
 		Cluster: "test", Roots: []*x509.Certificate{ca.Root()}, Now: time.Now,
 	})}
 }
@@ -78,7 +81,7 @@ type node struct {
 
 func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 	credential := w.credential(role, "")
-	base, err := net.Listen("tcp", "127.0.0.1:0")
+	base, err := w.listen()
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -87,7 +90,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 		Credentials: fixed{credential}, Verifier: w.verifier, Now: time.Now, Log: quiet,
 	})
 	n := &node{desk: newDesk(), address: listener.Addr().String(), observed: &observer{}}
-	away := transport.NewDialer(transport.DialerConfig{Base: transport.TCP, Credentials: fixed{credential}, Verifier: w.verifier}).
+	away := transport.NewDialer(transport.DialerConfig{Base: w.dial, Credentials: fixed{credential}, Verifier: w.verifier}).
 		HTTPClient(transport.WantRole(identity.Voter))
 	config := Config{
 		Role: role, Families: []string{"pruning"},

@@ -16,7 +16,7 @@ func TestClientWithOnlyAnAddress(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := NewClient(ClientConfig{Addresses: []string{server.URL}})
-	if !c.sleep(ctx, 0) {
+	if !sleep(ctx, c.jitter(0)) {
 		t.Error("the client cannot wait for a retry")
 	}
 	if _, err := c.Watch(ctx, [32]byte{}, nil); !fault.Is(err, fault.CodeField) {

@@ -24,7 +24,13 @@ const maxStreamBytes = 256 << 20
 // Client takes and restores the backups of a running cluster.
 type Client struct {
 	Operator *caller.Caller
-	Timeout  time.Duration // for the transfer of the state, or of one other file
+	Timeout  time.Duration // for which the transfer of the state, or of one other file, may make no progress
+
+	TimeoutName string // as in api.StallLimit
+}
+
+func (c Client) limited(ctx context.Context) context.Context {
+	return api.WithStallLimit(ctx, api.StallLimit{After: c.Timeout, Name: c.TimeoutName})
 }
 
 // Draft is a backup whose state has been downloaded, but whose other files have not.
@@ -153,8 +159,7 @@ func unavailable(err error) bool {
 
 // download receives the state or a blob of a circuit, and checks its digest.
 func (c Client) download(ctx context.Context, req *rppv1.BackupRequest) (b []byte, err error) {
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
+	ctx = c.limited(ctx)
 	err = c.Operator.Stream(ctx, rppv1connect.ClusterServiceBackupProcedure, func(ctx context.Context) (err error) {
 		b, err = c.receive(ctx, req)
 		return err

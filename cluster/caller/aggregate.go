@@ -3,7 +3,6 @@ package caller
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -142,14 +141,13 @@ func SameAggregation(id []byte, a *rppv1.Aggregation) error {
 func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv1.Aggregation) error) (*rppv1.Aggregation, error) {
 	var last *rppv1.Aggregation
 	for pause := leastAggregationPause; ; pause = min(2*pause, mostAggregationPause) {
-		asking, cancel := context.WithTimeout(ctx, askTimeout)
+		asking := api.WithStallLimit(ctx, api.StallLimit{After: askTimeout})
 		resp, err := c.Aggregates.Get(asking, connect.NewRequest(&rppv1.GetAggregationRequest{Id: id}))
-		timedOut := errors.Is(asking.Err(), context.DeadlineExceeded)
-		switch cancel(); {
+		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case err != nil:
-			if !timedOut && fault.Of(err).Kind != fault.Unavailable && !fault.Is(err, fault.CodeOverload) {
+			if fault.Of(err).Kind != fault.Unavailable && !fault.Is(err, fault.CodeOverload) {
 				return nil, err
 			}
 		case last == nil || !proto.Equal(last, resp.Msg.Aggregation):

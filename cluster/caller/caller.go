@@ -32,6 +32,7 @@ type Caller struct {
 	credential *identity.Credential
 	rand       io.Reader
 	dialer     *transport.Dialer
+	stallLimit api.StallLimit
 	addresses  *atomic.Pointer[[]string] // those that the client calls, which also relay traces
 
 	knowsUrgency atomic.Bool // the cluster has been seen to support deadlines and priorities
@@ -52,6 +53,8 @@ type Options struct {
 	Dial      func(ctx context.Context, address string) (net.Conn, error)
 	Retrying  func(*fault.Error) // as in api.ClientConfig
 	RetryFor  time.Duration      // as in api.ClientConfig
+
+	StallLimit api.StallLimit // as in api.ClientConfig
 }
 
 // ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
@@ -116,6 +119,7 @@ func Open(o Options) (*Caller, error) {
 	voters := votersOnly(dialer, jitter.New(o.Rand))
 	client := api.NewClient(api.ClientConfig{
 		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient, Retrying: o.Retrying, RetryFor: o.RetryFor,
+		StallLimit: o.StallLimit,
 	})
 	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
 		if len(o.Addresses) == 0 {
@@ -130,7 +134,7 @@ func Open(o Options) (*Caller, error) {
 	return &Caller{
 		Client:     client,
 		Membership: *m, Identity: c.Identity(), http: voters, credential: c,
-		rand: o.Rand, dialer: dialer, addresses: current,
+		rand: o.Rand, dialer: dialer, addresses: current, stallLimit: o.StallLimit,
 		verifier: proving.NewVerifier(m.SecurityFloor),
 	}, nil
 }
@@ -149,9 +153,14 @@ func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
 // maxPageBytes is the size limit of a page. The largest page is a node's metrics.
 const maxPageBytes = 16 << 20
 
+// pageTimeout exceeds the time after which a node stops writing a page.
+const pageTimeout = time.Minute
+
 // Page fetches a status page or the metrics from the node at an address. An empty address means the node that the
 // client would call next.
 func (c *Caller) Page(ctx context.Context, address, path string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+cmp.Or(address, c.Address())+path, nil)
 	if err != nil {
 		return nil, err

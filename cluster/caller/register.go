@@ -7,14 +7,16 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 )
 
 const (
-	// sendTimeout limits one call that carries many preprocessed values. It exceeds the leader's own limit.
-	sendTimeout = 150 * time.Second
+	// sendPatience is the least StallLimit of a call that carries many preprocessed values. It exceeds the time in
+	// which the leader must store them.
+	sendPatience = 150 * time.Second
 	// uploadRounds is how often a registration sends the pieces that are missing. Each new leader needs another round.
 	uploadRounds = 32
 )
@@ -70,9 +72,7 @@ func (c *Caller) checkRegistration(ctx context.Context, circuit *Circuit, tenant
 
 func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
 	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= askFirstBytes {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, sendTimeout)
-		defer cancel()
+		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendPatience))
 	}
 	resp, err := c.Circuits.Register(ctx, connect.NewRequest(req))
 	if fault.Is(err, fault.CodeVersion) {
@@ -121,11 +121,11 @@ func (c *Caller) sendPieces(ctx context.Context, of *rppv1.RegisterCircuitReques
 
 // sendPiece waits for a leader that is busy with other uploads, because one refusal would end a long transfer.
 func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) error {
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	for {
+	limit := c.stallLimit.AtLeast(sendPatience)
+	ctx = api.WithStallLimit(ctx, limit)
+	for began := time.Now(); ; {
 		_, err := c.Circuits.StorePiece(ctx, connect.NewRequest(req))
-		if !fault.Is(err, fault.CodeOverload) {
+		if !fault.Is(err, fault.CodeOverload) || time.Since(began) > limit.After {
 			return err
 		}
 		select {
@@ -137,8 +137,8 @@ func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) er
 }
 
 // Register sends the preprocessed values of the job's circuit if the cluster lacks them. Submit does so too, but a caller
-// that limits the time of Submit calls Register first. A patience other than 0 limits the wait for the first answer.
-func (j *CircuitJob) Register(ctx context.Context, patience time.Duration) error {
+// that treats the errors of the two steps differently calls Register first.
+func (j *CircuitJob) Register(ctx context.Context) error {
 	circuit := j.request.Circuit
 	if j.valuesSent || len(circuit.values) == 0 {
 		return nil
@@ -146,7 +146,7 @@ func (j *CircuitJob) Register(ctx context.Context, patience time.Duration) error
 	if circuit.compare != nil && !circuit.SlowToRegister() {
 		return circuit.checkValues()
 	}
-	known, err := j.registration(ctx, patience)
+	known, err := j.registration(ctx)
 	switch {
 	case fault.Is(err, fault.CodeNoCircuit) || fault.Is(err, fault.CodeVersion):
 		err = j.register(ctx)
@@ -183,12 +183,7 @@ func (j *CircuitJob) checkIfReleased(ctx context.Context) error {
 	return circuit.checkValues()
 }
 
-func (j *CircuitJob) registration(ctx context.Context, patience time.Duration) (*rppv1.Circuit, error) {
-	if patience > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, patience)
-		defer cancel()
-	}
+func (j *CircuitJob) registration(ctx context.Context) (*rppv1.Circuit, error) {
 	resp, err := j.caller.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: j.submission.Tenant, Fingerprint: j.submission.CircuitFingerprint}))
 	if err != nil {
 		return nil, err

@@ -41,13 +41,13 @@ func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.Su
 
 // submitRegistering submits the job, and registers its circuit whenever the cluster does not have it.
 func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitResponse, error) {
-	if err := j.Register(ctx, 0); err != nil {
+	if err := j.Register(ctx); err != nil {
 		return nil, err
 	}
 	missing := false
 	if !j.valuesSent && !j.Attached() && j.size >= askFirstBytes {
 		// After any other error, Submit decides.
-		_, err := j.registration(ctx, 0)
+		_, err := j.registration(ctx)
 		missing = fault.Is(err, fault.CodeNoCircuit)
 	}
 	for try := 0; ; try++ {
@@ -58,7 +58,7 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 		}
 		resp, err := j.call(ctx)
 		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
-			if _, asked := j.registration(ctx, 0); fault.Is(asked, fault.CodeVersion) {
+			if _, asked := j.registration(ctx); fault.Is(asked, fault.CodeVersion) {
 				return nil, errOlderRelease("registered circuits")
 			}
 		}

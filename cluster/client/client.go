@@ -14,15 +14,16 @@ import (
 )
 
 // Client calls a cluster with one user's identity. It is safe for concurrent use.
+//
+// A call ends at the deadline of its context. Without a deadline, it ends after 30 seconds without progress, so a slow
+// upload or download continues. [api.WithStallLimit] changes that time. The wait for a proof has no such limit.
 type Client struct{ caller *caller.Caller }
 
 // Open returns a client for the identity in identityDir, a directory that 'rpp-node join' created. Each
 // address is the host:port of a node. If no address is given, the client uses the addresses stored in
 // the directory. Open renews an expired certificate, which is possible for 30 days after expiry.
 func Open(identityDir string, addresses ...string) (*Client, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), renewTimeout)
-	defer cancel()
-	c, err := caller.OpenRenewed(ctx, caller.Options{
+	c, err := caller.OpenRenewed(context.Background(), caller.Options{
 		Dir: identityDir, Addresses: addresses, Patient: true,
 		Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
@@ -31,8 +32,6 @@ func Open(identityDir string, addresses ...string) (*Client, error) {
 	}
 	return &Client{c}, nil
 }
-
-const renewTimeout = 30 * time.Second
 
 // Close closes the client's connections.
 func (c *Client) Close() { c.caller.Close() }

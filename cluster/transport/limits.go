@@ -86,6 +86,10 @@ const (
 	refusalLogSpacing = time.Second
 )
 
+// serverIdleTimeout exceeds a client's idleTimeout, because a connection already counts as idle while its last answer
+// is still in the buffers of a slow link. Closing the connection then would discard that answer.
+const serverIdleTimeout = 10 * time.Minute
+
 // windows are the bytes that an HTTP/2 peer may send before a handler reads them. They bound both the bytes of one
 // round trip and the memory that the peer can occupy. Where the window of the connection is the larger, an
 // unread stream does not block the others.

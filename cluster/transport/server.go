@@ -27,7 +27,7 @@ func NewServer(h http.Handler, log *slog.Logger) *Server {
 			Handler:           h,
 			ConnContext:       ConnContext,
 			ReadHeaderTimeout: headerTimeout,
-			IdleTimeout:       idleTimeout,
+			IdleTimeout:       serverIdleTimeout,
 			MaxHeaderBytes:    maxHeaderBytes,
 			ErrorLog:          crash.ServerLog(log, slog.LevelDebug),
 			HTTP2: &http.HTTP2Config{

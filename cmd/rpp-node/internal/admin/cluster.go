@@ -135,7 +135,7 @@ func (c *clusterTransferCmd) Run(e *cli.Env) error {
 
 // await waits until the voter that was named leads, or anybody if none was.
 func (c *clusterTransferCmd) await(ctx context.Context, to *caller.Caller) (string, error) {
-	for {
+	for began := time.Now(); ; {
 		s, err := remote.ClusterStatus(ctx, to)
 		if err != nil {
 			return "", err
@@ -145,9 +145,12 @@ func (c *clusterTransferCmd) await(ctx context.Context, to *caller.Caller) (stri
 				return m.Name, nil
 			}
 		}
+		if time.Since(began) > c.Timeout {
+			return "", fault.New(fault.CodeNoLeader, "leadership was handed over, but no voter has confirmed that it is the new leader within %s", c.StallLimit())
+		}
 		select {
 		case <-ctx.Done():
-			return "", fault.New(fault.CodeNoLeader, "leadership was handed over, but no voter has confirmed that it is the new leader: %w", ctx.Err())
+			return "", ctx.Err()
 		case <-time.After(leaderPause):
 		}
 	}

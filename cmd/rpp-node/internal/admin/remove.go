@@ -40,12 +40,16 @@ func (c *clusterRemoveCmd) Help() string {
 }
 
 func (c *clusterRemoveCmd) Run(e *cli.Env, line *kong.Context) error {
-	call := c.CallMany
-	if cli.HasFlag(line, "timeout") {
-		call = c.Call
-	}
 	for _, name := range append([]string{c.Node}, c.More...) {
-		if err := call(func(ctx context.Context, to *caller.Caller) error { return c.remove(ctx, e, to, name) }); err != nil {
+		err := c.CallMany(func(ctx context.Context, to *caller.Caller) error {
+			if cli.HasFlag(line, "timeout") { // The user has set a deadline for the whole wait.
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(ctx, c.Timeout)
+				defer cancel()
+			}
+			return c.remove(ctx, e, to, name)
+		})
+		if err != nil {
 			return err
 		}
 	}

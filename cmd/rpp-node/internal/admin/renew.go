@@ -54,12 +54,7 @@ func (c *RenewCmd) renew(ctx context.Context) (identity.Identity, error) {
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	try := func(do func(context.Context) (identity.Identity, error)) (identity.Identity, error) {
-		ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-		defer cancel()
-		return do(ctx)
-	}
-	i, err := try(func(ctx context.Context) (identity.Identity, error) { return caller.Renew(ctx, with) })
+	i, err := caller.Renew(ctx, with)
 	if err == nil || ctx.Err() != nil {
 		return i, err
 	}
@@ -69,7 +64,7 @@ func (c *RenewCmd) renew(ctx context.Context) (identity.Identity, error) {
 		}
 		return i, err
 	}
-	i, again := try(func(ctx context.Context) (identity.Identity, error) { return caller.Readmit(ctx, c.DataDir(), with) })
+	i, again := caller.Readmit(ctx, c.DataDir(), with)
 	switch {
 	case again == nil:
 		return i, nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
@@ -63,10 +64,12 @@ func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *call
 	var s *rppv1.StatusResponse
 	var err error
 	said := ""
+	limit := c.StallLimit()
+	if wait := max(c.WaitHealthy, remote.HealthTimeout()); wait < limit.After {
+		limit = api.StallLimit{After: wait, Name: "--wait-healthy"}
+	}
 	c.Repeat(ctx, func() bool {
-		ctx, cancel := context.WithTimeout(ctx, min(c.Timeout, max(c.WaitHealthy, remote.HealthTimeout)))
-		defer cancel()
-		if s, err = remote.ClusterStatus(ctx, to); err != nil {
+		if s, err = remote.ClusterStatus(api.WithStallLimit(ctx, limit), to); err != nil {
 			_, exitCode := exit.Classify(err)
 			return exitCode == exit.Usage // Asking again does not help a caller who lacks the right.
 		}

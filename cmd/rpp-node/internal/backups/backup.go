@@ -48,7 +48,8 @@ type backupResult struct {
 }
 
 func backupClient(f *remote.Flags, operator *caller.Caller) backup.Client {
-	return backup.Client{Operator: operator, Timeout: max(f.Timeout, remote.LongTimeout)}
+	limit := f.LongStallLimit()
+	return backup.Client{Operator: operator, Timeout: limit.After, TimeoutName: limit.Name}
 }
 
 func (c *BackupCmd) Run(e *cli.Env) error {

@@ -65,11 +65,7 @@ func proves(m *rppv1.Member) bool {
 
 // awaitReports returns the first status in which every running node with devices has reported since the time asked,
 // or the last status when the patience ends. The reports also come from workers that accept no connections.
-func awaitReports(ctx context.Context, to *caller.Caller) (s *rppv1.StatusResponse, asked int64, err error) {
-	patience := answerPatience
-	if deadline, ok := ctx.Deadline(); ok {
-		patience = min(patience, time.Until(deadline)/2)
-	}
+func awaitReports(ctx context.Context, to *caller.Caller, patience time.Duration) (s *rppv1.StatusResponse, asked int64, err error) {
 	due := func(m *rppv1.Member) bool { return proves(m) && m.Liveness != "dead" && m.Prover.GetAtMs() < asked }
 	for end := time.Now().Add(patience); ; time.Sleep(reportPause) {
 		if s, err = remote.ClusterStatus(ctx, to); err != nil {
@@ -86,7 +82,7 @@ func awaitReports(ctx context.Context, to *caller.Caller) (s *rppv1.StatusRespon
 
 // nodesOf returns the figures of the voters and of the nodes with devices.
 func nodesOf(ctx context.Context, to *caller.Caller, s *rppv1.StatusResponse, asked int64) []nodeLatency {
-	ctx, cancel := context.WithTimeout(ctx, answerPatience)
+	ctx, cancel := context.WithTimeout(ctx, remote.Stretched(answerPatience))
 	defer cancel()
 	members := slices.DeleteFunc(slices.Clone(s.Members), func(m *rppv1.Member) bool { return m.Role != "voter" && !proves(m) })
 	list := make([]nodeLatency, len(members))

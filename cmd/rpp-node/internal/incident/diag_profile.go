@@ -7,6 +7,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -41,16 +42,15 @@ type profileResult struct {
 
 func (c *diagProfileCmd) Run(e *cli.Env) error {
 	req := &rppv1.ProfileRequest{Target: c.Target, Kind: "heap"}
-	timeout := c.Timeout
+	limit := c.StallLimit()
 	if !c.Heap {
 		req.Kind = "cpu"
 		req.DurationMs = c.Duration.Milliseconds()
-		timeout += max(c.Duration, 0)
+		limit.After += max(c.Duration, 0)
+		limit.Name = "--timeout plus --duration"
 	}
 	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		resp, err := to.Cluster.Profile(ctx, connect.NewRequest(req))
+		resp, err := to.Cluster.Profile(api.WithStallLimit(ctx, limit), connect.NewRequest(req))
 		if connect.CodeOf(err) == connect.CodeUnimplemented {
 			old := fault.New(fault.CodeVersion, "the node at %s runs an older release, which cannot fetch profiles", to.Address())
 			old.Remedy = "upgrade that node, or name an upgraded voter with --api"

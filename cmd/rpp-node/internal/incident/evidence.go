@@ -16,6 +16,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
@@ -152,9 +153,8 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 		}
 		to.SetAddresses([]string{v.ApiAddress})
 		var log bytes.Buffer
-		one, cancel := context.WithTimeout(ctx, nodePatience)
+		one := api.WithStallLimit(ctx, api.StallLimit{After: nodePatience})
 		err := admin.ReadAudit(one, to, of, func(lines []byte) error { log.Write(lines); return nil })
-		cancel()
 		m.Add("nodes/"+v.Name+"/audit.jsonl", log.Bytes())
 		if err != nil {
 			m.Add("nodes/"+v.Name+"/audit"+errorSuffix, []byte(err.Error()+"\n"))

@@ -46,10 +46,8 @@ func (c *incidentContainCmd) Help() string {
 }
 
 func (c *incidentContainCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		freezing, cancel := context.WithTimeout(ctx, c.Timeout) // Only the verification takes long.
-		defer cancel()
-		resp, err := to.Incidents.Contain(freezing, connect.NewRequest(&rppv1.ContainRequest{
+	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // The voters are silent while they verify.
+		resp, err := to.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{
 			Family: c.Family, SinceMs: c.Since.UnixMilli(), Id: c.ID, Reason: c.Reason,
 		}))
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 )
@@ -44,9 +45,7 @@ func (c *Cluster) connect(ctx context.Context) (*caller.Caller, error) {
 	if c.client != nil && !c.client.Identity.Ended(time.Now()) {
 		return c.client, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, silentPatience)
-	defer cancel()
-	client, err := c.Open(ctx)
+	client, err := c.Open(api.WithStallLimit(ctx, api.StallLimit{After: silentPatience}))
 	if err != nil {
 		return nil, identityError{err}
 	}
@@ -75,9 +74,7 @@ func (c *Cluster) knownDown() error {
 // probe makes a small call with little patience, and remembers whether the cluster is down.
 func (c *Cluster) probe(ctx context.Context, ask func(context.Context) error) error {
 	within := func(patience time.Duration) error {
-		ctx, cancel := context.WithTimeout(ctx, patience)
-		defer cancel()
-		return ask(ctx)
+		return ask(api.WithStallLimit(ctx, api.StallLimit{After: patience}))
 	}
 	err := within(refusedPatience)
 	if isDown(err) && !errors.Is(err, syscall.ECONNREFUSED) {

@@ -31,8 +31,8 @@ const (
 )
 
 const (
-	// transferTimeout bounds the upload of a job and the download of a proof.
-	transferTimeout = 5 * time.Minute
+	// transferPatience is how long the upload of a job or the download of a proof may make no progress.
+	transferPatience = 5 * time.Minute
 	// checkPause lies between two checks that the cluster of a running job is still up.
 	checkPause = 5 * time.Second
 	// outagePatience is how long the engine waits for a cluster that has accepted the job, or may be receiving large values.
@@ -129,11 +129,10 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		patience = outagePatience
 	}
 	submit := func(ctx context.Context) error {
-		if err := job.Register(ctx, 0); err != nil {
+		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferPatience})
+		if err := job.Register(ctx); err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
-		defer cancel()
 		_, err := job.Submit(ctx)
 		return err
 	}
@@ -181,8 +180,7 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		if err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
-		defer cancel()
+		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferPatience})
 		if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 			return explainEnd(ctx, to, job)
 		}
@@ -255,9 +253,9 @@ func whileUp(ctx context.Context, to *caller.Caller, patience time.Duration, wor
 				return
 			case <-time.After(checkPause):
 			}
-			asking, done := context.WithTimeout(ctx, patience)
+			asking := api.WithStallLimit(ctx, api.StallLimit{After: patience})
 			_, err := to.Jobs.List(asking, connect.NewRequest(&rppv1.ListRequest{Limit: 1}))
-			if done(); isDown(err) {
+			if isDown(err) {
 				cancel(err)
 			}
 		}

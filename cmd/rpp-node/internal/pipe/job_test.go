@@ -1,39 +1,24 @@
 package pipe
 
 import (
-	"context"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/shapetest"
 )
 
-// These clients belong to a cluster that never answers.
-type (
-	silentJobs     struct{ rppv1connect.JobServiceClient }
-	silentCircuits struct {
-		rppv1connect.CircuitServiceClient
-	}
-)
+// silentNode is the transport to a cluster that never answers.
+type silentNode struct{}
 
-func (silentJobs) List(ctx context.Context, _ *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
-	<-ctx.Done()
-	return nil, fault.New(fault.CodeNoLeader, "no leader")
-}
-
-func (silentCircuits) Get(ctx context.Context, _ *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
-	<-ctx.Done()
-	return nil, ctx.Err()
+func (silentNode) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
 }
 
 func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
@@ -50,7 +35,8 @@ func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	to := &caller.Caller{Client: &api.Client{Jobs: silentJobs{}, Circuits: silentCircuits{}}}
+	silent := api.ClientConfig{HTTP: &http.Client{Transport: silentNode{}}, Addresses: []string{"a:1"}}
+	to := &caller.Caller{Client: api.NewClient(silent)}
 	for size, want := range map[int]time.Duration{1: silentPatience, 1 << 20: outagePatience} {
 		circuit, err := caller.CircuitWith(body, make([]byte, size))
 		if err != nil {

@@ -30,7 +30,7 @@ func labelCircuits(ctx context.Context, from *caller.Caller, r *load.Recording, 
 	if !slices.ContainsFunc(r.Jobs, func(j load.Job) bool { return strings.HasPrefix(j.Key, spec.Registered+"/") }) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 	defer cancel()
 	resp, err := from.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: spec.Registered, UntilMs: untilMS, Limit: api.ListCountMax}))
 	if err == nil {

@@ -25,7 +25,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// LongTimeout is the time limit of calls that wait for other nodes.
+// LongTimeout is the least time for which a call that waits for other nodes may make no progress.
 const LongTimeout = 10 * time.Minute
 
 // Flags select the identity with which a command calls a cluster, and the addresses that it calls.
@@ -35,7 +35,7 @@ type Flags struct {
 	Data string   `help:"Data directory of a node on this machine, or an identity directory. A voter's operator identity is created on first use. Default: ./rpp-node if it contains a node, otherwise /var/lib/rpp." env:"RPP_DATA" placeholder:"DIR" type:"path"`
 	JSON bool     `help:"Print the result as JSON."`
 
-	Timeout time.Duration `help:"How long to keep retrying while no node answers or the cluster has no leader. Default: 30s." default:"30s"`
+	Timeout time.Duration `help:"How long a call to the cluster may make no progress, for example while no node answers or there is no leader. A transfer that advances has no limit. Default: 30s." default:"30s"`
 
 	retryFor time.Duration // see CallMany
 	observer bool          // see ReadOnly
@@ -89,8 +89,6 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
-	defer cancel()
 	if f.As == "" {
 		return f.callLocally(ctx, with)
 	}
@@ -107,7 +105,30 @@ func (f *Flags) Options() (caller.Options, error) {
 		return caller.Options{}, err
 	}
 	addresses, err := f.addresses()
-	return caller.Options{Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: Dial}, err
+	return caller.Options{
+		Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: Dial, StallLimit: f.StallLimit(),
+	}, err
+}
+
+// StallLimit returns the limit of --timeout. Every call of a client from Open has this limit, unless its context sets another.
+func (f *Flags) StallLimit() api.StallLimit {
+	return api.StallLimit{After: max(f.Timeout, time.Nanosecond), Name: "--timeout"} // Zero would mean no limit.
+}
+
+// LongStallLimit returns the limit of calls that wait for other nodes. --timeout can only raise it.
+func (f *Flags) LongStallLimit() api.StallLimit {
+	if f.Timeout < LongTimeout {
+		return api.StallLimit{After: LongTimeout, Name: "a longer --timeout raises it"}
+	}
+	return f.StallLimit()
+}
+
+// WhileBusy returns a context whose calls wait for a busy cluster for one --timeout per job, because the cluster may
+// admit a request only when it has proved some of the jobs before it.
+func (f *Flags) WhileBusy(ctx context.Context, jobs int) context.Context {
+	limit := f.StallLimit()
+	limit.Busy = time.Duration(jobs) * f.Timeout
+	return api.WithStallLimit(ctx, limit)
 }
 
 // addresses are those to call: the ones asked for, or what the node whose operator calls
@@ -155,32 +176,29 @@ func (f *Flags) ShellArgs() string {
 	return to + " --as " + cli.ShellQuote(f.As)
 }
 
-// Call opens a client and runs do, until do returns, a signal arrives or the timeout expires.
+// Call opens a client and runs do, until do returns or a signal arrives. --timeout limits the time for which each call
+// or stream makes no progress, so a loop in do needs its own end.
 func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
 	return f.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
-		ctx, cancel := context.WithTimeout(ctx, f.Timeout)
-		defer cancel()
-		return do(ctx, to)
+		return do(api.WithStallLimit(ctx, f.StallLimit()), to)
 	})
 }
 
-// CallLong is like Call, for calls that wait for other nodes. Such a call may take LongTimeout, but
+// CallLong is like Call, for calls that wait for other nodes. Such a call has LongStallLimit, but
 // --timeout still limits its retries.
 func (f *Flags) CallLong(do func(context.Context, *caller.Caller) error) error {
 	return f.CallMany(func(ctx context.Context, to *caller.Caller) error {
-		ctx, cancel := context.WithTimeout(ctx, max(f.Timeout, LongTimeout))
-		defer cancel()
-		return do(ctx, to)
+		return do(api.WithStallLimit(ctx, f.LongStallLimit()), to)
 	})
 }
 
-// CallMany is like CallUnbounded, but --timeout limits the retries of each call.
+// CallMany is like CallUnbounded, but --timeout also limits the retries of streams and of calls with a longer limit.
 func (f *Flags) CallMany(do func(context.Context, *caller.Caller) error) error {
 	f.retryFor = f.Timeout
 	return f.CallUnbounded(do)
 }
 
-// CallUnbounded is like Call, but has no time limit.
+// CallUnbounded is like Call, but its streams may stay silent for any time.
 func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) error {
 	c, err := f.Open()
 	if err != nil {
@@ -230,8 +248,15 @@ func (f *Flags) Show(e *cli.Env, m proto.Message, format string, args ...any) er
 // command is run: a third of the seven days that it lasts.
 const renewBefore = identity.PersonLifetimeDefault / 3
 
-// HealthTimeout is the time after which a node that does not answer counts as unhealthy.
-const HealthTimeout = 5 * time.Second
+// HealthTimeout returns the time after which a node that does not answer counts as unhealthy.
+func HealthTimeout() time.Duration { return Stretched(5 * time.Second) }
+
+// Stretch multiplies the time for which commands wait for a node, unless a flag sets that time. Only tests change it,
+// because their nodes may share a busy machine.
+var Stretch = 1
+
+// Stretched applies Stretch to a limit.
+func Stretched(limit time.Duration) time.Duration { return limit * time.Duration(Stretch) }
 
 // ClusterStatus asks any node for the status of the cluster.
 func ClusterStatus(ctx context.Context, c *caller.Caller) (*rppv1.StatusResponse, error) {

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"syscall"
-	"time"
 
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -20,9 +19,6 @@ import (
 
 // InstalledDataDir is the data directory of the systemd units and the container image. Only tests change it.
 var InstalledDataDir = "/var/lib/rpp"
-
-// admissionTimeout bounds the creation of an operator, even for commands that wait much longer.
-const admissionTimeout = 30 * time.Second
 
 // DefaultDataDir is the data directory of the node on this machine when no flag or variable names one.
 func DefaultDataDir() string { return ChooseDataDir(config.Default().Node.Data, InstalledDataDir) }
@@ -88,7 +84,7 @@ func (f *Flags) callLocally(ctx context.Context, with caller.Options) (*caller.C
 
 // renewBriefly is caller.OpenRenewed for a command that can do without the renewal.
 func renewBriefly(ctx context.Context, with caller.Options) (*caller.Caller, error) {
-	ctx, cancel := context.WithTimeout(ctx, HealthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, min(HealthTimeout(), with.StallLimit.After))
 	defer cancel()
 	return caller.OpenRenewed(ctx, with)
 }
@@ -103,8 +99,6 @@ func admitOperator(ctx context.Context, data string, with caller.Options) (*call
 	if c, err := caller.Open(with); err == nil {
 		return c, nil // A command that ran at the same time has created it.
 	}
-	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
-	defer cancel()
 	_, err = caller.Readmit(ctx, data, with)
 	switch {
 	case fault.Is(err, fault.CodeRevoked):

@@ -53,6 +53,9 @@ func Select(ctx *kong.Context) {
 		return
 	}
 	f, command := c.clusterFlags(), cli.LongForm(ctx.Selected())
+	if !cli.HasFlag(ctx, "timeout") {
+		f.Timeout = Stretched(f.Timeout)
+	}
 	onlyReads := slices.Contains(readingCommands, command[strings.LastIndex(command, " ")+1:])
 	if !(cli.HasFlag(ctx, "as") && f.As != "" || cli.HasFlag(ctx, "data") && f.Data != "") {
 		patience := LongTimeout

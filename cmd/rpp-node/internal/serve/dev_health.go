@@ -34,7 +34,7 @@ func leaderStatus(c *local.Cluster) statusFunc {
 // awaitHealth waits until a cluster is healthy, and then returns an empty string. If devHealthTimeout passes or ctx ends
 // first, it returns the problem that remains.
 func awaitHealth(ctx context.Context, status statusFunc) (problem string) {
-	ctx, cancel := context.WithTimeout(ctx, devHealthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, remote.Stretched(devHealthTimeout))
 	defer cancel()
 	for {
 		if s, err := status(ctx); err == nil {

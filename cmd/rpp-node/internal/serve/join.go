@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
@@ -20,7 +21,7 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// joinTimeout bounds the asking for a certificate.
+// joinTimeout is how long the request for a certificate may make no progress.
 const joinTimeout = 60 * time.Second
 
 // JoinCmd is 'rpp-node join', which exchanges a join token for the identity of a node or a user.
@@ -169,8 +170,7 @@ func join(ctx context.Context, t identity.Token, j bootstrap.Joining) (*datadir.
 	if err := notMember(j.Data); err != nil && !j.Again {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: remote.Stretched(joinTimeout)})
 	j.Token, j.Version, j.Disk, j.Now, j.Rand, j.Dial = t, buildinfo.Version, identity.OS, time.Now, rand.Reader, remote.Dial
 	j.Retrying = remote.NoteRetry
 	return bootstrap.Join(ctx, j)

@@ -61,12 +61,9 @@ func runAggregation(e *cli.Env, f *remote.Flags, patient bool, do func(context.C
 
 // submit submits an aggregation, and follows it as far as the flags ask.
 func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregationRequest) error {
-	// A busy cluster may admit the aggregation only when it has proved some of the new jobs.
-	submitting, cancel := context.WithTimeout(ctx, time.Duration(1+r.newJobs)*r.Timeout)
-	defer cancel()
 	jobspec.ExpectHead(req, r.head)
 	r.notes.Doing("submitting the aggregation")
-	accepted, err := r.to.SubmitAggregation(submitting, req)
+	accepted, err := r.to.SubmitAggregation(r.WhileBusy(ctx, 1+r.newJobs), req)
 	r.notes.Clear()
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted; the cluster may have accepted the aggregation, and running the same command again finds it")
@@ -147,8 +144,6 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 
 // fetch verifies and writes the aggregate of a released job, and returns what it states.
 func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.AggregateResult, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
-	defer cancel()
 	file, err := r.to.FetchAggregate(ctx, root)
 	if err != nil {
 		return nil, err

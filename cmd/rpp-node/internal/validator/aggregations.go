@@ -57,10 +57,8 @@ func (f *aggregationFlags) id(ctx context.Context, from *caller.Caller) ([]byte,
 	return cli.CompleteID("aggregation", typed[0], known, fault.CodeNoAggregation)
 }
 
-// get finds the aggregation within the timeout.
+// get finds the aggregation.
 func (f *aggregationFlags) get(ctx context.Context, from *caller.Caller, tree bool) (*rppv1.GetAggregationResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
-	defer cancel()
 	id, err := f.id(ctx, from)
 	if err != nil {
 		return nil, err

@@ -47,8 +47,6 @@ func (r *aggregationRun) expectHead(ctx context.Context, req *rppv1.SubmitAggreg
 		r.head.Job, err = hex.DecodeString(typed)
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
-	defer cancel()
 	resp, err := r.to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: req.Tenant, Name: req.History}))
 	if err != nil {
 		return err

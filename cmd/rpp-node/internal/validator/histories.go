@@ -125,9 +125,7 @@ func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	return runAggregation(e, &c.Flags, true, func(ctx context.Context, r *aggregationRun) error {
-		asking, cancel := context.WithTimeout(ctx, c.Timeout)
-		defer cancel()
-		h, err := r.to.HistoryWithHead(asking, c.Tenant, c.Name)
+		h, err := r.to.HistoryWithHead(ctx, c.Tenant, c.Name)
 		if err != nil {
 			return err
 		}

@@ -92,9 +92,7 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 		if err := r.expectHead(ctx, req, head); err != nil {
 			return err
 		}
-		preparing, cancel := context.WithTimeout(ctx, c.Timeout)
-		defer cancel()
-		if req.Inputs, err = c.inputs(preparing, r.to, imported); err != nil {
+		if req.Inputs, err = c.inputs(ctx, r.to, imported); err != nil {
 			return err
 		}
 		noteCompleted(e.Err, slices.Concat(c.Jobs, c.Loose)...)
@@ -201,8 +199,6 @@ func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *termi
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
 	n.Doing("submitting the job")
 	resp, err := c.submitWitness(ctx, to, witness)
 	n.Clear()

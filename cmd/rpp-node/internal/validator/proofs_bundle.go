@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"runtime"
 	"sync"
-	"time"
 
 	"connectrpc.com/connect"
 
@@ -112,15 +111,13 @@ func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, err
 // submitBundle submits a chain of witnesses, and returns the IDs of their jobs.
 func (c *proofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
 	count := len(witnesses)
-	ctx, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
-	defer cancel()
 	req, err := c.request(to, nil)
 	if err != nil {
 		return nil, err
 	}
 	n.Doing("submitting the jobs")
 	repeated := false
-	ids, err := to.SubmitBundle(ctx, req, witnesses, func(k int, existing bool) {
+	ids, err := to.SubmitBundle(c.WhileBusy(ctx, count), req, witnesses, func(k int, existing bool) {
 		repeated = repeated || existing
 		n.Say(fmt.Sprintf("%d of %d accepted", k, count))
 	})
@@ -153,9 +150,7 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *termin
 			return nil, err
 		}
 	}
-	asking, done := context.WithTimeout(ctx, c.Timeout)
-	defer done()
-	resp, err := to.Jobs.GetBundle(asking, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
+	resp, err := to.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 		}
 		register := func(ctx context.Context) error {
 			defer notes.Clear()
-			return job.Register(ctx, c.Timeout)
+			return job.Register(ctx)
 		}
 		return submission{register: register, submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 			return job.Wait(ctx, see)

@@ -2,7 +2,6 @@ package validator
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -27,7 +26,7 @@ type proofsPreloadCmd struct {
 	remote.Flags
 	Backend string   `help:"Proving backend. Default: plonky3, which is the only backend." enum:"plonky3" default:"plonky3"`
 	Family  []string `help:"Circuit families whose keys to load, separated by commas. Default: all families." placeholder:"FAMILY"`
-	Wait    bool     `help:"Wait until every node has the keys and every device has loaded the keys that fit, for up to ten minutes."`
+	Wait    bool     `help:"Wait until every node has the keys and every device has loaded the keys that fit. The wait ends after ten minutes without progress, or after a longer --timeout."`
 	Strict  bool     `help:"Like --wait, but fail unless the cluster has a device and every device reports every key as loaded."`
 }
 
@@ -71,13 +70,18 @@ func (c *proofsPreloadCmd) request(ctx context.Context, to *caller.Caller) (*rpp
 	return resp.Msg, nil
 }
 
-// await updates m until every node holds the keys of the families and no device is loading them. If only devices
-// remain when the time is over, that is no error, because a job may occupy a device for hours.
+// await updates m until every node holds the keys of the families and no device is loading them. It gives up when
+// the counts stop improving. If only devices remain then, that is no error, because a job may occupy a device for hours.
 func (c *proofsPreloadCmd) await(ctx context.Context, e *cli.Env, to *caller.Caller, m *rppv1.PreloadResponse) error {
 	n := terminal.NewNotes(e.Err)
 	defer n.Clear()
+	limit := c.LongStallLimit()
+	mostReady, leastLoading, advanced := 0, 0, time.Now()
 	for last := ""; ; {
 		ready, wanted, loading := count(c.requested(m.Keys))
+		if ready > mostReady || loading < leastLoading {
+			mostReady, leastLoading, advanced = max(ready, mostReady), loading, time.Now()
+		}
 		now := fmt.Sprintf("%d of %d key copies are in place", ready, wanted)
 		switch {
 		case ready == wanted && loading == 0:
@@ -90,11 +94,11 @@ func (c *proofsPreloadCmd) await(ctx context.Context, e *cli.Env, to *caller.Cal
 			n.Say(now)
 		}
 		err := c.refresh(ctx, to, m)
-		switch late := errors.Is(ctx.Err(), context.DeadlineExceeded); {
+		switch late := time.Since(advanced) > limit.After; {
 		case late && ready == wanted:
 			return nil
 		case late:
-			return fmt.Errorf("%s after %s: %w", last, max(c.Timeout, remote.LongTimeout), ctx.Err())
+			return fmt.Errorf("%s, and no further copy has arrived within %s", last, limit)
 		case err != nil:
 			return err
 		}

@@ -126,7 +126,7 @@ func (c *proofsSubmitCmd) readWitness() ([]byte, error) {
 
 // submission hands one job to a cluster, and follows it there.
 type submission struct {
-	// register, if set, comes first. It may take longer than --timeout.
+	// register, if set, comes first.
 	register func(context.Context) error
 	submit   func(context.Context) (*rppv1.SubmitResponse, error)
 	watch    func(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error)
@@ -171,10 +171,8 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 			return c.withAdvice(err)
 		}
 	}
-	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
-	defer cancel()
 	n.Doing("submitting the job")
-	resp, err := s.submit(submitting)
+	resp, err := s.submit(ctx)
 	n.Clear()
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node jobs list" + c.ShellArgs() + "'")
@@ -193,7 +191,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		if !resp.Existing && noWorker(submitting, to) {
+		if !resp.Existing && noWorker(ctx, to) {
 			defer fmt.Fprintln(e.Err, waitsForWorker)
 		}
 		known := ""
@@ -267,7 +265,7 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.No
 // countWorkers sets the number of the job's workers, which only the response of Get contains. The proof is
 // already released, so an error only leaves the count out.
 func countWorkers(ctx context.Context, from *caller.Caller, job *rppv1.Job) {
-	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 	defer cancel()
 	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id}))
 	if err == nil {

@@ -75,8 +75,6 @@ func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 			r, err := jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
 				return bundle.VerifyStream(in.Reader, each)
 			}, func(f *container.File) (*rppv1.VerifyResponse, error) {
-				ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-				defer cancel()
 				return c.ask(ctx, to, f.Encode(), true)
 			})
 			if err != nil {

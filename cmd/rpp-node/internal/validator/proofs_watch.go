@@ -64,7 +64,7 @@ func retryNotes(ctx context.Context, from *caller.Caller) func(*rppv1.Job) strin
 	explained, note := uint32(1), ""
 	return func(j *rppv1.Job) string {
 		if j.Attempts > explained {
-			ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+			ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 			defer cancel()
 			explained, note = j.Attempts, ""
 			resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: j.Id, Timeline: true}))
@@ -206,7 +206,7 @@ type watchFlags struct {
 	MaxWait time.Duration `name:"max-wait" help:"Stop watching after this time, with exit code 4. The work in the cluster continues. Default: no limit." placeholder:"DURATION"`
 }
 
-// watch finds a subject, such as a job, within the time of --timeout, and then follows it until it ends.
+// watch finds a subject, such as a job, and then follows it until it ends.
 func (f *watchFlags) watch(flags *remote.Flags, subject string, find, follow func(context.Context, *caller.Caller) error) error {
 	return flags.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 		watching, stop := context.WithCancelCause(ctx)
@@ -214,9 +214,7 @@ func (f *watchFlags) watch(flags *remote.Flags, subject string, find, follow fun
 		if f.MaxWait > 0 { // With a deadline on the context, the server might end the stream first, with another error.
 			defer time.AfterFunc(f.MaxWait, func() { stop(exit.ErrMaxWait) }).Stop()
 		}
-		finding, cancel := context.WithTimeout(watching, flags.Timeout)
-		defer cancel()
-		err := find(finding, to)
+		err := find(watching, to)
 		if err == nil {
 			err = follow(watching, to)
 		}

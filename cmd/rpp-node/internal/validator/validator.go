@@ -72,7 +72,7 @@ func (c *healthCmd) Run(e *cli.Env) error {
 	var err error
 	noted := c.WaitHealthy == 0
 	c.Repeat(ctx, func() bool {
-		ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+		ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 		defer cancel()
 		h, err = ask(ctx)
 		done := err == nil && h.Level == health.Healthy || exit.IsUsageError(err)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
@@ -107,9 +108,7 @@ func (n nodeNames) readable(text string) string {
 
 // audit merges the latest records of the voters. An event that several voters have recorded appears once.
 func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1.AuditLog, error) {
-	bounded, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	s, err := remote.ClusterStatus(bounded, v.Caller)
+	s, err := remote.ClusterStatus(api.WithStallLimit(ctx, readLimit), v.Caller)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -30,15 +31,13 @@ type viewer struct {
 	tails auditTails
 }
 
-// readTimeout bounds what a page asks for by itself. Without a quorum it shows the error soon, and asks again.
-const readTimeout = 5 * time.Second
+// readLimit applies to what a page asks for by itself. Without a quorum it shows the error soon, and asks again.
+var readLimit = api.StallLimit{After: 5 * time.Second}
 
-// prompt bounds a call by readTimeout.
+// prompt gives a call readLimit.
 func prompt[Req, Resp any](call func(context.Context, Req) (Resp, error)) func(context.Context, Req) (Resp, error) {
 	return func(ctx context.Context, req Req) (Resp, error) {
-		ctx, cancel := context.WithTimeout(ctx, readTimeout)
-		defer cancel()
-		return call(ctx, req)
+		return call(api.WithStallLimit(ctx, readLimit), req)
 	}
 }
 
@@ -120,8 +119,7 @@ func (v *viewer) status(ctx context.Context) (*rppv1.StatusResponse, error) {
 }
 
 func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1.Incident, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), remote.LongTimeout) // a page that is closed stops no half of it
-	defer cancel()
+	ctx = context.WithoutCancel(ctx) // a page that is closed stops no half of it
 	resp, err := v.Incidents.Contain(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, err

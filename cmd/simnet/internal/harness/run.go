@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
+	"rpp-node/cluster/config"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/simnet/internal/attack"
 	"rpp-node/cmd/simnet/internal/quorum"
@@ -53,7 +55,7 @@ func (r *Run) Do(ctx context.Context) (string, error) {
 	return r.path(s.SummaryPath), nil
 }
 
-// jobTimeout is when a proof is given up.
+// jobTimeout is how long a job may wait without any change, and how long a call may make no progress.
 const jobTimeout = 2 * time.Minute
 
 // failuresInRow is after how many runs without a proof, one after another, no other is tried.
@@ -143,8 +145,7 @@ func (l *load) ask(run int) (*asked, error) {
 // prove has the cluster prove a quorum, and verifies the proof. submitted, if set, is told of
 // the job.
 func (l *load) prove(ctx context.Context, a *asked, submitted func(client.ID)) (*summary.Run, error) {
-	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: jobTimeout})
 	began := time.Now()
 	id, err := l.cluster.Submit(ctx, client.Request{Family: consensus.Family, Witness: a.file})
 	if err != nil {
@@ -156,9 +157,9 @@ func (l *load) prove(ctx context.Context, a *asked, submitted func(client.ID)) (
 	if submitted != nil {
 		submitted(id)
 	}
-	job, err := l.cluster.Watch(ctx, id, nil)
+	job, err := awaitJob(ctx, l.cluster.Watch, id)
 	if err != nil {
-		return nil, api.FromError(err)
+		return nil, err
 	}
 	released := time.Since(began)
 	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
@@ -177,6 +178,34 @@ func (l *load) prove(ctx context.Context, a *asked, submitted func(client.ID)) (
 		r.ProveMS = millis(took)
 	}
 	return r, nil
+}
+
+type watchFunc = func(context.Context, client.ID, func(*rppv1.Job) error) (*rppv1.Job, error)
+
+var errJobStalled = fmt.Errorf("the job has not advanced within simnet's limit of %s", jobTimeout)
+
+// awaitJob returns a job when it has ended. It gives up on a job that waits unchanged for jobTimeout. A running job
+// first gets the whole time that the cluster allows for an attempt.
+func awaitJob(ctx context.Context, watch watchFunc, id client.ID) (*rppv1.Job, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timer := time.AfterFunc(jobTimeout, func() { cancel(errJobStalled) })
+	defer timer.Stop()
+	job, err := watch(ctx, id, func(j *rppv1.Job) error {
+		if j.State == rppv1.JobState_JOB_STATE_RUNNING {
+			timer.Reset(time.Duration(config.Default().Devices.TimeLimit) + jobTimeout)
+		} else {
+			timer.Reset(jobTimeout)
+		}
+		return nil
+	})
+	switch {
+	case err == nil:
+		return job, nil
+	case errors.Is(context.Cause(ctx), errJobStalled):
+		return nil, errJobStalled
+	}
+	return nil, api.FromError(err)
 }
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

@@ -71,8 +71,7 @@ func (t *tampering) tamper(ctx context.Context, a *asked) (string, error) {
 
 // takes says whether the cluster proves a witness that has been spoilt.
 func (l *load) takes(ctx context.Context, honest *consensus.Witness, spoil func(*consensus.Witness)) (bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: jobTimeout})
 	w := *honest
 	w.Ballots = append([]consensus.Ballot(nil), honest.Ballots...)
 	spoil(&w)
@@ -83,9 +82,9 @@ func (l *load) takes(ctx context.Context, honest *consensus.Witness, spoil func(
 	case err != nil:
 		return false, api.FromError(err)
 	}
-	job, err := l.cluster.Watch(ctx, id, nil)
+	job, err := awaitJob(ctx, l.cluster.Watch, id)
 	if err != nil {
-		return false, api.FromError(err)
+		return false, err
 	}
 	return job.State == rppv1.JobState_JOB_STATE_RELEASED, nil
 }

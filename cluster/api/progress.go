@@ -1,0 +1,95 @@
+package api
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/identity"
+)
+
+// headerProgress asks a node for the informational response 102 while the request's body arrives.
+const headerProgress = "Rpp-Progress"
+
+// progressReports is a request's body that tells the client about its arrival.
+type progressReports struct {
+	io.ReadCloser
+
+	mu       sync.Mutex          // guards the following; the body of a forwarded call is read by another goroutine
+	to       http.ResponseWriter // nil once the answer may have begun
+	reported time.Time
+}
+
+// reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
+// connection reports, because a voter of an earlier release would take the leader's report for the answer.
+func (w *response) reportProgress(r *http.Request, rt *route, c Caller) {
+	uploads := rt.class == large || rt.class == peer || rt.action == identity.ClusterRestore
+	if uploads && r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2 && !c.Forwarded {
+		w.reports = &progressReports{ReadCloser: r.Body, to: w.ResponseWriter, reported: time.Now()}
+		r.Body = w.reports
+	}
+}
+
+func (p *progressReports) Read(b []byte) (int, error) {
+	n, err := p.ReadCloser.Read(b)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if n > 0 && p.to != nil && time.Since(p.reported) >= progressInterval {
+		p.reported = time.Now()
+		p.to.WriteHeader(http.StatusProcessing)
+	}
+	return n, err
+}
+
+// stop ends the reports. A nil value does nothing.
+func (p *progressReports) stop() {
+	if p != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.to = nil
+	}
+}
+
+// limitHandling gives a backend its route's time. That time starts when the request has arrived, and does not cover
+// the sending of the answer, so a slow link uses none of it.
+func limitHandling(next connect.UnaryFunc) connect.UnaryFunc {
+	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
+		if rt := callOf(ctx).route; rt != nil && rt.timeout > 0 {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, rt.timeout)
+			defer cancel()
+		}
+		return next(ctx, req)
+	}
+}
+
+// limitForwarding returns a request that ends once neither its body nor its answer has advanced for the given time.
+func limitForwarding(w *response, r *http.Request, limit time.Duration) (_ *http.Request, stop func()) {
+	ctx, cancel := context.WithCancelCause(r.Context())
+	timer := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
+	w.advanced = func() { timer.Reset(limit) }
+	r = r.WithContext(ctx)
+	r.Body = notifyingBody{r.Body, w.advanced}
+	return r, func() {
+		timer.Stop()
+		cancel(nil)
+	}
+}
+
+// notifyingBody calls a function whenever bytes have arrived.
+type notifyingBody struct {
+	io.ReadCloser
+	arrived func()
+}
+
+func (b notifyingBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if n > 0 {
+		b.arrived()
+	}
+	return n, err
+}

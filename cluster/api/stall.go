@@ -1,0 +1,309 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
+	"sync"
+	"time"
+)
+
+// StallLimit limits the time for which one call of a Client may make no progress. A call makes progress while a node
+// receives its request or sends its answer. Failed attempts are no progress, so the limit also ends the retries. The
+// caller's own work does not count, neither between two calls nor between two messages of a stream.
+type StallLimit struct {
+	// After is the limit. Zero means no limit.
+	After time.Duration
+	// Name is the flag or setting that errors name, such as "--timeout". It is empty for a fixed limit.
+	Name string
+	// Busy, if it is longer than After, is how long a patient client waits for a cluster that answers but is busy.
+	Busy time.Duration
+}
+
+func (l StallLimit) String() string {
+	if l.Name == "" {
+		return fmt.Sprintf("the client's limit of %s", l.After)
+	}
+	return fmt.Sprintf("the limit of %s (%s)", l.After, l.Name)
+}
+
+// AtLeast returns the limit, or a fixed limit of d if that is longer.
+func (l StallLimit) AtLeast(d time.Duration) StallLimit {
+	if l.After < d {
+		return StallLimit{After: d}
+	}
+	return l
+}
+
+type stallLimitKey struct{}
+
+// WithStallLimit returns a context that gives each of its calls and streams a limit, except Client.Watch. Unlike a
+// deadline, the limit never ends the context itself.
+func WithStallLimit(ctx context.Context, limit StallLimit) context.Context {
+	return context.WithValue(ctx, stallLimitKey{}, limit)
+}
+
+func stallLimitOf(ctx context.Context) StallLimit {
+	limit, _ := ctx.Value(stallLimitKey{}).(StallLimit)
+	return limit
+}
+
+// stallError is the failure of a request that has exceeded its StallLimit.
+type stallError struct {
+	address string
+	limit   StallLimit
+}
+
+func (e *stallError) Error() string {
+	return fmt.Sprintf("the call to %s made no progress within %s", e.address, e.limit)
+}
+
+func (*stallError) Unwrap() error { return context.DeadlineExceeded }
+
+// traffic is what one attempt of a call has achieved. A nil traffic records nothing.
+type traffic struct {
+	mu        sync.Mutex // guards the following
+	connected bool
+	bytes     int64     // of the request and the answer
+	moved     time.Time // the latest progress
+}
+
+func (t *traffic) connect() {
+	if t != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.connected = true
+	}
+}
+
+func (t *traffic) add(bytes int) {
+	if t != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.bytes += int64(bytes)
+		t.moved = time.Now()
+	}
+}
+
+func (t *traffic) read() (connected bool, bytes int64, moved time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.connected, t.bytes, t.moved
+}
+
+// transfers remembers when a large transfer last advanced at each node. Other calls to that node share its connection,
+// so their bytes may be waiting behind the transfer.
+type transfers struct {
+	moved sync.Map // from address to time.Time
+}
+
+func (t *transfers) advance(address string) { t.moved.Store(address, time.Now()) }
+
+func (t *transfers) last(address string) time.Time {
+	value, _ := t.moved.Load(address)
+	moved, _ := value.(time.Time)
+	return moved
+}
+
+// watchdog ends one HTTP request when it has stalled.
+type watchdog struct {
+	stall     *stallError
+	traffic   *traffic
+	transfers *transfers
+	cancel    context.CancelCauseFunc
+	ctx       context.Context
+
+	mu     sync.Mutex // guards the following
+	timer  *time.Timer
+	due    time.Time
+	paused bool // the caller is not waiting for the node
+}
+
+// doWatched sends a request, and ends it if it makes no progress within the limit.
+func (c *Client) doWatched(r *http.Request, try attempt, limit StallLimit) (*http.Response, error) {
+	w := &watchdog{stall: &stallError{r.URL.Host, limit}, traffic: try.traffic, transfers: &c.transfers}
+	w.ctx, w.cancel = context.WithCancelCause(r.Context())
+	r = r.WithContext(httptrace.WithClientTrace(w.ctx, &httptrace.ClientTrace{
+		GotConn: func(httptrace.GotConnInfo) { w.traffic.connect() },
+		Got1xxResponse: func(int, textproto.MIMEHeader) error {
+			w.transfers.advance(w.stall.address)
+			w.advance(0)
+			return nil
+		},
+	}))
+	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > pieceBytes) {
+		w.watchUpload(r)
+	}
+	w.start(cmp.Or(try.patience, limit.After))
+	resp, err := c.http.Do(r)
+	w.pause()
+	if err != nil {
+		err = w.explain(err)
+		w.cancel(nil)
+		return nil, err
+	}
+	resp.Body = &watchedAnswer{ReadCloser: resp.Body, watchdog: w}
+	return resp, nil
+}
+
+// watchUpload makes the request's body report its progress. The last megabytes of a body wait in buffers that the
+// client cannot see, so the node is also asked to report their arrival.
+func (w *watchdog) watchUpload(r *http.Request) {
+	r.Header = r.Header.Clone()
+	r.Header.Set(headerProgress, "1")
+	r.Body = &watchedUpload{ReadCloser: r.Body, watchdog: w}
+	if open := r.GetBody; open != nil {
+		r.GetBody = func() (io.ReadCloser, error) {
+			body, err := open()
+			if err != nil {
+				return nil, err
+			}
+			return &watchedUpload{ReadCloser: body, watchdog: w}, nil
+		}
+	}
+}
+
+func (w *watchdog) start(patience time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.due = time.Now().Add(patience)
+	w.timer = time.AfterFunc(patience, w.check)
+}
+
+func (w *watchdog) advance(bytes int) {
+	w.traffic.add(bytes)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.due = time.Now().Add(w.stall.limit.After)
+}
+
+func (w *watchdog) pause() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.paused = true
+	w.timer.Stop()
+}
+
+func (w *watchdog) resume() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.paused = false
+	w.due = time.Now().Add(w.stall.limit.After)
+	w.timer.Reset(w.stall.limit.After)
+}
+
+func (w *watchdog) check() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.paused {
+		return
+	}
+	behindOthers := w.transfers.last(w.stall.address).Add(w.stall.limit.After)
+	if left := max(time.Until(w.due), time.Until(behindOthers)); left > 0 {
+		w.timer.Reset(left)
+		return
+	}
+	w.cancel(w.stall)
+}
+
+// explain replaces an error that the watchdog has caused.
+func (w *watchdog) explain(err error) error {
+	if err != nil && err != io.EOF && context.Cause(w.ctx) == error(w.stall) {
+		return w.stall
+	}
+	return err
+}
+
+// watchedUpload is the body of a request.
+type watchedUpload struct {
+	io.ReadCloser
+	watchdog *watchdog
+	began    time.Time
+	sent     int64
+}
+
+// Read returns small pieces unless the link has proved to be fast. Each piece becomes an HTTP/2 frame, and a node sees
+// no byte of a frame before its end.
+func (u *watchedUpload) Read(p []byte) (int, error) {
+	if u.began.IsZero() {
+		u.began = time.Now()
+	}
+	arrived := float64(u.sent - bufferedBytesMax)
+	if arrived <= time.Since(u.began).Seconds()*fastLinkRate {
+		p = p[:min(len(p), pieceBytes)]
+	}
+	n, err := u.ReadCloser.Read(p)
+	if n > 0 {
+		u.sent += int64(n)
+		u.watchdog.advance(n)
+	}
+	return n, err
+}
+
+// watchedAnswer is the body of a response.
+type watchedAnswer struct {
+	io.ReadCloser
+	watchdog *watchdog
+	received int64
+}
+
+func (a *watchedAnswer) Read(p []byte) (int, error) {
+	w := a.watchdog
+	w.resume()
+	n, err := a.ReadCloser.Read(p)
+	w.pause()
+	if a.received += int64(n); n > 0 && a.received >= pieceBytes {
+		w.traffic.add(n)
+		w.transfers.advance(w.stall.address)
+	}
+	return n, w.explain(err)
+}
+
+func (a *watchedAnswer) Close() error {
+	defer a.watchdog.cancel(nil)
+	return a.ReadCloser.Close()
+}
+
+// stallBudget applies a StallLimit to all attempts of one call.
+type stallBudget struct {
+	limit     StallLimit
+	began     time.Time
+	idleSince time.Time // the start of the call, or its latest progress
+	mostBytes int64     // that one attempt has moved
+	reached   bool      // some attempt had a connection to a node
+}
+
+func newStallBudget(limit StallLimit) stallBudget {
+	now := time.Now()
+	return stallBudget{limit: limit, began: now, idleSince: now}
+}
+
+// patience is how long the next attempt may wait for its first progress.
+func (b *stallBudget) patience() time.Duration {
+	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptPatienceMin))
+}
+
+// record takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it got
+// further than all earlier attempts, because otherwise a request that is always refused would be sent for ever.
+func (b *stallBudget) record(t *traffic) bool {
+	connected, bytes, moved := t.read()
+	b.reached = b.reached || connected
+	if bytes <= b.mostBytes {
+		return false
+	}
+	b.mostBytes, b.idleSince = bytes, moved
+	return true
+}
+
+// endsWithin reports whether the limit expires during a wait. busy says that the cluster has asked for the wait.
+func (b *stallBudget) endsWithin(wait time.Duration, busy bool) bool {
+	if busy && time.Since(b.began)+wait+b.limit.After <= b.limit.Busy {
+		b.idleSince = time.Now().Add(wait)
+		return false
+	}
+	return b.limit.After > 0 && time.Since(b.idleSince)+wait > b.limit.After
+}
