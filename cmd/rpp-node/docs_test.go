@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,7 +13,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/prover/testenv"
@@ -119,7 +119,7 @@ func parses(t *testing.T, file, line string) int {
 }
 
 // awaitThreeVoters is a shell command that waits until the cluster of the voter a has three voters with a vote.
-const awaitThreeVoters = `until [ "$(rpp-node cluster members --data a 2>/dev/null | grep -c -e follower -e leader)" = 3 ]; do sleep 0.1; done` + "\n"
+const awaitThreeVoters = `until [ "$(rpp-node cluster members --data a 2>/dev/null | grep -c -e follower -e leader)" = 3 ]; do sleep 0.5; done` + "\n"
 
 // The README's commands for an operator, pasted one after the other, make a cluster of three and a proof.
 // Only the ports are others, and the program is this test.
@@ -158,19 +158,21 @@ func TestReadmeMakesACluster(t *testing.T) {
 // testscript has put the program on the PATH.
 func paste(t *testing.T, script string) (string, error) {
 	dir := t.TempDir()
-	ctx, cancel := context.WithTimeout(t.Context(), scriptPatience)
+	printLogsOnFailure(t, dir)
+	ctx, cancel := context.WithTimeout(t.Context(), patience(t, scriptPatience))
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", "set -e\n"+script)
 	cmd.Dir = dir
 	group := testenv.ProcessGroup(t)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: group}
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
-	cmd.WaitDelay = 100 * time.Millisecond // nodes hold the pipe
-	err := cmd.Run()
-	syscall.Kill(-group, syscall.SIGKILL)
-	if err == exec.ErrWaitDelay {
-		err = nil
+	out, err := os.Create(filepath.Join(t.TempDir(), "output")) // A pipe would stay open in the nodes.
+	if err != nil {
+		t.Fatal(err)
 	}
-	return out.String(), err
+	defer out.Close()
+	cmd.Stdout, cmd.Stderr = out, out
+	err = cmd.Run()
+	syscall.Kill(-group, syscall.SIGKILL)
+	text, readErr := os.ReadFile(out.Name())
+	return string(text), errors.Join(err, readErr)
 }

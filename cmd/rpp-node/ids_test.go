@@ -35,9 +35,9 @@ setenv JOIN stdout
 exec rpp-node join $JOIN --data bob
 exec rpp-node tokens create worker
 exec rpp-node circuits sample mine
-exec rpp-node submit mine --as me --retry --timeout 5m
+exec rpp-node submit mine --as me --retry
 exec rpp-node witness sample --family pruning --variant block-16 --seed 1 -o block.bin
-exec rpp-node submit block.bin --aggregate --history main --wait --as me --retry --timeout 5m
+exec rpp-node submit block.bin --aggregate --history main --wait --as me --retry
 exec rpp-node evidence collect -o evidence.tar.gz
 exec rpp-node incident contain --family uptime --since 1h
 `

@@ -41,7 +41,7 @@ func TestRunbookRecovers(t *testing.T) {
 	}
 	script := `
 PATH=.:$PATH
-wait_for() { for i in $(seq 600); do if eval "$1"; then return; fi; sleep 0.1; done; echo "never: $1"; exit 1; }
+wait_for() { end=$((SECONDS + 600)); until eval "$1"; do [ $SECONDS -lt $end ] || { echo "never: $1"; exit 1; }; sleep 0.5; done; }
 printf '[store]\nmin_free = "1MiB"\nmin_free_share = 0.001\nballast = "1MiB"\n[limits]\nwait_for_worker = "1h"\n[log]\nlevel = "warn"\n' > small.toml
 export RPP_CONFIG=small.toml
 echo 'correct horse battery staple' > passphrase

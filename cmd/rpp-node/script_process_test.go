@@ -2,6 +2,9 @@ package main
 
 import (
 	"errors"
+	"fmt"
+	"io"
+	"math"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -17,8 +20,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/serve"
 )
 
-// processPatience bounds the wait for what a process says, and for its end.
-const processPatience = 60 * time.Second
+// processPatience ends the wait for the output or the end of a process that hangs.
+const processPatience = 10 * time.Minute
 
 // process is a command that a script has started and that runs on.
 type process struct {
@@ -59,13 +62,7 @@ func scriptRun(ts *testscript.TestScript, neg bool, args []string) {
 	cmd := exec.Command(path, args[3:]...)
 	cmd.Dir = ts.Getenv("WORK")
 	cmd.Env = scriptEnv(ts)
-	out, err := os.Create(ts.MkAbs(name + ".out"))
-	ts.Check(err)
-	defer out.Close()
-	errs, err := os.Create(ts.MkAbs(name + ".err"))
-	ts.Check(err)
-	defer errs.Close()
-	cmd.Stdout, cmd.Stderr = out, errs
+	cmd.Stdout, cmd.Stderr = createLog(ts, name+".out"), createLog(ts, name+".err")
 	ts.Check(cmd.Start())
 	p := &process{cmd: cmd, exit: make(chan error, 1)}
 	go func() { p.exit <- cmd.Wait() }()
@@ -77,20 +74,36 @@ func scriptRun(ts *testscript.TestScript, neg bool, args []string) {
 		case <-time.After(processPatience):
 		}
 	})
-	for end := time.Now().Add(processPatience); ; {
+	for end := time.Now().Add(patience(testOf(ts), processPatience)); ; {
 		select {
 		case err := <-p.exit:
 			p.exit <- err
-			ts.Fatalf("%s ended (%v) before its output matched %q:\n%s", name, err, args[1], ts.ReadFile(name+".err"))
+			ts.Fatalf("%s ended (%v) before its output matched %q", name, err, args[1])
 		case <-time.After(20 * time.Millisecond):
 		}
 		if pattern.MatchString(ts.ReadFile(name + ".out")) {
 			return
 		}
 		if time.Now().After(end) {
-			ts.Fatalf("%s: no %q within %s:\n%s", name, args[1], processPatience, ts.ReadFile(name+".err"))
+			ts.Fatalf("the output of %s has never matched %q", name, args[1])
 		}
 	}
+}
+
+// createLog creates a file for the output of a process, and prints that output if the script fails. It replaces the
+// file of an earlier process with the same name, whose output is still printed.
+func createLog(ts *testscript.TestScript, name string) *os.File {
+	ts.Check(os.RemoveAll(ts.MkAbs(name)))
+	f, err := os.Create(ts.MkAbs(name))
+	ts.Check(err)
+	t := testOf(ts)
+	ts.Defer(func() {
+		defer f.Close()
+		if t.Failed() {
+			printLog(t, name, io.NewSectionReader(f, 0, math.MaxInt64))
+		}
+	})
+	return f
 }
 
 // scriptEnv is the script's environment, as far as commands read it.
@@ -124,10 +137,10 @@ func scriptSignal(ts *testscript.TestScript, neg bool, args []string) {
 			got = exit.ExitCode()
 		}
 		if len(args) == 3 && strconv.Itoa(got) != args[2] {
-			ts.Fatalf("%s: exit code %d, want %s:\n%s", args[1], got, args[2], ts.ReadFile(args[1]+".err"))
+			ts.Fatalf("%s: exit code %d, want %s", args[1], got, args[2])
 		}
-	case <-time.After(processPatience):
-		ts.Fatalf("%s does not end after SIG%s:\n%s", args[1], args[0], ts.ReadFile(args[1]+".err"))
+	case <-time.After(patience(testOf(ts), processPatience)):
+		ts.Fatalf("%s does not end after SIG%s", args[1], args[0])
 	}
 }
 
@@ -142,7 +155,7 @@ func scriptOutlive(ts *testscript.TestScript, neg bool, args []string) {
 	select {
 	case err := <-p.exit:
 		p.exit <- err
-		ts.Fatalf("%s ended by SIG%s: %v\n%s", args[1], args[0], err, ts.ReadFile(args[1]+".err"))
+		ts.Fatalf("%s ended by SIG%s: %v", args[1], args[0], err)
 	case <-time.After(time.Second):
 	}
 }
@@ -201,16 +214,40 @@ func scriptUntil(ts *testscript.TestScript, neg bool, args []string) {
 	pattern := regexp.MustCompile("(?m)" + args[0])
 	path, err := exec.LookPath(args[1])
 	ts.Check(err)
-	// Each try starts a process, so the pauses grow with the wait.
-	for began := time.Now(); ; time.Sleep(50*time.Millisecond + min(time.Since(began)/4, time.Second/2)) {
+	repeat(ts, func() error {
 		cmd := exec.Command(path, args[2:]...)
 		cmd.Dir, cmd.Env = ts.Getenv("WORK"), scriptEnv(ts)
 		out, err := cmd.CombinedOutput()
 		if err == nil && pattern.Match(out) {
+			return nil
+		}
+		return fmt.Errorf("want %q, but the last result was: %v\n%s", args[0], err, out)
+	})
+}
+
+// scriptAwait repeats a command until it has an exit code, and its stdout or stderr matches a pattern.
+func scriptAwait(ts *testscript.TestScript, neg bool, args []string) {
+	synopsis(ts, !neg && len(args) >= 3, "await CODE PATTERN COMMAND...")
+	pattern := regexp.MustCompile("(?m)" + args[1])
+	repeat(ts, func() error {
+		code := strconv.Itoa(exitCodeOf(ts, args[2:]))
+		if code == args[0] && pattern.MatchString(ts.ReadFile("stdout")+ts.ReadFile("stderr")) {
+			return nil
+		}
+		return fmt.Errorf("want the exit code %s and %q, but the last exit code was %s", args[0], args[1], code)
+	})
+}
+
+// repeat calls try until it succeeds. Each try starts a process, so the pauses grow with the wait.
+func repeat(ts *testscript.TestScript, try func() error) {
+	limit := patience(testOf(ts), processPatience)
+	for began := time.Now(); ; time.Sleep(100*time.Millisecond + min(time.Since(began)/4, 5*time.Second)) {
+		err := try()
+		if err == nil {
 			return
 		}
-		if time.Since(began) > processPatience {
-			ts.Fatalf("no %q within %s; last: %v\n%s", args[0], processPatience, err, out)
+		if time.Since(began) > limit {
+			ts.Fatalf("after %s: %v", limit.Round(time.Second), err)
 		}
 	}
 }

@@ -13,11 +13,13 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/testenv"
 	"rpp-node/store/keydir"
 )
 
 func TestMain(m *testing.M) {
+	remote.Stretch = 20 // A test that expects a timeout sets that timeout with a flag.
 	testscript.Main(m, map[string]func(){"rpp-node": func() {
 		leaveTerminal()
 		joinScriptGroup()
@@ -26,7 +28,7 @@ func TestMain(m *testing.M) {
 }
 
 // scriptPatience ends a script that hangs.
-const scriptPatience = 12 * time.Minute
+const scriptPatience = 40 * time.Minute
 
 // TestScripts runs the scripts of testdata/script, each a use of the command line as an
 // operator would type it. Beside testscript's own commands they have:
@@ -38,6 +40,7 @@ const scriptPatience = 12 * time.Minute
 //	unwrap FILE OUT              the bare key that a file of the key directory holds
 //	run NAME PATTERN COMMAND...  start a command; wait until NAME.out matches
 //	until PATTERN COMMAND...     repeat a command until its output matches
+//	await CODE PATTERN COMMAND... repeat a command until it has that exit code and its output matches, and keep that output
 //	signal SIGNAL NAME [CODE]    send it a signal; it must end, with that exit code
 //	outlive SIGNAL NAME          send it a signal; it must go on
 //	ports VARIABLE...            free ports of loopback, the two after each free as well
@@ -48,6 +51,9 @@ const scriptPatience = 12 * time.Minute
 //	pprof FILE TYPE [FUNCTION]   FILE is a profile with that sample type and function, and without the secret of 'hiding'
 //	long                         skip the script as testenv.Long does
 //	fullonly REASON              skip the rest of the script as testenv.FullOnly does
+//
+// A script must not depend on the machine's speed. A command with a short --timeout needs await, and a job that is
+// submitted without a worker needs limits.wait_for_worker. A script that fails prints the output of each run.
 //
 // The condition [portable] holds on macOS, and with the build tag of that name.
 func TestScripts(t *testing.T) {
@@ -65,7 +71,7 @@ func runScripts(t *testing.T, dir string, p testscript.Params) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), func(t *testing.T) {
 			t.Parallel()
 			p := p
-			p.Files, p.Deadline = []string{file}, time.Now().Add(scriptPatience)
+			p.Files, p.Deadline = []string{file}, time.Now().Add(patience(t, scriptPatience))
 			testscript.RunT(startedTest{t}, p)
 		})
 	}
@@ -106,7 +112,8 @@ func scriptParams() testscript.Params {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exit": scriptExit, "json": scriptJSON, "edit": scriptEdit, "flip": scriptFlip, "unwrap": scriptUnwrap,
-			"run": scriptRun, "until": scriptUntil, "signal": scriptSignal, "outlive": scriptOutlive, "ports": scriptPorts, "setenv": scriptToEnv, "mode": scriptMode,
+			"run": scriptRun, "until": scriptUntil, "await": scriptAwait,
+			"signal": scriptSignal, "outlive": scriptOutlive, "ports": scriptPorts, "setenv": scriptToEnv, "mode": scriptMode,
 			"hiding": scriptHiding, "weaken": scriptWeaken, "pprof": scriptPprof, "long": scriptLong, "fullonly": scriptFullOnly,
 		},
 	}
@@ -121,31 +128,35 @@ func synopsis(ts *testscript.TestScript, ok bool, text string) {
 // testKey finds the test of a script among the script's values.
 type testKey struct{}
 
+func testOf(ts *testscript.TestScript) *testing.T { return ts.Value(testKey{}).(*testing.T) }
+
 func scriptLong(ts *testscript.TestScript, neg bool, args []string) {
 	synopsis(ts, !neg && len(args) == 0, "long")
-	testenv.Long(ts.Value(testKey{}).(*testing.T))
+	testenv.Long(testOf(ts))
 }
 
 func scriptFullOnly(ts *testscript.TestScript, neg bool, args []string) {
 	synopsis(ts, !neg && len(args) == 1, "fullonly REASON")
-	testenv.FullOnly(ts.Value(testKey{}).(*testing.T), args[0])
+	testenv.FullOnly(testOf(ts), args[0])
 }
 
 func scriptExit(ts *testscript.TestScript, neg bool, args []string) {
 	synopsis(ts, !neg && len(args) >= 2, "exit CODE COMMAND...")
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
-	got := 0
-	if err := ts.Exec(args[1], args[2:]...); err != nil {
-		var exit *exec.ExitError
-		if !errors.As(err, &exit) {
-			ts.Fatalf("%v", err)
-		}
-		got = exit.ExitCode()
-	}
-	if got != want {
+	if got := exitCodeOf(ts, args[1:]); got != want {
 		ts.Fatalf("exit code %d, want %d", got, want)
 	}
+}
+
+// exitCodeOf runs a command, whose output becomes the script's stdout and stderr.
+func exitCodeOf(ts *testscript.TestScript, command []string) int {
+	err := ts.Exec(command[0], command[1:]...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		return exit.ExitCode()
+	}
+	ts.Check(err)
+	return 0
 }
 
 func scriptFlip(ts *testscript.TestScript, neg bool, args []string) {

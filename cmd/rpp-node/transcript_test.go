@@ -138,10 +138,10 @@ func runCommands(t *testing.T, setup string, commands []string) []string {
 		case fails:
 			script += fmt.Sprintf("if %s 2>&1; then echo 'this command must fail'; exit 1; fi\n", command)
 		case strings.HasPrefix(command, "rpp-node status --data a | grep"): // The tutorial says to repeat this command.
-			script += fmt.Sprintf("until { %s; } >.status 2>.stderr && [ $(grep -c -e '^voters *3 alive' -e '^workers *1 alive' .status) = 2 ]; do sleep 0.2; done\n", command) +
+			script += fmt.Sprintf("until { %s; } >.status 2>.stderr && [ $(grep -c -e '^voters *3 alive' -e '^workers *1 alive' .status) = 2 ]; do sleep 0.5; done\n", command) +
 				"cat .status\n"
 		default:
-			script += fmt.Sprintf("{ %s\n} 2>.stderr || { tail -n 20 .stderr *.log; exit 1; }\n", command)
+			script += fmt.Sprintf("{ %s\n} 2>.stderr || { cat .stderr; exit 1; }\n", command)
 		}
 		script += "printf %s '" + separator + "'\n"
 	}
