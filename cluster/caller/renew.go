@@ -33,7 +33,7 @@ func Readmit(ctx context.Context, data string, o Options) (identity.Identity, er
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: voter.Roots(), Now: o.Now}),
 	}).HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
-	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: addresses, Rand: jitter.New(o.Rand), Retrying: o.Retrying})
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: addresses, Rand: jitter.New(o.Rand), Retrying: o.Retrying, StallLimit: o.StallLimit})
 
 	home := datadir.OperatorDir(data)
 	dir := identity.OpenDir(o.Disk, datadir.Dir(home).Identity())

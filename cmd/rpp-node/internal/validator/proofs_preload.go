@@ -26,7 +26,7 @@ type proofsPreloadCmd struct {
 	remote.Flags
 	Backend string   `help:"Proving backend. Default: plonky3, which is the only backend." enum:"plonky3" default:"plonky3"`
 	Family  []string `help:"Circuit families whose keys to load, separated by commas. Default: all families." placeholder:"FAMILY"`
-	Wait    bool     `help:"Wait until every node has the keys and every device has loaded the keys that fit. The wait ends after ten minutes without progress, or after a longer --timeout."`
+	Wait    bool     `help:"Wait until every node has the keys and every device has loaded the keys that fit. The wait ends after ten minutes without progress; a longer --timeout raises that limit."`
 	Strict  bool     `help:"Like --wait, but fail unless the cluster has a device and every device reports every key as loaded."`
 }
 
