@@ -16,6 +16,22 @@ const (
 	benchTests      = "./cmd/rpp-node/internal/bench"
 )
 
+func cellOf(table, row, column string) cell { return cell{Table: table, Row: row, Column: column} }
+
+func nodeCell(row string) cell { return cellOf("aggregates", row, "CPU time ÷ state/`block-512`") }
+
+func throughputCell(column string) cell { return cellOf("throughput", "pruning/`block-512`", column) }
+
+// These are the rows of the tables about the caller.
+const (
+	plonky3Row    = "Plonky3's set-up"
+	lightRow      = "[light set-up](../use/heavy-circuit.md), which saves a handle of 2 KiB"
+	firstRow      = "a first proof with that handle, which sends the values"
+	laterRow      = "a later proof with that handle"
+	plainRow      = "a proof of the same circuit without preprocessed columns"
+	laterRatioRow = "a later proof with a handle ÷ a proof without preprocessed columns"
+)
+
 var proverMeasurements = []measurement{
 	{
 		Name: "stress", About: "the runbook's stress test of consensus proofs",
@@ -29,18 +45,19 @@ var proverMeasurements = []measurement{
 		Name: "aggregate", About: "each kind of node of an aggregate, beside state/block-512",
 		Package: "./prover/aggregate", Test: "TestMeasureNodes",
 		Figures: []figure{
-			{Name: "lift", About: "CPU time of a lift ÷ the block"},
-			{Name: "join", About: "CPU time of a join ÷ the block"},
-			{Name: "seal-poseidon2", About: "CPU time of a seal with the Poseidon2 tree ÷ the block"},
-			{Name: "seal-keccak", About: "CPU time of a seal with the Keccak tree ÷ the block"},
+			{Name: "lift", About: "CPU time of a lift ÷ the block", Cell: nodeCell("lift of state/`block-512`")},
+			{Name: "join", About: "CPU time of a join ÷ the block", Cell: nodeCell("join")},
+			{Name: "seal-poseidon2", About: "CPU time of a seal with the Poseidon2 tree ÷ the block", Cell: nodeCell("seal with the Poseidon2 tree")},
+			{Name: "seal-keccak", About: "CPU time of a seal with the Keccak tree ÷ the block", Cell: nodeCell("seal with the Keccak tree")},
 		},
 	},
 	{
 		Name: "span", About: "work, span and modelled speed-ups of large proofs",
 		Package: benchTests, Test: "TestMeasureSpan",
 		Figures: slices.Concat(
-			spanFigures("state"), spanFigures("poseidon2-air-keccak"), spanFigures("poseidon2-air-poseidon2"),
-			spanFigures("keccak-air-keccak"), spanFigures("keccak-air-poseidon2"),
+			spanFigures("state", "state/`block-512`"),
+			spanFigures("poseidon2-air-keccak", "Poseidon2 AIR, 2^15 | Keccak"), spanFigures("poseidon2-air-poseidon2", "Poseidon2 AIR, 2^15 | Poseidon2"),
+			spanFigures("keccak-air-keccak", "Keccak AIR, 2^14 | Keccak"), spanFigures("keccak-air-poseidon2", "Keccak AIR, 2^14 | Poseidon2"),
 		),
 	},
 	{
@@ -64,12 +81,15 @@ var proverMeasurements = []measurement{
 	},
 }
 
-func spanFigures(proof string) []figure {
+func spanFigures(proof, row string) []figure {
+	speedUp := func(part int) cell {
+		return cell{Table: "span", Row: row, Column: "**modelled** speed-up on 8 and 16 cores", Part: part}
+	}
 	return []figure{
-		{Name: proof + "-work", About: "work", Unit: milliseconds},
-		{Name: proof + "-span", About: "span", Unit: milliseconds},
-		{Name: proof + "-on8", About: "modelled speed-up on 8 cores", Worse: lower},
-		{Name: proof + "-on16", About: "modelled speed-up on 16 cores", Worse: lower},
+		{Name: proof + "-work", About: "work", Unit: milliseconds, Cell: cellOf("span", row, "work")},
+		{Name: proof + "-span", About: "span", Unit: milliseconds, Cell: cellOf("span", row, "span")},
+		{Name: proof + "-on8", About: "modelled speed-up on 8 cores", Worse: lower, Cell: speedUp(1)},
+		{Name: proof + "-on16", About: "modelled speed-up on 16 cores", Worse: lower, Cell: speedUp(2)},
 	}
 }
 
@@ -78,44 +98,47 @@ var clusterMeasurements = []measurement{
 		Name: "throughput", About: "a cluster beside two local provers",
 		Package: localTests, Test: "TestMeasureThroughput", Needs: []string{needLinux},
 		Figures: []figure{
-			{Name: "batch", About: "time of the cluster ÷ two local provers"},
+			{Name: "batch", About: "time of the cluster ÷ two local provers", Cell: throughputCell("time of the cluster ÷ two local provers")},
 			{Name: "batch/base", About: "time of two local provers for 50 jobs", Unit: seconds, Worse: neither},
 			{Name: "batch/subject", About: "time of the cluster for 50 jobs", Unit: seconds, Worse: neither},
-			{Name: "voters-cpu", About: "the voters' CPU time per job", Unit: milliseconds},
+			{Name: "voters-cpu", About: "the voters' CPU time per job", Unit: milliseconds, Cell: throughputCell("voters' CPU time per job")},
 			{Name: "voters-share", About: "CPU time of the voters ÷ the devices"},
 			{Name: "resting-cpu", About: "the idle voters' CPU time per second", Unit: milliseconds},
-			{Name: "added-latency", About: "latency that an idle cluster adds", Unit: milliseconds},
+			{Name: "added-latency", About: "latency that an idle cluster adds", Unit: milliseconds, Cell: throughputCell("latency added by an idle cluster, p50")},
 		},
 	},
 	{
 		Name: "overhead", About: "users' circuits on a cluster beside local mode",
 		Package: predictionTests, Test: "TestMeasureOverhead", Needs: []string{needLinux},
-		Figures: slices.Concat(overheadFigures("attached"), overheadFigures("stored"), overheadFigures("light")),
+		Figures: slices.Concat(
+			overheadFigures("attached", "16 MiB, attached"), overheadFigures("stored", "16 MiB, stored"),
+			overheadFigures("light", "82 MiB, attached, with light parameters"),
+		),
 	},
 	{
 		Name: "prediction", About: "predicted times of ten unseen circuits",
 		Package: predictionTests, Test: "TestMeasurePrediction", Needs: []string{needLinux},
 		Figures: []figure{
-			{Name: "least", About: "lowest ratio of a time to its prediction", Worse: lower},
-			{Name: "most", About: "highest ratio of a time to its prediction"},
+			{Name: "least", About: "lowest ratio of a time to its prediction", Worse: lower, Cell: cellOf("prediction", "time ÷ predicted time", "lowest")},
+			{Name: "most", About: "highest ratio of a time to its prediction", Cell: cellOf("prediction", "time ÷ predicted time", "highest")},
 		},
 	},
 	{
 		Name: "handle", About: "the light set-up and later calls of a Rust program",
 		Package: processTests, Test: "TestMeasureHandle", Needs: []string{needLinux, "cargo"},
 		Figures: []figure{
-			{Name: "set-up", About: "CPU time of the light set-up ÷ Plonky3's set-up"},
-			{Name: "call", About: "CPU time of a later proof ÷ a proof without preprocessed columns"},
-			{Name: "set-up/base", About: "CPU time of Plonky3's set-up", Unit: seconds, Worse: neither},
-			{Name: "set-up/subject", About: "CPU time of the light set-up", Unit: seconds, Worse: neither},
-			{Name: "first", About: "CPU time of a first proof", Unit: seconds, Worse: neither},
-			{Name: "call/subject", About: "CPU time of a later proof", Unit: seconds, Worse: neither},
-			{Name: "call/base", About: "CPU time of a proof without preprocessed columns", Unit: seconds, Worse: neither},
-			{Name: "plonky3-peak", About: "peak memory of Plonky3's set-up", Unit: mebibytes, Worse: neither},
-			{Name: "light-peak", About: "peak memory of the light set-up", Unit: mebibytes},
-			{Name: "first-peak", About: "peak memory of a first proof", Unit: mebibytes, Worse: neither},
-			{Name: "later-peak", About: "peak memory of a later proof", Unit: mebibytes},
-			{Name: "plain-peak", About: "peak memory of a proof without preprocessed columns", Unit: mebibytes},
+			{Name: "set-up", About: "CPU time of the light set-up ÷ Plonky3's set-up", Cell: cellOf("caller-ratios", "light set-up ÷ Plonky3's set-up", "ratio of CPU times")},
+			{Name: "call", About: "CPU time of a later proof ÷ a proof without preprocessed columns", Cell: cellOf("caller-ratios", laterRatioRow, "ratio of CPU times")},
+			{Name: "set-up/base", About: "CPU time of Plonky3's set-up", Unit: seconds, Worse: neither, Cell: cellOf("caller", plonky3Row, "CPU time")},
+			{Name: "set-up/subject", About: "CPU time of the light set-up", Unit: seconds, Worse: neither, Cell: cellOf("caller", lightRow, "CPU time")},
+			{Name: "first", About: "CPU time of a first proof", Unit: seconds, Worse: neither, Cell: cellOf("caller", firstRow, "CPU time")},
+			{Name: "call/subject", About: "CPU time of a later proof", Unit: seconds, Worse: neither, Cell: cellOf("caller", laterRow, "CPU time")},
+			{Name: "call/base", About: "CPU time of a proof without preprocessed columns", Unit: seconds, Worse: neither, Cell: cellOf("caller", plainRow, "CPU time")},
+			{Name: "plonky3-peak", About: "peak memory of Plonky3's set-up", Unit: mebibytes, Worse: neither, Cell: cellOf("caller", plonky3Row, "peak memory")},
+			{Name: "light-peak", About: "peak memory of the light set-up", Unit: mebibytes, Cell: cellOf("caller", lightRow, "peak memory")},
+			{Name: "first-peak", About: "peak memory of a first proof", Unit: mebibytes, Worse: neither, Cell: cellOf("caller", firstRow, "peak memory")},
+			{Name: "later-peak", About: "peak memory of a later proof", Unit: mebibytes, Cell: cellOf("caller", laterRow, "peak memory")},
+			{Name: "plain-peak", About: "peak memory of a proof without preprocessed columns", Unit: mebibytes, Cell: cellOf("caller", plainRow, "peak memory")},
 		},
 	},
 	{
@@ -164,13 +187,14 @@ var clusterMeasurements = []measurement{
 	},
 }
 
-func overheadFigures(traces string) []figure {
+func overheadFigures(traces, row string) []figure {
+	column := func(heading string) cell { return cellOf("overhead", row, heading) }
 	return []figure{
-		{Name: traces, About: "CPU time of the cluster ÷ local mode"},
-		{Name: traces + "/base", About: "CPU time of local mode", Unit: seconds, Worse: neither},
-		{Name: traces + "-client/subject", About: "CPU time of the client", Unit: seconds, Worse: neither},
-		{Name: traces + "-voters/subject", About: "CPU time of the voters", Unit: seconds, Worse: neither},
-		{Name: traces + "-worker/subject", About: "CPU time of the worker", Unit: seconds, Worse: neither},
+		{Name: traces, About: "CPU time of the cluster ÷ local mode", Cell: column("cluster ÷ local mode")},
+		{Name: traces + "/base", About: "CPU time of local mode", Unit: seconds, Worse: neither, Cell: column("local mode")},
+		{Name: traces + "-client/subject", About: "CPU time of the client", Unit: seconds, Worse: neither, Cell: column("client")},
+		{Name: traces + "-voters/subject", About: "CPU time of the voters", Unit: seconds, Worse: neither, Cell: column("voters")},
+		{Name: traces + "-worker/subject", About: "CPU time of the worker", Unit: seconds, Worse: neither, Cell: column("worker")},
 	}
 }
 
@@ -179,16 +203,18 @@ var splitMeasurements = []measurement{
 		Name: "sharing", About: "state/block-512 on two workers beside one worker",
 		Package: localTests, Test: "TestMeasureSharing",
 		Figures: slices.Concat(
-			sharingFigures("first", "a first proof"), sharingFigures("next", "the next proof"), sharingFigures("gigabit", "the next proof at 1 Gbit/s"),
+			sharingFigures("first", "two workers, first proof"), sharingFigures("next", "two workers, next proof"),
+			sharingFigures("gigabit", "two workers, next proof, connections limited to 1 Gbit/s"),
 		),
 	},
 	{
 		Name: "four-participants", About: "state/block-512 with four participants, computed without a network",
-		Package: localTests, Test: "TestMeasureFourParticipants", Figures: sharingFigures("four", "four participants"),
+		Package: localTests, Test: "TestMeasureFourParticipants",
+		Figures: sharingFigures("four", "four participants, **computed** without a network"),
 	},
 	{
 		Name: "bundle", About: "a bundle of 8 blocks on two workers beside one worker",
-		Package: localTests, Test: "TestMeasureBundle", Figures: sharingFigures("bundle", "a bundle"),
+		Package: localTests, Test: "TestMeasureBundle", Figures: sharingFigures("bundle", "a bundle of 8 blocks on two workers"),
 	},
 	{
 		Name: "heavy-split", About: "splits of shape A, which need 12 GiB",
@@ -202,47 +228,60 @@ var splitMeasurements = []measurement{
 		Name: "late-join", About: "a second worker that joins a running proof of shape A",
 		Package: processTests, Test: "TestMeasureLateJoin", Needs: []string{needLinux},
 		Figures: []figure{
-			{Name: "joined", About: "time with a late helper ÷ one worker"},
-			{Name: "unjoined", About: "time of an open proof without a helper ÷ one worker"},
+			{Name: "joined", About: "time with a late helper ÷ one worker", Cell: cellOf("late-join", "a second worker joins", "wall time")},
+			{Name: "unjoined", About: "time of an open proof without a helper ÷ one worker", Cell: cellOf("late-join", "the proof stays open to helpers, but gets none", "wall time")},
 		},
 	},
 	{
 		Name: "servers", About: "modelled splits among workers with 16 cores",
 		Package: serversTests, Test: "TestMeasureServers", Needs: []string{needLinux},
-		Figures: slices.Concat(choiceFigures("A"), choiceFigures("tall"), choiceFigures("B"), choiceFigures("keccak-poseidon2"), choiceFigures("keccak")),
+		Figures: slices.Concat(
+			choiceFigures("A", "A"), choiceFigures("tall", "2^20 × 64, blow-up 4, Poseidon2"), choiceFigures("B", "B"),
+			choiceFigures("keccak-poseidon2", "Keccak AIR, Poseidon2 trees"), choiceFigures("keccak", "Keccak AIR, Keccak trees"),
+		),
 	},
 	{
 		Name: "servers-heavy", About: "modelled splits of shape H among workers with 16 cores",
-		Package: serversTests, Test: "TestMeasureServersHeavy", Needs: []string{needLinux}, Pairs: 1, Figures: serverFigures("H"),
+		Package: serversTests, Test: "TestMeasureServersHeavy", Needs: []string{needLinux}, Pairs: 1,
+		Figures: serverFigures("H", "H, 2^17 rows, cached key"),
 	},
 	{
 		Name: "servers-unjoined", About: "an open proof of shape A without helpers on 16 cores",
 		Package: serversTests, Test: "TestMeasureServersUnjoined", Needs: []string{needLinux},
-		Figures: []figure{{Name: "unjoined", About: "modelled latency ÷ a whole proof"}},
+		Figures: []figure{{
+			Name: "unjoined", About: "modelled latency ÷ a whole proof",
+			Cell: cellOf("servers-unjoined", "a proof of A that stays open to helpers, but gets none", "**modelled** latency ÷ the local proof"),
+		}},
 	},
 }
 
-func sharingFigures(name, about string) []figure {
+func sharingFigures(name, row string) []figure {
 	return []figure{
-		{Name: name + "-wall", About: "wall time of " + about + " ÷ one worker"},
-		{Name: name + "-cpu", About: "CPU time of " + about + " ÷ one worker"},
+		{Name: name + "-wall", About: "wall time ÷ one worker", Cell: cellOf("state-blocks", row, "wall time")},
+		{Name: name + "-cpu", About: "CPU time ÷ one worker", Cell: cellOf("state-blocks", row, "CPU time")},
 	}
 }
 
-func serverFigures(shape string) []figure {
-	figures := []figure{{Name: shape + "-local", About: "modelled time of a local proof", Unit: seconds, Worse: neither}}
-	for _, workers := range []int{1, 2, 4, 8, 16} {
-		name, about := fmt.Sprintf("%s-on%d", shape, workers), fmt.Sprintf("latency of a group of %d ÷ a local proof", workers)
-		if workers > 1 {
-			figures = append(figures, figure{Name: name, About: about})
-		}
-		figures = append(figures, figure{Name: name + "-link", About: about + ", at 10 Gbit/s"})
+func serverFigures(shape, row string) []figure {
+	place := func(column string, part int) cell {
+		return cell{Table: "servers", Row: row, Column: column, Part: part}
+	}
+	figures := []figure{
+		{Name: shape + "-local", About: "modelled time of a local proof", Unit: seconds, Worse: neither, Cell: place("local proof, s", 0)},
+		{Name: shape + "-on1-link", About: "latency of one worker ÷ a local proof, at 10 Gbit/s", Cell: place("1 worker", 2)},
+	}
+	for _, workers := range []int{2, 4, 16} {
+		name, column := fmt.Sprintf("%s-on%d", shape, workers), fmt.Sprint(workers, " workers")
+		about := "latency of " + column + " ÷ a local proof"
+		figures = append(figures,
+			figure{Name: name, About: about, Cell: place(column, 1)},
+			figure{Name: name + "-link", About: about + ", at 10 Gbit/s", Cell: place(column, 2)})
 	}
 	return figures
 }
 
-func choiceFigures(shape string) []figure {
-	return append(serverFigures(shape), figure{Name: shape + "-choice", About: "latency of the scheduler's worst choice ÷ one worker"})
+func choiceFigures(shape, row string) []figure {
+	return append(serverFigures(shape, row), figure{Name: shape + "-choice", About: "latency of the scheduler's worst choice ÷ one worker"})
 }
 
 var faultMeasurements = []measurement{
