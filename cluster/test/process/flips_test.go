@@ -202,7 +202,10 @@ func (r *rig) whole(p *process, known proofs, what string) error {
 func flipBits(r *rig) {
 	r.start(3)
 	time.Sleep(3 * time.Second)
-	known := r.proofs(4)
+	var known proofs
+	if err := r.await("four proofs", func() bool { known = r.proofs(4); return len(known) == 4 }); err != nil {
+		r.t.Fatal(err)
+	}
 	kinds := r.random.Perm(len(fileKinds))
 	for round := range r.rounds(20) {
 		nodes := []*process{r.follower(), r.workers()[0], r.workers()[1]}

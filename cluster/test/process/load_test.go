@@ -56,7 +56,8 @@ type promise struct {
 // start has clients begin.
 func (r *rig) start(clients int) *load { return r.startSize(clients, 16) }
 
-// startSize has clients begin that submit blocks of so many transactions.
+// startSize has clients begin that submit blocks of so many transactions. It waits for their first accepted job, so
+// that the faults meet a loaded cluster on a slow machine too.
 func (r *rig) startSize(clients, size int) *load {
 	for _, tenant := range tenants {
 		if r.people[tenant] == "" {
@@ -67,6 +68,9 @@ func (r *rig) startSize(clients, size int) *load {
 	l.ctx, l.stop = context.WithCancel(r.t.Context())
 	r.load = l
 	l.more(clients)
+	if err := r.await("an accepted job", func() bool { return clients == 0 || len(l.promises()) > 0 }); err != nil {
+		r.t.Fatal(err)
+	}
 	return l
 }
 

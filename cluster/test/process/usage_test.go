@@ -74,7 +74,8 @@ func childrenOf(process int) []int {
 	return list
 }
 
-// dump ends the process with a list of its goroutines, and counts them.
+// dump ends the process with a list of its goroutines, and counts them. A list of the usual length is removed from the
+// log, where it would hide the node's last lines.
 func (p *process) dump() (goroutines int, err error) {
 	p.mu.Lock()
 	p.run.told = true
@@ -87,5 +88,9 @@ func (p *process) dump() (goroutines int, err error) {
 		p.kill()
 		return 0, fmt.Errorf("%s does not end on SIGQUIT", p.name)
 	}
-	return strings.Count(p.words()[from:], "\ngoroutine "), nil
+	goroutines = strings.Count(p.words()[from:], "\ngoroutine ")
+	if goroutines <= goroutinesMax {
+		err = os.Truncate(p.logFile, p.life().logFrom+int64(from))
+	}
+	return goroutines, err
 }
