@@ -42,6 +42,7 @@ type world struct {
 	ahead  atomic.Int64 // how far the clocks are ahead of the bubble's time
 	delay  atomic.Int64 // the longest delay of the network
 	rate   atomic.Int64 // the bytes per second that the caller of a connection receives; 0 for no limit
+	intake atomic.Int64 // the same for the node that has accepted a connection
 	rule   atomic.Pointer[rule]
 	device worker.Device // if it is set, it replaces the stand-in of the next worker
 	log    journal
@@ -159,7 +160,7 @@ func (w *world) tryOpen(name string) (err error) {
 		Config: w.config(name), Version: "test", Build: "test", Now: w.now, Rand: rand.Reader, Disk: identity.OS,
 		Log:  slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", name),
 		Dial: w.dialer(), Gossip: w.net.Again(h.gossip),
-		Listen: func(string) (net.Listener, error) { return listen(w.net.Again(h.api)), nil },
+		Listen: func(string) (net.Listener, error) { return limitedListener{listen(w.net.Again(h.api)), &w.intake}, nil },
 		Device: func(context.Context, int) (worker.Device, error) {
 			return cmp.Or[worker.Device](w.device, standIn{w, name + "/0"}), nil
 		},
@@ -303,6 +304,20 @@ func (c limitedConn) Read(b []byte) (int, error) {
 		time.Sleep(time.Duration(n) * time.Second / time.Duration(rate))
 	}
 	return n, err
+}
+
+// limitedListener accepts connections that receive at a limited rate.
+type limitedListener struct {
+	net.Listener
+	rate *atomic.Int64
+}
+
+func (l limitedListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return limitedConn{c, l.rate}, nil
 }
 
 // listener accepts the streams of a transport.

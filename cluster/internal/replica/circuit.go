@@ -48,7 +48,7 @@ func (rep *Replica) StorePieceFor(ctx context.Context, tenant string, digest fsm
 func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Context, fsm.NodeID) error) error {
 	var voters []fsm.NodeID
 	rep.Machine.View(func(s *fsm.State) { voters = s.Voters() })
-	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	began := time.Now()
 	answers := make(chan error, len(voters))
@@ -94,7 +94,7 @@ func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *i
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	if _, err := c.Peer.StoreCircuit(ctx, connect.NewRequest(req)); err != nil {
+	if _, err := c.Peer.StoreCircuit(replicating(ctx), connect.NewRequest(req)); err != nil {
 		return api.FromError(err)
 	}
 	return nil

@@ -41,9 +41,7 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release
 	if !ok {
 		return r, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
-	defer cancel()
-	resp, err := c.Peer.Receipt(ctx, connect.NewRequest(&internalv1.ReceiptRequest{
+	resp, err := c.Peer.Receipt(replicating(ctx), connect.NewRequest(&internalv1.ReceiptRequest{
 		Job: ask.Job[:], ProofFile: ask.File, ProofDigest: ask.Digest[:], AppliedIndex: col.Raft.AppliedIndex(),
 	}))
 	if err != nil {

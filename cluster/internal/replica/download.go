@@ -65,6 +65,7 @@ func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*int
 }
 
 func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	// The limit is a deadline, because a worker that holds a key could otherwise send it byte by byte.
 	ctx, cancel := context.WithTimeout(ctx, chunkTimeout)
 	defer cancel()
 	sent := time.Now()
@@ -72,6 +73,9 @@ func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*int
 		req.Length = uint32(d.window.Size(sent))
 	}
 	resp, err := d.client.Peer.Chunk(ctx, connect.NewRequest(req))
+	if err != nil && time.Since(sent) >= chunkTimeout {
+		return nil, fault.New(fault.CodeUnreachable, "the limit of %s for one piece of a download has expired: %w", chunkTimeout, err)
+	}
 	if err != nil {
 		return nil, api.FromError(err)
 	}

@@ -16,11 +16,11 @@ const (
 	defaultShare, soleTenantShare = 0.5, 0.9
 	// noQuotaBytes is a quota of artifacts that no disk reaches.
 	noQuotaBytes = 1 << 60
-	// replicateTimeout limits a call that stores a witness or a proof on another voter.
+	// replicateTimeout is how long a call that stores a witness, a circuit or a proof on another voter may make no progress.
 	replicateTimeout = 30 * time.Second
 	// suspectPause is how long a node that has served wrong bytes, or has not answered, is asked last.
 	suspectPause = 10 * time.Minute
-	// chunkTimeout limits the download of one chunk from one peer.
+	// chunkTimeout limits the download of one chunk, or of a piece of it, from one peer.
 	chunkTimeout = 20 * time.Second
 	// checkPass is the time in which the check reads all referenced artifacts, one of checkSectors in each step.
 	checkPass, checkSectors = 24 * time.Hour, 24 * 60

@@ -103,8 +103,6 @@ func (rep *Replica) storeFor(tenant string, job fsm.JobID, digest fsm.Digest, b 
 
 // StoreWitnessOn stores a tenant's witness on a voter, which may be this node. It does not read b after it has returned.
 func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant string, job fsm.JobID, digest fsm.Digest, b []byte) error {
-	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
-	defer cancel()
 	if voter == rep.ID {
 		return rep.storeFor(tenant, job, digest, b)
 	}
@@ -112,11 +110,16 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:], Tenant: tenant}))
+	_, err := c.Peer.StoreWitness(replicating(ctx), connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:], Tenant: tenant}))
 	if err != nil {
 		return api.FromError(err)
 	}
 	return nil
+}
+
+// replicating returns the context of a call that sends a file to another voter.
+func replicating(ctx context.Context) context.Context {
+	return api.WithStallLimit(ctx, api.StallLimit{After: replicateTimeout, Name: "replication between voters"})
 }
 
 // Witness returns a witness. If the local copy is missing or damaged, it is fetched from another node.
