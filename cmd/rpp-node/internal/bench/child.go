@@ -2,8 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"syscall"
@@ -13,25 +11,17 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 )
 
-// childTimeout ends a program that hangs; the largest proof of a benchmark circuit takes
-// a small part of it.
-const childTimeout = 30 * time.Minute
-
-// run makes one proof in a new process.
+// run makes one proof in a new process. It has no time limit, because the programs report no progress, and a large
+// proof can take hours on a slow machine.
 func (c *contender) run(cell benchCell) (*benchRun, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), childTimeout)
-	defer cancel()
 	args, env := c.command(cell)
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, c.path, args...)
+	cmd := exec.Command(c.path, args...)
 	cmd.Env = append(os.Environ(), env...) // of two values the last counts
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	host.ResetPeakMemory()
 	start := time.Now()
 	if err := cmd.Run(); err != nil {
-		if ctx.Err() != nil {
-			err = fmt.Errorf("stopped after %v: %w", childTimeout, err)
-		}
 		return nil, c.failed(cell, err, stderr.Bytes())
 	}
 	took := time.Since(start)

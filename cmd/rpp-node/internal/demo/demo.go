@@ -51,7 +51,7 @@ func (c *Cmd) Help() string {
 
 // Figures of the demo.
 const (
-	demoTimeout = 30 * time.Minute // An overloaded machine can need twenty times the usual time.
+	demoTimeout = 30 * time.Minute // between two events; an overloaded machine can need twenty times the usual time
 	demoTenant  = "demo"
 	demoVoters  = 3
 	demoWorkers = 2
@@ -111,10 +111,18 @@ type demoJob struct {
 }
 
 func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
-	ctx, cancel := context.WithTimeout(open, demoTimeout)
+	ctx, cancel := context.WithCancel(open)
 	defer cancel()
-	defer func() { err = remote.ContextError(ctx, err) }()
+	stall := time.AfterFunc(demoTimeout, cancel)
+	defer stall.Stop()
+	defer func() {
+		if err != nil && ctx.Err() != nil && open.Err() == nil {
+			err = fmt.Errorf("the demo has not advanced within its limit of %s", demoTimeout)
+		}
+		err = remote.ContextError(open, err)
+	}()
 	d := &demo{story: story{out: e.Out, notes: terminal.NewNotes(e.Err), began: time.Now()}, dir: dir}
+	d.advanced = func() { stall.Reset(demoTimeout) }
 	if c.JSON {
 		d.out = e.Err
 	}

@@ -18,6 +18,9 @@ type story struct {
 	notes *terminal.Notes
 	began time.Time
 
+	advanced func() // if not nil, it is called for each line and for each change of a count
+	counted  string // the latest count, guarded by mu
+
 	mu sync.Mutex // orders the lines of out and notes, which can share a terminal
 }
 
@@ -34,6 +37,13 @@ func (s *story) line(text string) {
 	defer s.mu.Unlock()
 	s.notes.Clear()
 	fmt.Fprintln(s.out, text)
+	s.advance()
+}
+
+func (s *story) advance() {
+	if s.advanced != nil {
+		s.advanced()
+	}
 }
 
 // working shows the current work, but only on a terminal.
@@ -48,6 +58,12 @@ func (s *story) working(what string) {
 
 // count is working with a progress bar.
 func (s *story) count(done, all int, what string) {
+	s.mu.Lock()
+	if now := fmt.Sprint(done, what); now != s.counted {
+		s.counted = now
+		s.advance()
+	}
+	s.mu.Unlock()
 	if all > 0 {
 		s.working(fmt.Sprintf("[%-*s] %d of %d %s", barWidth, strings.Repeat("#", barWidth*done/all), done, all, what))
 	}
