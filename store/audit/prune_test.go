@@ -143,3 +143,64 @@ func TestGoldenDeletionAndWaiver(t *testing.T) {
 		t.Error("a waiver cannot be told from a head")
 	}
 }
+
+func TestPruneKeepsARecordOfExactlyTheAgeAndTheNewestRecord(t *testing.T) {
+	n := aged(t)
+	fifth, err := n.read(5)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.now = time.UnixMilli(fifth.AtMS).Add(24 * time.Hour)
+	if !n.prune(15) || n.First() != 5 {
+		t.Errorf("the log begins with record %d, want 5", n.First())
+	}
+	n.now = n.now.AddDate(1, 0, 0)
+	if !n.prune(1000) || n.First() != 16 {
+		t.Errorf("the log begins with record %d, want 16", n.First())
+	}
+}
+
+// A record that announces a deletion excuses missing records, so nothing else may pass for it.
+func TestOnlyTheLogsOwnRecordAnnouncesADeletion(t *testing.T) {
+	n := aged(t)
+	n.prune(15)
+	announcement, err := n.read(16)
+	if _, ok := announcement.Deletion(); err != nil || !ok {
+		t.Fatalf("record 16 announces no deletion: %v", err)
+	}
+	set := func(key, value string) func(*Record) {
+		return func(r *Record) { r.Event = r.without(key).with(key, value) }
+	}
+	for name, change := range map[string]func(*Record){
+		"another action":           func(r *Record) { r.Action = "key.rotate" },
+		"a copy from another log":  set(detailOriginal, Digest{1}.String()),
+		"the deletion of itself":   set(detailThrough, "16"),
+		"a sequence that is wrong": set(detailThrough, "ten"),
+		"a short digest":           set(detailDigest, "00"),
+	} {
+		r := announcement
+		change(&r)
+		if d, ok := r.Deletion(); ok {
+			t.Errorf("%s announces %v", name, d)
+		}
+	}
+}
+
+func TestDeletionCoversOnlyOldEventsUpToItsTime(t *testing.T) {
+	const untilMS = 10 * recentMS
+	deletion := Deletion{Head{Sequence: 1}, untilMS}
+	for _, c := range []struct {
+		Deletion
+		atMS, ageMS int64
+		want        bool
+	}{
+		{deletion, untilMS + skewMS, recentMS + 1, true},
+		{deletion, untilMS + skewMS + 1, recentMS + 1, false},
+		{deletion, untilMS, recentMS, false},
+		{Deletion{}, 0, recentMS + 1, false},
+	} {
+		if got := c.covers(Shared{AtMS: c.atMS}, time.UnixMilli(c.atMS+c.ageMS)); got != c.want {
+			t.Errorf("%+v: covered: %t", c, got)
+		}
+	}
+}
