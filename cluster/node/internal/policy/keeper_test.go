@@ -322,3 +322,98 @@ func TestEditSurvivesAFailedCommit(t *testing.T) {
 	c.agree()
 	c.wantRetention("the next decision", day)
 }
+
+// A voter that joins has no earlier configuration, so each value that is not the default counts as edited.
+func TestFirstStartEditsEverythingButTheRetention(t *testing.T) {
+	c := newCluster(t, fsm.CommandVersion, 1)
+	configured := keeping(day)
+	configured.Limits.TenantJobs = 5
+	configured.Cluster.ChainID = 98
+	c.voters[0].Self.Disk, c.voters[0].Self.ChainID = memoryDisk{}, 99
+	c.restart(configured, 0)
+	c.agree()
+	c.wantRetention("after the first start", 7*day)
+	if got := c.voters[0].Config(); got.Limits.TenantJobs != 5 || got.Cluster.ChainID != 99 {
+		t.Errorf("the cluster has %d jobs for each tenant, and the chain %d", got.Limits.TenantJobs, got.Cluster.ChainID)
+	}
+}
+
+func TestFounderSetsARetentionBelowTheInitialValue(t *testing.T) {
+	c := newCluster(t, fsm.CommandVersion, 0)
+	c.join(keeping(time.Hour))
+	c.agree()
+	c.wantRetention("after the founding", time.Hour)
+	index := c.index
+	c.agree()
+	if c.audited > 0 || c.index != index {
+		t.Errorf("%d changes were audited, and a second decision has committed %d commands", c.audited, c.index-index)
+	}
+	c.restart(keeping(2*time.Hour), 0)
+	c.agree()
+	if c.audited != 1 {
+		t.Errorf("%d changes were audited after one edit", c.audited)
+	}
+}
+
+// The voter that held the edit back cannot have been removed before the edit.
+func TestRemovalBeforeAnEditDoesNotDelayIt(t *testing.T) {
+	c := newCluster(t, fsm.CommandVersion, 2)
+	c.remove(c.voters[1].Self.ID)
+	c.now = c.now.Add(-time.Second) // The restart is in the same millisecond.
+	c.restart(keeping(day), 0)
+	c.agree()
+	c.wantRetention("after the edit", day)
+}
+
+// An edit that changes nothing must not wait for a time at which it would.
+func TestEditToThePresentValueIsSettled(t *testing.T) {
+	c := newCluster(t, fsm.CommandVersion, 1)
+	c.commit(settingsCommand(c, 9*day))
+	c.restart(keeping(9*day), 0)
+	c.agree()
+	c.commit(settingsCommand(c, 30*day))
+	c.agree()
+	c.wantRetention("after a restore", 30*day)
+}
+
+func TestVoterRemembersWhatTheLogCannotStore(t *testing.T) {
+	c := newCluster(t, fsm.SettingsVersion-1, 2)
+	leader, edited := c.voters[0], keeping(7*day)
+	edited.Advanced.Lease = config.Duration(time.Hour)
+	c.restart(edited, 1)
+	_, err := leader.ApplySettings(t.Context(), api.Caller{}, nil)
+	c.check(err)
+	c.agree()
+	leader.Own.Learn(nil) // from a leader of an older release
+	if got := leader.Values()[leaseKey]; got != uint64(time.Hour) {
+		t.Errorf("the lease is %v", time.Duration(got))
+	}
+	edited.Advanced.Lease = config.Duration(time.Minute)
+	c.restart(edited, 0, 1)
+	leader.Own.Learn(settings.Values{leaseKey: uint64(time.Hour)})
+	_, err = leader.ApplySettings(t.Context(), api.Caller{}, nil)
+	c.check(err)
+	if got := leader.Values()[leaseKey]; got != uint64(time.Minute) {
+		t.Errorf("after the operator's call, the lease is %v", time.Duration(got))
+	}
+}
+
+func TestStatusNamesTheVotersThatHoldAChangeBack(t *testing.T) {
+	c := newCluster(t, fsm.SettingsVersion-1, 4)
+	c.commit(&fsm.AnnounceVersion{NodeID: c.voters[1].Self.ID, CommandVersion: fsm.SettingsVersion - 1})
+	c.commit(&fsm.AnnounceVersion{NodeID: c.voters[2].Self.ID, CommandVersion: fsm.SettingsVersion})
+	if got := c.voters[0].Describe()[0]; got.Proposed != "" || len(got.Differing) > 0 {
+		t.Errorf("voters that agree are described as %v", got)
+	}
+	c.restart(keeping(day), 2)
+	c.now = c.now.Add(reporting.MaxAge + time.Millisecond)
+	c.agree(1)
+	got := c.voters[0].Describe()[0]
+	if !slices.Equal(got.Older, []string{"b"}) || !slices.Equal(got.Unreported, []string{"b"}) ||
+		!maps.Equal(got.Differing, map[string]string{"c": day.String()}) || got.Proposed != "" {
+		t.Errorf("the retention is described as %v", got)
+	}
+	if got := votersWith(c.voters[0].proposals(), settings.KeepProofs, uint64(7*day)); got != "a d" {
+		t.Errorf("the audit record would name the voters %q", got)
+	}
+}
