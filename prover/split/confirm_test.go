@@ -293,3 +293,44 @@ func TestOwnerAnswersForACPUWithoutShards(t *testing.T) {
 		}
 	}
 }
+
+// After a difference, every member's journal has that shard, so the journals can outvote the wrong member.
+func TestCompareHasAllMembersRepeatTheFirstWrongResult(t *testing.T) {
+	j := twoShards(t)
+	for _, c := range []struct {
+		makers [2]int
+		wrong  bool    // position 1 is faulty
+		built  [][]int // by position
+	}{
+		{[2]int{1, 3}, false, [][]int{{1}, nil, {0}, nil}},
+		{[2]int{1, 3}, true, [][]int{{1, 0}, nil, {0}, {0}}},
+		{[2]int{3, 1}, true, [][]int{{0, 1}, nil, {1}, {1}}},
+		{[2]int{1, 1}, true, [][]int{{0}, nil, {0, 1}, {0}}},
+	} {
+		g := newConfirmation(j, nil)
+		g.parts[1].wrong = c.wrong
+		g.record(0, c.makers[0], 0)
+		g.record(1, c.makers[1], 0)
+		g.steps = []*step{{}, g.commit}
+		if got := g.Compare(); got != c.wrong || !slices.EqualFunc(g.parts, c.built, func(p *scripted, want []int) bool { return slices.Equal(p.built, want) }) {
+			t.Errorf("%+v: the members differ: %t, and the positions %v have repeated a result", c, got, g.builders())
+		}
+		if len(g.seat.Journal) != len(g.builders()) {
+			t.Errorf("%+v: the journal has %d entries", c, len(g.seat.Journal))
+		}
+	}
+}
+
+// A result of an earlier step says nothing about the subtree.
+func TestConfirmationWaitsForAMemberThatIsStillBusy(t *testing.T) {
+	g := newConfirmation(twoShards(t), nil)
+	g.parts[1].gpu, g.parts[2].gpu, g.parts[2].wrong = true, true, true
+	g.record(0, 1, 0)
+	g.record(1, 2, 3)
+	earlier := &call{from: g.all[3], barrier: g.newBarrier(g.query), shards: []int{1}, replies: []reply{g.parts[2].subtree(1)}}
+	g.all[3].inFlight = earlier
+	g.finished <- earlier
+	if err := g.confirmTrees(); !errors.Is(err, stark.ErrResult) || !slices.Equal(g.parts[3].built, []int{1}) {
+		t.Errorf("the busy member has built %v, and the result is %v", g.parts[3].built, err)
+	}
+}
