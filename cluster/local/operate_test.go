@@ -208,7 +208,7 @@ func TestRotateGossipKey(t *testing.T) {
 		}
 		return nil
 	}
-	poll.Until(ctx, t, "gossip finds the node again", 20*time.Second, everybody)
+	poll.Until(ctx, t, "gossip finds the node again", waitLimit, everybody)
 	// It goes on under another leader, with the key that some nodes have already.
 	w.changeLeader(ctx, t)
 	resp, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
@@ -223,7 +223,7 @@ func TestRotateGossipKey(t *testing.T) {
 			t.Errorf("%s has %q", name, b)
 		}
 	}
-	poll.Until(ctx, t, "everybody is alive", 20*time.Second, everybody)
+	poll.Until(ctx, t, "everybody is alive", waitLimit, everybody)
 }
 
 // A backup brings back the state that it is of, on every voter, and nothing else is taken.

@@ -99,7 +99,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		}
 		return nil
 	}
-	poll.Until(ctx, t, "a healthy cluster", 2*time.Minute, healthy)
+	poll.Until(ctx, t, "a healthy cluster", waitLimit, healthy)
 	if _, _, err := proofOf(ctx, validator, w.witness(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		}
 		return nil
 	})
-	poll.Until(ctx, t, "a healthy cluster after the rotation", 2*time.Minute, healthy)
+	poll.Until(ctx, t, "a healthy cluster after the rotation", waitLimit, healthy)
 
 	// The validator follows a change of the voters.
 	leaving := "voter-3"

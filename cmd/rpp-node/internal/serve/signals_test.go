@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"syscall"
@@ -9,7 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
 // busyNode is a node whose proof never finishes.
@@ -86,5 +89,28 @@ func TestSIGTERMAsTheReclaimSignal(t *testing.T) {
 				t.Errorf("%+v: the second signal ends the process after %s", c, after)
 			}
 		})
+	}
+}
+
+// failedNode is a node that has a fault.
+type failedNode struct {
+	busyNode
+	fault error
+}
+
+func (n *failedNode) Fault() error { return n.fault }
+
+func (*failedNode) Faulted() <-chan struct{} {
+	faulted := make(chan struct{})
+	close(faulted)
+	return faulted
+}
+
+func TestLateFailureOfADeviceHasTheExitCodeOfAFailedStart(t *testing.T) {
+	for fault, want := range map[error]int{fmt.Errorf("%w: device 0", node.ErrStart): exit.StartUp, io.ErrClosedPipe: exit.Runtime} {
+		err := new(signals).await(&cli.Env{Err: io.Discard}, &failedNode{fault: fault}, &runFlags{})
+		if _, code := exit.Classify(err); code != want {
+			t.Errorf("%v: exit code %d, want %d", err, code, want)
+		}
 	}
 }
