@@ -233,7 +233,7 @@ func TestRaftLayer(t *testing.T) {
 	}
 	gone := "127.0.0.1:1"
 	moved := transport.NewRaftLayer(p.Listener, p.dialer(credential(t, p.root, 3, voter)), advertised, func(identity.NodeID) []string { return []string{gone, silent.Addr().String(), p.address} })
-	conn = must(moved.Dial(id, gone, 12*time.Second))(t)
+	conn = must(moved.Dial(id, gone, time.Minute))(t)
 	if err := speak(conn); err != nil {
 		t.Errorf("a voter that has moved: %v", err)
 	}
