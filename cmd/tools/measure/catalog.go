@@ -23,8 +23,8 @@ type measurement struct {
 
 	// Needs lists what the machine must have: needRoot, needLinux, or the name of a program such as "cargo".
 	Needs []string
-	// Default puts the measurement into the selection of a plain 'make measure'. It must then have no needs. The
-	// comparison with the last release takes most of that run, so all such tests together have about four minutes.
+	// Default puts the measurement into the selection of a plain 'make measure'. It must then have no needs, and
+	// should take less than a minute, because the comparison with the last release takes most of that run.
 	Default bool
 	// Pairs is the number of pairs of the first run; zero means defaultPairs. While a figure is undecided, further runs
 	// double the total, up to MaxPairs; zero means four times Pairs. A test may record more samples than Pairs.

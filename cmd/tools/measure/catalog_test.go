@@ -23,7 +23,7 @@ func read(t *testing.T, name string) string {
 
 func TestCatalogAgreesWithTheManual(t *testing.T) {
 	manual := page(read(t, path.Join(repository, manualPage)))
-	names, cells := map[string]bool{}, map[cell]bool{}
+	names, cells, tables := map[string]bool{}, map[cell]bool{}, map[string]bool{}
 	for _, m := range catalog() {
 		if names[m.Name] || len(m.Figures) == 0 || (m.Default && len(m.Needs) > 0) {
 			t.Errorf("%s needs a name of its own and a figure, and must have no needs if it runs by default", m.Name)
@@ -36,7 +36,7 @@ func TestCatalogAgreesWithTheManual(t *testing.T) {
 			if cells[f.Cell] {
 				t.Errorf("two figures are in the cell %+v", f.Cell)
 			}
-			cells[f.Cell] = true
+			cells[f.Cell], tables[f.Cell.Table] = true, true
 			table, err := manual.table(f.Cell.Table)
 			if err == nil {
 				_, _, err = manual.bound(f, table.machine)
@@ -44,6 +44,11 @@ func TestCatalogAgreesWithTheManual(t *testing.T) {
 			if err != nil {
 				t.Errorf("%s %s: %v", m.Name, f.Name, err)
 			}
+		}
+	}
+	for _, marker := range regexp.MustCompile(`<!-- measure: (\S+) -->`).FindAllStringSubmatch(string(manual), -1) {
+		if !tables[marker[1]] {
+			t.Errorf("no measurement writes the table %s", marker[1])
 		}
 	}
 	if word := regexp.MustCompile(`(?i)\bgates?\b.*`).FindString(string(manual)); word != "" {

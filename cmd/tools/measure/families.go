@@ -28,14 +28,14 @@ func familyMeasurements() []measurement {
 func familyMeasurement(family, variant string, proofs int) measurement {
 	row := family + "/" + variant
 	column := func(heading string) cell { return cell{Table: "families", Row: row, Column: heading} }
-	isConsensus := family == "consensus"
 	p95 := figure{Name: "prove-p95", About: "proving time, 95th percentile", Unit: milliseconds, Cell: column("prove p95, ms")}
 	verify := figure{Name: "verify-p95", About: "verification time, 95th percentile", Unit: milliseconds}
-	if isConsensus {
+	if family == "consensus" {
 		p95.Limit, verify.Limit = consensusProveLimit, consensusVerifyLimit
 	}
 	return measurement{
-		Name: "families-" + family, About: row + " in a process that keeps its buffers, on two threads", Default: isConsensus, Pairs: 5, MaxPairs: 10,
+		Name: "families-" + family, About: row + " in a process that keeps its buffers, on two threads", Pairs: 5, MaxPairs: 10,
+		Default: family != "state", // Its proofs take minutes.
 		Figures: []figure{
 			{Name: "prove-p50", About: "proving time, median", Unit: milliseconds, Cell: column("prove p50, ms")},
 			p95, verify,

@@ -16,7 +16,7 @@ import (
 
 var cpuModel = regexp.MustCompile(`(?m)^(?:model name|CPU part)\s*:\s*(.+)$`)
 
-// thisMachine names the CPU, the usable cores and the kernels. Times are comparable only if this name is the same.
+// thisMachine names the CPU, the usable cores and the kernels. Times and peaks of memory are comparable only if this name is the same.
 func thisMachine() string {
 	model := runtime.GOARCH
 	info, _ := os.ReadFile("/proc/cpuinfo") // macOS has no such file.

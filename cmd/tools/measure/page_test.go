@@ -27,6 +27,7 @@ func TestBoundAllowsForRoundingAndMargin(t *testing.T) {
 		"a published interval":      {figure{Cell: at("A | 2", "ratio")}, "small", 0.65 * 1.05},
 		"a time on its machine":     {figure{Cell: at("A | 1", "time"), Unit: milliseconds}, "small", 1.2005 * 1.75},
 		"a time on another machine": {figure{Cell: at("A | 1", "time"), Unit: milliseconds}, "large", 0},
+		"memory on another machine": {figure{Cell: at("A | 1", "time"), Unit: mebibytes}, "large", 0},
 		"a figure that informs":     {figure{Cell: at("A | 1", "ratio"), Worse: neither}, "small", 0},
 		"a part of a cell":          {figure{Cell: cell{Table: "t", Row: "A | 2", Column: "model", Part: 2}, Worse: lower}, "small", 14.35 / 1.15},
 	} {

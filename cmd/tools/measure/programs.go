@@ -2,6 +2,7 @@ package main
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -48,7 +49,7 @@ func isProgram(name string) bool {
 }
 
 // install puts a program at the target. The name is that of a file or a commit, or empty for the working tree.
-// Both programs are copied in the same way, so that neither gains from its file system or from its place in the page cache.
+// Both programs are copied in the same way, so that neither gains from its file system.
 func (s *session) install(name, target string) error {
 	program := name
 	var err error
@@ -69,7 +70,22 @@ func (s *session) install(name, target string) error {
 	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(target, content, 0o700)
+	return writeByPages(target, content)
+}
+
+// writeByPages writes a program one page at a time. After a larger write, Linux caches the file in large blocks where
+// it can, and maps whole blocks. That adds over 10 MiB to the peak memory of a small proof, and can differ between two copies.
+func writeByPages(path string, content []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o700)
+	if err != nil {
+		return err
+	}
+	for chunk := range slices.Chunk(content, os.Getpagesize()) {
+		if _, err = file.Write(chunk); err != nil {
+			break
+		}
+	}
+	return errors.Join(err, file.Close())
 }
 
 func (s *session) build(tree, program string) error {

@@ -80,7 +80,7 @@ func (b bound) explain(f figure) string {
 func (m result) print(w io.Writer) {
 	fmt.Fprintf(w, "\n%s: %s (%.0f s)\n", m.Name, m.About, m.Seconds)
 	if m.Busy {
-		fmt.Fprintln(w, "  warning: other programs use the cores, so intervals are wide, and no time is compared with the manual")
+		fmt.Fprintln(w, "  warning: other programs use the cores, so intervals are wide, and only ratios are compared with the manual")
 	}
 	columns := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, f := range m.Figures {

@@ -28,7 +28,7 @@ type runner struct {
 }
 
 // planOf fixes the bounds and the looks of a measurement. All comparisons with the base share one risk, and every
-// other measurement has its own, because it can afford only a few pairs. A time on a busy machine cannot contradict the manual.
+// other measurement has its own, because it can afford only a few pairs. On a busy machine, only a ratio can contradict the manual.
 func (r *runner) planOf(m measurement, busy bool) (plan, error) {
 	bounds := map[string][]bound{}
 	for _, f := range m.Figures {
@@ -42,7 +42,7 @@ func (r *runner) planOf(m measurement, busy bool) (plan, error) {
 		if err != nil {
 			return plan{}, err
 		}
-		if comparable && !r.Write && (!busy || !f.Unit.isTime()) {
+		if comparable && !r.Write && (!busy || f.Unit == ratio) {
 			bounds[f.Name] = append(bounds[f.Name], published)
 		}
 	}

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/testenv/paired"
 )
 
 // A noisyMachine makes up times. Its speed drifts, each run varies by a tenth, and every twentieth run stalls.
-// A tenth of all consecutive runs then differ by over a third.
 type noisyMachine struct {
 	random *rand.Rand
 	drift  float64
@@ -31,6 +31,7 @@ func (m *noisyMachine) time(work float64) time.Duration {
 // regression. The subject's work is a function of the measurement and the figure, and the base's work is 1.
 func regressions(t *testing.T, runs int, work func(measurement, figure) float64) (count int) {
 	t.Helper()
+	testenv.Long(t)
 	r := &runner{selected: those(releaseMeasurements(), func(m measurement) bool { return m.Default })}
 	machine := &noisyMachine{random: rand.New(rand.NewPCG(3, 3))}
 	s := &session{progress: func(int) {}}
