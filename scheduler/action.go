@@ -8,13 +8,14 @@ type Action interface{ action() }
 
 // Grant leases a job's part to a device.
 type Grant struct {
-	Job       JobID
-	Worker    WorkerID
-	Device    DeviceID
-	Fence     Fence
-	Lease     time.Duration
-	TimeLimit time.Duration
-	Predicted time.Duration // how long the part should take
+	Job    JobID
+	Worker WorkerID
+	Device DeviceID
+	Fence  Fence
+	Lease  time.Duration
+	// TimeLimit limits the time without progress, and TotalTimeLimit the time of a part that keeps advancing.
+	TimeLimit, TotalTimeLimit time.Duration
+	Predicted                 time.Duration // how long the part should take
 	// Alone: nothing else may be resident in the device meanwhile.
 	Alone bool
 	// Preempts: the device pauses its running part for this part.

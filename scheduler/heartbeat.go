@@ -53,6 +53,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		}
 		l.followWork(state)
 		s.blame.advanced(l, state.Work)
+		l.extendIfAdvanced(state, s.now)
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.blame.overran(l)
 		}

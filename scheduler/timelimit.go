@@ -6,7 +6,61 @@ import (
 	"time"
 )
 
-// timeLimit is how long an attempt at the job may run on the device. All tenants' circuits share a rate, so other
+// milestones is the number of equal shares of a proof's work, after each of which its time limit begins again. A worker
+// reports its own progress, so this bounds how often a dishonest worker can extend its limit.
+const milestones = 10
+
+// attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit toward totalLimit.
+type attemptLimit struct {
+	timeLimit  time.Duration // the running time at which the attempt ends, unless it advances first
+	stallLimit time.Duration // the longest time without progress
+	totalLimit time.Duration // the operator's limit
+	milestone  int           // the number of milestones that the proof has reached
+	reported   bool          // a heartbeat has shown the part as running
+}
+
+func (s *Scheduler) firstLimit(j *job, d *device) attemptLimit {
+	total := s.config.TimeLimitMax
+	switch {
+	case j.registered() && s.config.LongCircuits:
+		total = durationMax
+	case j.registered():
+		total = s.config.circuitTimeLimit()
+	}
+	limit := s.timeLimit(j, d)
+	return attemptLimit{timeLimit: limit, stallLimit: limit, totalLimit: total}
+}
+
+// restart gives the attempt its time without progress again, from the given running time on.
+func (a *attemptLimit) restart(ran time.Duration) {
+	a.timeLimit = min(max(a.timeLimit, min(ran, durationMax)+a.stallLimit), a.totalLimit)
+}
+
+// extendIfAdvanced reads the heartbeat of a running part. A coordinator reports the work of its whole group, so its
+// progress also counts for its helpers.
+func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
+	// A new leader cannot know when the part last advanced. The worker knows, and applies the limit itself.
+	if l.adopted && !l.reported {
+		l.restart(state.RunningFor)
+	}
+	l.reported = true
+	reached := int(min(state.Work.Done, 1) * milestones)
+	if l.helps() || reached <= l.milestone {
+		return
+	}
+	l.milestone = reached
+	l.restart(state.RunningFor)
+	if !l.coordinates() {
+		return
+	}
+	for _, helper := range l.members()[1:] {
+		if helper.running() {
+			helper.restart(helper.ran(now))
+		}
+	}
+}
+
+// timeLimit is how long an attempt at the job may run on the device without progress. All tenants' circuits share a rate, so other
 // circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
 // rate of one thread. Every job has the longest time if it has run out of time before, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
@@ -84,7 +138,8 @@ func (p *blame) outOfTime(l *lease, said string) {
 	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
 	sole := !p.s.another(j) && !p.s.now.Before(p.s.joinUntil) // after an election, other workers may have yet to join
-	hopeless := l.timeLimit >= p.s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.blame.timedOut || sole)
+	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
+	hopeless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || sole)
 	j.blame.noteTimeout()
 	if hopeless || j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.fail(j, CodeTimeLimit, reason)

@@ -114,3 +114,37 @@ func TestAdoptedProofDoesNotRaiseTheRate(t *testing.T) {
 		t.Errorf("the job is %s, and is now predicted to take %s", j.state, d.run(j))
 	}
 }
+
+func TestTimeLimitCountsTimeWithoutProgress(t *testing.T) {
+	for name, c := range map[string]struct {
+		operatorLimit       time.Duration
+		donePerMinute, upTo float64
+		endsInMinute        int
+	}{
+		"no progress":          {0, 0, 1, 2},
+		"a hang halfway":       {0, 0.0625, 0.5, 10},
+		"the operator's limit": {5 * time.Minute, 0.0625, 1, 5},
+		"too little progress":  {0, 0.001, 1, 2},
+		"more than all work":   {0, 0.25, 1000, 6},
+	} {
+		config := DefaultConfig()
+		config.HoldOff, config.SplitMax = 0, 1
+		config.CircuitTimeLimit, config.LongCircuits = c.operatorLimit, c.operatorLimit == 0
+		s := New(config, 1, start)
+		s.Step(start, joinOf("w", 1))
+		spec := jobNumber(0)
+		spec.RateKey = "registered/f/h"
+		s.Step(start, JobAccepted{Job: spec})
+		l := s.jobs[spec.ID].leases[0]
+		var ran time.Duration
+		for !l.over() && ran < time.Hour {
+			ran += time.Second
+			done := min(c.donePerMinute*ran.Minutes(), c.upTo)
+			state := DeviceState{Device: l.device.id, Running: l.fence, RunningFor: ran, Work: Work{Stage: "commit", Done: done, Begun: done}}
+			s.Step(start.Add(ran), Heartbeat{Worker: "w", Devices: []DeviceState{state}})
+		}
+		if got := int(ran.Round(time.Minute).Minutes()); got != c.endsInMinute {
+			t.Errorf("%s: the attempt has ended after %s, want about %d minutes", name, ran, c.endsInMinute)
+		}
+	}
+}

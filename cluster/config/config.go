@@ -50,7 +50,7 @@ type Devices struct {
 	Threads          int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
 	Memory           Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
 	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the cluster's value applies."`
-	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. With 0s, an attempt gets 20 times the predicted time of one thread, and at least two minutes; a second attempt gets at least an hour. The shorter of the worker's and the cluster's value applies."`
+	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. With 0s, an attempt ends only after a time without progress, which is 20 times the predicted time of one thread, at least two minutes, and at least an hour in a second attempt. The shorter of the worker's and the cluster's value applies."`
 	UseGPU           bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU counts as one device for threads and memory, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
 	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the cards that 'rpp-node gpu list' shows."`
 	GPUSlots         int      `toml:"gpu_slots" comment:"Number of proofs that each GPU makes at a time, from 1 to 8. 0 means up to 4, as far as the GPU's threads and memory allow."`

@@ -20,7 +20,7 @@ import (
 func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	in := &inputs{}
 	adopted := w.adoptKept(p)
-	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
+	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
 	in.task.Advance = func(done, begun uint32) { p.Advance(done, begun, w.cfg.Now()) }
 	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
 	in.task.QuotientBytes = offsetOf(g.QuotientBytes)
@@ -142,11 +142,12 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 	return nil
 }
 
-// timeLimit returns the shorter of the leader's and the worker's time limit for a part. 0 means none.
+// timeLimit returns the shorter of the leader's and the worker's limit on the total time of a part. 0 means none.
 func (w *Worker) timeLimit(p *part) time.Duration {
 	own := w.cfg.TimeLimit
 	if jobspec.KindOf(p.Spec).Untrusted {
 		own = w.cfg.CircuitTimeLimit
 	}
-	return min(cmp.Or(p.TimeLimit, own), cmp.Or(own, p.TimeLimit))
+	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)
+	return min(cmp.Or(granted, own), cmp.Or(own, granted))
 }

@@ -126,6 +126,8 @@ type Task struct {
 	Key       []byte        // encoded proving key, or the body of a registered circuit's definition; a node has none
 	Witness   []byte        // of a node: its children's proofs, as device.AppendChild writes them
 	TimeLimit time.Duration // 0 for none
+	// StallLimit limits the time in which the proof does not advance. 0 means none.
+	StallLimit time.Duration
 	// Beside, for Keep, lists the keys that must not be evicted for this key. If it is nil, no key may be evicted.
 	Beside []device.HeldKey
 	// Alone asks for a device in which nothing of other tasks is left.

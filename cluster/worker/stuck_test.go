@@ -81,19 +81,21 @@ func TestWorkerIsReadyOnlyWithASession(t *testing.T) {
 }
 
 func TestShorterTimeLimitHolds(t *testing.T) {
-	for _, c := range []struct{ own, granted, want time.Duration }{
-		{5 * time.Second, time.Minute, 5 * time.Second},
-		{time.Minute, 5 * time.Second, 5 * time.Second},
-		{time.Minute, 0, time.Minute},
-		{0, time.Minute, time.Minute},
+	for _, c := range []struct{ own, granted, grantedTotal, want time.Duration }{
+		{5 * time.Second, time.Minute, 0, 5 * time.Second},
+		{time.Minute, 5 * time.Second, 0, 5 * time.Second},
+		{time.Minute, 0, 0, time.Minute},
+		{0, time.Minute, 0, time.Minute},
+		{0, time.Minute, time.Hour, time.Hour},
+		{10 * time.Minute, time.Minute, time.Hour, 10 * time.Minute},
 	} {
 		bubbleWith(t, func(cfg *Config) { cfg.TimeLimit = c.own }, func(r *rig) {
 			g := grant(1)
-			g.TimeLimitMs = c.granted.Milliseconds()
+			g.TimeLimitMs, g.TotalTimeLimitMs = c.granted.Milliseconds(), c.grantedTotal.Milliseconds()
 			r.connect().grant(g)
 			r.dev.set(func() {
-				if got := r.dev.tasks[0].TimeLimit; got != c.want {
-					t.Errorf("own limit %s, granted %s: the task has %s", c.own, c.granted, got)
+				if task := r.dev.tasks[0]; task.TimeLimit != c.want || task.StallLimit != c.granted {
+					t.Errorf("%+v: the task has %s in total, and %s without progress", c, task.TimeLimit, task.StallLimit)
 				}
 			})
 		})

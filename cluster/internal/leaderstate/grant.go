@@ -50,6 +50,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	g := &internalv1.Grant{
 		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device), PredictedMs: a.Predicted.Milliseconds(), Preempts: a.Preempts,
 		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
+		TotalTimeLimitMs: a.TotalTimeLimit.Milliseconds(),
 	}
 	if j == nil {
 		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s no longer exists", a.Job))

@@ -81,7 +81,8 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	return &Part{
 		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predicted: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
-		Alone: g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
+		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,
+		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
 	}, "", ""
 }
 

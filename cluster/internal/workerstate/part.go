@@ -19,13 +19,14 @@ const (
 
 // Part is a lease to work on a job on a device. Its exported fields never change, except for the measurements.
 type Part struct {
-	Job       [32]byte
-	Spec      *spec.Spec
-	Device    *Device
-	TimeLimit time.Duration
-	Alone     bool
-	Crew      *internalv1.Crew // as granted; nil for a whole proof
-	Attached  *Attachment      // nil unless a caller feeds the witness
+	Job    [32]byte
+	Spec   *spec.Spec
+	Device *Device
+	// TimeLimit limits the time without progress. An older leader sends no TotalTimeLimit, and means the whole time.
+	TimeLimit, TotalTimeLimit time.Duration
+	Alone                     bool
+	Crew                      *internalv1.Crew // as granted; nil for a whole proof
+	Attached                  *Attachment      // nil unless a caller feeds the witness
 
 	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.
 	LinkRate float64

@@ -181,16 +181,14 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		limited, cancel = graceful(ctx, t.Displaced)
 		defer cancel()
 	}
-	if t.TimeLimit > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = d.pauses.withTimeout(limited, t.TimeLimit)
-		defer cancel()
-	}
+	clock := newTaskClock(&d.pauses, t)
+	limited, stopClock := clock.watch(limited)
+	defer stopClock()
 	var m device.Message
 	err = d.converse(limited, p, func() (err error) {
-		m, err = d.ask(ctx, p, t, begin)
+		m, err = d.ask(ctx, p, t, begin, clock)
 		if err == nil && p.lostKey(t, m) {
-			m, err = d.ask(ctx, p, t, begin)
+			m, err = d.ask(ctx, p, t, begin, clock)
 		}
 		return err
 	})
@@ -211,7 +209,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	}
 	var f *device.Error
 	if limited.Err() != nil {
-		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: fmt.Sprintf("the proof did not finish within %s", t.TimeLimit)}
+		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: context.Cause(limited).Error()}
 	} else {
 		f = d.crashed(p, err)
 	}
@@ -253,7 +251,7 @@ func (d *Device) Next(t *worker.Task) {
 }
 
 // ask hands a task to a process, with its key if need be, and waits for the answer.
-func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func(stage string)) (device.Message, error) {
+func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func(stage string), clock *taskClock) (device.Message, error) {
 	if p.progress = t.Progress; t.Progress != nil {
 		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}
@@ -276,6 +274,10 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 		m, err := p.answer(id)
 		if err != nil {
 			return nil, err
+		}
+		switch m.(type) {
+		case *device.Stage, *device.Advance, *device.Piece: // A helper shows its progress by the results that it sends.
+			clock.advanced()
 		}
 		switch m := m.(type) {
 		case *device.Stage:

@@ -251,6 +251,8 @@ func TestTimeLimit(t *testing.T) {
 	slow := *j
 	slow.task.TimeLimit = 100 * time.Millisecond
 	r.fails(t, &slow, device.TimeLimit)
+	slow.task.TimeLimit, slow.task.StallLimit = 0, 100*time.Millisecond
+	r.fails(t, &slow, device.TimeLimit)
 	r.plant(t, "")
 	r.proves(t, j)
 	if r.failures != 0 {

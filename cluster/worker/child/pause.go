@@ -61,19 +61,3 @@ func (p *pauses) total() time.Duration {
 	}
 	return p.past + time.Since(p.since)
 }
-
-// withTimeout is context.WithTimeout on a clock that stands still during pauses.
-func (p *pauses) withTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	end := time.Now().Add(limit - p.total())
-	go func() {
-		defer cancel()
-		for left := limit; left > 0 && ctx.Err() == nil; left = time.Until(end) + p.total() {
-			select {
-			case <-time.After(max(left, time.Millisecond)):
-			case <-ctx.Done():
-			}
-		}
-	}()
-	return ctx, cancel
-}

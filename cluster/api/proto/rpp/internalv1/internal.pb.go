@@ -5363,8 +5363,10 @@ type Grant struct {
 	CircuitValuesBytes uint64 `protobuf:"varint,23,opt,name=circuit_values_bytes,json=circuitValuesBytes,proto3" json:"circuit_values_bytes,omitempty"`
 	// The size of the quotient, if the job can be split.
 	QuotientBytes uint64 `protobuf:"varint,24,opt,name=quotient_bytes,json=quotientBytes,proto3" json:"quotient_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// The longest time of a part that keeps advancing. If it is set, time_limit_ms limits only the time without progress.
+	TotalTimeLimitMs int64 `protobuf:"varint,25,opt,name=total_time_limit_ms,json=totalTimeLimitMs,proto3" json:"total_time_limit_ms,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Grant) Reset() {
@@ -5561,6 +5563,13 @@ func (x *Grant) GetCircuitValuesBytes() uint64 {
 func (x *Grant) GetQuotientBytes() uint64 {
 	if x != nil {
 		return x.QuotientBytes
+	}
+	return 0
+}
+
+func (x *Grant) GetTotalTimeLimitMs() int64 {
+	if x != nil {
+		return x.TotalTimeLimitMs
 	}
 	return 0
 }
@@ -6426,7 +6435,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x91\x06\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xc0\x06\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -6453,7 +6462,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bpreempts\x18\x15 \x01(\bR\bpreempts\x12%\n" +
 	"\x0ecircuit_pieces\x18\x16 \x01(\fR\rcircuitPieces\x120\n" +
 	"\x14circuit_values_bytes\x18\x17 \x01(\x04R\x12circuitValuesBytes\x12%\n" +
-	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\"\xe4\x01\n" +
+	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\x12-\n" +
+	"\x13total_time_limit_ms\x18\x19 \x01(\x03R\x10totalTimeLimitMs\"\xe4\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
