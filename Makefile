@@ -69,7 +69,7 @@ compare-rust: build ## time the Rust crate against tuned and default builds of P
 
 .PHONY: compare-shards
 compare-shards: ## time split proofs, bundles and work stealing, and model splits on up to 16 workers (needs root and cargo)
-	go run ./cmd/tools/measure SHARDS $(MEASURE)
+	go run ./cmd/tools/measure sharing four-participants bundle heavy-split late-join servers servers-heavy servers-unjoined $(MEASURE)
 
 ##### Check
 
@@ -237,7 +237,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
-gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost, and watch real proofs being split; writes screenshots to artifacts/console
+gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility, and watch real proofs being split; writes screenshots to artifacts/console
 	@.ci/gate $@ console ./cluster/console TestConsoleGate console-live ./cluster/console TestLiveGate
 
 gate-site: site ## check every link of the manual's site, and search the site in Chromium without a network
@@ -279,10 +279,10 @@ gate-heavy: ## check the bytes and the memory of heavy splits on up to 16 worker
 		split-memory ./cluster/test/process TestSplitMemory \
 		stealing-day ./cluster/test/sim TestStealingDay
 
-gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
+gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and count the proofs for each of 100 blocks of a history
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
 
-gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; time the admission of 1,000 extreme definitions; simulate a day of 200 workers and 20 tenants, and three hours of work stealing; stop all voters during a proof
+gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; limit the memory for the admission of 1,000 extreme definitions; simulate a day of 200 workers and 20 tenants, and three hours of work stealing; stop all voters during a proof
 	@.ci/gate $@ tenants ./cluster/local TestTenantsGate \
 		admission ./cluster/node TestAdmissionGate \
 		mixed-day ./cluster/test/sim TestMixedDayGate \
@@ -299,17 +299,17 @@ gate-runbook: ## follow the production checklist and docs/runbook.md, causing an
 	@[ '$(SCALE)' != 1 ] || GOTOOLCHAIN=go$$(cat .ci/go-version) go mod download
 	@.ci/gate $@ checklist ./cluster/test/process TestChecklistGate runbook ./cluster/test/process TestRunbookGate
 
-gate-capacity: ## compare capacity forecasts and a plan with real clusters of two and three devices (needs root)
+gate-capacity: ## make capacity forecasts and a plan from the recorded load of a real cluster (needs root)
 	@.ci/gate $@ capacity ./cluster/test/process TestCapacityGate
 
-gate-prediction: ## compare a cluster's CPU time for users' circuits with local mode, and check its predictions (variable: SEED)
+gate-prediction: ## count the bytes that a cluster moves for users' circuits, and check its predictions of memory (variable: SEED)
 	@.ci/gate $@ overhead ./cluster/test/prediction TestOverheadGate \
 		prediction ./cluster/test/prediction TestPredictionGate
 
 gate-monitoring: ## cause the event behind every metric and alert, and check the counts, the logs and the panels
 	@.ci/gate $@ monitoring ./cluster/test/process TestMonitoringGate
 
-gate-slow: ## make one of four workers ten times slower; the jobs may take at most 1.5 times as long
+gate-slow: ## make one of four workers ten times slower; the other workers must steal its jobs
 	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
 
 gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
