@@ -2,7 +2,11 @@ package backup
 
 import (
 	"bytes"
+	"crypto/ed25519"
+	"errors"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -70,5 +74,67 @@ func TestUnknownContentsAreRefused(t *testing.T) {
 	state.Announce(raft.AllFiles + 1)
 	if _, err := check(bytes.NewReader(state.Bytes), Options{SkipDamaged: true}); !fault.Is(err, fault.CodeBackup) {
 		t.Errorf("the result is %v", err)
+	}
+}
+
+// newSampleOfProofs returns a backup of released jobs that no aggregation needs. Further jobs make the state longer than one message.
+func newSampleOfProofs(t *testing.T, proofs [][]byte) *sample {
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	spki := fsm.SPKI(key.Public().(ed25519.PublicKey))
+	s, voter, variant := fsm.New("test"), fsm.NodeIDOf(spki), fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}
+	fsm.SetVoters(s, 1, []fsm.NodeID{voter})
+	commands := []fsm.Command{&fsm.PutMember{NodeID: voter, Name: "voter", Role: fsm.RoleVoter, PublicKey: spki}}
+	out := &sample{blobs: map[fsm.Digest][]byte{}}
+	for i := range chunkBytes/fsm.MaxSpecBytes + 1 {
+		spec := bytes.Repeat([]byte{byte(i)}, fsm.MaxSpecBytes)
+		commands = append(commands, &fsm.SubmitJob{
+			Tenant: "acme", IdempotencyKey: strconv.Itoa(i), Statement: fsm.Statement{Spec: spec, VariantID: variant, WitnessDigest: fsm.Digest{1}, WitnessBytes: 1},
+		})
+		if i < len(proofs) {
+			job, d := fsm.JobIDOf(spec), fsm.DigestOf(proofs[i])
+			receipt := fsm.SignReceipt(key, voter, fsm.ReceiptClaim{Cluster: "test", Job: job, Spec: fsm.Digest(job), Proof: d, Build: "build"})
+			commands = append(commands, &fsm.ReleaseJob{Job: job, ProofDigest: d, ProofBytes: uint64(len(proofs[i])), Assembler: voter, Receipts: []fsm.Receipt{receipt}})
+			out.blobs[d] = proofs[i]
+		}
+	}
+	for _, c := range commands {
+		if err := fsm.Apply(s, s.AppliedIndex()+1, c).Err; err != nil {
+			t.Fatalf("%T: %v", c, err)
+		}
+	}
+	var snapshot, file bytes.Buffer
+	_, err := s.Freeze().WriteTo(&snapshot)
+	must(t, err)
+	d := &Draft{state: wrap(t, snapshot.Bytes())}
+	d.plan(s, raft.AllFiles)
+	_, err = d.write(&file, nil, func(item *Item) ([]byte, error) { return out.blobs[item.Digest], nil })
+	must(t, err)
+	out.file, out.stateEnd = file.Bytes(), len(d.state.Bytes)
+	return out
+}
+
+// A backup of an earlier release announces nothing. If it has any proof or any damage, it may have been taken with all proofs.
+func TestUnannouncedBackupListsTheProofsThatItShouldHave(t *testing.T) {
+	proofs := randomBlobs(10, 20)
+	s := newSampleOfProofs(t, proofs)
+	state, err := raft.ReadBackup(bytes.NewReader(s.file))
+	must(t, err)
+	state.Announce(raft.Unannounced)
+	var section bytes.Buffer
+	w, err := NewWriter(&section)
+	must(t, err)
+	must(t, errors.Join(w.Add(proofs[0]), w.Close()))
+	for name, c := range map[string]struct {
+		rest                     []byte
+		intact, missing, leftOut int
+	}{
+		"no proofs":         {nil, 0, 0, 2},
+		"one proof":         {section.Bytes(), 1, 1, 0},
+		"a truncated proof": {section.Bytes()[:20], 0, 2, 0},
+	} {
+		r, err := check(bytes.NewReader(slices.Concat(state.Bytes, c.rest)), Options{SkipDamaged: true})
+		if err != nil || len(r.Intact) != c.intact || len(r.Missing) != c.missing || r.LeftOut != c.leftOut {
+			t.Errorf("%s: the report is %+v: %v", name, r, err)
+		}
 	}
 }

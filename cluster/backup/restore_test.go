@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,7 +26,7 @@ import (
 type target struct {
 	rppv1connect.UnimplementedClusterServiceHandler
 	files   map[fsm.Digest][]byte
-	uploads int
+	uploads []bool // whether each is the blob of a circuit
 	calls   int
 	refusal fault.Code // the answer to every file
 	state   []byte
@@ -50,9 +51,9 @@ func (c *target) RestoreProof(_ context.Context, r *connect.Request[rppv1.Restor
 		return nil, refusal
 	}
 	digest := fsm.Digest(r.Msg.Digest)
-	if len(r.Msg.ProofFile) > 0 && r.Msg.CircuitBlob {
+	if len(r.Msg.ProofFile) > 0 {
 		c.files[digest] = r.Msg.ProofFile
-		c.uploads++
+		c.uploads = append(c.uploads, r.Msg.CircuitBlob)
 	}
 	return connect.NewResponse(&rppv1.RestoreProofResponse{Stored: c.files[digest] != nil}), nil
 }
@@ -88,15 +89,16 @@ func TestAnotherClusterGetsNothingOfABackup(t *testing.T) {
 
 func TestRestoreSendsTheMissingFilesAndTheState(t *testing.T) {
 	blobs := randomBlobs(10, 20, 30)
-	s := newSample(t, false, blobs)
-	c := &target{files: map[fsm.Digest][]byte{fsm.DigestOf(blobs[1]): blobs[1]}}
-	restored, err := c.restore(t, s, "test")
-	must(t, err)
-	if c.uploads != 2 || !maps.EqualFunc(c.files, s.blobs, bytes.Equal) || !bytes.Equal(c.state, s.file[:s.stateEnd]) {
-		t.Errorf("after %d uploads, the cluster has %d files and a state of %d bytes", c.uploads, len(c.files), len(c.state))
-	}
-	if restored.Proofs != 0 || restored.StateOnly {
-		t.Errorf("a restore of circuits reports %+v", restored)
+	for proofs, s := range map[int]*sample{0: newSample(t, false, blobs), 2: newSampleOfProofs(t, blobs)} {
+		c := &target{files: map[fsm.Digest][]byte{fsm.DigestOf(blobs[1]): blobs[1]}}
+		restored, err := c.restore(t, s, "test")
+		must(t, err)
+		if !slices.Equal(c.uploads, []bool{proofs == 0, proofs == 0}) || !maps.EqualFunc(c.files, s.blobs, bytes.Equal) {
+			t.Errorf("after the uploads %v, the cluster has %d files", c.uploads, len(c.files))
+		}
+		if !bytes.Equal(c.state, s.file[:s.stateEnd]) || restored.Proofs != proofs || restored.StateOnly {
+			t.Errorf("the cluster has got a state of %d bytes, and the result is %+v", len(c.state), restored)
+		}
 	}
 }
 

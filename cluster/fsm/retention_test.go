@@ -300,3 +300,69 @@ func TestStoredSettingsAreLimited(t *testing.T) {
 	}
 	l.refuses(t, &PutSettings{Settings: []Setting{{Key: "another"}}}, fault.CodeTooBig)
 }
+
+func TestUnusedCircuitIsKeptForExactlyItsLifetime(t *testing.T) {
+	l := circuitLab()
+	l.accept(t, putCircuit("a", 1), putCircuit("a", 2))
+	l.nowMS += CircuitLifetime.Milliseconds() - 2
+	l.moveTo(t, l.nowMS)
+	for circuit := 1; circuit <= 2; circuit++ {
+		l.nowMS++
+		if r := l.must(t, &Expire{}); r.Expired != 1 || len(r.Changes) != 1 || l.has("a", circuit) {
+			t.Errorf("when circuit %d expires, the result is %+v", circuit, r)
+		}
+	}
+}
+
+func TestEvictionForgetsTheJobsOfEachEvictedCircuit(t *testing.T) {
+	l := circuitLab()
+	for i := range 3 {
+		l.accept(t, putSized("a", i, MaxTenantCircuitBytes/4), submitCircuit(i, "a", i), fail(i))
+	}
+	l.moveTo(t, l.nowMS+VerdictLifetime.Milliseconds())
+	l.accept(t, putSized("a", 9, MaxTenantCircuitBytes/2))
+	l.wantRemembered(t, "after two evictions", 2)
+	l.accept(t, &FreezeFamily{Family: RegisteredFamily}, &DropCircuit{Tenant: "a", Fingerprint: circuitID(9)})
+	l.sound(t)
+}
+
+func TestCircuitStaysUntilItsLastJobIsForgotten(t *testing.T) {
+	l := circuitLab()
+	l.accept(t, putSized("a", 1, MaxTenantCircuitBytes/2))
+	for i := range maxForgotten + 1 {
+		l.accept(t, submitCircuit(i, "a", 1), fail(i))
+	}
+	l.moveTo(t, l.nowMS+VerdictLifetime.Milliseconds())
+	for _, partial := range []bool{true, false} {
+		r := l.must(t, putSized("a", 2, MaxTenantCircuitBytes/2))
+		if r.Partial != partial || l.has("a", 1) != partial || l.has("a", 2) == partial || (len(l.s.jobs) == 1) != partial {
+			t.Fatalf("the result is partial: %t, with %d jobs and %d circuits", r.Partial, len(l.s.jobs), len(l.s.circuits))
+		}
+	}
+}
+
+func TestRecoveryKeepsExactlyWhatItsFilesSupport(t *testing.T) {
+	l, p := circuitLab(), plan("a", 1, 2)
+	l.accept(t, putCircuit("a", 1), putCircuit("a", 2), token())
+	l.accept(t, submitAttached(0, "a", 1), submit(3, "a", "live"), submitAttached(4, "a", 2))
+	l.leaves(t, "a", 1, 2)
+	l.accept(t, p.submit())
+	l.prove(t, p, 0, 1, 2)
+	_, err := l.s.Salvage(Salvage{
+		Header: Header{NowMS: l.nowMS + minuteMS}, Voter: n(5),
+		HasProof:   func(d Digest) bool { return d != proofOf(1).Digest },
+		HasCircuit: func(d Digest) bool { return d != circuitID(2) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.wantJobs(t, Accepted, job(0))
+	l.wantJobs(t, Released, job(2))
+	l.wantJobs(t, Failed, job(1), job(3), job(4))
+	if a, _ := l.s.Aggregation(p.ID()); a.State != Released || !l.has("a", 1) || l.has("a", 2) {
+		t.Errorf("the aggregation is %s, and the circuits are %v", a.State, l.s.Circuits(""))
+	}
+	if len(l.s.tokens) > 0 || !slices.Equal(l.s.Voters(), []NodeID{n(5)}) || l.s.NowMS() != l.nowMS+minuteMS {
+		t.Errorf("the state has %d tokens, the voters %v and the time %d", len(l.s.tokens), l.s.Voters(), l.s.NowMS())
+	}
+}
