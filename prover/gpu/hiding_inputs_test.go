@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"rpp-node/prover/field"
@@ -77,7 +78,7 @@ type blankCard struct {
 }
 
 func newBlankCard(t *testing.T) *blankCard {
-	sc := newScene(field.KoalaBear4, 5, 3, true)
+	sc := newScene(field.KoalaBear4, 5, gpusize.Strip+3, true)
 	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
 	o := sc.order(t)
 	j := shard.NewJob(o.Key.Sys, o.Key.Prep, o.Key.Programs, o.Statement.LogHeights, o.Statement.Publics, shard.Plan{LogCrown: 2})
@@ -85,11 +86,12 @@ func newBlankCard(t *testing.T) *blankCard {
 }
 
 // commit returns a run that has uploaded the masks and salts of all commitments.
-func (c *blankCard) commit(masks oneMask, stripWords int) *run {
+func (c *blankCard) commit(masks oneMask) *run {
 	c.Masks = masks
 	d := newDevice(Info{MemoryBytes: 1 << 32}, &c.driver)
 	c.first = cmp.Or(c.first, d)
-	d.stripWords, d.programs = stripWords, c.first.programs
+	d.programs = c.first.programs
+	d.stripWords = 1 // The trace is checked in two bands.
 	r := d.begin(c.Job, []matrix.Matrix{c.trace})
 	for _, round := range c.Rounds {
 		made := &commitment{}
@@ -131,29 +133,33 @@ func (c *blankCard) streamWidths(k system.RoundKind, m system.Mat) map[mask.Purp
 	return widths
 }
 
-func TestEachColumnOfEachMaskIsChecked(t *testing.T) {
+// edges returns the first and the last of so many columns, and those on both sides of the border between two bands.
+func edges(width int) []int {
+	columns := slices.DeleteFunc([]int{0, gpusize.Strip - 1, gpusize.Strip}, func(column int) bool { return column >= width-1 })
+	return append(columns, width-1)
+}
+
+func TestEveryMaskAndTheTraceAreChecked(t *testing.T) {
 	c := newBlankCard(t)
-	for _, stripWords := range []int{gpusize.StripWords, 1} { // A matrix is one band, or several.
-		check := func(name string, masks oneMask, want error) {
-			r := c.commit(masks, stripWords)
-			r.checkInputs()
-			if err := r.verdict(); !errors.Is(err, want) {
-				t.Errorf("%s, strips of %d words: the result is %v, want %v", name, stripWords, err, want)
-			}
+	check := func(name string, masks oneMask, want error) {
+		r := c.commit(masks)
+		r.checkInputs()
+		if err := r.verdict(); !errors.Is(err, want) {
+			t.Errorf("%s: the result is %v, want %v", name, err, want)
 		}
-		check("nothing is lost", noMask, nil)
-		for column := range c.trace.Width {
-			c.trace.Row(7)[column] = 1
-			check(fmt.Sprint("column ", column, " of the trace"), noMask, shard.ErrWrong)
-			clear(c.trace.Values)
-		}
-		for _, round := range c.Rounds {
-			for mat, m := range round.Mats {
-				for purpose, width := range c.streamWidths(round.Kind, m) {
-					for column := range width {
-						lost := oneMask{mask.Stream{Purpose: purpose, Commitment: uint8(round.Kind), Index: mat}, width + column}
-						check(fmt.Sprintf("%+v", lost), lost, shard.ErrWrong)
-					}
+	}
+	check("nothing is lost", noMask, nil)
+	for _, column := range edges(c.trace.Width) {
+		c.trace.Row(7)[column] = 1
+		check(fmt.Sprint("column ", column, " of the trace"), noMask, shard.ErrWrong)
+		clear(c.trace.Values)
+	}
+	for _, round := range c.Rounds {
+		for mat, m := range round.Mats {
+			for purpose, width := range c.streamWidths(round.Kind, m) {
+				for _, column := range edges(width) {
+					lost := oneMask{mask.Stream{Purpose: purpose, Commitment: uint8(round.Kind), Index: mat}, width + column}
+					check(fmt.Sprintf("%+v", lost), lost, shard.ErrWrong)
 				}
 			}
 		}
@@ -168,7 +174,7 @@ func TestEveryLaterStepChecksTheMasks(t *testing.T) {
 		{Kind: shard.Open}, {Kind: shard.Reduce}, {Kind: shard.Fold}, {Kind: shard.CommitFold}, {Kind: shard.Gather},
 		{Kind: shard.Query, Tree: shard.TreeID{Round: system.Main}}, {Kind: shard.Query, Tree: shard.TreeID{Folding: true}},
 	} {
-		r := c.commit(lost, gpusize.StripWords)
+		r := c.commit(lost)
 		if s.Kind == shard.Query && !s.Tree.Folding { // This GPU has made only the queried commitment.
 			r.commitments = map[system.RoundKind]*commitment{system.Main: r.commitments[system.Main]}
 		}
@@ -182,7 +188,7 @@ func TestEveryLaterStepChecksTheMasks(t *testing.T) {
 func TestSaltsOfACodewordAreChecked(t *testing.T) {
 	c := newBlankCard(t)
 	for masks, want := range map[oneMask]error{noMask: nil, {stream: mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding}}: shard.ErrWrong} {
-		r := c.commit(masks, gpusize.StripWords)
+		r := c.commit(masks)
 		_, done := r.saltedRows(r.newColumns(16, 8), shard.TreeID{Folding: true}, shardRange{0, 1})
 		done()
 		if err := r.verdict(); !errors.Is(err, want) {
@@ -194,13 +200,13 @@ func TestSaltsOfACodewordAreChecked(t *testing.T) {
 func TestSubtreeIsHashedTwiceAndSampled(t *testing.T) {
 	c, id := newBlankCard(t), shard.TreeID{Round: system.Main}
 	for first, want := range map[merkle.Digest]error{{}: nil, {7: 1}: shard.ErrWrong} {
-		r := c.commit(noMask, gpusize.StripWords)
+		r := c.commit(noMask)
 		r.hashAgain(&subtree{leaves: 8, top: []merkle.Digest{{}, first}}, id, 2)
 		if err := r.verdict(); !errors.Is(err, want) {
 			t.Errorf("the first top ends with %x: the result is %v, want %v", first, err, want)
 		}
 	}
-	r := c.commit(noMask, gpusize.StripWords)
+	r := c.commit(noMask)
 	rows := r.commitments[system.Main].mats[0]
 	r.commitments[system.Main].blocks = map[int]view{rows.height: rows}
 	r.subtree(id, shardRange{0, 1})

@@ -3,7 +3,9 @@ package shard_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"rpp-node/prover/codec"
@@ -13,10 +15,12 @@ import (
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // emulated is an accelerator that computes on the CPU. Its hook sees each result, and may change it or fail.
@@ -61,7 +65,8 @@ func proveSparse(t *testing.T, a shard.Accelerator) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return codec.EncodeOf(key.Sys.Codec(), nil, proof), nil
+	encoded := codec.EncodeOf(key.Sys.Codec(), nil, proof)
+	return encoded, verifier.VerifyBytes(key.Sys, st, encoded, len(encoded))
 }
 
 // The accelerator fails before it could check its masks, and the CPU finishes the proof.
@@ -132,24 +137,51 @@ func TestChecksumsOfTwoParticipantsDifferWithTheirMasks(t *testing.T) {
 	dev, id := device.NewCPU(1), shard.TreeID{Round: system.Main}
 	key := stark.NewKey(sparse.System(t), dev)
 	defer key.Release()
-	checksum := func(kind shard.Kind, at int, lost mask.Purpose) [32]byte {
+	query := &shard.Step{Kind: shard.Query, Tree: id, Nodes: []tree.Node{{Width: 64, Index: 9}, {Width: 128, Index: 40}, {Width: 64, Index: 55}}}
+	answer := func(at int, lost mask.Purpose, steps ...*shard.Step) (digests []merkle.Digest, checksum [32]byte) {
 		st, traces := sparse.Statement(), sparse.Traces(rand.New(rand.NewPCG(1, 2)))
 		j := shard.NewJob(key.Sys, key.Prep, key.Programs, st.LogHeights, st.Publics, shard.Plan{LogShards: 1, LogCrown: 4})
 		j.Masks = without{mask.New(sparse.Ext.Base, &[mask.SeedBytes]byte{7}, nil, nil, traces), lost}
 		p := shard.NewParticipant(j, traces, dev, shard.Part{})
 		defer p.Release()
-		if _, err := p.Do(&shard.Step{Kind: kind, Tree: id}, at); err != nil {
-			t.Fatal(err)
+		for _, s := range steps {
+			results, err := p.Do(s, at)
+			if err != nil {
+				t.Fatal(err)
+			}
+			digests = results[0].Digests
 		}
-		return hidden.Of(p).(checksummer).Checksum(id, at)
+		return digests, hidden.Of(p).(checksummer).Checksum(id, at)
 	}
 	for at := range 2 {
-		made := checksum(shard.Commit, at, mask.Polynomial) // This tree has no such masks.
+		wantDigests, want := answer(at, mask.Polynomial, &shard.Step{Kind: shard.Commit, Tree: id}, query) // This tree has no such masks.
 		for lost, same := range map[mask.Purpose]bool{mask.Polynomial: true, mask.Rows: false, mask.Columns: false, mask.Salts: false} {
-			if got := checksum(shard.Query, at, lost); got == [32]byte{} || (got == made) != same {
-				t.Errorf("shard %d without the masks of purpose %d: want equal checksums: %t", at, lost, same)
+			digests, got := answer(at, lost, query)
+			if got == [32]byte{} || (got == want) != same || slices.Equal(digests, wantDigests) != same {
+				t.Errorf("shard %d without the masks of purpose %d: want equal checksums and nodes: %t", at, lost, same)
 			}
 		}
+	}
+}
+
+// A salt that two leaves share would show whether their rows are equal.
+func TestEachTreeHasItsOwnSalts(t *testing.T) {
+	s, st := sparse.System(t), sparse.Statement()
+	j := shard.NewJob(s, nil, nil, st.LogHeights, st.Publics, shard.DefaultPlan())
+	j.Masks = mask.New(sparse.Ext.Base, &[mask.SeedBytes]byte{7}, nil, nil, nil)
+	seen := map[string]bool{}
+	for _, id := range []shard.TreeID{{Round: system.Main}, {Round: system.Quotient}, {Round: system.Random}, {Folding: true}, {Folding: true, Index: 1}} {
+		for leaf, salts := range j.Salts(id, []int{0, 1}) {
+			for mat, salt := range salts {
+				if len(salt) < system.MinSalt || seen[fmt.Sprint(salt)] {
+					t.Errorf("%+v, leaf %d, matrix %d: the salt is too short, or another leaf has it too", id, leaf, mat)
+				}
+				seen[fmt.Sprint(salt)] = true
+			}
+		}
+	}
+	if len(seen) < 10 {
+		t.Errorf("five trees have only %d salts in two leaves", len(seen))
 	}
 }
 
