@@ -38,10 +38,11 @@ func TestPlanCoversEveryPhaseOfItsProcess(t *testing.T) {
 		{LogRows: 18, Width: 1, PrepWidth: 256, LogBlowup: 3},
 		{LogRows: 18, Width: 1, PrepWidth: 256, LogBlowup: 2, Hides: true},
 		{LogRows: 10, Width: 1, PrepWidth: 1, LogBlowup: 1},
+		{LogRows: 12, Width: 1, PrepWidth: 1024, LogBlowup: 1},
 	} {
 		sys := c.Body(t)
 		for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
-			shape := driver.Shape{Sys: sys, Statement: c.Statement(), Workers: 8, Keys: kind, OtherBytes: otherBytes}
+			shape := driver.Shape{Sys: sys, Statement: c.Statement(), Workers: 2, Keys: kind, OtherBytes: otherBytes}
 			for _, p := range shape.Plans(driver.Mode{}) {
 				for phase, need := range map[string]int64{
 					"loading":  otherBytes + footprint.LoadedBytes + definition.ValuesBytes(sys),
@@ -57,8 +58,8 @@ func TestPlanCoversEveryPhaseOfItsProcess(t *testing.T) {
 			}
 		}
 	}
-	if peaks["building"] == 0 {
-		t.Errorf("no shape has its peak while it builds the key: %v", peaks)
+	if peaks["loading"] == 0 || peaks["building"] == 0 {
+		t.Errorf("no shape has its peak while it loads the values, or while it builds the key: %v", peaks)
 	}
 }
 
@@ -183,7 +184,7 @@ func TestPredictionsAreUnchanged(t *testing.T) {
 		sys, st := keyed(t, hides)
 		shapes[fmt.Sprint("four tables, hiding: ", hides)] = driver.Shape{Sys: sys, Statement: st, Workers: 2}
 	}
-	for _, c := range []shapetest.Copy{{LogRows: 18, Width: 1, PrepWidth: 256, LogBlowup: 1}, {LogRows: 16, Width: 90, LogBlowup: 2}} {
+	for _, c := range []shapetest.Copy{{LogRows: 22, Width: 1, PrepWidth: 64, LogBlowup: 2}, {LogRows: 16, Width: 900, LogBlowup: 1, Hides: true}} {
 		shapes[fmt.Sprintf("%+v", c)] = driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: 2}
 	}
 	var out bytes.Buffer
@@ -212,14 +213,36 @@ func describePredictions(out io.Writer, base driver.Shape) {
 			}
 		}
 	}
-	fmt.Fprintln(out, "  in a cluster:")
+	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInSeatSize(base.Sys, base.Statement.LogHeights, base.Workers, 3))
 	base.OtherBytes, base.CountsValues = 1<<20, true
 	for _, m := range []driver.Mode{{}, {Frugal: true}, {GPU: true}, {Split: true, LogShards: 3, Blocks: 1}, {Split: true, Frugal: true, LogShards: 3}} {
 		builtIn := driver.BuiltInFootprint(base.Sys, base.Statement.LogHeights, base.Workers, m)
 		fmt.Fprintf(out, "  %+v: built-in peak %d, blocks of the key %d\n", m, builtIn.Peak, base.KeyBytes(m))
-		for _, traces := range []driver.TraceMemory{{}, {InPlace: true}, {HeldBytes: 1 << 20}, {HeldBytes: 4 << 30, FreesLate: true}} {
+		for _, traces := range []driver.TraceMemory{{}, {InPlace: true}, {HeldBytes: 4 << 30}, {HeldBytes: 4 << 30, FreesLate: true}} {
 			base.Traces = traces
 			fmt.Fprintf(out, "    %+v: %s\n", traces, describe(base.Plans(m)[0].Footprint))
+		}
+	}
+}
+
+// A compact key recomputes the queried rows of a table, which is worthwhile only if the table is wide and tall enough.
+func TestWhichKeysCanBeCompact(t *testing.T) {
+	const narrowest = 49 // four panels
+	for c, want := range map[shapetest.Copy]driver.KeyKind{
+		{LogRows: 10, Width: 1, PrepWidth: narrowest, LogBlowup: 4}:     driver.KeyCompact,
+		{LogRows: 10, Width: 1, PrepWidth: narrowest - 1, LogBlowup: 4}: driver.KeyOrdinary,
+		{LogRows: 9, Width: 1, PrepWidth: narrowest, LogBlowup: 4}:      driver.KeyOrdinary,
+	} {
+		if got := driver.PlanKey(c.Body(t), driver.KeyCompact).Kind(); got != want {
+			t.Errorf("%+v: the key has the kind %d, want %d", c, got, want)
+		}
+	}
+}
+
+func TestOnlyLeanAttemptsTakeAWitnessOver(t *testing.T) {
+	for m, want := range map[driver.Mode]bool{{}: false, {GPU: true}: false, {Frugal: true}: true, {Split: true}: true} {
+		if (driver.TraceMemory{HeldBytes: 1}).TakenOver(m) != want || (driver.TraceMemory{}).TakenOver(m) {
+			t.Errorf("%+v: want taken over: %t", m, want)
 		}
 	}
 }
