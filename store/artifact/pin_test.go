@@ -1,6 +1,7 @@
 package artifact
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ func (n *node) sweep() (deleted int) {
 	plans, err := n.Plans(n.now, func(Info) bool { return true })
 	n.must(err)
 	for _, p := range plans {
-		done, err := n.Execute(n.t.Context(), p, func(Digest) bool { return false })
+		done, err := n.Execute(n.t.Context(), p, nothing)
 		n.must(err)
 		deleted += done.DeletedCount
 	}
@@ -110,4 +111,45 @@ func TestEachOwnerHasItsLatestCharge(t *testing.T) {
 		n.must(n.DeleteCharge(later))
 	}
 	want("after the latest charge is deleted", other)
+}
+
+func TestCollectionDeletesTheFileOfALargeArtifact(t *testing.T) {
+	n := newNode(t)
+	n.put(Proof, bytesOf(1, fileBytes))
+	n.now = start.Add(2 * DefaultPin)
+	kept := n.put(Proof, bytesOf(2, fileBytes))
+	if deleted := n.sweep(); deleted != 1 || len(n.files()) != 1 {
+		t.Errorf("%d artifacts are deleted, and the files %q remain", deleted, n.files())
+	}
+	n.expect(kept, bytesOf(2, fileBytes))
+}
+
+func TestCollectionLeavesAnArtifactThatIsBeingWritten(t *testing.T) {
+	n, b := newNode(t), bytesOf(1, fileBytes)
+	w, err := n.NewWriter(Proof, digestOf(b), int64(len(b)))
+	n.must(err)
+	n.must(w.WriteChunk(0, b))
+	done, err := n.Execute(t.Context(), Plan{Items: []Item{{Digest: digestOf(b), Instance: w.instance, Kind: Proof, Reason: Incomplete}}}, nothing)
+	if err != nil || done.DeletedCount > 0 {
+		t.Fatalf("the plan gives %+v: %v", done, err)
+	}
+	n.must(w.Commit())
+	n.expect(digestOf(b), b)
+}
+
+// The damaged copy and its replacement have the same pin.
+func TestDeletingADamagedCopyKeepsThePinOfItsReplacement(t *testing.T) {
+	n, b := newNode(t), bytesOf(1, 100)
+	d := n.put(Proof, b)
+	chunk := n.values(tableChunk)[0]
+	n.spoil(chunk, bytesOf(2, len(chunk.value)))
+	if _, err := n.Get(d); !errors.Is(err, ErrCorrupt) {
+		t.Fatalf("the damaged copy gives %v", err)
+	}
+	n.now = start.AddDate(0, 1, 0)
+	n.put(Proof, b)
+	if deleted := n.sweep() + n.sweep(); deleted != 1 {
+		t.Errorf("%d copies are deleted", deleted)
+	}
+	n.expect(d, b)
 }

@@ -99,17 +99,19 @@ func TestVoterPrunesByTheAnchorInItsState(t *testing.T) {
 	}
 }
 
-func TestRecordsAreKeptForeverWithoutARetention(t *testing.T) {
-	rec, heads, _ := tenDays(t)
-	rec.reported.Store(&reportedAnchor{heads[10], dayNumber(10)})
-	rec.Self.Config.Store.KeepAudit = 0
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), 2*pruneLook)
-		defer cancel()
-		rec.Tasks = lifecycle.NewGroup(ctx)
-		rec.Retain(ctx)
-	})
-	if first := rec.Stores.Audit.First(); first != 1 {
-		t.Errorf("the log begins with record %d", first)
+func TestRecordsAreKeptForeverOnlyWithoutARetention(t *testing.T) {
+	for keep, want := range map[time.Duration]uint64{0: 1, 48 * time.Hour: 8} {
+		synctest.Test(t, func(t *testing.T) {
+			rec, heads, _ := tenDays(t)
+			rec.reported.Store(&reportedAnchor{heads[10], dayNumber(10)})
+			rec.Self.Config.Store.KeepAudit = config.Duration(keep)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*pruneLook)
+			defer cancel()
+			rec.Tasks = lifecycle.NewGroup(ctx)
+			rec.Retain(ctx)
+			if first := rec.Stores.Audit.First(); first != want {
+				t.Errorf("with a retention of %v, the log begins with record %d, want %d", keep, first, want)
+			}
+		})
 	}
 }

@@ -167,3 +167,31 @@ func TestPieceNeedsItsTenantsUploadAndSpace(t *testing.T) {
 	v.now = v.now.Add(artifact.DefaultPin)
 	wantMissing("after the pin has ended", "a", 1)
 }
+
+func TestCircuitThatTheStateRefusesIsNotStored(t *testing.T) {
+	v := newVoter(t)
+	_, err := v.Step(t.Context(), api.Caller{}, &fsm.SuspendTenant{Name: "a"}, fsm.Note{})
+	v.check(err)
+	if _, err := v.register("a"); !fault.Is(err, fault.CodeSuspended) || v.writes > 0 {
+		t.Errorf("%d files of a suspended tenant are stored: %v", v.writes, err)
+	}
+}
+
+func TestEachTenantRegainsItsBudgetButNoMore(t *testing.T) {
+	var b budget
+	now := time.Unix(1000, 0)
+	for _, c := range []struct {
+		after   time.Duration
+		tenant  string
+		bytes   uint64
+		refused bool
+	}{
+		{0, "a", fsm.MaxTenantCircuitBytes, false}, {0, "b", 1, false}, {0, "a", 1, true},
+		{9 * time.Hour, "a", fsm.MaxTenantCircuitBytes, false}, {0, "a", 1, true},
+	} {
+		now = now.Add(c.after)
+		if err := b.charge(c.tenant, c.bytes, now); (err != nil) != c.refused {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
