@@ -31,8 +31,10 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	var reporting sync.Mutex // serialises see and Progress
 	ctx, abandon := context.WithCancelCause(ctx)
 	defer abandon(nil)
-	leases := newFeeder(func(ctx context.Context, lease *rppv1.Feed) error {
+	var leases *feeder
+	leases = newFeeder(func(ctx context.Context, lease *rppv1.Feed) error {
 		err := j.send(ctx, lease, func(sent int64) {
+			leases.advanced()
 			if progress := j.request.Progress; progress != nil {
 				reporting.Lock()
 				defer reporting.Unlock()

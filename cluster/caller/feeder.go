@@ -16,6 +16,10 @@ import (
 // often hears of a lease just before its worker does.
 const leastFeedPause, mostFeedPause = 10 * time.Millisecond, 500 * time.Millisecond
 
+// silentFeedMax is how long an attempt may send no chunk once the job has a newer lease. A path that loses all packets
+// also loses the worker's refusal, and would keep the caller from feeding that lease.
+const silentFeedMax = 30 * time.Second
+
 // feeder feeds the leases of one attached job, one at a time.
 type feeder struct {
 	send    func(context.Context, *rppv1.Feed) error
@@ -26,6 +30,7 @@ type feeder struct {
 	newest  feed.Fence  // of all leases so far
 	node    []byte      // the worker of the latest attempt
 	abandon func()      // ends that attempt
+	moved   time.Time   // when that attempt began, or last sent a chunk
 }
 
 func newFeeder(send func(context.Context, *rppv1.Feed) error) *feeder {
@@ -36,8 +41,8 @@ func fenceOf(lease *rppv1.Feed) feed.Fence {
 	return feed.Fence{Term: lease.GetTerm(), Sequence: lease.GetSequence()}
 }
 
-// follow tells the feeder which lease waits now. A running attempt ends only if another worker has the job, because
-// a new leader renumbers a lease, and does not know it for a moment.
+// follow tells the feeder which lease waits now. An attempt that advances ends only if another worker has the job,
+// because a new leader renumbers a lease, and does not know it for a moment.
 func (f *feeder) follow(lease *rppv1.Feed) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -76,6 +81,7 @@ func (f *feeder) run(ctx context.Context) (last error) {
 		var again <-chan time.Time
 		attempt, cancel := context.WithCancel(ctx)
 		if lease := f.begin(settled, cancel); lease != nil {
+			go f.abandonIfSilent(attempt, fenceOf(lease), cancel)
 			err := f.send(attempt, lease)
 			if attempt.Err() == nil {
 				last = err
@@ -104,6 +110,30 @@ func (f *feeder) begin(settled feed.Fence, abandon func()) *rppv1.Feed {
 	if f.waiting == nil || fenceOf(f.waiting) == settled {
 		return nil
 	}
-	f.node, f.abandon = f.waiting.Node, abandon
+	f.node, f.abandon, f.moved = f.waiting.Node, abandon, time.Now()
 	return f.waiting
+}
+
+// advanced notes that the running attempt has sent a chunk.
+func (f *feeder) advanced() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.moved = time.Now()
+}
+
+// abandonIfSilent applies silentFeedMax to the attempt for a fence. It returns when that attempt has ended.
+func (f *feeder) abandonIfSilent(attempt context.Context, fence feed.Fence, abandon func()) {
+	for {
+		select {
+		case <-attempt.Done():
+			return
+		case <-time.After(time.Second):
+		}
+		f.mu.Lock()
+		silent := f.newest != fence && time.Since(f.moved) >= silentFeedMax
+		f.mu.Unlock()
+		if silent {
+			abandon()
+		}
+	}
 }

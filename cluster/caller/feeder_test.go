@@ -61,3 +61,32 @@ func TestFeederFollowsTheLeases(t *testing.T) {
 		}
 	})
 }
+
+func TestFeederLeavesASilentAttemptForANewerLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		attempts := make(chan *rppv1.Feed, 8)
+		f := newFeeder(func(ctx context.Context, lease *rppv1.Feed) error {
+			attempts <- lease
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		go f.run(t.Context())
+		first, second := &rppv1.Feed{Node: []byte{1}, Term: 1, Sequence: 1}, &rppv1.Feed{Node: []byte{1}, Term: 1, Sequence: 2}
+		f.follow(first)
+		<-attempts
+		time.Sleep(10 * silentFeedMax) // Without a newer lease, silence may be a slow link.
+		f.advanced()
+		f.follow(second)
+		for range 10 {
+			time.Sleep(silentFeedMax / 2)
+			f.advanced()
+		}
+		if len(attempts) > 0 {
+			t.Fatal("an attempt that advanced was abandoned")
+		}
+		time.Sleep(silentFeedMax + 2*time.Second)
+		if len(attempts) != 1 || <-attempts != second {
+			t.Error("the newer lease is not being fed")
+		}
+	})
+}
