@@ -259,9 +259,11 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		Propose: func() (*fsm.Result, error) { return js.Commit.Step(ctx, caller, c, note) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			o.secret.addReader()
-			store := func(ctx context.Context) {
+			store := func(running context.Context) {
 				defer o.secret.removeReader()
-				done(js.Replica.StoreWitnessOn(ctx, voter, c.Tenant, id, digest, o.witness))
+				storing, cancel := outlastCall(running, ctx)
+				defer cancel()
+				done(js.Replica.StoreWitnessOn(storing, voter, c.Tenant, id, digest, o.witness))
 			}
 			if !js.Tasks.Go(store) {
 				o.secret.removeReader()
@@ -269,4 +271,20 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 			}
 		},
 	})
+}
+
+// outlastCall returns a context that ends with running, or lateCopyTime after the call has ended.
+func outlastCall(running, call context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(running)
+	stop := context.AfterFunc(call, func() {
+		select {
+		case <-time.After(lateCopyTime):
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
