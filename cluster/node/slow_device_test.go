@@ -70,6 +70,29 @@ func TestNodeStopsWhileItsDeviceStarts(t *testing.T) {
 	})
 }
 
+func TestDrainAppliesToADeviceThatStartsLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := found(t)
+		n, err := w.openFounderWithDevice(time.Minute, nil)
+		check(t, err)
+		w.leader()
+		check(t, n.Drain(t.Context()))
+		time.Sleep(2 * time.Minute)
+		w.op = w.caller(w.operatorDir(), true)
+		resp, err := submit(t.Context(), w.validator("acme"), w.witness(), "")
+		if fault.Is(err, fault.CodeNoDevice) {
+			return
+		}
+		check(t, err)
+		time.Sleep(10 * time.Second)
+		got, err := w.op.Jobs.Get(t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: resp.Job.Id}))
+		check(t, err)
+		if job := got.Msg.Job; job.Attempts > 0 {
+			t.Errorf("the drained device has taken a job: %v", job)
+		}
+	})
+}
+
 func TestDeviceThatFailsEndsTheStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := found(t)

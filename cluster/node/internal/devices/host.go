@@ -45,9 +45,10 @@ type Host struct {
 	// Report sends a report to the leader immediately. The response lists the registered keys.
 	Report func(context.Context) bool
 
-	parts   atomic.Pointer[started] // nil until every device has started
-	opened  chan struct{}           // closed when the start of the devices has ended
-	openErr error                   // may be read once opened is closed
+	parts    atomic.Pointer[started] // nil until every device has started
+	opened   chan struct{}           // closed when the start of the devices has ended
+	openErr  error                   // may be read once opened is closed
+	draining atomic.Bool             // Drain has been called, perhaps before the worker existed
 
 	exclusive atomic.Int32 // the running tasks that need all slots of a GPU
 	gpus      gpuMeters
@@ -113,6 +114,7 @@ func (p provingKeys) Proving(ctx context.Context, fingerprint [32]byte) ([]byte,
 // Drain stops the node's devices from accepting work, and returns waiting jobs to the leader. It returns when the
 // running jobs have been reported to the leader, or when ctx is done.
 func (dh *Host) Drain(ctx context.Context) error {
+	dh.draining.Store(true)
 	if dh.started().worker == nil {
 		return nil
 	}

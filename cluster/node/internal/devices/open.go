@@ -109,6 +109,9 @@ func (dh *Host) Run(ctx context.Context) {
 		return
 	}
 	s := dh.started()
+	if dh.draining.Load() {
+		_ = s.worker.Drain(ctx) // The worker has no job yet, so the call returns at once.
+	}
 	for _, p := range s.preloaders {
 		dh.Tasks.Go(p.run)
 	}
