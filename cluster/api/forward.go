@@ -155,7 +155,7 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 		},
 		ErrorLog: s.httpLog,
 		ErrorHandler: func(_ http.ResponseWriter, r *http.Request, err error) {
-			if cause := context.Cause(r.Context()); errors.Is(cause, errDeposed) {
+			if cause := context.Cause(r.Context()); errors.Is(cause, errDeposed) || errors.Is(cause, errForwardingStalled) {
 				err = cause
 			}
 			s.refuse(w, r, forwardingFailed(err, address))

@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"sync"
@@ -58,19 +60,28 @@ func (p *progressReports) stop() {
 // the sending of the answer, so a slow link uses none of it.
 func limitHandling(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if rt := callOf(ctx).route; rt != nil && rt.timeout > 0 {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, rt.timeout)
-			defer cancel()
+		rt := callOf(ctx).route
+		if rt == nil || rt.timeout == 0 {
+			return next(ctx, req)
 		}
-		return next(ctx, req)
+		limited, cancel := context.WithTimeout(ctx, rt.timeout)
+		defer cancel()
+		resp, err := next(limited, req)
+		if limited.Err() != nil && ctx.Err() == nil && connect.CodeOf(err) == connect.CodeDeadlineExceeded {
+			err = connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf("the call was not finished within the node's limit of %s", rt.timeout))
+		}
+		return resp, err
 	}
 }
+
+var errForwardingStalled = errors.New("the forwarded call made no progress")
 
 // limitForwarding returns a request that ends once neither its body nor its answer has advanced for the given time.
 func limitForwarding(w *response, r *http.Request, limit time.Duration) (_ *http.Request, stop func()) {
 	ctx, cancel := context.WithCancelCause(r.Context())
-	timer := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
+	timer := time.AfterFunc(limit, func() {
+		cancel(fmt.Errorf("%w within the node's limit of %s", errForwardingStalled, limit))
+	})
 	w.advanced = func() { timer.Reset(limit) }
 	r = r.WithContext(ctx)
 	r.Body = notifyingBody{r.Body, w.advanced}

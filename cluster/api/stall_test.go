@@ -224,6 +224,22 @@ func TestSilentBackendEndsTheCall(t *testing.T) {
 	})
 }
 
+func TestNodeNamesItsOwnLimit(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
+		c.leader.desk.gate = make(chan struct{})
+		for _, at := range []*node{c.leader, c.follower} {
+			client := c.clientAt(at, 1<<30, false)
+			client.once = true
+			request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<10)})
+			_, err := client.Jobs.Submit(WithStallLimit(ctx, StallLimit{After: time.Hour}), request)
+			wantFault(t, err, fault.CodeUnreachable)
+			if !strings.Contains(err.Error(), "the node's limit of 2m0s") {
+				t.Errorf("through %s: %v", at.address, err)
+			}
+		}
+	})
+}
+
 func TestSmallCallWaitsBehindAnUpload(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
 		client, uploaded := c.clientAt(c.leader, 32<<10, false), make(chan error)

@@ -156,10 +156,12 @@ const maxPageBytes = 16 << 20
 // pageTimeout exceeds the time after which a node stops writing a page.
 const pageTimeout = time.Minute
 
+var errPageTimeout = fmt.Errorf("the page did not arrive within the client's limit of %s", pageTimeout)
+
 // Page fetches a status page or the metrics from the node at an address. An empty address means the node that the
 // client would call next.
 func (c *Caller) Page(ctx context.Context, address, path string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, pageTimeout, errPageTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+cmp.Or(address, c.Address())+path, nil)
 	if err != nil {
