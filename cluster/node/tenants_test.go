@@ -8,6 +8,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
@@ -100,6 +101,84 @@ func TestRefusedJobStoresNothing(t *testing.T) {
 		wantCode(t, "a suspended tenant", err, fault.CodeSuspended)
 		if !w.stores(first) || w.stores(second) {
 			t.Error("the voter lacks the accepted witness, or has the refused witness")
+		}
+	})
+}
+
+func TestTenantsOfASharedJobActOnlyForThemselves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		letGo, witness := w.held(), w.witness()
+		tenants := map[string]*caller.Caller{}
+		var id []byte
+		for _, name := range []string{"one", "two", "three", "four"} {
+			tenants[name] = w.validator(name)
+			resp, err := submit(ctx, tenants[name], witness, "key")
+			check(t, err)
+			id = resp.Job.Id
+		}
+		_, err := tenants["one"].Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
+		check(t, err)
+		all, err := tenants["two"].Tenants.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{}))
+		check(t, err)
+		if all.Msg.Cancelled != 1 {
+			t.Errorf("%d jobs are cancelled", all.Msg.Cancelled)
+		}
+		for name, c := range tenants {
+			got, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "key"}))
+			check(t, err)
+			list, err := c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
+			check(t, err)
+			for _, job := range []*rppv1.Job{got.Msg.Job, list.Msg.Jobs[0]} {
+				cancelled := job.State == rppv1.JobState_JOB_STATE_CANCELLED
+				if cancelled != (name == "one" || name == "two") || len(job.Subscriptions) != 1 || job.Subscriptions[0].Tenant != name {
+					t.Errorf("tenant %s sees the state %s and the subscriptions %v", name, job.State, job.Subscriptions)
+				}
+			}
+		}
+
+		letGo()
+		w.proof(ctx, tenants["three"], id)
+		deleteJobs := func(req *rppv1.DeleteJobsRequest, want uint32) {
+			t.Helper()
+			resp, err := tenants["three"].Tenants.DeleteJobs(ctx, connect.NewRequest(req))
+			check(t, err)
+			if resp.Msg.Deleted != want {
+				t.Errorf("%v deletes %d jobs, want %d", req, resp.Msg.Deleted, want)
+			}
+		}
+		deleteJobs(&rppv1.DeleteJobsRequest{Fetched: true}, 0) // Only the proofs of registered circuits count as fetched.
+		deleteJobs(&rppv1.DeleteJobsRequest{Jobs: [][]byte{id}}, 1)
+		_, err = tenants["three"].Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+		wantCode(t, "a deleted job", err, fault.CodeNoJob)
+		w.proof(ctx, tenants["four"], id)
+
+		usage, err := tenants["four"].Tenants.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Period: "total"}))
+		check(t, err)
+		if rows := usage.Msg.Usage; len(rows) != 1 || rows[0].Tenant != "four" {
+			t.Errorf("tenant four sees the usage %v", rows)
+		}
+		list, err := tenants["four"].Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{}))
+		check(t, err)
+		if m := list.Msg; len(m.Tenants) != 1 || m.Tenants[0].Name != "four" || len(m.Users) != 1 || m.Users[0].Tenant != "four" {
+			t.Errorf("tenant four sees %v", m)
+		}
+	})
+}
+
+func TestSettingOneLimitKeepsTheOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 0)
+		operator := w.callAt(w.operatorDir())
+		var got *rppv1.TenantLimits
+		for _, req := range []*rppv1.SetTenantRequest{{StoredBytes: new(uint64(1 << 30))}, {Jobs: new(uint32(2))}, {Devices: new(uint32(3))}, {Weight: new(uint32(4))}} {
+			req.Tenant = "one"
+			resp, err := operator.Tenants.Set(ctx, connect.NewRequest(req))
+			check(t, err)
+			got = resp.Msg.Tenant.OwnLimits
+		}
+		if got.StoredBytes != 1<<30 || got.Jobs != 2 || got.Devices != 3 || got.Weight != 4 {
+			t.Errorf("the limits are %v", got)
 		}
 	})
 }
