@@ -65,6 +65,7 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 		}
 	}
 	denied(one.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Tenant: "two", Body: []byte{1}})))
+	denied(one.StorePiece(ctx, connect.NewRequest(&rppv1.StorePieceRequest{Tenant: "two", PiecesDigest: digest(1), Data: []byte{1}})))
 	denied(one.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))
 	denied(one.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: "two"})))
 	denied(one.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))

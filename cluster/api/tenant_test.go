@@ -62,11 +62,39 @@ func TestTenantOfARequest(t *testing.T) {
 	}
 }
 
+// The backend reads an empty tenant as all tenants, so no call of a tenant may reach it without one.
+func TestBackendGetsTheCallersTenant(t *testing.T) {
+	w, n := solo(t)
+	n.desk.tenants[job(1)] = []string{"one", "two"}
+	one := w.client(identity.Validator, "one", n)
+	own := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := n.desk.request.(interface{ GetTenant() string }).GetTenant(); got != "one" {
+			t.Errorf("%T has the tenant %q", n.desk.request, got)
+		}
+	}
+	own(one.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)})))
+	own(one.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: digest(1)})))
+	own(one.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{})))
+	own(one.Tenants.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{})))
+	own(one.Tenants.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{})))
+	own(one.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Fetched: true})))
+	own(one.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{})))
+	own(one.Aggregates.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{})))
+	own(one.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: digest(1)})))
+	own(one.Circuits.StorePiece(ctx, connect.NewRequest(&rppv1.StorePieceRequest{PiecesDigest: digest(1), Data: []byte{1}})))
+}
+
 // Another tenant's job is refused in the very words of one that does not exist, by every
 // route that takes an identifier.
 func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 	w, n := solo(t)
 	n.desk.tenants[job(1)] = []string{"two", "three"}
+	n.desk.tenants[job(3)] = []string{"one", "three"}
+	operator := w.client(identity.Operator, "", n)
 	routes := map[string]func(*Client, []byte) error{
 		"get": func(c *Client, id []byte) error {
 			_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
@@ -84,6 +112,18 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 			_, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
 			return err
 		},
+		"bundle": func(c *Client, id []byte) error {
+			_, err := c.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: [][]byte{digest(3), id}}))
+			return err
+		},
+		"follow": func(c *Client, id []byte) error {
+			req := &rppv1.SubmitRequest{Family: "pruning", Witness: []byte("w"), Follows: id}
+			if c == operator {
+				req.Tenant = "two"
+			}
+			_, err := c.Jobs.Submit(ctx, connect.NewRequest(req))
+			return err
+		},
 		"watch": func(c *Client, id []byte) error {
 			s, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: id}))
 			if err != nil {
@@ -97,7 +137,6 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 	}
 	stranger := w.client(identity.Validator, "one", n)
 	owner := w.client(identity.Validator, "three", n)
-	operator := w.client(identity.Operator, "", n)
 	for name, call := range routes {
 		before := n.desk.count()
 		theirs, none := call(stranger, digest(1)), call(stranger, digest(2))

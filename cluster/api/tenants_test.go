@@ -63,6 +63,8 @@ func TestTenantCallsAreRefusedAtTheEdge(t *testing.T) {
 	invalid(operator.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "one"})))
 	invalid(operator.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "*", Reason: "all"})))
 	invalid(operator.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{})))
+	invalid(operator.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Fetched: true})))
+	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{digest(1)}, Fetched: true})))
 	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{})))
 	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{{1}}})))
 	invalid(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Period: "week"})))
