@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -64,10 +65,10 @@ func TestWitnessIsNowhereOnTheDisk(t *testing.T) {
 	}
 }
 
-// Once a witness is collected, its wrapped key is in no table of the store.
+// Once a witness is collected, its wrapped key is in no table of the store, even if the plan ends with a proof.
 func TestDroppedKeyIsShredded(t *testing.T) {
 	n := newNode(t)
-	d := n.put(Witness, bytesOf(1, 100))
+	d, proof := n.put(Witness, bytesOf(1, 100)), n.put(Proof, bytesOf(2, 100))
 	keys := n.values(tableDataKey)
 	if err := n.db.Flush(); err != nil {
 		t.Fatal(err)
@@ -89,6 +90,9 @@ func TestDroppedKeyIsShredded(t *testing.T) {
 	p, err := n.Plan(n.now, nothing)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if p.Items[0].Digest == proof {
+		slices.Reverse(p.Items)
 	}
 	if _, err := n.Execute(t.Context(), p, nothing); err != nil {
 		t.Fatal(err)
