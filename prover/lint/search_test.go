@@ -1,7 +1,9 @@
 package lint_test
 
 import (
+	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/air"
@@ -179,5 +181,96 @@ func TestGuardLateInALongPeriodApplies(t *testing.T) {
 		if want := map[bool]string{true: "no-row"}[on == len(period)]; codesOf(report) != want {
 			t.Errorf("row %d of the period: want %q, got %v", on, want, report)
 		}
+	}
+}
+
+// wantMagnitude checks that each count is accepted with a weight, and refused with the next smaller weight.
+func wantMagnitude(t *testing.T, magnitude uint32, counts map[string]func(*draft) air.Expr) {
+	t.Helper()
+	for name, count := range counts {
+		for weight, want := range map[uint32]string{magnitude - 1: "count-above-weight", magnitude: ""} {
+			expect(t, want, append(columnsAndPublics, lint.UnsoundLookup), cases{name: func(d *draft) { d.ask(count(d), weight) }})
+		}
+	}
+}
+
+// Two bits exclude each other only if they have unrelated guards, and may demand different values of one column.
+func TestBitsThatGuardConstraints(t *testing.T) {
+	sumOf := func(constrain func(*draft)) func(*draft) air.Expr {
+		return func(d *draft) air.Expr {
+			d.bits(d.a, d.b)
+			constrain(d)
+			return d.a.Add(d.b).Scale(2)
+		}
+	}
+	wantMagnitude(t, 4, map[string]func(*draft) air.Expr{
+		"different columns": sumOf(func(d *draft) { d.under(d.y.SubConst(1), d.a); d.under(d.z.SubConst(2), d.b) }),
+		"a row of zeros":    sumOf(func(d *draft) { d.under(d.y.Sub(d.z), d.a); d.under(d.y.Add(d.z), d.b) }),
+		"the same guard":    sumOf(func(d *draft) { d.under(d.y.SubConst(1), d.a); d.under(d.y.Sub(d.z), d.a) }),
+		"nested guards":     sumOf(func(d *draft) { d.under(d.y.SubConst(1), d.a); d.under(d.y.Sub(d.z).SubConst(1), d.a, d.b) }),
+		"a conflict with a third bit": func(d *draft) air.Expr {
+			d.bits(d.a, d.b, d.c)
+			d.under(d.y.SubConst(1), d.a)
+			d.under(d.y.SubConst(2), d.c)
+			return d.a.Add(d.b).Add(d.c).Scale(2)
+		},
+	})
+	conflicts := map[string]func(*draft) air.Expr{}
+	for name, values := range map[string][2]uint64{"the first bit demands zeros": {0, 1}, "the second bit demands a zero": {1, 0}} {
+		for position, column := range []int{1, 2, 7} {
+			conflicts[fmt.Sprint(name, ", constraint ", position)] = sumOf(func(d *draft) {
+				for _, demanded := range []int{1, 2, 7} {
+					d.under(d.Main(demanded).SubConst(values[0]), d.a)
+				}
+				d.under(d.Main(column).SubConst(values[1]), d.b)
+			})
+		}
+	}
+	wantMagnitude(t, 2, conflicts)
+}
+
+// The search assumes that the looked-up cells of one row are bits, of which at most one is 1.
+func TestCountsOfCellsThatAreLookedUp(t *testing.T) {
+	lookedUp := func(count func(*draft) air.Expr) func(*draft) air.Expr {
+		return func(d *draft) air.Expr {
+			d.Send("table", d.Const(1), 1, d.a.Add(d.b.Scale(2)))
+			d.bits(d.c)
+			return count(d)
+		}
+	}
+	wantMagnitude(t, 3, map[string]func(*draft) air.Expr{
+		"the first cell":   lookedUp(func(d *draft) air.Expr { return d.a.Scale(3).Add(d.b) }),
+		"the second cell":  lookedUp(func(d *draft) air.Expr { return d.a.Add(d.b.Scale(3)) }),
+		"two rows":         lookedUp(func(d *draft) air.Expr { return d.a.Add(d.Next(4).Scale(2)) }),
+		"a cell and a bit": lookedUp(func(d *draft) air.Expr { return d.a.Add(d.c.Scale(2)) }),
+		"a bit and a cell": lookedUp(func(d *draft) air.Expr { return d.c.Add(d.a.Scale(2)) }),
+	})
+}
+
+func TestCountThatIsDefinedByAMultiple(t *testing.T) {
+	wantMagnitude(t, 7, map[string]func(*draft) air.Expr{"3·m = 21·a": func(d *draft) air.Expr {
+		d.bits(d.a)
+		d.AssertEqual(d.m.Scale(3), d.a.Scale(21))
+		return d.m
+	}})
+}
+
+func TestFreeCountWithTooManyNeighboursIsFound(t *testing.T) {
+	expect(t, "unbounded-count", columnsAndPublics, cases{"a guard of the bits of two rows": func(d *draft) {
+		for i := range 60 {
+			d.bits(d.Main(10 + i))
+			d.under(d.Main(10+i).Sub(d.Next(10+i)), d.m)
+		}
+		d.ask(d.m, 1)
+	}})
+}
+
+func TestExampleHasTheCellsThatExceedTheWeight(t *testing.T) {
+	d := newDraft()
+	d.bits(d.a, d.b, d.c)
+	d.pass(d.a.Add(d.Next(5)).Add(d.c.Not()), 2)
+	report := fmt.Sprint(lint.Check(d.circuit(), lint.Options{Author: ignoring(columnsAndPublics...)}))
+	if !strings.Contains(report, "column 4 is 1") || !strings.Contains(report, "column 5 of the next row is 1") || strings.Contains(report, "column 6") {
+		t.Errorf("the report is %s", report)
 	}
 }
