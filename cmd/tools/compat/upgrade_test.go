@@ -158,7 +158,7 @@ func upgrade(t *testing.T, release, today string) {
 		r.run(old, append(submit, "--retry", "--timeout", "2m", "-o", "old.proof")...)
 	}
 	if r.replacesFounder {
-		r.wantOneIssuerAndHistory(today)
+		r.wantOneIssuerAndHistory(today, former < fsm.CommandVersion)
 	}
 	time.Sleep(2 * time.Second) // and goes on
 	stop()

@@ -33,8 +33,12 @@ func (r *roll) replaceFounder(program string) {
 }
 
 // wantOneIssuerAndHistory waits until the voters of a finalised cluster share an issuer, and each voter has the
-// audit records from before the upgrade was finalised.
-func (r *roll) wantOneIssuerAndHistory(program string) {
+// audit records from before the upgrade was finalised. Finalising has a record only if it has raised the log's version.
+func (r *roll) wantOneIssuerAndHistory(program string, raised bool) {
+	records := map[string]int{"node.remove": 1, "issuer.take": 1, "cluster.finalise": 0}
+	if raised {
+		records["cluster.finalise"] = 1
+	}
 	issuer := func(voter string) []byte {
 		file, _ := os.ReadFile(filepath.Join(r.dir, voter, "identity", "intermediate.crt"))
 		return file
@@ -43,8 +47,8 @@ func (r *roll) wantOneIssuerAndHistory(program string) {
 		poll.True(r.t, voter+" has the cluster's issuer", func() bool { return len(issuer(voter)) > 0 && bytes.Equal(issuer(voter), issuer("a")) })
 		poll.Until(r.t.Context(), r.t, voter+" has the history", poll.DefaultLimit, func() error {
 			log := r.run(program, "audit", "show", "--node", voter, "--last", "0", "--data", "a")
-			for _, action := range []string{"node.remove", "issuer.take", "cluster.finalise"} {
-				if count := bytes.Count(log, []byte(action)); count != 1 {
+			for action, want := range records {
+				if count := bytes.Count(log, []byte(action)); count != want {
 					return fmt.Errorf("%d records of %s", count, action)
 				}
 			}
