@@ -51,5 +51,5 @@ func (c *contacts) AppendEntriesPipeline(id hraft.ServerID, to hraft.ServerAddre
 	if err != nil {
 		return nil, err
 	}
-	return &pipeline{AppendPipeline: p, end: &c.end, stall: c.stall}, nil
+	return &pipeline{AppendPipeline: drain(p), end: &c.end, stall: c.stall}, nil
 }
