@@ -87,8 +87,11 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 	b := g.Witness
 	g.Witness = nil
 	if len(b) == 0 {
-		var err error
-		if b, err = w.cfg.Witnesses.Fetch(p.ctx, g); err != nil {
+		err := w.underLease(p, g, func(held *internalv1.Grant) (err error) {
+			b, err = w.cfg.Witnesses.Fetch(p.ctx, held)
+			return err
+		})
+		if err != nil {
 			return nil, fmt.Errorf("witness: %w", err)
 		}
 	}
@@ -106,7 +109,11 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 // children returns the witness of a node of an aggregate, which consists of its children's checked proofs.
 func (w *Worker) children(p *part, g *internalv1.Grant) (witness []byte, err error) {
 	for i, digest := range g.ChildProofs {
-		file, err := w.cfg.Children.Proof(p.ctx, g, digest)
+		var file []byte
+		err := w.underLease(p, g, func(held *internalv1.Grant) (err error) {
+			file, err = w.cfg.Children.Proof(p.ctx, held, digest)
+			return err
+		})
 		if err != nil {
 			return nil, fmt.Errorf("child %d: %w", i+1, err)
 		}
@@ -127,7 +134,11 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 	case jobspec.CompiledKey, jobspec.NoKey:
 		return nil
 	case jobspec.RegisteredKey:
-		if t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, g); err != nil {
+		err = w.underLease(p, g, func(held *internalv1.Grant) (err error) {
+			t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, held)
+			return err
+		})
+		if err != nil {
 			return fmt.Errorf("circuit: %w", err)
 		}
 		copy(t.ValuesDigest[:], g.CircuitValuesDigest)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -78,5 +79,32 @@ func TestNodeIsProvedFromItsChildren(t *testing.T) {
 		c.grant(grantOf(imported, []byte("file"), fence(6)))
 		time.Sleep(lease / 2)
 		c.report(r.t, fence(6), internalv1.Outcome_OUTCOME_PROVED)
+	})
+}
+
+// adoptedProofs serves its files only under the second fence.
+type adoptedProofs struct{ proofs }
+
+func (p adoptedProofs) Proof(ctx context.Context, g *internalv1.Grant, digest []byte) ([]byte, error) {
+	if g.Fence.Sequence != 2 {
+		return nil, fault.New(fault.CodeNoLease, "unknown fence")
+	}
+	return p.proofs.Proof(ctx, g, digest)
+}
+
+func TestDownloadOfChildrenContinuesUnderANewFence(t *testing.T) {
+	change := func(c *Config) {
+		c.AggregateSet, c.Keys = testSet, nil
+		c.Children = adoptedProofs{proofs{digestOf("left"): "left", digestOf("right"): "right"}}
+	}
+	bubbleWith(t, change, func(r *rig) {
+		c := r.connect()
+		c.grant(joinGrant(1, testSet, "left", "right"))
+		synctest.Wait()
+		c.Close()
+		c, _ = r.accept()
+		r.welcome(c, keep(fence(1), fence(2)))
+		time.Sleep(downloadPause + lease/2)
+		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
 	})
 }

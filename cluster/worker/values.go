@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -14,12 +13,6 @@ import (
 
 // maxIdleValues bounds the memory files of preprocessed values that no part uses.
 const maxIdleValues = 4
-
-// The download of a piece is repeated every piecePause, for up to piecePatience, while a leader has yet to adopt its part.
-const (
-	piecePause    = 250 * time.Millisecond
-	piecePatience = 15 * time.Second
-)
 
 // largeValues are preprocessed values that come in pieces. They lie in one memory file, which all devices map and
 // which outlasts their processes. A circuit can be a secret, so it never reaches a worker's disk.
@@ -71,28 +64,12 @@ func (w *Worker) refuseFeed(p *part, cause error) {
 	})
 }
 
-// downloadPiece requests a piece under the part's current fence, which changes with each new session.
-func (w *Worker) downloadPiece(p *part, digest fsm.Digest) ([]byte, error) {
-	var giveUp <-chan time.Time
-	for {
-		w.mu.Lock()
-		held := &internalv1.Grant{Job: p.Job[:], Fence: p.Fence().Message()}
-		w.mu.Unlock()
-		piece, err := w.cfg.Circuits.Download(p.ctx, held, digest)
-		if !fault.Is(err, fault.CodeNoLease) && !fault.Is(err, fault.CodeNoLeader) && !fault.Is(err, fault.CodeUnreachable) {
-			return piece, err
-		}
-		if giveUp == nil {
-			giveUp = time.After(piecePatience)
-		}
-		select {
-		case <-time.After(piecePause):
-		case <-giveUp:
-			return nil, err
-		case <-p.ctx.Done():
-			return nil, err
-		}
-	}
+func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err error) {
+	err = w.underLease(p, &internalv1.Grant{Job: p.Job[:]}, func(held *internalv1.Grant) (err error) {
+		piece, err = w.cfg.Circuits.Download(p.ctx, held, digest)
+		return err
+	})
+	return piece, err
 }
 
 // useValues finds or creates the values of a part. It returns nil if there are no pieces.

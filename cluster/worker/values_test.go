@@ -101,7 +101,7 @@ func TestDownloadOfValuesContinuesUnderANewFence(t *testing.T) {
 		c.Close()
 		c, _ = r.accept()
 		r.welcome(c, keep(fence(1), fence(2)))
-		time.Sleep(piecePause + lease/2)
+		time.Sleep(downloadPause + lease/2)
 		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
 	})
 }
@@ -114,7 +114,7 @@ func TestPartWithoutItsValuesDoesNotWaitForTraces(t *testing.T) {
 		g.Feeders = [][]byte{feeder[:]}
 		c := r.connect()
 		c.grant(g)
-		time.Sleep(piecePatience + piecePause)
+		time.Sleep(adoptionTimeout + downloadPause)
 		if got := c.report(r.t, fence(1), internalv1.Outcome_OUTCOME_UNAVAILABLE); got.Code == string(fault.CodeFeedStalled) {
 			r.t.Errorf("the caller is blamed: %v", got)
 		}
