@@ -93,7 +93,7 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	if o.kill == nil {
 		o.kill = killGroup
 	}
-	return openWith(ctx, o, newAllowances(o), (*Device).startPatiently)
+	return openWith(ctx, o, newAllowances(o), (*Device).startWithRetries)
 }
 
 func openWith(ctx context.Context, o Options, limits *allowances, start func(*Device, context.Context) (*process, error)) (*Device, error) {
@@ -275,17 +275,15 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 		if err != nil {
 			return nil, err
 		}
-		switch m.(type) {
-		case *device.Stage, *device.Advance, *device.Piece: // A helper shows its progress by the results that it sends.
-			clock.advanced()
-		}
 		switch m := m.(type) {
 		case *device.Stage:
+			clock.advanced()
 			if startRelay(); begin != nil && m.Name != "" {
 				begin(m.Name)
 			}
 			continue
 		case *device.Advance:
+			clock.advanced()
 			if t.Advance != nil {
 				t.Advance(m.Done, m.Begun)
 			}
@@ -297,6 +295,7 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 			}
 			continue
 		case *device.Piece:
+			clock.advanced() // A helper shows its progress by the results that it sends.
 			relay.put(m)
 			continue
 		case *device.Claim:

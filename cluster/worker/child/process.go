@@ -109,11 +109,11 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		p.state = p.cmd.ProcessState
 		close(p.done)
 	}()
-	patience := &d.limits.start
+	timeout := &d.limits.start
 	if o.GPUBytes > 0 {
-		patience = &d.limits.gpuStart
+		timeout = &d.limits.gpuStart
 	}
-	ctx, cancel := p.within(ctx, patience)
+	ctx, cancel := p.within(ctx, timeout)
 	defer cancel()
 	if err := p.settle(ctx, o); err != nil {
 		err = cmp.Or(context.Cause(ctx), err) // The end of ctx kills the process, which shows only as a closed pipe.
@@ -126,8 +126,8 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	return p, nil
 }
 
-// startPatiently starts one process after another, until one of them becomes ready or fails by itself.
-func (d *Device) startPatiently(ctx context.Context) (*process, error) {
+// startWithRetries starts one process after another, until one of them becomes ready or fails by itself.
+func (d *Device) startWithRetries(ctx context.Context) (*process, error) {
 	for {
 		p, err := d.startProcess(ctx)
 		if !errors.Is(err, errExpired) {

@@ -15,7 +15,7 @@ import (
 
 // Open waits this long for the devices, so that a node with a wrong configuration usually fails before it serves.
 // A voter waits only briefly, because the cluster may need its API.
-const voterPatience, workerPatience = 2 * time.Second, 10 * time.Second
+const voterOpenTimeout, workerOpenTimeout = 2 * time.Second, 10 * time.Second
 
 // ErrStart is in the chain of a node's fault if a device has failed to start after Open had returned.
 var ErrStart = errors.New("it cannot start")
@@ -50,14 +50,14 @@ func (dh *Host) Open() error {
 	if !running {
 		return dh.Tasks.Context().Err()
 	}
-	patience := workerPatience
+	timeout := workerOpenTimeout
 	if dh.Self.Role == identity.Voter {
-		patience = voterPatience
+		timeout = voterOpenTimeout
 	}
 	select {
 	case <-dh.opened:
 		return dh.openErr
-	case <-time.After(stretch.Timeout(patience)):
+	case <-time.After(stretch.Timeout(timeout)):
 		dh.Self.Log.Info("the devices are still starting; the node runs without them until they are ready")
 		return nil
 	}
