@@ -191,8 +191,8 @@ type attempt struct {
 	requestID string
 	resent    bool // see resentSuffix
 
-	patience time.Duration // until its first progress, if it has a StallLimit
-	traffic  *traffic
+	timeout time.Duration // until its first progress, if it has a StallLimit
+	traffic *traffic
 }
 
 type attemptKey struct{}

@@ -174,6 +174,6 @@ const (
 	retryMax   = 2 * time.Second
 	// retrySpan is the StallLimit of a call that has neither another limit nor a deadline.
 	retrySpan = 30 * time.Second
-	// attemptPatienceMin lets the last attempt before a StallLimit get an answer, which says more than a timeout.
-	attemptPatienceMin = 2 * time.Second
+	// attemptTimeoutMin lets the last attempt before a StallLimit get an answer, which says more than a timeout.
+	attemptTimeoutMin = 2 * time.Second
 )

@@ -104,7 +104,7 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
 		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.effect == unique}
-		a.patience, a.traffic = budget.patience(), new(traffic)
+		a.timeout, a.traffic = budget.timeout(), new(traffic)
 		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
 			return nil

@@ -138,7 +138,7 @@ func (c *Client) doWatched(r *http.Request, try attempt, limit StallLimit) (*htt
 	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > pieceBytes) {
 		w.watchUpload(r)
 	}
-	w.start(cmp.Or(try.patience, limit.After))
+	w.start(cmp.Or(try.timeout, limit.After))
 	resp, err := c.http.Do(r)
 	w.pause()
 	if err != nil {
@@ -167,11 +167,11 @@ func (w *watchdog) watchUpload(r *http.Request) {
 	}
 }
 
-func (w *watchdog) start(patience time.Duration) {
+func (w *watchdog) start(timeout time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.due = time.Now().Add(patience)
-	w.timer = time.AfterFunc(patience, w.check)
+	w.due = time.Now().Add(timeout)
+	w.timer = time.AfterFunc(timeout, w.check)
 }
 
 func (w *watchdog) advance(bytes int) {
@@ -282,9 +282,9 @@ func newStallBudget(limit StallLimit) stallBudget {
 	return stallBudget{limit: limit, began: now, idleSince: now}
 }
 
-// patience is how long the next attempt may wait for its first progress.
-func (b *stallBudget) patience() time.Duration {
-	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptPatienceMin))
+// timeout is how long the next attempt may wait for its first progress.
+func (b *stallBudget) timeout() time.Duration {
+	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptTimeoutMin))
 }
 
 // record takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it got

@@ -110,7 +110,9 @@ func (f *feeder) begin(settled feed.Fence, abandon func()) *rppv1.Feed {
 	if f.waiting == nil || fenceOf(f.waiting) == settled {
 		return nil
 	}
-	f.node, f.abandon, f.moved = f.waiting.Node, abandon, time.Now()
+	f.node = f.waiting.Node
+	f.abandon = abandon
+	f.moved = time.Now()
 	return f.waiting
 }
 

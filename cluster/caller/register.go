@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// sendPatience is the least StallLimit of a call that carries many preprocessed values. It exceeds the time in
+	// sendTimeout is the least StallLimit of a call that carries many preprocessed values. It exceeds the time in
 	// which the leader must store them.
-	sendPatience = 150 * time.Second
+	sendTimeout = 150 * time.Second
 	// uploadRounds is how often a registration sends the pieces that are missing. Each new leader needs another round.
 	uploadRounds = 32
 )
@@ -72,7 +72,7 @@ func (c *Caller) checkRegistration(ctx context.Context, circuit *Circuit, tenant
 
 func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
 	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= askFirstBytes {
-		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendPatience))
+		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendTimeout))
 	}
 	resp, err := c.Circuits.Register(ctx, connect.NewRequest(req))
 	if fault.Is(err, fault.CodeVersion) {
@@ -121,7 +121,7 @@ func (c *Caller) sendPieces(ctx context.Context, of *rppv1.RegisterCircuitReques
 
 // sendPiece waits for a leader that is busy with other uploads, because one refusal would end a long transfer.
 func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) error {
-	limit := c.stallLimit.AtLeast(sendPatience)
+	limit := c.stallLimit.AtLeast(sendTimeout)
 	ctx = api.WithStallLimit(ctx, limit)
 	for began := time.Now(); ; {
 		_, err := c.Circuits.StorePiece(ctx, connect.NewRequest(req))

@@ -32,7 +32,7 @@ func TestDeviceAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	itsOut.Close()
-	stuck := time.AfterFunc(processPatience, func() { cmd.Process.Kill() })
+	stuck := time.AfterFunc(processTimeout, func() { cmd.Process.Kill() })
 	defer stuck.Stop()
 
 	if err := device.WriteMagic(in); err != nil {

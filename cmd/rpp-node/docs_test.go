@@ -159,7 +159,7 @@ func TestReadmeMakesACluster(t *testing.T) {
 func paste(t *testing.T, script string) (string, error) {
 	dir := t.TempDir()
 	printLogsOnFailure(t, dir)
-	ctx, cancel := context.WithTimeout(t.Context(), patience(t, scriptPatience))
+	ctx, cancel := context.WithTimeout(t.Context(), hangTimeout(t, scriptTimeout))
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", "set -e\n"+script)
 	cmd.Dir = dir

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// patience returns the time after which a wait counts as hung. That time ends before the timeout of 'go test', whose
+// hangTimeout returns the time after which a wait counts as hung. That time ends before the timeout of 'go test', whose
 // panic would print no node's log.
-func patience(t *testing.T, most time.Duration) time.Duration {
+func hangTimeout(t *testing.T, most time.Duration) time.Duration {
 	if end, limited := t.Deadline(); limited {
 		return min(most, time.Until(end)*19/20)
 	}

@@ -20,8 +20,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/serve"
 )
 
-// processPatience ends the wait for the output or the end of a process that hangs.
-const processPatience = 10 * time.Minute
+// processTimeout ends the wait for the output or the end of a process that hangs.
+const processTimeout = 10 * time.Minute
 
 // process is a command that a script has started and that runs on.
 type process struct {
@@ -71,10 +71,10 @@ func scriptRun(ts *testscript.TestScript, neg bool, args []string) {
 		cmd.Process.Kill()
 		select {
 		case <-p.exit:
-		case <-time.After(processPatience):
+		case <-time.After(processTimeout):
 		}
 	})
-	for end := time.Now().Add(patience(testOf(ts), processPatience)); ; {
+	for end := time.Now().Add(hangTimeout(testOf(ts), processTimeout)); ; {
 		select {
 		case err := <-p.exit:
 			p.exit <- err
@@ -139,7 +139,7 @@ func scriptSignal(ts *testscript.TestScript, neg bool, args []string) {
 		if len(args) == 3 && strconv.Itoa(got) != args[2] {
 			ts.Fatalf("%s: exit code %d, want %s", args[1], got, args[2])
 		}
-	case <-time.After(patience(testOf(ts), processPatience)):
+	case <-time.After(hangTimeout(testOf(ts), processTimeout)):
 		ts.Fatalf("%s does not end after SIG%s", args[1], args[0])
 	}
 }
@@ -240,7 +240,7 @@ func scriptAwait(ts *testscript.TestScript, neg bool, args []string) {
 
 // repeat calls try until it succeeds. Each try starts a process, so the pauses grow with the wait.
 func repeat(ts *testscript.TestScript, try func() error) {
-	limit := patience(testOf(ts), processPatience)
+	limit := hangTimeout(testOf(ts), processTimeout)
 	for began := time.Now(); ; time.Sleep(100*time.Millisecond + min(time.Since(began)/4, 5*time.Second)) {
 		err := try()
 		if err == nil {

@@ -27,8 +27,8 @@ func TestMain(m *testing.M) {
 	}})
 }
 
-// scriptPatience ends a script that hangs.
-const scriptPatience = 40 * time.Minute
+// scriptTimeout ends a script that hangs.
+const scriptTimeout = 40 * time.Minute
 
 // TestScripts runs the scripts of testdata/script, each a use of the command line as an
 // operator would type it. Beside testscript's own commands they have:
@@ -71,7 +71,7 @@ func runScripts(t *testing.T, dir string, p testscript.Params) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), func(t *testing.T) {
 			t.Parallel()
 			p := p
-			p.Files, p.Deadline = []string{file}, time.Now().Add(patience(t, scriptPatience))
+			p.Files, p.Deadline = []string{file}, time.Now().Add(hangTimeout(t, scriptTimeout))
 			testscript.RunT(startedTest{t}, p)
 		})
 	}

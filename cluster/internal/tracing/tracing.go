@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	closePatience = 2 * time.Second // how long Close waits for the collector
-	postTimeout   = 10 * time.Second
-	batchTimeout  = 2 * time.Minute // for all attempts to send one batch
-	queuedSpans   = 8192            // wait meanwhile; further spans are dropped
+	closeTimeout = 2 * time.Second // how long Close waits for the collector
+	postTimeout  = 10 * time.Second
+	batchTimeout = 2 * time.Minute // for all attempts to send one batch
+	queuedSpans  = 8192            // wait meanwhile; further spans are dropped
 )
 
 // tracesPath is where collectors take traces by the protocol.
@@ -76,7 +76,7 @@ func (t *Tracer) Close() error {
 		return nil
 	}
 	t.stop()
-	ctx, cancel := context.WithTimeout(context.Background(), stretch.Timeout(closePatience))
+	ctx, cancel := context.WithTimeout(context.Background(), stretch.Timeout(closeTimeout))
 	defer cancel()
 	t.provider.Shutdown(ctx) // the exporter has logged what went wrong
 	return nil

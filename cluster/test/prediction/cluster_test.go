@@ -22,8 +22,8 @@ import (
 
 const (
 	tenant = "acme"
-	// patience bounds every wait. It is not a limit on speed.
-	patience = 10 * time.Minute
+	// waitTimeout bounds every wait. It is not a limit on speed.
+	waitTimeout = 10 * time.Minute
 )
 
 // cluster has three voters and at most one worker. Each is a process with a loopback address of its own.
@@ -146,7 +146,7 @@ func (c *cluster) startWorker() {
 
 // awaitStatus waits until the cluster's status in JSON is as wanted.
 func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
-	if !poll.Holds(patience, func() bool {
+	if !poll.Holds(waitTimeout, func() bool {
 		out, _ := c.command("cluster", "status", "--json", "--data", "voter-1").Output() // an unhealthy cluster has a status too
 		if !wanted(out) {
 			time.Sleep(200 * time.Millisecond) // frequent commands would slow a calibration down
@@ -161,7 +161,7 @@ func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
 // prove submits a job, and returns the CPU time of the command, which also fetches and verifies the proof.
 func (c *cluster) prove(key string, flags ...string) time.Duration {
 	c.t.Helper()
-	_, cpu := c.run(append([]string{"validator", "proofs", "submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", patience.String(), "-o", "cluster.proof"}, flags...)...)
+	_, cpu := c.run(append([]string{"validator", "proofs", "submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", waitTimeout.String(), "-o", "cluster.proof"}, flags...)...)
 	return cpu
 }
 

@@ -216,7 +216,7 @@ func (g *attachedGate) killCaller(r *route) {
 		g.must(err)
 		return
 	}
-	failed := poll.Holds(patience, func() bool {
+	failed := poll.Holds(waitTimeout, func() bool {
 		resp, err := g.operator.Jobs.Get(g.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
 		return err == nil && resp.Msg.Job.Code == string(fault.CodeCallerAbsent) && resp.Msg.Job.Feed == nil
 	})

@@ -84,7 +84,7 @@ func (o *operator) contain(id string) (c containment, err error) {
 // and says when each was.
 func (o *operator) released(since int64, every bool) (at []int64, err error) {
 	waiting := 0
-	for until := time.Now().Add(patience); time.Now().Before(until); time.Sleep(50 * time.Millisecond) {
+	for until := time.Now().Add(waitTimeout); time.Now().Before(until); time.Sleep(50 * time.Millisecond) {
 		var list []struct {
 			State      string
 			AcceptedMS int64 `json:"accepted_ms"`

@@ -279,7 +279,7 @@ func showCertificate(data string, n *instance, request string) error {
 		return err
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(patience))
+	conn.SetDeadline(time.Now().Add(waitTimeout))
 	if _, err := io.WriteString(conn, request); err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func (h *history) check() error {
 	ops := append([]porcupine.Operation(nil), h.ops...)
 	h.mu.Unlock()
 	for _, part := range model.Partition(ops) {
-		if r := porcupine.CheckOperationsTimeout(model, part, patience); r != porcupine.Ok {
+		if r := porcupine.CheckOperationsTimeout(model, part, waitTimeout); r != porcupine.Ok {
 			text := ""
 			for _, op := range part {
 				text += fmt.Sprintf("\n  %8.3f to %8.3f s: %s", time.Duration(op.Call).Seconds(), time.Duration(op.Return).Seconds(), model.DescribeOperation(op.Input, op.Output))

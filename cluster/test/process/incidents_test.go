@@ -120,7 +120,7 @@ func crashDevices(o *operator) error {
 		return err
 	}
 	var out string
-	for until := time.Now().Add(patience); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
+	for until := time.Now().Add(waitTimeout); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
 		exec.Command("pkill", "-KILL", "-P", strconv.Itoa(w.node.Process.Pid)).Run()
 		if out, _ = o.machines["a"].run(o.ctx, "rpp-node validator proofs get --idempotency-key crashing --as me"); crashed.MatchString(out) {
 			return nil
@@ -140,7 +140,7 @@ func (o *operator) submit(name string, size int, wait bool) error {
 		line += " --wait"
 	}
 	out, err := o.machines["a"].run(o.ctx, line)
-	for end := time.Now().Add(patience); err != nil && strings.Contains(out, "C306") && time.Now().Before(end); {
+	for end := time.Now().Add(waitTimeout); err != nil && strings.Contains(out, "C306") && time.Now().Before(end); {
 		time.Sleep(200 * time.Millisecond) // a worker that has just started measures its device
 		out, err = o.machines["a"].run(o.ctx, line)
 	}

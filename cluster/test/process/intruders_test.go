@@ -125,7 +125,7 @@ func (r *rig) knocks(who string, certificates []tls.Certificate) {
 // knocksAtRaft offers a connection of Raft's to every voter.
 func (r *rig) knocksAtRaft(who string, certificates []tls.Certificate) {
 	for _, p := range r.voters() {
-		ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+		ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 		conn, err := r.client.Dial(ctx, "tcp", p.address())
 		if err != nil {
 			r.t.Error(err)
@@ -239,7 +239,7 @@ func (r *rig) race() {
 		all.Add(1)
 		go func() {
 			defer all.Done()
-			ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+			ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 			defer cancel()
 			_, err := bootstrap.Join(ctx, bootstrap.Joining{
 				Token: t, Data: filepath.Join(r.dir, fmt.Sprint("newcomer-", i)), Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,

@@ -26,8 +26,8 @@ const family = "pruning"
 var tenants = []string{"acme", "blue"}
 
 // load is clients that submit one job after the other, each under a key of its own, and
-// wait for it. Now and then a client asks twice at once, as one does that has lost
-// patience, or asks for what another has asked for before.
+// wait for it. Now and then a client asks twice at once, as it does after a
+// timeout, or asks for what another has asked for before.
 type load struct {
 	rig     *rig
 	history *history

@@ -112,7 +112,7 @@ func (m *machine) start(ctx context.Context, line string) error {
 	ended := make(chan struct{})
 	go func() { cmd.Wait(); close(ended) }()
 	m.node, m.ended, m.command = cmd, ended, line
-	for limit := time.After(patience); ; {
+	for limit := time.After(waitTimeout); ; {
 		if resp, err := m.pages.Get("http://127.0.0.1:7402/health/ready"); err == nil {
 			resp.Body.Close()
 			if resp.StatusCode == http.StatusOK {

@@ -69,7 +69,7 @@ func (w *watched) workerJoins() {
 		w.is(leader, "rpp_cluster_health", 0), w.is(leader, "rpp_cluster_problem", 0), w.is(worker, "rpp_cluster_node_health", 0),
 		w.within(leader, "rpp_cluster_disk_total_bytes", total, total), w.is(leader, "rpp_cluster_disk_reserve_bytes", freeBytes),
 		w.near(leader, "rpp_cluster_disk_free_bytes", 64<<20, func() float64 { free, _ := w.disk(); return free }),
-		w.within(leader, `rpp_cluster_disk_sync_seconds{store="raft"}`, 1e-7, patience.Seconds()),
+		w.within(leader, `rpp_cluster_disk_sync_seconds{store="raft"}`, 1e-7, waitTimeout.Seconds()),
 		w.near(leader, "rpp_cluster_machine_load_ratio", 0.02, w.loadPerCore),
 		w.near(worker, `rpp_cluster_cpu_seconds_total{role="worker"}`, 0.1, func() float64 { return w.ownSeconds(pid) }),
 		// The device has only been calibrated, so no finished job has reported this time.

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// watchPatience ends the wait for an expectation that does not come true.
-	watchPatience = 3 * time.Minute
+	// watchTimeout ends the wait for an expectation that does not come true.
+	watchTimeout = 3 * time.Minute
 	// watchPause lies between two readings of all nodes.
 	watchPause = 500 * time.Millisecond
 )
@@ -101,7 +101,7 @@ type expectation func(readings) error
 // expect waits until all expectations hold at once.
 func (w *watched) expect(list ...expectation) {
 	w.t.Helper()
-	for end := time.Now().Add(watchPatience); ; time.Sleep(watchPause) {
+	for end := time.Now().Add(watchTimeout); ; time.Sleep(watchPause) {
 		now, err := w.readAll()
 		for _, e := range list {
 			if now != nil {

@@ -237,7 +237,7 @@ func (w *watched) submitBlock() []byte {
 // finish waits until a job is released.
 func (w *watched) finish(id []byte) *rppv1.Job {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.ctx, watchPatience)
+	ctx, cancel := context.WithTimeout(w.ctx, watchTimeout)
 	defer cancel()
 	job, err := w.user.Watch(ctx, [32]byte(id), func(*rppv1.Job) error { return nil })
 	w.must(err)

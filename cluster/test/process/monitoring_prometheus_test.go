@@ -111,7 +111,7 @@ func (p *prometheus) scrape(nodes []*instance) {
 
 func (p *prometheus) until(holds func() error) {
 	p.t.Helper()
-	for end := time.Now().Add(watchPatience); ; time.Sleep(watchPause) {
+	for end := time.Now().Add(watchTimeout); ; time.Sleep(watchPause) {
 		err := holds()
 		if err == nil {
 			return

@@ -30,7 +30,7 @@ func operations(r *rig) {
 		r.t.Fatal(err)
 	}
 	for range 3 {
-		ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+		ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 		to := r.follower()
 		resp, err := r.operator().Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: to.name}))
 		cancel()
@@ -57,7 +57,7 @@ func operations(r *rig) {
 }
 
 func (r *rig) drain(p *process, undo bool) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := r.operator().Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: undo})); err != nil {
 		r.t.Errorf("draining %s: %v", p.name, api.FromError(err))

@@ -74,7 +74,7 @@ func (r *rig) heal() {
 // checkJobs waits for every promise, and returns those that were kept.
 func (r *rig) checkJobs() (released []promise) {
 	waiter := &client{load: r.load, id: 1000}
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	for _, p := range r.load.promises() {
 		waiter.tenant, waiter.caller = p.tenant, r.access(p.tenant)
@@ -165,7 +165,7 @@ func (r *rig) fetch(v *process, p promise) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	resp, err := r.accessAt(p.tenant, v).Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
 	if err != nil {
@@ -180,7 +180,7 @@ func (r *rig) fetch(v *process, p promise) ([]byte, error) {
 // checkReleases asks whether each job was released once: the cluster counts releases, and
 // lists jobs.
 func (r *rig) checkReleases() {
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	released := map[string]bool{}
 	for page := ""; ; {

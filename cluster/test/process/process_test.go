@@ -155,8 +155,8 @@ func (p *process) awaitReady() error {
 		return nil
 	case <-r.ended:
 		return fmt.Errorf("%s has ended: %v: %s", p.name, r.err, p.lastWords())
-	case <-time.After(patience):
-		return fmt.Errorf("%s does not run after %s: %s", p.name, patience, p.lastWords())
+	case <-time.After(waitTimeout):
+		return fmt.Errorf("%s does not run after %s: %s", p.name, waitTimeout, p.lastWords())
 	}
 }
 
@@ -183,8 +183,8 @@ func (p *process) terminate() error {
 	select {
 	case <-r.ended:
 		return r.err
-	case <-time.After(patience):
-		return fmt.Errorf("%s has not ended %s after SIGTERM", p.name, patience)
+	case <-time.After(waitTimeout):
+		return fmt.Errorf("%s has not ended %s after SIGTERM", p.name, waitTimeout)
 	}
 }
 

@@ -44,7 +44,7 @@ func (r *rig) recovered(what string, args ...any) time.Duration {
 func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Duration {
 	c := r.callAt(tenants[0], r.addresses(r.random.IntN(voterCount))...)
 	body := witness(r.load.size, 1)
-	for time.Since(since) < patience {
+	for time.Since(since) < waitTimeout {
 		ctx, cancel := context.WithTimeout(r.t.Context(), probeTimeout+time.Since(since)/10)
 		_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: "probe"}))
 		cancel()
@@ -61,6 +61,6 @@ func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Dur
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	r.t.Fatalf("%s: nothing is accepted for %s", fmt.Sprintf(what, args...), patience)
+	r.t.Fatalf("%s: nothing is accepted for %s", fmt.Sprintf(what, args...), waitTimeout)
 	return 0
 }

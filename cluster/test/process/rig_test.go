@@ -42,8 +42,8 @@ const (
 	diskBytes = 512 << 20
 	// freeBytes of it must be free for jobs to be admitted.
 	freeBytes = 64 << 20
-	// patience ends a wait that hangs. It is no limit on speed, so it is far longer than a busy machine needs.
-	patience = 5 * time.Minute
+	// waitTimeout ends a wait that hangs. It is no limit on speed, so it is far longer than a busy machine needs.
+	waitTimeout = 5 * time.Minute
 )
 
 // options are what scenarios may choose.
@@ -220,7 +220,7 @@ func (r *rig) found() error {
 
 // token makes a join token as the operator.
 func (r *rig) token(role identity.Role, tenant string) (string, error) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	var last error
 	for ctx.Err() == nil { // making one is not repeated by the client: it might make two
@@ -269,7 +269,7 @@ func (r *rig) validator(tenant string) {
 		r.t.Fatal(err)
 	}
 	dir := filepath.Join(r.dir, "validator-"+tenant)
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	_, err = bootstrap.Join(ctx, bootstrap.Joining{
 		Token: t, Data: dir, Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
@@ -297,8 +297,8 @@ func (r *rig) operator() *caller.Caller { return r.access("operator") }
 
 // await waits until ok, which is asked often.
 func (r *rig) await(what string, ok func() bool) error {
-	if !poll.Holds(patience, ok) {
-		return fmt.Errorf("waiting for %q: gave up after %v", what, patience)
+	if !poll.Holds(waitTimeout, ok) {
+		return fmt.Errorf("waiting for %q: gave up after %v", what, waitTimeout)
 	}
 	return nil
 }

@@ -148,7 +148,7 @@ func (s *sharing) prove(family string, meanwhile func(id []byte)) (id []byte) {
 	w, err := f.Sample(f.DefaultSize, s.samples)
 	s.must(err)
 	want := newTask(s.t, family, w.Binary(), soundness.Profiles()[0], s.hash).file
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(s.t.Context(), waitTimeout)
 	defer cancel()
 	c := s.access("acme")
 	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()}))

@@ -84,7 +84,7 @@ func (p *process) dump() (goroutines int, err error) {
 	p.signal(unix.SIGQUIT)
 	select {
 	case <-p.life().ended:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		p.kill()
 		return 0, fmt.Errorf("%s does not end on SIGQUIT", p.name)
 	}

@@ -24,7 +24,7 @@ func (r *rig) rejoin(p *process) error {
 	if err := os.RemoveAll(p.data()); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := r.operator().Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: p.name})); err != nil {
 		return fmt.Errorf("removing %s: %w", p.name, api.FromError(err))
@@ -72,7 +72,7 @@ func (r *rig) covered(p *process) error {
 // again, and gets every key from the others.
 func wipe(r *rig) {
 	r.start(4)
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := r.operator().Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})); err != nil {
 		r.t.Errorf("preload: %v", api.FromError(err))

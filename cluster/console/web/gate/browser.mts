@@ -6,13 +6,13 @@ export const browser = await chromium.launch({ executablePath: process.env.CHROM
 export const faults: string[] = [];
 export const seen = new Set<string>();
 /** Ends a wait that hangs. It is no limit on speed. */
-export const patience = 300e3;
+export const waitTimeout = 300e3;
 export const phone = { width: 390, height: 664 };
 export const desk = { width: 1280, height: 720 };
 
 export async function open(address: string): Promise<Page> {
   const page = await browser.newPage({ viewport: desk });
-  page.setDefaultTimeout(patience);
+  page.setDefaultTimeout(waitTimeout);
   page.on("pageerror", (error) => faults.push(String(error)));
   page.on("console", (message) => message.text().includes("Content Security Policy") && faults.push(message.text()));
   await page.goto(address);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, desk, drawn, faults, open, patience } from "./browser.mjs";
+import { browser, desk, drawn, faults, open, waitTimeout } from "./browser.mjs";
 import { found, nodes, start, startNode, stopNode, ticks } from "./cluster.mjs";
 import { leaderOn, successorOn } from "./leader.mjs";
 import { visitUnderLoad } from "./load.mjs";
@@ -11,7 +11,7 @@ import { visitUnderLoad } from "./load.mjs";
 /** Opens the reference page: a plain table of 1,000 cells, which the script `fill` replaces. */
 async function openReference(): Promise<Page> {
   const page = await browser.newPage({ viewport: desk });
-  page.setDefaultTimeout(patience);
+  page.setDefaultTimeout(waitTimeout);
   const html = `<!doctype html><table></table><script>
     let n = 0;
     const cells = () => Array.from({ length: 10 }, () => "<td>" + n++).join("");

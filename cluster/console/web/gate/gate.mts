@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, patience, seen, sees, shot } from "./browser.mjs";
+import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, waitTimeout, seen, sees, shot } from "./browser.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
 import { checkFleet } from "./fleet.mjs";
 import { checkGroups } from "./groups.mjs";
@@ -59,7 +59,7 @@ operator("validator", "proofs", "preload", "--wait");
 
 // A validator: from a dropped file to a verified proof, and nothing of another tenant.
 const submit = (seed: number) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), "--idempotency-key", `secret-${seed}`, "--wait", "--json");
-for (const end = Date.now() + patience; ; await sleep(500)) {
+for (const end = Date.now() + waitTimeout; ; await sleep(500)) {
   try {
     submit(1);
     break;

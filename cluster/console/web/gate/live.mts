@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, card, faults, judge, open, patience, sees, shot } from "./browser.mjs";
+import { browser, card, faults, judge, open, waitTimeout, sees, shot } from "./browser.mjs";
 import { enrol, folder, nodes, operator, program, run, start, startNode, stopNode } from "./cluster.mjs";
 import { pointAtRun } from "./fleet.mjs";
 
@@ -30,7 +30,7 @@ async function slowly(workers: string[], action: () => Promise<void>): Promise<v
 }
 
 async function until(what: string, met: () => boolean): Promise<void> {
-  for (const end = Date.now() + patience; ; await sleep(500)) {
+  for (const end = Date.now() + waitTimeout; ; await sleep(500)) {
     try {
       if (met()) return;
     } catch (error) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { desk, go, open, patience } from "./browser.mjs";
+import { desk, go, open, waitTimeout } from "./browser.mjs";
 import { openTree } from "./trees.mjs";
 
 /** A visit gets a function that waits for a number of updates of the page. */
@@ -13,7 +13,7 @@ async function visitViews(address: string, views: string[], visit: Visit): Promi
   tools.on("Network.eventSourceMessageReceived", () => received++);
   await tools.send("Network.enable");
   const updates = async (count: number) => {
-    const wanted = received + count, end = Date.now() + patience, arrived = () => received >= wanted;
+    const wanted = received + count, end = Date.now() + waitTimeout, arrived = () => received >= wanted;
     while (!arrived()) {
       assert.ok(Date.now() < end, "the page gets no updates");
       await sleep(50);

@@ -81,7 +81,7 @@ func (c *diagLatencyCmd) Run(e *cli.Env) error {
 				_ = output.Line(e.Err, 0, "note: %s", reason)
 			}
 		}
-		r, err := diagnose(ctx, to, min(remote.Stretched(answerPatience), c.Timeout/2))
+		r, err := diagnose(ctx, to, min(remote.Stretched(answerTimeout), c.Timeout/2))
 		if err != nil {
 			return err
 		}
@@ -92,12 +92,12 @@ func (c *diagLatencyCmd) Run(e *cli.Env) error {
 	})
 }
 
-func diagnose(ctx context.Context, to *caller.Caller, patience time.Duration) (*latencyReport, error) {
+func diagnose(ctx context.Context, to *caller.Caller, timeout time.Duration) (*latencyReport, error) {
 	jobs, err := to.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{State: rppv1.JobState_JOB_STATE_RELEASED, Limit: 1000}))
 	if err != nil {
 		return nil, err
 	}
-	s, asked, err := awaitReports(ctx, to, patience)
+	s, asked, err := awaitReports(ctx, to, timeout)
 	if err != nil {
 		return nil, err
 	}

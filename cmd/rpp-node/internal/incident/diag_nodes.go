@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// answerPatience is how long a node may take to answer or to report. Nodes report every two seconds.
-	answerPatience = 5 * time.Second
+	// answerTimeout is how long a node may take to answer or to report. Nodes report every two seconds.
+	answerTimeout = 5 * time.Second
 	// reportPause is the time between two checks for new reports.
 	reportPause = 250 * time.Millisecond
 )
@@ -64,10 +64,10 @@ func proves(m *rppv1.Member) bool {
 }
 
 // awaitReports returns the first status in which every running node with devices has reported since the time asked,
-// or the last status when the patience ends. The reports also come from workers that accept no connections.
-func awaitReports(ctx context.Context, to *caller.Caller, patience time.Duration) (s *rppv1.StatusResponse, asked int64, err error) {
+// or the last status after the timeout. The reports also come from workers that accept no connections.
+func awaitReports(ctx context.Context, to *caller.Caller, timeout time.Duration) (s *rppv1.StatusResponse, asked int64, err error) {
 	due := func(m *rppv1.Member) bool { return proves(m) && m.Liveness != "dead" && m.Prover.GetAtMs() < asked }
-	for end := time.Now().Add(patience); ; time.Sleep(reportPause) {
+	for end := time.Now().Add(timeout); ; time.Sleep(reportPause) {
 		if s, err = remote.ClusterStatus(ctx, to); err != nil {
 			return nil, 0, err
 		}
@@ -82,7 +82,7 @@ func awaitReports(ctx context.Context, to *caller.Caller, patience time.Duration
 
 // nodesOf returns the figures of the voters and of the nodes with devices.
 func nodesOf(ctx context.Context, to *caller.Caller, s *rppv1.StatusResponse, asked int64) []nodeLatency {
-	ctx, cancel := context.WithTimeout(ctx, remote.Stretched(answerPatience))
+	ctx, cancel := context.WithTimeout(ctx, remote.Stretched(answerTimeout))
 	defer cancel()
 	members := slices.DeleteFunc(slices.Clone(s.Members), func(m *rppv1.Member) bool { return m.Role != "voter" && !proves(m) })
 	list := make([]nodeLatency, len(members))

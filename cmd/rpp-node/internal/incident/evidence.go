@@ -153,7 +153,7 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 		}
 		to.SetAddresses([]string{v.ApiAddress})
 		var log bytes.Buffer
-		one := api.WithStallLimit(ctx, api.StallLimit{After: nodePatience})
+		one := api.WithStallLimit(ctx, api.StallLimit{After: nodeTimeout})
 		err := admin.ReadAudit(one, to, of, func(lines []byte) error { log.Write(lines); return nil })
 		m.Add("nodes/"+v.Name+"/audit.jsonl", log.Bytes())
 		if err != nil {
@@ -163,8 +163,8 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 	return m, nil
 }
 
-// nodePatience bounds the wait for one node of several.
-const nodePatience = time.Minute
+// nodeTimeout bounds the wait for one node of several.
+const nodeTimeout = time.Minute
 
 // addPath adds a file, or all regular files below a folder, under files/ and its own name.
 func addPath(m *Manifest, path string) error {

@@ -14,10 +14,10 @@ import (
 
 // The client can prove without the cluster, so the engine gives up sooner than a command does.
 const (
-	// refusedPatience applies while the nodes refuse connections, and silentPatience while they are
+	// refusedTimeout applies while the nodes refuse connections, and silentTimeout while they are
 	// silent or have no leader.
-	refusedPatience = time.Second
-	silentPatience  = 10 * time.Second
+	refusedTimeout = time.Second
+	silentTimeout  = 10 * time.Second
 	// downPause is the time for which calls fail at once after the cluster was found to be down.
 	downPause = 30 * time.Second
 )
@@ -45,7 +45,7 @@ func (c *Cluster) connect(ctx context.Context) (*caller.Caller, error) {
 	if c.client != nil && !c.client.Identity.Ended(time.Now()) {
 		return c.client, nil
 	}
-	client, err := c.Open(api.WithStallLimit(ctx, api.StallLimit{After: silentPatience}))
+	client, err := c.Open(api.WithStallLimit(ctx, api.StallLimit{After: silentTimeout}))
 	if err != nil {
 		return nil, identityError{err}
 	}
@@ -71,14 +71,14 @@ func (c *Cluster) knownDown() error {
 	return nil
 }
 
-// probe makes a small call with little patience, and remembers whether the cluster is down.
+// probe makes a small call with a short timeout, and remembers whether the cluster is down.
 func (c *Cluster) probe(ctx context.Context, ask func(context.Context) error) error {
-	within := func(patience time.Duration) error {
-		return ask(api.WithStallLimit(ctx, api.StallLimit{After: patience}))
+	within := func(timeout time.Duration) error {
+		return ask(api.WithStallLimit(ctx, api.StallLimit{After: timeout}))
 	}
-	err := within(refusedPatience)
+	err := within(refusedTimeout)
 	if isDown(err) && !errors.Is(err, syscall.ECONNREFUSED) {
-		err = within(silentPatience)
+		err = within(silentTimeout)
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -31,12 +31,12 @@ const (
 )
 
 const (
-	// transferPatience is how long the upload of a job or the download of a proof may make no progress.
-	transferPatience = 5 * time.Minute
+	// transferTimeout is how long the upload of a job or the download of a proof may make no progress.
+	transferTimeout = 5 * time.Minute
 	// checkPause lies between two checks that the cluster of a running job is still up.
 	checkPause = 5 * time.Second
-	// outagePatience is how long the engine waits for a cluster that has accepted the job, or may be receiving large values.
-	outagePatience = 30 * time.Second
+	// outageTimeout is how long the engine waits for a cluster that has accepted the job, or may be receiving large values.
+	outageTimeout = 30 * time.Second
 )
 
 // submit hands the job to the cluster, and returns the job's ID.
@@ -124,12 +124,12 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		return nil, err
 	}
 	id := job.ID()
-	patience := silentPatience
+	timeout := silentTimeout
 	if r.Circuit.SlowToRegister() {
-		patience = outagePatience
+		timeout = outageTimeout
 	}
 	submit := func(ctx context.Context) error {
-		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferPatience})
+		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferTimeout})
 		if err := job.Register(ctx); err != nil {
 			return err
 		}
@@ -139,10 +139,10 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 	if !job.Attached() {
 		c.large = len(r.Traces) > keptBytes
 		defer free()
-		return id[:], whileUp(ctx, to, patience, submit)
+		return id[:], whileUp(ctx, to, timeout, submit)
 	}
 	var held *attachment
-	err = whileUp(ctx, to, patience, func(ctx context.Context) (err error) {
+	err = whileUp(ctx, to, timeout, func(ctx context.Context) (err error) {
 		if held, err = c.Cluster.attached.add(ctx, id, int64(len(r.Traces)), c.attachedBudget()); err != nil {
 			return err
 		}
@@ -175,12 +175,12 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		return nil, err
 	}
 	var file []byte
-	err = whileUp(ctx, to, outagePatience, func(ctx context.Context) error {
+	err = whileUp(ctx, to, outageTimeout, func(ctx context.Context) error {
 		job, err := c.await(ctx, to, id)
 		if err != nil {
 			return err
 		}
-		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferPatience})
+		ctx = api.WithStallLimit(ctx, api.StallLimit{After: transferTimeout})
 		if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 			return explainEnd(ctx, to, job)
 		}
@@ -243,7 +243,7 @@ func wasNotFed(job *rppv1.Job) bool {
 
 // whileUp runs work, and ends it once the cluster has not answered for the given time. The client
 // library alone would try again for as long as the work may take.
-func whileUp(ctx context.Context, to *caller.Caller, patience time.Duration, work func(context.Context) error) error {
+func whileUp(ctx context.Context, to *caller.Caller, timeout time.Duration, work func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {
@@ -253,7 +253,7 @@ func whileUp(ctx context.Context, to *caller.Caller, patience time.Duration, wor
 				return
 			case <-time.After(checkPause):
 			}
-			asking := api.WithStallLimit(ctx, api.StallLimit{After: patience})
+			asking := api.WithStallLimit(ctx, api.StallLimit{After: timeout})
 			_, err := to.Jobs.List(asking, connect.NewRequest(&rppv1.ListRequest{Limit: 1}))
 			if isDown(err) {
 				cancel(err)

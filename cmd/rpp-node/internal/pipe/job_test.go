@@ -37,7 +37,7 @@ func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
 	}
 	silent := api.ClientConfig{HTTP: &http.Client{Transport: silentNode{}}, Addresses: []string{"a:1"}}
 	to := &caller.Caller{Client: api.NewClient(silent)}
-	for size, want := range map[int]time.Duration{1: silentPatience, 1 << 20: outagePatience} {
+	for size, want := range map[int]time.Duration{1: silentTimeout, 1 << 20: outageTimeout} {
 		circuit, err := caller.CircuitWith(body, make([]byte, size))
 		if err != nil {
 			t.Fatal(err)

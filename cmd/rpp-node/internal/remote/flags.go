@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -117,10 +118,9 @@ func (f *Flags) StallLimit() api.StallLimit {
 
 // LongStallLimit returns the limit of calls that wait for other nodes. --timeout can only raise it.
 func (f *Flags) LongStallLimit() api.StallLimit {
-	if f.Timeout < LongTimeout {
-		return api.StallLimit{After: LongTimeout, Name: "a longer --timeout raises it"}
-	}
-	return f.StallLimit()
+	limit := f.StallLimit().AtLeast(LongTimeout)
+	limit.Name = cmp.Or(limit.Name, "a longer --timeout raises it")
+	return limit
 }
 
 // WhileBusy returns a context whose calls wait for a busy cluster for one --timeout per job, because the cluster may

@@ -76,11 +76,14 @@ func (c *proofsPreloadCmd) await(ctx context.Context, e *cli.Env, to *caller.Cal
 	n := terminal.NewNotes(e.Err)
 	defer n.Clear()
 	limit := c.LongStallLimit()
-	mostReady, leastLoading, advanced := 0, 0, time.Now()
+	var mostReady, leastLoading int
+	advanced := time.Now()
 	for last := ""; ; {
 		ready, wanted, loading := count(c.requested(m.Keys))
 		if ready > mostReady || loading < leastLoading {
-			mostReady, leastLoading, advanced = max(ready, mostReady), loading, time.Now()
+			mostReady = max(ready, mostReady)
+			leastLoading = loading
+			advanced = time.Now()
 		}
 		now := fmt.Sprintf("%d of %d key copies are in place", ready, wanted)
 		switch {
