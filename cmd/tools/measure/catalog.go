@@ -23,8 +23,8 @@ type measurement struct {
 
 	// Needs lists what the machine must have: needRoot, needLinux, or the name of a program such as "cargo".
 	Needs []string
-	// Default puts the measurement into the selection of a plain 'make measure'. It must then have no needs, and
-	// should take less than a minute, because the comparison with the last release takes most of that run.
+	// Default puts the measurement into the selection of a plain 'make measure'. It must then need no more than
+	// this operating system, and the whole selection must take less than half an hour on two cores.
 	Default bool
 	// Pairs is the number of pairs of the first run; zero means defaultPairs. While a figure is undecided, further runs
 	// double the total, up to MaxPairs; zero means four times Pairs. A test may record more samples than Pairs.
@@ -56,7 +56,11 @@ type figure struct {
 	Limit float64
 	// Cell is the place where docs/reference/benchmarks.md shows the figure, if it does.
 	Cell cell
+	// OfMachine marks a ratio that, like a time, depends on the machine and on its load.
+	OfMachine bool
 }
+
+func (f figure) holdsAnywhere() bool { return f.Unit == ratio && !f.OfMachine }
 
 // A unit says what a sample is, and how it is printed. Samples of times are always in seconds.
 type unit int
@@ -89,8 +93,8 @@ type cell struct {
 }
 
 // catalog returns all measurements in the order in which they run.
-func catalog() []measurement {
-	return slices.Concat(releaseMeasurements(), familyMeasurements(), testMeasurements, rustMeasurements())
+func catalog(split splitOptions) []measurement {
+	return slices.Concat(split.measurements(), releaseMeasurements(), familyMeasurements(), testMeasurements, rustMeasurements())
 }
 
 // named returns the measurements that have one of the names, or that are in a group with one of the names.

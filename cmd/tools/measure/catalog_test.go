@@ -24,9 +24,10 @@ func read(t *testing.T, name string) string {
 func TestCatalogAgreesWithTheManual(t *testing.T) {
 	manual := page(read(t, path.Join(repository, manualPage)))
 	names, cells, tables := map[string]bool{}, map[cell]bool{}, map[string]bool{}
-	for _, m := range catalog() {
-		if names[m.Name] || len(m.Figures) == 0 || (m.Default && len(m.Needs) > 0) {
-			t.Errorf("%s needs a name of its own and a figure, and must have no needs if it runs by default", m.Name)
+	beyondSystem := func(need string) bool { return need != needLinux }
+	for _, m := range catalog(splitOptions{}) {
+		if names[m.Name] || len(m.Figures) == 0 || (m.Default && (len(m.unmetNeeds()) > 0 || slices.ContainsFunc(m.Needs, beyondSystem))) {
+			t.Errorf("%s needs a name of its own and a figure, and must need no program and no privilege if it runs by default", m.Name)
 		}
 		names[m.Name] = true
 		for _, f := range m.Figures {

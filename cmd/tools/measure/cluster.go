@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,12 +17,23 @@ import (
 	"rpp-node/prover/kernels"
 )
 
-// A cluster is three voters and a worker of one program on the loopback interface. It uses only the commands and
-// metrics that every release keeps. Its processes end with its session.
+// A cluster is some nodes of one program on the loopback interface. It uses only the commands and metrics that every
+// release keeps. Its processes end with its session.
 type cluster struct {
 	s             *session
 	name, program string
-	statusURLs    []string // one for each node
+	nodes         []node
+
+	// These fields are optional.
+	settings []string // lines of TOML for every node
+	network  *network // carries the connections to the nodes
+	logs     string   // a folder for a log of each node, instead of the session's log
+}
+
+type node struct {
+	name, statusURL string
+	pid             int
+	ended           <-chan struct{}
 }
 
 // These are the names of the first voter and of the validator that submits the jobs.
@@ -39,12 +50,17 @@ var statusClient = &http.Client{Transport: &http.Transport{}, Timeout: time.Minu
 
 func (c *cluster) dir(node string) string { return filepath.Join(c.name, node) }
 
+// start starts three voters and a worker.
 func (c *cluster) start() error {
 	for _, node := range []struct{ name, role string }{{founder, "voter"}, {"b", "voter"}, {"c", "voter"}, {"w", "worker"}} {
 		if err := c.addNode(node.name, node.role); err != nil {
-			return fmt.Errorf("node %s: %w", node.name, err)
+			return err
 		}
 	}
+	return c.admitClient()
+}
+
+func (c *cluster) admitClient() error {
 	if err := c.s.run(c.program, "circuits", "enable", "--data", c.dir(founder)); err != nil {
 		return err
 	}
@@ -59,35 +75,44 @@ func (c *cluster) token(role string, flags ...string) (string, error) {
 	return line(c.s.command(c.program, append([]string{"cluster", "token", "create", role, "--data", c.dir(founder)}, flags...)...))
 }
 
-// addNode creates a node, starts it, and waits until it is ready.
+// addNode launches a node, and waits until it is ready.
 func (c *cluster) addNode(name, role string) error {
+	if err := c.launch(name, role); err != nil {
+		return fmt.Errorf("node %s: %w", name, err)
+	}
+	return c.nodes[len(c.nodes)-1].awaitReady()
+}
+
+// launch creates a node, and starts its process.
+func (c *cluster) launch(name, role string, serveFlags ...string) error {
 	port, err := freePorts()
 	if err != nil {
 		return err
 	}
 	flags := []string{"--data", c.dir(name), "--name", name, "--listen", address(port)}
-	create := []string{"init", "--security-floor=40"} // The floor admits the profile fast.
-	if name != founder {
-		token, err := c.token(role)
-		if err != nil {
-			return err
-		}
-		create = []string{"join", token}
-	}
-	if err := c.s.run(c.program, append(create, flags...)...); err != nil {
+	ownLink := &link{}
+	if err := c.configure(name, port, ownLink); err != nil {
 		return err
 	}
-	if err := slowElections(c.s.path(filepath.Join(c.dir(name), "config.toml"))); err != nil {
+	if err := c.create(name, role, flags); err != nil {
 		return err
 	}
 	serve := []string{"start"}
 	if role == "worker" {
 		serve = []string{"worker", "--threads=1"}
 	}
-	cmd := c.s.command(c.program, append(serve, flags...)...)
+	cmd := c.s.command(c.program, slices.Concat(serve, flags, serveFlags)...)
 	if kernels.Selected() == kernels.AVX512.String() {
 		// A device would choose its Poseidon2 kernel by a short trial, and an unlucky choice would slow all its proofs.
 		cmd.Env = append(os.Environ(), kernels.Variable+"=avx512-integer")
+	}
+	if c.logs != "" {
+		log, err := os.Create(filepath.Join(c.logs, name+".log"))
+		if err != nil {
+			return err
+		}
+		defer log.Close()
+		cmd.Stderr = log
 	}
 	if err := cmd.Start(); err != nil {
 		return err
@@ -101,44 +126,67 @@ func (c *cluster) addNode(name, role string) error {
 		_ = cmd.Process.Kill() // It fails only if the node has ended.
 		<-ended
 	})
-	url := "http://" + address(port+2)
-	c.statusURLs = append(c.statusURLs, url)
-	return awaitReady(url, ended)
+	if c.network != nil {
+		c.network.attach(cmd.Process.Pid, ownLink)
+	}
+	c.nodes = append(c.nodes, node{name: name, statusURL: "http://" + address(port+2), pid: cmd.Process.Pid, ended: ended})
+	return nil
 }
 
-func awaitReady(url string, ended <-chan struct{}) error {
+// configure writes a node's configuration before the node exists, because the cluster records the address with which it joins.
+func (c *cluster) configure(name string, port int, ownLink *link) error {
+	lines := append([]string{
+		"cluster.security_floor = 40.0",         // The floor admits the profile fast.
+		"advanced.raft_election_timeout = '1s'", // A busy machine must cause no election.
+	}, c.settings...)
+	if c.network != nil {
+		proxy, err := c.network.proxy(address(port), ownLink)
+		if err != nil {
+			return err
+		}
+		lines = append(lines, fmt.Sprintf("listen.advertise_api = '%s'", proxy))
+	}
+	dir := c.s.path(c.dir(name))
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, "config.toml"), []byte(strings.Join(lines, "\n")+"\n"), 0o600)
+}
+
+func (c *cluster) create(name, role string, flags []string) error {
+	create := []string{"init"}
+	if name != founder {
+		token, err := c.token(role)
+		if err != nil {
+			return err
+		}
+		create = []string{"join", token}
+	}
+	return c.s.run(c.program, append(create, flags...)...)
+}
+
+func (n node) awaitReady() error {
 	expired := time.After(startLimit)
 	for {
-		_, err := get(url + "/health/ready")
+		_, err := get(n.statusURL + "/health/ready")
 		if err == nil {
 			return nil
 		}
 		select {
-		case <-ended:
-			return errors.New("it ended before it was ready")
+		case <-n.ended:
+			return fmt.Errorf("node %s ended before it was ready", n.name)
 		case <-expired:
-			return fmt.Errorf("it was not ready after %v: %w", startLimit, err)
+			return fmt.Errorf("node %s was not ready after %v: %w", n.name, startLimit, err)
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
 
-var electionSetting = regexp.MustCompile(`(?m)^(# *)?raft_election_timeout = .*$`)
-
-// slowElections edits a node's configuration, so that a busy machine causes no election.
-func slowElections(config string) error {
-	text, err := os.ReadFile(config)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(config, electionSetting.ReplaceAll(text, []byte("raft_election_timeout = '1s'")), 0o600)
-}
-
 // cpuTime returns the CPU time that the nodes and their devices have used. Outside Linux, it lacks the running devices.
 func (c *cluster) cpuTime() (time.Duration, error) {
 	var seconds float64
-	for _, url := range c.statusURLs {
-		metrics, err := get(url + "/metrics")
+	for _, n := range c.nodes {
+		metrics, err := get(n.statusURL + "/metrics")
 		if err != nil {
 			return 0, err
 		}
@@ -149,7 +197,7 @@ func (c *cluster) cpuTime() (time.Duration, error) {
 			_, text, _ := strings.Cut(entry, "} ")
 			value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 			if err != nil {
-				return 0, fmt.Errorf("read the metrics of %s: %w", url, err)
+				return 0, fmt.Errorf("read the metrics of %s: %w", n.name, err)
 			}
 			seconds += value
 		}
@@ -175,12 +223,18 @@ func get(url string) (string, error) {
 
 func address(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
-// freePorts returns the first of the three consecutive ports that a node needs. They are below the ports that the system
-// gives to outgoing connections, so they stay free until the node starts.
+// Nodes get their ports from these blocks of three, which are below the ports that the system gives to outgoing connections.
+const firstPort, portBlocks = 20000, 3000
+
+// lastBlock makes the blocks consecutive, because a node that is still starting has not yet bound its ports.
+var lastBlock = rand.IntN(portBlocks)
+
+// freePorts returns the first of the three consecutive ports that a node needs.
 func freePorts() (int, error) {
 	var err error
 	for range 100 {
-		port := 20000 + rand.IntN(10000)
+		lastBlock = (lastBlock + 1) % portBlocks
+		port := firstPort + 3*lastBlock
 		if err = errors.Join(tryPort(port), tryPort(port+1), tryPort(port+2)); err == nil {
 			return port, nil
 		}

@@ -34,7 +34,9 @@ const (
 
 const description = `Time the working tree, and print the median of each figure with its interval.
 
-A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook. An undecided figure gets more pairs. The default selection needs only Go, git and make, and takes about 15 minutes on two cores. Run it on an idle machine.
+A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook. An undecided figure gets more pairs. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
+
+The measurements split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs.
 
 The exit code is 1 if a figure is missed, 2 for wrong arguments, and 3 if a measurement failed or could not run.
 
@@ -42,12 +44,14 @@ Examples:
 
   make measure
   make measure MEASURE=--list
+  make measure MEASURE='split-a-16 --only later --pairs 10'
+  make measure MEASURE='split-h-16 --only later --paired --slow devices'
   make measure MEASURE='release-cluster --base main'
   make measure MEASURE='release --base ./old --subject ./new --json'
   make measure MEASURE=--write`
 
 type options struct {
-	Names    []string `arg:"" optional:"" name:"name" help:"Measurements to run. The groups 'release', 'families' and 'rust' select every name that begins with that word. Default: the default selection of --list."`
+	Names    []string `arg:"" optional:"" name:"name" help:"Measurements to run. A group such as 'split', 'split-a', 'release', 'families' or 'rust' selects every name that begins with it. Default: the default selection of --list."`
 	List     bool     `help:"List the measurements instead of running them."`
 	All      bool     `help:"Run every measurement, which takes hours."`
 	Base     string   `placeholder:"COMMIT|FILE" help:"Commit or program to compare with. Default: the last release in docs/reference/compatibility.md."`
@@ -56,6 +60,8 @@ type options struct {
 	MaxPairs int      `placeholder:"N" help:"Number of pairs after which a figure stays undecided, unless all its samples are beyond its bound. Default: each measurement's own number."`
 	Write    bool     `help:"Replace the tables of docs/reference/benchmarks.md instead of comparing with them. Without names, run every measurement that has a table."`
 	JSON     bool     `help:"Print the result as JSON, with every sample."`
+
+	Split splitOptions `embed:"" group:"Flags of the measurements split-*"`
 }
 
 // Validate is called by the parser.
@@ -69,8 +75,10 @@ func (o *options) Validate() error {
 		return errors.New("pass either --all or names")
 	case o.Write && o.Subject != "":
 		return errors.New("--write publishes the figures of the working tree, so it cannot be used with --subject")
+	case o.Write && !o.Split.isStandard():
+		return errors.New("--write publishes the figures of the default settings, so it cannot be used with the flags of split-*")
 	}
-	return nil
+	return o.Split.check()
 }
 
 // selection returns the measurements that the options ask for.
@@ -108,7 +116,7 @@ func main() {
 	_ = os.Setenv("RPP_REMEMBER", "off")
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code, err := run(ctx, o, ".", catalog(), machineIsBusy, os.Stdout, os.Stderr)
+	code, err := run(ctx, o, ".", catalog(o.Split), machineIsBusy, os.Stdout, os.Stderr)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "measure:", err)
@@ -135,7 +143,7 @@ func run(ctx context.Context, o options, root string, all []measurement, isBusy 
 	}
 	r := &runner{
 		options: o, selected: selected, machine: thisMachine(), isBusy: isBusy, stderr: stderr,
-		session: session{ctx: ctx, root: root, dir: dir, log: io.Discard},
+		session: session{ctx: ctx, root: root, dir: dir, shared: dir, log: io.Discard},
 	}
 	rep, err := r.begin()
 	if err != nil {
@@ -145,9 +153,10 @@ func run(ctx context.Context, o options, root string, all []measurement, isBusy 
 	if o.JSON {
 		text = stderr
 	}
+	r.text = text
 	fmt.Fprintf(text, "machine: %s\nsubject: %s\n", rep.Machine, rep.Subject)
 	if rep.Base != "" {
-		fmt.Fprintf(text, "base: %s; the figures of release-* divide the subject's time by the base's time\n", rep.Base)
+		fmt.Fprintf(text, "base: %s; the figures of release-* and of --paired divide the subject's time by the base's time\n", rep.Base)
 	}
 	r.runAll(func(res result) {
 		rep.Measurements = append(rep.Measurements, res)

@@ -91,7 +91,7 @@ func (t *table) find(c cell) (*string, error) {
 }
 
 // bound returns the worst value that agrees with the page. It returns false if the page has no comparable figure.
-// A time or a peak of memory is comparable only on the table's machine, whereas a ratio should hold on any machine.
+// A time or a peak of memory is comparable only on the table's machine, whereas most ratios should hold on any machine.
 func (p page) bound(f figure, machine string) (bound, bool, error) {
 	if f.Cell.Table == "" {
 		return bound{}, false, nil
@@ -101,7 +101,7 @@ func (p page) bound(f figure, machine string) (bound, bool, error) {
 		return bound{}, false, err
 	}
 	text, err := t.find(f.Cell)
-	if err != nil || f.Worse == neither || (f.Unit != ratio && t.machine != machine) {
+	if err != nil || f.Worse == neither || (!f.holdsAnywhere() && t.machine != machine) {
 		return bound{}, false, err
 	}
 	shown := part(*text, f.Cell.Part)

@@ -48,6 +48,14 @@ func (p *progress) set(activity string) {
 	p.activity = activity
 }
 
+// print writes a line that stays.
+func (p *progress) print(w io.Writer, text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.notes.Clear()
+	fmt.Fprintln(w, text)
+}
+
 func (p *progress) end() {
 	close(p.stop)
 	p.stopped.Wait()

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -76,9 +75,7 @@ func shape(files func(testing.TB) (circuit, statement, traces []byte)) input {
 		if _, err := os.Stat(stem + ".traces"); err == nil {
 			return nil
 		}
-		circuit, statement, traces := files(s.tb)
-		return errors.Join(os.WriteFile(stem+".circuit", circuit, 0o600), os.WriteFile(stem+".statement", statement, 0o600),
-			os.WriteFile(stem+".traces", traces, 0o600))
+		return writeCircuit(s.tb, stem, files)
 	}
 }
 

@@ -28,12 +28,13 @@ type result struct {
 	Name  string `json:"name"`
 	About string `json:"about"`
 	// Verdict is the worst verdict of the figures, or a state without a verdict.
-	Verdict verdict   `json:"verdict"`
-	Error   string    `json:"error,omitempty"`
-	Log     string    `json:"log,omitempty"`
-	Seconds float64   `json:"seconds"`
-	Busy    bool      `json:"busy"` // Other programs used the cores when the measurement began.
-	Figures []finding `json:"figures"`
+	Verdict verdict    `json:"verdict"`
+	Error   string     `json:"error,omitempty"`
+	Log     string     `json:"log,omitempty"`
+	Seconds float64    `json:"seconds"`
+	Busy    bool       `json:"busy"` // Other programs used the cores when the measurement began.
+	Figures []finding  `json:"figures"`
+	Runs    []splitRun `json:"runs,omitempty"` // every proof of a measurement split-*
 }
 
 func (r *report) named(v verdict) []string {

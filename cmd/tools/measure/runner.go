@@ -25,6 +25,7 @@ type runner struct {
 	machine  string
 	isBusy   func() bool
 	stderr   io.Writer
+	text     io.Writer // for the results
 }
 
 // planOf fixes the bounds and the looks of a measurement. All comparisons with the base share one risk, and every
@@ -42,7 +43,7 @@ func (r *runner) planOf(m measurement, busy bool) (plan, error) {
 		if err != nil {
 			return plan{}, err
 		}
-		if comparable && !r.Write && (!busy || f.Unit == ratio) {
+		if comparable && !r.Write && (!busy || f.holdsAnywhere()) {
 			bounds[f.Name] = append(bounds[f.Name], published)
 		}
 	}
@@ -108,11 +109,24 @@ func (r *runner) measure(m measurement, title string, res *result) error {
 	defer log.Close()
 	res.Log = filepath.Join(logFolder, filepath.Base(log.Name()))
 
+	files := filepath.Join(r.session.root, logFolder, m.Name)
+	if err := os.RemoveAll(files); err != nil {
+		return err
+	}
+
 	shown := startProgress(r.stderr, title)
 	defer shown.end()
+	say := func(text string) {
+		fmt.Fprintln(log, text)
+		shown.print(r.text, m.Name+": "+text)
+	}
 	findings, err := p.collect(func(done, count int) (samples []paired.Sample, err error) {
 		s := r.session
-		s.log = log
+		s.log, s.files, s.say = log, files, say
+		s.record = func(run splitRun) {
+			res.Runs = append(res.Runs, run)
+			say(run.String())
+		}
 		s.progress = func(pair int) { shown.set(fmt.Sprintf("%s: sample %d of %d", title, pair+1, done+count)) }
 		shown.set(fmt.Sprintf("%s: building and taking samples %d to %d", title, done+1, done+count))
 		err = s.within(func(s *session) (err error) {

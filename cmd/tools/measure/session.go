@@ -29,12 +29,17 @@ type session struct {
 	dir   string // a folder for the measurement's files, in which commands run
 	group int    // the process group of all commands, which ends with the measurement or with this program
 	log   io.Writer
+	// shared is a folder that lasts for all measurements. files is a folder beside the log, which stays after the run.
+	shared, files string
 	// tb lets the measurement use the helpers of tests.
 	tb testing.TB
 	// subject and base return the paths of the two programs, which they build at the first call.
 	subject, base func() (string, error)
 	// progress reports that a pair, counted from 0, begins.
 	progress func(pair int)
+	// say prints a line at once. record also adds the line's proof to the result.
+	say    func(text string)
+	record func(splitRun)
 }
 
 // command returns a command that runs in the session's folder and writes its standard error to the log.
@@ -56,12 +61,19 @@ type outcome struct {
 }
 
 // timed runs a command to its end. An error includes the command's last message.
-func timed(cmd *exec.Cmd) (outcome, error) {
+func timed(cmd *exec.Cmd) (outcome, error) { return timedWith(cmd, func(int) {}) }
+
+// timedWith is timed for a caller that needs the ID of the process.
+func timedWith(cmd *exec.Cmd, started func(pid int)) (outcome, error) {
 	var stdout, stderr bytes.Buffer
 	log := cmd.Stderr
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	start := time.Now()
-	err := cmd.Run()
+	err := cmd.Start()
+	if err == nil {
+		started(cmd.Process.Pid)
+		err = cmd.Wait()
+	}
 	out := outcome{stdout: stdout.Bytes(), wall: time.Since(start)}
 	if log != nil {
 		fmt.Fprint(log, &stderr)

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"rpp-node/prover/testenv/paired"
+)
+
+// The measurements split-* time a real cluster of up to 16 workers on a few cores. Every worker is slowed down by the same
+// factor, so each has a core of its own, and a latency shrinks by that factor to the latency of workers at full speed.
+
+var splitWorkers = []int{2, 4, 8, 16}
+
+// splitProofs is the default number of later proofs.
+const splitProofs = 2
+
+// A splitCase is one shape on some workers.
+type splitCase struct {
+	splitOptions
+	shape   *splitShape
+	workers int
+}
+
+func (o splitOptions) measurements() []measurement {
+	var all []measurement
+	for _, shape := range o.shapes() {
+		for _, workers := range splitWorkers {
+			all = append(all, splitCase{o, shape, workers}.measurement())
+		}
+	}
+	return append(all, o.controlMeasurement())
+}
+
+func (c splitCase) measurement() measurement {
+	m := measurement{
+		Name: fmt.Sprintf("split-%s-%d", c.shape.name, c.workers), About: fmt.Sprintf("%s on %d slowed workers", c.shape.about, c.workers),
+		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: splitProofs, MaxPairs: splitProofs, ofBase: c.Paired, sample: c.sample,
+	}
+	for _, kind := range []string{onlyFirst, onlyLater} {
+		if c.Only == "" || c.Only == kind {
+			m.Figures = append(m.Figures, c.figures(kind)...)
+		}
+	}
+	return m
+}
+
+func (c splitCase) figures(kind string) []figure {
+	if c.Paired {
+		return []figure{{Name: kind, About: "latency of a " + kind + " proof"}}
+	}
+	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ the whole proof", OfMachine: true}
+	predicted := figure{Name: kind + "-predicted", About: "the scheduler's prediction of that ratio", Worse: neither}
+	if kind == onlyFirst {
+		latency.Worse = neither // A cluster gives only one sample.
+	}
+	return []figure{latency, predicted}
+}
+
+func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample, err error) {
+	subject, err := s.subject()
+	if err != nil {
+		return nil, err
+	}
+	programs := map[string]string{"subject": subject}
+	if c.Paired {
+		if programs["base"], err = s.base(); err != nil {
+			return nil, err
+		}
+	}
+	if err := c.shape.prepare(s, c.splitOptions, subject); err != nil {
+		return nil, err
+	}
+	clusters := map[string]*splitCluster{}
+	// prove makes a side's next proof. A cluster for later proofs stays, and the idle cluster disturbs both sides alike.
+	prove := func(role string, pair int) (run splitRun, err error) {
+		work := func(s *session) error {
+			if clusters[role] == nil || c.Only == onlyFirst {
+				if clusters[role], err = c.start(s, fmt.Sprint(role, "-", pair+1), programs[role]); err != nil {
+					return fmt.Errorf("start the cluster of the %s: %w", role, err)
+				}
+			}
+			if run, err = clusters[role].prove(c.shape.stem, c.shape.whole); err == nil {
+				s.record(run)
+			}
+			return err
+		}
+		if c.Only == onlyFirst {
+			err = s.within(work)
+		} else {
+			err = work(s)
+		}
+		return run, err
+	}
+	proofs := count
+	if c.Only == "" {
+		proofs++
+	}
+	for i := range proofs {
+		s.progress(done + min(i, count-1))
+		more, err := c.samplePair(done+i, prove)
+		if err != nil {
+			return samples, err
+		}
+		samples = append(samples, more...)
+	}
+	return samples, nil
+}
+
+// start returns a slowed cluster that is ready for its first timed proof.
+func (c splitCase) start(s *session, name, program string) (*splitCluster, error) {
+	cluster, err := c.startSplitCluster(s, name, program, c.workers)
+	if err == nil && c.Only == onlyLater {
+		_, err = cluster.proveUntimed(c.shape.stem)
+	}
+	if err == nil {
+		cluster.slowDown()
+	}
+	return cluster, err
+}
+
+func (c splitCase) samplePair(pair int, prove func(role string, pair int) (splitRun, error)) ([]paired.Sample, error) {
+	if !c.Paired {
+		run, err := prove("subject", pair)
+		return []paired.Sample{{Name: run.kind(), Value: run.Ratio}, {Name: run.kind() + "-predicted", Value: run.Predicted}}, err
+	}
+	roles := []string{"subject", "base"}
+	if !paired.SubjectFirst(pair) {
+		slices.Reverse(roles)
+	}
+	times := map[string]paired.Times{}
+	for _, role := range roles {
+		run, err := prove(role, pair)
+		if err != nil {
+			return nil, err
+		}
+		times[role] = paired.Times{run.kind(): time.Duration(run.Seconds * float64(time.Second))}
+	}
+	return paired.Samples(times["subject"], times["base"]), nil
+}

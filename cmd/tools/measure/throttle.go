@@ -1,0 +1,167 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// throttleTick is the time between two looks at the processes. It is also the most CPU time that a process can save up,
+	// so a process that has waited for another process cannot catch up afterwards.
+	throttleTick = 4 * time.Millisecond
+	// childScan is the time between two searches for new children.
+	childScan = 250 * time.Millisecond
+)
+
+// A throttle gives each of some processes the same share of one core, by stopping a process while it is over its share.
+// Unlike a cgroup, it needs no privileges, and its pauses are short. It works only on Linux.
+type throttle struct {
+	share   float64
+	stop    chan struct{}
+	stopped sync.WaitGroup
+
+	mu        sync.Mutex // guards the remaining fields
+	processes map[int]*throttled
+	parents   []int // Their children are throttled.
+	children  int   // the number of those children so far
+}
+
+type throttled struct {
+	process *os.Process // On Linux, its signals cannot reach a later process with the same ID.
+	budget
+	paused bool
+}
+
+// A budget is the CPU time that a process may still use.
+type budget struct{ used, credit time.Duration }
+
+// update takes the CPU time that the process has earned since the last call, and its total use. It reports whether the process must pause.
+func (b *budget) update(earned, used time.Duration) (pause bool) {
+	b.credit = min(b.credit+earned-(used-b.used), throttleTick)
+	b.used = used
+	return b.credit < 0
+}
+
+// startThrottle throttles the present and future children of the parents.
+func startThrottle(share float64, parents []int) *throttle {
+	t := &throttle{share: share, stop: make(chan struct{}), processes: map[int]*throttled{}, parents: parents}
+	t.addChildren()
+	t.stopped.Go(t.run)
+	return t
+}
+
+func (t *throttle) run() {
+	ticks, scans := time.NewTicker(throttleTick), time.NewTicker(childScan)
+	defer ticks.Stop()
+	defer scans.Stop()
+	for last := time.Now(); ; {
+		select {
+		case <-t.stop:
+			return
+		case <-scans.C:
+			t.addChildren()
+		case <-ticks.C:
+			now := time.Now()
+			t.enforce(time.Duration(t.share * float64(now.Sub(last))))
+			last = now
+		}
+	}
+}
+
+// end lets all processes run at full speed again.
+func (t *throttle) end() {
+	close(t.stop)
+	t.stopped.Wait()
+	for _, p := range t.processes {
+		_ = p.process.Signal(syscall.SIGCONT) // It fails only if the process has ended.
+		_ = p.process.Release()
+	}
+}
+
+// add throttles a process, and reports whether that process is new.
+func (t *throttle) add(pid int) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	used, err := processCPUTime(pid)
+	if err != nil || t.processes[pid] != nil {
+		return false
+	}
+	process, _ := os.FindProcess(pid) // It always succeeds on Unix.
+	t.processes[pid] = &throttled{process: process, budget: budget{used: used}}
+	return true
+}
+
+// addChildren returns the number of children that it has ever found.
+func (t *throttle) addChildren() int {
+	added := 0
+	for _, child := range childrenOf(t.parents...) {
+		if t.add(child) {
+			added++
+		}
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.children += added
+	return t.children
+}
+
+func (t *throttle) enforce(earned time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for pid, p := range t.processes {
+		used, err := processCPUTime(pid)
+		if err == nil && p.update(earned, used) != p.paused {
+			p.paused = !p.paused
+			signal := syscall.SIGCONT
+			if p.paused {
+				signal = syscall.SIGSTOP
+			}
+			err = p.process.Signal(signal)
+		}
+		if err != nil { // The process has ended.
+			_ = p.process.Release()
+			delete(t.processes, pid)
+		}
+	}
+}
+
+// processCPUTime reads the clock whose ID clock_getcpuclockid returns on Linux.
+func processCPUTime(pid int) (time.Duration, error) {
+	const schedulerClock = 2
+	var now unix.Timespec
+	err := unix.ClockGettime(int32(^pid<<3|schedulerClock), &now)
+	return time.Duration(now.Nano()), err
+}
+
+// totalCPUTime omits the processes that have ended.
+func totalCPUTime(pids []int) (total time.Duration) {
+	for _, pid := range pids {
+		if used, err := processCPUTime(pid); err == nil {
+			total += used
+		}
+	}
+	return total
+}
+
+func childrenOf(parents ...int) (children []int) {
+	for _, parent := range parents {
+		lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent)) // The pattern is valid.
+		for _, list := range lists {
+			text, _ := os.ReadFile(list) // The thread may have ended.
+			for field := range strings.FieldsSeq(string(text)) {
+				if child, err := strconv.Atoi(field); err == nil {
+					children = append(children, child)
+				}
+			}
+		}
+	}
+	return children
+}
