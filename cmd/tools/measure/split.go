@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -51,7 +52,7 @@ func (c splitCase) figures(kind string) []figure {
 	if c.Paired {
 		return []figure{{Name: kind, About: "latency of a " + kind + " proof"}}
 	}
-	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ the whole proof", OfMachine: true}
+	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ such a proof on one device", OfMachine: true}
 	predicted := figure{Name: kind + "-predicted", About: "the scheduler's prediction of that ratio", Worse: neither}
 	if kind == onlyFirst {
 		latency.Worse = neither // A cluster gives only one sample.
@@ -82,7 +83,7 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 					return fmt.Errorf("start the cluster of the %s: %w", role, err)
 				}
 			}
-			if run, err = clusters[role].prove(c.shape.stem, c.shape.whole); err == nil {
+			if run, err = clusters[role].prove(c.shape); err == nil {
 				s.record(run)
 			}
 			return err
@@ -111,20 +112,20 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 
 // start returns a slowed cluster that is ready for its first timed proof.
 func (c splitCase) start(s *session, name, program string) (*splitCluster, error) {
-	cluster, err := c.startSplitCluster(s, name, program, c.workers)
-	if err == nil && c.Only == onlyLater {
-		_, err = cluster.proveUntimed(c.shape.stem)
+	cluster, err := c.startSplitCluster(s, name, program, c.workers, c.shareOf(c.workers))
+	if err != nil || c.Only != onlyLater {
+		return cluster, err
 	}
-	if err == nil {
-		cluster.slowDown()
-	}
-	return cluster, err
+	return cluster, cluster.atFullSpeed(func() error {
+		_, err := cluster.proveUntimed(c.shape.stem)
+		return err
+	})
 }
 
 func (c splitCase) samplePair(pair int, prove func(role string, pair int) (splitRun, error)) ([]paired.Sample, error) {
 	if !c.Paired {
 		run, err := prove("subject", pair)
-		return []paired.Sample{{Name: run.kind(), Value: run.Ratio}, {Name: run.kind() + "-predicted", Value: run.Predicted}}, err
+		return []paired.Sample{{Name: run.kind(), Value: cmp.Or(run.OfFirst, run.Ratio)}, {Name: run.kind() + "-predicted", Value: run.Predicted}}, err
 	}
 	roles := []string{"subject", "base"}
 	if !paired.SubjectFirst(pair) {

@@ -14,25 +14,34 @@ import (
 type splitCluster struct {
 	cluster
 	splitOptions
-	workers  []int     // process IDs
-	throttle *throttle // nil at full speed
-	proofs   int       // the number of proofs so far
+	workers  []int   // process IDs
+	share    float64 // of a core, for each slowed process
+	throttle *throttle
+	proofs   int // the number of proofs so far
 }
+
+// fullSpeed is a share that no process of a one-thread worker reaches.
+const fullSpeed = 100
 
 // workerMemory is the limit of a device in a split. Otherwise, every device would plan with most of the machine's memory.
 const workerMemory = "--memory=4GiB"
 
-// startSplitCluster returns a cluster at full speed, whose devices are all ready.
-func (o splitOptions) startSplitCluster(s *session, name, program string, workers int) (*splitCluster, error) {
-	c := &splitCluster{cluster: cluster{s: s, name: name, program: program}, splitOptions: o}
-	c.network = newNetwork(c.linkRate())
+// startSplitCluster returns a cluster whose processes get a share of a core, and whose devices are all ready.
+func (o splitOptions) startSplitCluster(s *session, name, program string, workers int, share float64) (*splitCluster, error) {
+	c := &splitCluster{cluster: cluster{s: s, name: name, program: program}, splitOptions: o, share: share}
+	// A device calibrates itself when it starts. The scheduler gets the speed that the links have at that time.
+	startShare := share
+	if o.FastStart {
+		startShare = fullSpeed
+	}
+	c.network, c.throttle = newNetwork(c.linkRate(startShare)), startThrottle(startShare)
 	s.tb.Cleanup(c.network.close)
+	s.tb.Cleanup(c.throttle.end)
 	c.logs = filepath.Join(s.files, name)
 	if err := os.MkdirAll(c.logs, 0o755); err != nil {
 		return nil, err
 	}
-	// The devices calibrate themselves at full speed, so the scheduler also gets the link's full speed.
-	c.settings = []string{fmt.Sprintf("limits.split_network_mbit = %.0f", c.linkRate()*8/1e6)}
+	c.settings = []string{fmt.Sprintf("limits.split_network_mbit = %.0f", max(c.linkRate(startShare)*8/1e6, 1))}
 	if o.Lease != 0 {
 		c.settings = append(c.settings, fmt.Sprintf("advanced.lease = '%v'", o.Lease))
 	}
@@ -50,13 +59,28 @@ func (o splitOptions) startSplitCluster(s *session, name, program string, worker
 		if err := c.launch(fmt.Sprint("w", i), "worker", flags...); err != nil {
 			return nil, err
 		}
-		c.workers = append(c.workers, c.nodes[i+1].pid)
+		pid := c.nodes[i+1].pid
+		c.workers = append(c.workers, pid)
+		c.throttle.addParent(pid)
+		// Devices that compete for the cores would seem to have different speeds.
+		if startShare == fullSpeed || i == workers-1 {
+			if err := c.awaitDevices(); err != nil {
+				return nil, err
+			}
+		}
 	}
-	return c, c.awaitDevices()
+	fmt.Fprintf(s.log, "%s has the workers %v and the devices %v\n", name, c.workers, childrenOf(c.workers...))
+	c.setShare(share)
+	for _, pid := range c.workers {
+		c.slowProcess(pid)
+	}
+	return c, nil
 }
 
-// linkRate is in bytes per second, at full speed.
-func (c *splitCluster) linkRate() float64 { return cmp.Or(c.Link, defaultLinkGbit) * 1e9 / 8 }
+// linkRate is in bytes per second.
+func (c *splitCluster) linkRate(share float64) float64 {
+	return cmp.Or(c.Link, defaultLinkGbit) * 1e9 / 8 * min(share, 1)
+}
 
 // awaitDevices waits until the leader knows the device of every worker.
 func (c *splitCluster) awaitDevices() error {
@@ -77,26 +101,27 @@ func (c *splitCluster) awaitDevices() error {
 			devices += w.Devices
 		}
 		if devices == len(c.workers) {
-			fmt.Fprintf(c.s.log, "%s has the workers %v and the devices %v\n", c.name, c.workers, childrenOf(c.workers...))
 			return nil
 		}
 	}
 	return fmt.Errorf("the devices were not ready after %v", startLimit)
 }
 
-// slowDown lasts until the session ends.
-func (c *splitCluster) slowDown() {
-	c.throttle = startThrottle(c.shareOf(len(c.workers)), c.workers)
-	c.s.tb.Cleanup(c.throttle.end)
-	c.network.setRate(c.linkRate() * c.throttle.share)
-	for _, pid := range c.workers {
-		c.slowProcess(pid)
-	}
+func (c *splitCluster) setShare(share float64) {
+	c.throttle.setShare(share)
+	c.network.setRate(c.linkRate(share))
+}
+
+// atFullSpeed does some work that is not timed.
+func (c *splitCluster) atFullSpeed(work func() error) error {
+	c.setShare(fullSpeed)
+	defer c.setShare(c.share)
+	return work()
 }
 
 // slowProcess slows a process other than a device, if the options ask for that.
 func (c *splitCluster) slowProcess(pid int) {
-	if c.throttle != nil && c.Slow != slowDevices {
+	if c.Slow != slowDevices {
 		c.throttle.add(pid)
 	}
 }

@@ -34,14 +34,15 @@ func (o splitOptions) sampleControl(s *session, shape *splitShape, done, count i
 	if err != nil {
 		return nil, err
 	}
-	c, err := o.startSplitCluster(s, "subject", program, slices.Max(splitWorkers))
+	workers := slices.Max(splitWorkers)
+	c, err := o.startSplitCluster(s, "subject", program, workers, o.shareOf(workers))
 	if err != nil {
 		return nil, err
 	}
-	if err := c.proveOnEachDevice(shape.stem); err != nil { // A device's first proof maps its memory.
+	// A device's first proof maps its memory.
+	if err := c.atFullSpeed(func() error { return c.proveOnEachDevice(shape.stem) }); err != nil {
 		return nil, err
 	}
-	c.slowDown()
 	return s.repeat(done, count, func(string) ([]paired.Sample, error) {
 		before := c.devicesCPUTime()
 		if err := c.proveOnEachDevice(shape.stem); err != nil {

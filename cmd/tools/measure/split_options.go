@@ -8,15 +8,16 @@ import (
 
 // splitOptions change the measurements split-*. The zero value gives the figures of the manual.
 type splitOptions struct {
-	Only    string        `enum:",first,later" default:"" placeholder:"first|later" help:"Time only first proofs, each on a new cluster, or only later proofs, after a proof at full speed. Default: one first proof, and then the later proofs."`
-	Slow    string        `enum:",all,devices" default:"" placeholder:"all|devices" help:"Processes to slow down. Default: all, which means the devices, the workers' own processes and the client."`
-	Share   float64       `placeholder:"FRACTION" help:"Share of one core that each slowed process gets. Default: the devices together get 0.6 of the cores."`
-	Link    float64       `placeholder:"GBIT/S" help:"Speed of each node's link, which is slowed like the processes. Default: 10."`
-	Lease   time.Duration `placeholder:"DURATION" help:"Value of advanced.lease, which the slowing does not stretch. Default: the product's default."`
-	LogRows int           `placeholder:"N" help:"Give the shape's tallest table 2^N rows, and scale the other tables alike. Default: 16 for A, 17 for B and 14 for H."`
-	Circuit string        `type:"path" placeholder:"NAME" help:"Add the measurements split-circuit-*, which prove NAME.circuit, NAME.statement and NAME.traces."`
-	Whole   time.Duration `placeholder:"DURATION" help:"CPU time of the whole proof on one device. Default: it is measured."`
-	Paired  bool          `help:"Alternate with a cluster of the base, and divide the subject's latency by the base's latency."`
+	Only      string        `enum:",first,later" default:"" placeholder:"first|later" help:"Time only first proofs, each on a new cluster, or only later proofs, after a proof at full speed. Default: one first proof, and then the later proofs."`
+	Slow      string        `enum:",all,devices" default:"" placeholder:"all|devices" help:"Processes to slow down. Default: all, which means the devices, the workers' own processes and the client."`
+	Share     float64       `placeholder:"FRACTION" help:"Share of one core that each slowed process gets. Default: the devices together get 0.6 of the cores."`
+	Link      float64       `placeholder:"GBIT/S" help:"Speed of each node's link, which is slowed like the processes. Default: 10."`
+	Lease     time.Duration `placeholder:"DURATION" help:"Value of advanced.lease, which the slowing does not stretch. Default: the product's default."`
+	LogRows   int           `placeholder:"N" help:"Give the shape's tallest table 2^N rows, and scale the other tables alike. Default: 16 for A, 17 for B and 14 for H."`
+	Circuit   string        `type:"path" placeholder:"NAME" help:"Add the measurements split-circuit-*, which prove NAME.circuit, NAME.statement and NAME.traces."`
+	Whole     time.Duration `placeholder:"DURATION" help:"CPU time of the whole proof on one device. Default: it is measured."`
+	FastStart bool          `help:"Let the devices calibrate themselves at full speed, so that the first predictions are too short, as on a burstable machine."`
+	Paired    bool          `help:"Alternate with a cluster of the base, and divide the subject's latency by the base's latency."`
 }
 
 const (

@@ -12,15 +12,16 @@ import (
 )
 
 // A splitRun describes one proof. Its latency runs from the start of 'submit' to its exit, and is multiplied by the share of
-// a core, so it is the latency of processes at full speed. The ratios divide by one device's CPU time for the whole proof.
+// a core, so it is the latency of processes at full speed. The ratios divide by one device's CPU time for a later whole proof.
 type splitRun struct {
 	Name      string  `json:"name"` // the folder of the cluster's logs, and the number of the proof
 	First     bool    `json:"first"`
 	Share     float64 `json:"share"`
 	Seconds   float64 `json:"seconds"`
 	Ratio     float64 `json:"ratio"`
-	Predicted float64 `json:"predicted"` // by the scheduler, for the last attempt; 1 if the proof began whole
-	Workers   int     `json:"workers"`   // that took part
+	OfFirst   float64 `json:"of_first,omitempty"` // of a first proof: its latency ÷ a first whole proof, which also makes the key
+	Predicted float64 `json:"predicted"`          // by the scheduler, for the last attempt; 1 if the proof began whole
+	Workers   int     `json:"workers"`            // that took part
 	Attempts  int     `json:"attempts"`
 	// Dropped counts the helpers' leases that ended before their work did, and Restarted counts the new device processes.
 	// Inherited counts the shards that a device took over from a member that the coordinator had given up.
@@ -42,9 +43,13 @@ func (r splitRun) kind() string {
 }
 
 func (r splitRun) String() string {
-	return fmt.Sprintf("%s: %s proof, ratio %.3f, predicted %.3f, %.2f s at share %.3g, workers %d, attempts %d, dropped helpers %d, "+
+	ratio := fmt.Sprintf("%.3f", r.Ratio)
+	if r.First {
+		ratio += fmt.Sprintf(" (%.3f of a first whole proof)", r.OfFirst)
+	}
+	return fmt.Sprintf("%s: %s proof, ratio %s, predicted %.3f, %.2f s at share %.3g, workers %d, attempts %d, dropped helpers %d, "+
 		"inherited shards %d, restarted devices %d; CPU of devices %.2f, workers %.2f, client %.3f, voter %.3f",
-		r.Name, r.kind(), r.Ratio, r.Predicted, r.Seconds, r.Share, r.Workers, r.Attempts, r.Dropped,
+		r.Name, r.kind(), ratio, r.Predicted, r.Seconds, r.Share, r.Workers, r.Attempts, r.Dropped,
 		r.Inherited, r.Restarted, r.DevicesCPU, r.WorkersCPU, r.ClientCPU, r.VoterCPU)
 }
 
@@ -84,18 +89,21 @@ func (c *splitCluster) proveUntimed(stem string) (time.Duration, error) {
 }
 
 // prove times a proof on the slowed cluster, and keeps its timeline beside the logs.
-func (c *splitCluster) prove(stem string, whole time.Duration) (splitRun, error) {
+func (c *splitCluster) prove(shape *splitShape) (splitRun, error) {
 	c.proofs++
-	run := splitRun{Name: fmt.Sprintf("%s/%d", c.name, c.proofs), First: c.proofs == 1, Share: c.throttle.share}
+	run := splitRun{Name: fmt.Sprintf("%s/%d", c.name, c.proofs), First: c.proofs == 1, Share: c.share}
 	voter := []int{c.nodes[0].pid}
 	started := c.throttle.addChildren()
 	ofDevices, ofWorkers, ofVoter := c.devicesCPUTime(), totalCPUTime(c.workers), totalCPUTime(voter)
-	job, out, err := c.submit(stem)
+	job, out, err := c.submit(shape.stem)
 	if err != nil {
 		return run, err
 	}
-	relative := func(d time.Duration) float64 { return float64(d) / float64(whole) }
+	relative := func(d time.Duration) float64 { return float64(d) / float64(shape.whole) }
 	run.Seconds, run.Ratio = out.wall.Seconds()*run.Share, relative(out.wall)*run.Share
+	if run.First {
+		run.OfFirst = run.Seconds / shape.first.Seconds()
+	}
 	run.DevicesCPU, run.WorkersCPU = relative(c.devicesCPUTime()-ofDevices), relative(totalCPUTime(c.workers)-ofWorkers)
 	run.ClientCPU, run.VoterCPU = relative(out.cpu), relative(totalCPUTime(voter)-ofVoter)
 	run.Restarted = c.throttle.addChildren() - started

@@ -18,7 +18,8 @@ type splitShape struct {
 	name, about string
 	files       func(testing.TB) (circuit, statement, traces []byte) // nil if the files exist already
 	stem        string                                               // the path of the files without their endings
-	whole       time.Duration                                        // 0 until it is measured
+	// These are one device's CPU times for its first and for a later whole proof. They are 0 until they are measured.
+	first, whole time.Duration
 }
 
 // defaultLogRowsOfH lets 16 workers of shape H fit into 8 GiB.
@@ -35,7 +36,7 @@ func (o splitOptions) shapes() []*splitShape {
 		shapes = append(shapes, &splitShape{name: "circuit", about: filepath.Base(o.Circuit), stem: o.Circuit})
 	}
 	for _, shape := range shapes {
-		shape.whole = o.Whole
+		shape.first, shape.whole = o.Whole, o.Whole
 	}
 	return shapes
 }
@@ -63,7 +64,7 @@ func (shape *splitShape) prepare(s *session, o splitOptions, program string) err
 		return nil
 	}
 	return s.within(func(s *session) error {
-		c, err := o.startSplitCluster(s, "whole", program, 1)
+		c, err := o.startSplitCluster(s, "whole", program, 1, fullSpeed)
 		if err != nil {
 			return err
 		}
@@ -73,6 +74,7 @@ func (shape *splitShape) prepare(s *session, o splitOptions, program string) err
 				return err
 			}
 		}
+		shape.first = times[0]
 		// The shortest time is the least disturbed, and the least favourable to a split.
 		if shape.whole = slices.Min(times[:]); shape.whole <= 0 {
 			return errors.New("the device's CPU time is unknown; the kernel needs CONFIG_PROC_CHILDREN")

@@ -17,21 +17,21 @@ const (
 	// throttleTick is the time between two looks at the processes. It is also the most CPU time that a process can save up,
 	// so a process that has waited for another process cannot catch up afterwards.
 	throttleTick = 4 * time.Millisecond
-	// childScan is the time between two searches for new children.
-	childScan = 250 * time.Millisecond
+	// childScan is the time between two searches for a child. A new device begins to calibrate itself soon after that time.
+	childScan = 20 * time.Millisecond
 )
 
 // A throttle gives each of some processes the same share of one core, by stopping a process while it is over its share.
 // Unlike a cgroup, it needs no privileges, and its pauses are short. It works only on Linux.
 type throttle struct {
-	share   float64
 	stop    chan struct{}
 	stopped sync.WaitGroup
 
 	mu        sync.Mutex // guards the remaining fields
+	share     float64
 	processes map[int]*throttled
-	parents   []int // Their children are throttled.
-	children  int   // the number of those children so far
+	childOf   map[int]int // by parent, the latest child, or 0
+	children  int         // the number of children so far
 }
 
 type throttled struct {
@@ -50,10 +50,8 @@ func (b *budget) update(earned, used time.Duration) (pause bool) {
 	return b.credit < 0
 }
 
-// startThrottle throttles the present and future children of the parents.
-func startThrottle(share float64, parents []int) *throttle {
-	t := &throttle{share: share, stop: make(chan struct{}), processes: map[int]*throttled{}, parents: parents}
-	t.addChildren()
+func startThrottle(share float64) *throttle {
+	t := &throttle{share: share, stop: make(chan struct{}), processes: map[int]*throttled{}, childOf: map[int]int{}}
 	t.stopped.Go(t.run)
 	return t
 }
@@ -70,7 +68,7 @@ func (t *throttle) run() {
 			t.addChildren()
 		case <-ticks.C:
 			now := time.Now()
-			t.enforce(time.Duration(t.share * float64(now.Sub(last))))
+			t.enforce(now.Sub(last))
 			last = now
 		}
 	}
@@ -86,36 +84,56 @@ func (t *throttle) end() {
 	}
 }
 
-// add throttles a process, and reports whether that process is new.
-func (t *throttle) add(pid int) bool {
+func (t *throttle) setShare(share float64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	used, err := processCPUTime(pid)
-	if err != nil || t.processes[pid] != nil {
-		return false
+	t.share = share
+}
+
+// add throttles a process.
+func (t *throttle) add(pid int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.addLocked(pid)
+}
+
+func (t *throttle) addLocked(pid int) {
+	if used, err := processCPUTime(pid); err == nil {
+		process, _ := os.FindProcess(pid) // It always succeeds on Unix.
+		t.processes[pid] = &throttled{process: process, budget: budget{used: used}}
 	}
-	process, _ := os.FindProcess(pid) // It always succeeds on Unix.
-	t.processes[pid] = &throttled{process: process, budget: budget{used: used}}
-	return true
+}
+
+// addParent throttles the child of a process, and every child that replaces it.
+func (t *throttle) addParent(pid int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.childOf[pid] = 0
 }
 
 // addChildren returns the number of children that it has ever found.
 func (t *throttle) addChildren() int {
-	added := 0
-	for _, child := range childrenOf(t.parents...) {
-		if t.add(child) {
-			added++
-		}
-	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.children += added
+	for parent, child := range t.childOf {
+		if t.processes[child] != nil {
+			continue
+		}
+		for _, child := range childrenOf(parent) {
+			if t.processes[child] == nil {
+				t.addLocked(child)
+				t.childOf[parent] = child
+				t.children++
+			}
+		}
+	}
 	return t.children
 }
 
-func (t *throttle) enforce(earned time.Duration) {
+func (t *throttle) enforce(elapsed time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	earned := time.Duration(t.share * float64(elapsed))
 	for pid, p := range t.processes {
 		used, err := processCPUTime(pid)
 		if err == nil && p.update(earned, used) != p.paused {
