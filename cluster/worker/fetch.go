@@ -42,19 +42,14 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 		err = awaitValues(in.task)
 	}
 	w.lendWitness(p, in.task)
-	links, unreached, lost := calls()
+	links, lost := calls()
 	if err = cmp.Or(err, lost); err == nil {
 		in.task.Role, in.task.Links = roleOf(p.Crew, links)
 		if in.task.Cut = CutOf(p.Crew); relay != nil && in.task.Role != device.Whole {
 			in.task.Links, in.task.Cut.Relayed = append(in.task.Links, relay), true
 		}
-		if in.task.Joins, in.task.Displaced = p.joins, p.displaced; p.Crew.GetOpen() {
-			in.task.Progress = func(m device.Progress) {
-				p.Pulses.Add(1)
-				p.Awaited.Store(uint32(m.Awaited))
-				p.SetSteps(m.Steps, w.cfg.Now())
-				p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
-			}
+		if in.task.Joins, in.task.Displaced = p.joins, p.displaced; p.Crew != nil {
+			in.task.Progress = func(m device.Progress) { w.notePulse(p, m) }
 		}
 	}
 	in.err = err
@@ -64,7 +59,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 			return
 		}
 		p.inputs = in
-		w.books.Fetched(p.Part, unreached)
+		w.books.Fetched(p.Part)
 	})
 }
 

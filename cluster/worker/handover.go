@@ -15,21 +15,19 @@ import (
 // The device of a split or frugal proof takes over a witness that is in a memory file, and the worker keeps no copy.
 // A later seat then gets the witness from that device, in panel order (see package handover).
 
-const (
-	// yieldPatience is how long a device waits for the pulls that are under way, beyond the time that its own witness took
-	// to arrive. A pull that takes longer starts again in panel order.
-	yieldPatience = 2 * time.Second
-	// recoverRate is the slowest pace at which a device is expected to transform its traces, in bytes a second.
-	recoverRate = 32 << 20
-)
+// yieldTimeout is how long a device waits for the pulls that are under way, beyond the time that its own witness took
+// to arrive. A pull that takes longer starts again in panel order.
+const yieldTimeout = 2 * time.Second
 
-// yield gives up a part's memory file for the device, once the later seats have read it.
+// yield gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
 func (w *Worker) yield(p *part, c Custody) {
 	w.mu.Lock()
-	patience := yieldPatience + p.arrival.took
+	timeout := yieldTimeout + p.arrival.took
 	w.mu.Unlock()
-	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	ctx, cancel := context.WithTimeout(p.ctx, timeout)
 	defer cancel()
+	ctx, stop := untilStalled(ctx, &p.piecesPassed, p.peerTimeout)
+	defer stop()
 	w.await(ctx, func() bool { return p.pulls == 0 })
 	w.update(func() {
 		if a := &p.arrival; a.complete { // otherwise the part has ended
@@ -63,11 +61,11 @@ func (s *witnessSender) passRecovered(ctx context.Context, c Custody, size int64
 }
 
 // passPanel sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
+// A device that is only busy gets any time, because it cannot answer while it extends a matrix.
 func (s *witnessSender) passPanel(ctx context.Context, c Custody, size int64) error {
-	patience := silentAfter + time.Duration(size/recoverRate)*time.Second
 	for continues := true; continues; {
 		piece, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := untilStalled(ctx, &s.part.pulses, s.part.peerTimeout)
 			defer cancel()
 			return c.Recover(ctx, s.panelOffset)
 		}, func() {})

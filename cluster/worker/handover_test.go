@@ -243,3 +243,41 @@ func TestLargeStoredWitnessComesInAMemoryFile(t *testing.T) {
 		})
 	})
 }
+
+// busyCustody is a device that answers only when its present extension has ended.
+type busyCustody struct {
+	tableCustody
+	until time.Time
+}
+
+func (c *busyCustody) Recover(ctx context.Context, position int64) (handover.Piece, error) {
+	select {
+	case <-time.After(time.Until(c.until)):
+		return c.tableCustody.Recover(ctx, position)
+	case <-ctx.Done():
+		return handover.Piece{}, ctx.Err()
+	}
+}
+
+func TestLaterSeatWaitsForABusyDeviceButNotForASilentDevice(t *testing.T) {
+	const extension = 5 * time.Minute
+	for runs, want := range map[bool]time.Duration{true: extension, false: workerstate.PeerTimeout} {
+		withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+			r.dev.set(func() { r.dev.takes = time.Hour })
+			g, began := tableGrant(r.t, 1), time.Now()
+			task := seatHelper(r, leader, g)
+			task.Yield(&busyCustody{until: began.Add(extension)})
+			go func() {
+				for runs && time.Since(began) < extension {
+					task.Progress(device.Progress{})
+					time.Sleep(time.Second)
+				}
+			}()
+			got, err := pullTable(r, g)
+			if took := time.Since(began); took != want || bytes.Equal(got, tableWitness) != runs {
+				r.t.Errorf("runs=%t: the fourth seat gets %v (%v) after %v", runs, got, err, took)
+			}
+			time.Sleep(time.Second)
+		})
+	}
+}

@@ -3,8 +3,11 @@ package worker
 import (
 	"context"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/worker/device"
 	"rpp-node/scheduler"
 )
 
@@ -16,15 +19,19 @@ type part struct {
 	begun  bool    // guarded by Worker.mu; its device works on it
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
+	peerTimeout time.Duration // how long another worker of its group, or its own device, may be silent
+	pulses      atomic.Uint64 // grows while its device shows that it runs
+
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
 
 	arrival  arrival
 	quotient *spool // guarded by Worker.mu; nil unless its group relays the quotient
 	meter    meter  // of what it sends to its group
 
-	pulls      int           // guarded by Worker.mu; the later seats that are reading its witness
-	recovering chan struct{} // holds a token while one of them reads a panel from the device
-	jobEnded   bool          // guarded by Worker.mu; no other part of the job will follow
+	pulls        int           // guarded by Worker.mu; the later seats that are reading its witness
+	piecesPassed atomic.Uint64 // grows while they read its memory file
+	recovering   chan struct{} // holds a token while one of them reads a panel from the device
+	jobEnded     bool          // guarded by Worker.mu; no other part of the job will follow
 
 	// Of a helper: its link, once.
 	conductor chan Link
@@ -32,13 +39,14 @@ type part struct {
 	displaced chan struct{} // see Task.Displaced
 	displace  func()        // closes that channel, once
 
-	// Of a coordinator: the helpers that have joined, and by position how to end each link.
-	joins  chan Joiner
-	hangUp []context.CancelFunc // guarded by Worker.mu
+	// Of a coordinator: the helpers that have joined, and the calls by position.
+	joins chan Joiner
+	calls []*helperCall // guarded by Worker.mu
 }
 
-func newPart(ctx context.Context, booked *workerstate.Part) *part {
+func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Duration) *part {
 	p := &part{Part: booked, conductor: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
+	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.displace = sync.OnceFunc(func() { close(p.displaced) })
 	if p.Crew.GetOpen() && !p.Helps() {
@@ -86,4 +94,16 @@ func (in *inputs) lend(use func(*Task)) {
 	if in.over {
 		clear(in.task.Witness)
 	}
+}
+
+// notePulse records that the device of a group's part runs. Only the parts of an open group report that to the leader.
+func (w *Worker) notePulse(p *part, m device.Progress) {
+	p.pulses.Add(1)
+	if !p.Crew.Open {
+		return
+	}
+	p.Pulses.Add(1)
+	p.Awaited.Store(uint32(m.Awaited))
+	p.SetSteps(m.Steps, w.cfg.Now())
+	p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
 }

@@ -132,7 +132,7 @@ func TestHelperReportsThatItCannotReachItsCoordinator(t *testing.T) {
 	withGroup(t, &earlierSeats{unreachable: true}, func(r *rig, leader *conn) {
 		g := thirdOfFour(1)
 		leader.grant(g)
-		time.Sleep(workerstate.ConductorWait)
+		time.Sleep(workerstate.PeerTimeout + workerstate.GrantSkew)
 		synctest.Wait()
 		if report := leader.report(r.t, workerstate.FenceOf(g.Fence), internalv1.Outcome_OUTCOME_ORPHANED); !slices.Equal(report.Unreached, []uint32{0}) {
 			r.t.Errorf("the report names the seats %v", report.Unreached)

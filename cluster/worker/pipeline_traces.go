@@ -94,6 +94,8 @@ func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Pie
 		err := s.sendNext(wait, held.spool)
 		stop()
 		switch {
+		case err == nil && ctx.Err() == nil:
+			p.piecesPassed.Add(1)
 		case err == io.EOF:
 			return to.Send(&internalv1.Piece{Last: true})
 		case ctx.Err() != nil:

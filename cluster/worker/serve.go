@@ -89,6 +89,7 @@ func (w *Worker) attempt(p *part, guest bool) {
 	}
 	p.Device.ResidentBytes.Store(dev.ResidentBytes())
 	w.update(func() {
+		w.endCalls(p)
 		w.forget(p, err == nil)
 		p.LinkRate = p.meter.rate()
 		w.books.Ended(p.Part, result, err)

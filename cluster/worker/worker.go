@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker/device"
@@ -172,7 +173,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 	case workerstate.Send:
 		w.ring()
 	case workerstate.Fetch:
-		p := newPart(w.ctx, e.Part)
+		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.books.Lease()))
 		w.parts[e.Part] = p
 		calls := w.call(p)
 		w.tasks.Go(func() { w.fetch(p, e.Grant, calls) })

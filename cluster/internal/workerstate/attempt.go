@@ -21,13 +21,10 @@ type Result struct {
 	Paused    time.Duration // for guests; Usage.Wall leaves it out
 }
 
-// Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
-func (b *Books) Fetched(p *Part, unreached []uint32) {
+// Fetched says that a part's inputs are here, or will not come.
+func (b *Books) Fetched(p *Part) {
 	p.fetched, p.fetchedAt = true, b.cfg.Now()
 	p.noteWaits()
-	for _, seat := range unreached {
-		b.Unreached(p, seat)
-	}
 }
 
 // begin has a free device run its next part, and a busy device a part that pre-empts.

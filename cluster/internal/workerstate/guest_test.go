@@ -79,7 +79,7 @@ func TestDeviceThatCannotPauseKeepsItsPart(t *testing.T) {
 		host   *Part
 	}{{false, &Part{}}, {true, &Part{peakBytes: 61}}, {true, &Part{Alone: true}}} {
 		b := newBench(t, c.pauses)
-		b.Fetched(b.add(c.host), nil)
+		b.Fetched(b.add(c.host))
 		b.Effects()
 		if guest := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: guest, Pauses: c.host}) {
 			t.Errorf("%+v is paused", c.host)
@@ -105,7 +105,7 @@ func TestLongPartWaitsForTheDownloadOfAShortPart(t *testing.T) {
 	if b.begins(Run{Part: long}) {
 		t.Error("the long part overtakes")
 	}
-	if b.Fetched(short, nil); !b.begins(Run{Part: short}) {
+	if b.Fetched(short); !b.begins(Run{Part: short}) {
 		t.Error("the short part does not begin")
 	}
 }

@@ -67,6 +67,14 @@ func leaseOr(ms int64, session time.Duration) time.Duration {
 	return session
 }
 
+// Lease is the length of a lease in the present session, or 0 without a session.
+func (b *Books) Lease() time.Duration {
+	if b.session == nil {
+		return 0
+	}
+	return b.session.Lease
+}
+
 // taken lets a report go.
 func (b *Books) taken(f Fence) {
 	if p := b.parts[f]; p != nil && p.state == finished {

@@ -23,8 +23,13 @@ const (
 	// MaxReasonBytes bounds the reason in a report; a leader takes no longer one.
 	MaxReasonBytes = 512
 
-	// ConductorWait is how long a helper waits for its conductor's call.
-	ConductorWait = 3 * time.Second
+	// PeerTimeout is how long a worker of a group may be silent before another gives it up, unless a lease is longer.
+	PeerTimeout = 10 * time.Second
+	// AnswerWait is how long a participant waits for another worker's answer before it goes on without that answer.
+	AnswerWait = 2 * time.Second
+	// GrantSkew is the usual limit on the time between the grants of a group's seats. A helper waits for its conductor's call
+	// for that much longer than the conductor tries.
+	GrantSkew = time.Second
 
 	// longPart is the predicted time above which a part does not overtake a short part.
 	longPart = 10 * time.Second

@@ -205,7 +205,7 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 
 func (w *worker) failFeed(p *workerstate.Part, code fault.Code) {
 	w.arrivals[p].err = fault.New(code, "the traces did not arrive")
-	w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p, nil) })
+	w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p) })
 }
 
 // attachedTime is how long the attached jobs may take beyond their proofs, had nothing else gone wrong.

@@ -16,8 +16,10 @@ import (
 // the time that a participant needs. It does not use the scheduler's predictions.
 
 const (
-	// callTimeout is how long a coordinator tries to reach a helper, and callRetry how often it looks for the helper's grant.
-	callTimeout, callRetry = 2 * time.Second, 20 * time.Millisecond
+	// callRetry is how often a coordinator looks for a helper's grant.
+	callRetry = 20 * time.Millisecond
+	// conductorWait is how long a helper waits for its coordinator's call.
+	conductorWait = workerstate.PeerTimeout + workerstate.GrantSkew
 )
 
 // crew is the group of one attempt, from its grant until its coordinator ends.
@@ -40,7 +42,7 @@ type crew struct {
 
 // dial is a coordinator's attempt to connect to a seat.
 type dial struct {
-	deadline        time.Duration
+	began           time.Duration
 	over, unreached bool
 }
 
@@ -79,7 +81,7 @@ func (w *worker) seat(p *workerstate.Part) {
 			sp.witnesses = nil
 		}
 	}
-	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + workerstate.ConductorWait}
+	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
 	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
@@ -174,11 +176,11 @@ func (m *member) leave() {
 	}
 }
 
-// connect calls the seats that are new, and reports whether no call is pending.
+// connect calls the seats that are new, and reports whether the coordinator has stopped waiting for their answers.
 func (c *crew) connect() (settled bool) {
 	w, seats := c.lead.worker, c.lead.part.Seats()
 	for len(c.calls) < len(seats) {
-		c.calls = append(c.calls, dial{deadline: c.w.now + callTimeout, over: len(c.calls) == 0})
+		c.calls = append(c.calls, dial{began: c.w.now, over: len(c.calls) == 0})
 	}
 	settled = true
 	for i, seat := range seats {
@@ -197,14 +199,14 @@ func (c *crew) connect() (settled bool) {
 				continue
 			}
 		}
-		switch {
-		case c.w.now < call.deadline:
+		switch waited := c.w.now - call.began; {
+		case waited < workerstate.AnswerWait:
 			settled = false
-			c.Wake(max(callRetry, (callTimeout-call.deadline+c.w.now)/2))
+			c.Wake(max(callRetry, waited/2))
+		case waited < workerstate.PeerTimeout:
+			c.Wake(min(workerstate.GrantSkew, workerstate.PeerTimeout-waited))
 		case o == nil:
-			c.w.hit(seenUnreached)
-			call.over, call.unreached = true, true
-			c.w.noteUnreached(w, c.w.workerOf(seat))
+			c.giveUp(i)
 			if w.grows { // An older worker says so only in its report.
 				w.input(func() { w.books.Unreached(c.lead.part, uint32(i)) })
 			}
@@ -213,6 +215,13 @@ func (c *crew) connect() (settled bool) {
 		}
 	}
 	return settled
+}
+
+// giveUp ends the call to a seat whose worker has not answered.
+func (c *crew) giveUp(position int) {
+	c.w.hit(seenUnreached)
+	c.calls[position].over, c.calls[position].unreached = true, true
+	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Seats()[position]))
 }
 
 // dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.
@@ -282,7 +291,11 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 		return e
 	}
 	for i, call := range c.calls {
-		if call.unreached && !w.grows {
+		unanswered := !call.over && w.w.now-call.began >= workerstate.AnswerWait
+		if unanswered {
+			c.giveUp(i)
+		}
+		if unanswered || call.unreached && !w.grows {
 			w.books.Unreached(p, uint32(i))
 		}
 	}

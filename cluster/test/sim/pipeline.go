@@ -108,7 +108,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 		w.after(feedStep, func() { w.pull(p, end+feedStep, until) })
 	default:
 		w.arrivals[p].err = &device.Error{Outcome: device.Orphaned}
-		w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p, nil) })
+		w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p) })
 	}
 }
 
@@ -147,9 +147,9 @@ func (w *worker) awaitCall(p *workerstate.Part) {
 	}
 	w.input(func() {
 		if m := w.members[p]; p.Helps() && !m.called && w.w.now < m.calledBy {
-			w.after(max(callRetry, (workerstate.ConductorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
+			w.after(max(callRetry, (conductorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
 		} else {
-			w.books.Fetched(p, nil)
+			w.books.Fetched(p)
 		}
 	})
 }

@@ -1,0 +1,65 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/workerstate"
+)
+
+// grantWait is how long a stream waits for the grant that it names.
+const grantWait = workerstate.GrantSkew
+
+// errUnreachable is in the chain of the error of a stream whose worker has not answered.
+var errUnreachable = errors.New("the worker cannot be reached")
+
+// connect opens a stream to the worker of a seat, sends a request, and returns the first answer. The link lasts as long
+// as ctx. A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until the
+// part's peer timeout. A failure that comes at once is final.
+func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece) (Link, *internalv1.Piece, error) {
+	limited, cancel := context.WithTimeout(ctx, p.peerTimeout)
+	defer cancel()
+	var refusal error
+	for {
+		began := w.cfg.Now()
+		l, answer, err := w.connectOnce(limited, to, request)
+		if err == nil {
+			context.AfterFunc(ctx, l.Close)
+			return l, answer, nil
+		}
+		if fault.Is(err, fault.CodeNoLease) {
+			refusal = err
+		}
+		switch {
+		case limited.Err() == nil && w.cfg.Now().Sub(began) >= grantWait:
+		case ctx.Err() != nil:
+			return nil, nil, ctx.Err()
+		case refusal != nil:
+			return nil, nil, refusal
+		default:
+			return nil, nil, fmt.Errorf("%w: %w", errUnreachable, err)
+		}
+	}
+}
+
+// connectOnce is one try of connect, within ctx.
+func (w *Worker) connectOnce(ctx context.Context, to *internalv1.Seat, request *internalv1.Piece) (Link, *internalv1.Piece, error) {
+	l, err := w.cfg.Peers.Conduct(ctx, to)
+	if err != nil {
+		return nil, nil, err
+	}
+	stop := context.AfterFunc(ctx, l.Close)
+	_ = l.Send(request) // Receive says why not
+	answer, err := l.Receive()
+	if !stop() {
+		return nil, nil, ctx.Err()
+	}
+	if err != nil {
+		l.Close()
+		return nil, nil, err
+	}
+	return l, answer, nil
+}

@@ -1,0 +1,264 @@
+package worker
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"log/slog"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/workerstate"
+)
+
+// handshakeTimeout is how long one try to connect to a silent worker takes.
+const handshakeTimeout = 3 * time.Second
+
+// member is one worker of a group whose workers are connected in memory.
+type member struct {
+	*rig
+	group  *group
+	seat   int
+	leader *conn
+	frozen chan struct{} // closed when it stops sending and receiving
+	// slowFor is the time from the start of the test in which it completes no handshake.
+	slowFor time.Duration
+}
+
+type group struct {
+	members []*member
+	began   time.Time
+	grant   *internalv1.Grant // of the coordinator
+}
+
+// withWorkers runs a test with a coordinator and 16 helpers, whose devices never finish.
+func withWorkers(t *testing.T, test func(g *group)) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &group{began: time.Now(), grant: registeredGrant(1)}
+		g.grant.Witness, g.grant.Attached, g.grant.WitnessBytes, g.grant.Feeders = nil, true, 1, [][]byte{feeder[:]}
+		g.grant.Crew = &internalv1.Crew{LogShards: 5, Open: true}
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer cancel()
+		for seat := range 17 {
+			node := [32]byte{byte(seat)}
+			g.grant.Crew.Seats = append(g.grant.Crew.Seats, &internalv1.Seat{Device: strconv.Itoa(seat), Node: node[:], Fence: fence(1 + seat).Message()})
+			m := g.add(t, seat)
+			running.Go(func() { m.Run(ctx) })
+			m.leader = m.connect()
+		}
+		test(g)
+	})
+}
+
+func (g *group) add(t *testing.T, seat int) *member {
+	m := &member{group: g, seat: seat, frozen: make(chan struct{})}
+	m.rig = &rig{t: t, net: &network{conns: make(chan *conn, 64)}, dev: &fake{info: Info{Name: "cpu0", Kind: "fake", Threads: 1}, takes: time.Hour}}
+	var err error
+	m.Worker, err = New(Config{
+		Leader: m.net, Circuits: anyCircuit{}, Peers: m, Devices: []Device{m.dev},
+		Log: slog.New(slog.DiscardHandler), Now: time.Now, Chance: func() float64 { return 0 },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.members = append(g.members, m)
+	return m
+}
+
+func (g *group) grantAll() {
+	for _, m := range slices.Backward(g.members) {
+		grant := proto.CloneOf(g.grant)
+		grant.Crew.Seat, grant.Fence = uint32(m.seat), fence(1+m.seat).Message()
+		m.leader.grant(grant)
+		m.leader.quiet(m.t)
+	}
+}
+
+func (g *group) freeze(seats []int) {
+	for _, seat := range seats {
+		close(g.members[seat].frozen)
+	}
+}
+
+// feed sends the traces to the coordinator.
+func (g *group) feed() {
+	r := &feedRig{rig: g.members[0].rig}
+	r.finish(r.call(feeder, g.grant.Job, fence(1), accepted), 1, accepted)
+}
+
+// task returns what a member's device runs, or nil.
+func (m *member) task() (task *Task) {
+	synctest.Wait()
+	m.dev.set(func() {
+		if len(m.dev.tasks) > 0 {
+			task = m.dev.tasks[0]
+		}
+	})
+	return task
+}
+
+func (m *member) isFrozen() bool {
+	select {
+	case <-m.frozen:
+		return true
+	default:
+		return false
+	}
+}
+
+// Conduct implements Peers.
+func (m *member) Conduct(ctx context.Context, to *internalv1.Seat) (Link, error) {
+	callee := m.group.members[to.Node[0]]
+	if m.isFrozen() || callee.isFrozen() || time.Since(m.group.began) < callee.slowFor {
+		ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+		defer cancel()
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	open, cancel := context.WithCancelCause(m.ctx)
+	there, back := make(chan *internalv1.Piece), make(chan *internalv1.Piece)
+	go func() {
+		err := callee.Help(open, [32]byte{byte(m.seat)}, &pipeEnd{callee, open, cancel, there, back})
+		if !callee.isFrozen() {
+			cancel(cmp.Or(err, io.EOF))
+		}
+	}()
+	return &pipeEnd{m, open, cancel, back, there}, nil
+}
+
+// pipeEnd is a member's end of a stream. It falls silent when that member freezes.
+type pipeEnd struct {
+	owner   *member
+	open    context.Context
+	cancel  context.CancelCauseFunc
+	in, out chan *internalv1.Piece
+}
+
+func (e *pipeEnd) Send(m *internalv1.Piece) error {
+	out := e.out
+	if e.owner.isFrozen() {
+		out = nil
+	}
+	select {
+	case out <- proto.CloneOf(m):
+		return nil
+	case <-e.open.Done():
+		return io.ErrClosedPipe
+	}
+}
+
+func (e *pipeEnd) Receive() (*internalv1.Piece, error) {
+	select {
+	case m := <-e.in:
+		if !e.owner.isFrozen() {
+			return m, nil
+		}
+		<-e.open.Done()
+	case <-e.open.Done():
+	}
+	return nil, context.Cause(e.open)
+}
+
+func (e *pipeEnd) Close() {
+	if !e.owner.isFrozen() {
+		e.cancel(io.ErrClosedPipe)
+	}
+}
+
+// wantAtWork checks that all members but the frozen seats have begun, and that the coordinator's links reach them.
+func (g *group) wantAtWork(frozen []int) {
+	t, coordinator := g.members[0].t, g.members[0].task()
+	for _, m := range g.members[1:] {
+		if slices.Contains(frozen, m.seat) {
+			continue
+		}
+		task := m.task()
+		if task == nil {
+			t.Fatalf("seat %d has not begun after %v", m.seat, time.Since(g.began))
+		}
+		go coordinator.Links[m.seat-1].Send(&internalv1.Piece{Data: []byte{byte(m.seat)}})
+		if got, err := task.Links[0].Receive(); err != nil || got.Data[0] != byte(m.seat) {
+			t.Errorf("seat %d gets %v from its coordinator (%v)", m.seat, got, err)
+		}
+		m.leader.quiet(t)
+	}
+}
+
+func (g *group) wantUnreached(seats []int) {
+	c := g.members[0]
+	var got []int
+	for _, seat := range c.leader.lastBeat(c.t).Devices[0].Unreached {
+		got = append(got, int(seat))
+	}
+	if slices.Sort(got); !slices.Equal(got, seats) {
+		c.t.Errorf("the coordinator cannot reach the seats %v, want %v", got, seats)
+	}
+}
+
+func TestFrozenHelpersCostTheOthersOneWait(t *testing.T) {
+	const slack = time.Second // for the requests to further seats
+	for name, frozen := range map[string][]int{"first": {1, 2, 3, 4}, "adjacent": {6, 7, 8, 9}, "scattered": {2, 6, 11, 15}, "pairs": {3, 4, 9, 10}} {
+		t.Run(name+" before their grants", func(t *testing.T) {
+			withWorkers(t, func(g *group) {
+				g.freeze(frozen)
+				g.grantAll()
+				g.feed()
+				time.Sleep(workerstate.AnswerWait + slack)
+				g.wantAtWork(frozen)
+				time.Sleep(workerstate.PeerTimeout)
+				g.wantUnreached(frozen)
+			})
+		})
+		t.Run(name+" after their calls", func(t *testing.T) {
+			withWorkers(t, func(g *group) {
+				g.grantAll()
+				time.Sleep(time.Second)
+				g.freeze(frozen)
+				g.feed()
+				time.Sleep(workerstate.PeerTimeout + slack)
+				g.wantAtWork(frozen)
+				g.wantUnreached(nil)
+			})
+		})
+	}
+}
+
+func TestSlowHelpersKeepTheirSeats(t *testing.T) {
+	withWorkers(t, func(g *group) {
+		for _, m := range g.members[5:14] {
+			m.slowFor = 2 * handshakeTimeout
+		}
+		g.grantAll()
+		g.feed()
+		time.Sleep(workerstate.AnswerWait)
+		if g.members[0].task() == nil {
+			g.members[0].t.Fatal("the coordinator still waits for the slow helpers")
+		}
+		time.Sleep(2 * handshakeTimeout)
+		g.wantAtWork(nil)
+		g.wantUnreached(nil)
+	})
+}
+
+func TestShortProofReportsTheHelpersThatHaveNotAnswered(t *testing.T) {
+	withWorkers(t, func(g *group) {
+		c := g.members[0]
+		c.dev.set(func() { c.dev.takes = time.Second })
+		g.freeze([]int{7})
+		g.grantAll()
+		g.feed()
+		time.Sleep(workerstate.AnswerWait + time.Second)
+		if report := c.leader.report(c.t, fence(1), internalv1.Outcome_OUTCOME_PROVED); !slices.Equal(report.Unreached, []uint32{7}) {
+			c.t.Errorf("the report names the seats %v", report.Unreached)
+		}
+	})
+}

@@ -1,0 +1,159 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/prover/handover"
+)
+
+// fallbackDelay is the time between the requests to further seats, after a helper's first source has failed or is late.
+// The requests overlap, so that several silent seats cost one timeout.
+const fallbackDelay = 100 * time.Millisecond
+
+var errNoSource = errors.New("no earlier seat is left")
+
+// source is the result of a request for cargo.
+type source struct {
+	seat  int
+	link  Link
+	first *internalv1.Piece
+	err   error
+}
+
+// cargoPull is a helper's download of one cargo. One goroutine uses it.
+type cargoPull struct {
+	worker *Worker
+	part   *part
+	asked  *internalv1.Piece // the cargo, and the offsets that have been reached
+	most   uint64
+	dst    io.Writer
+	seats  []int // the seats that have not failed, the nearest first
+	err    error // of the seat that has failed last
+}
+
+// pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
+func (w *Worker) pull(p *part, seat int, cargo internalv1.Cargo, most int64, dst io.Writer) error {
+	c := &cargoPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: cargo}, most: uint64(most), dst: dst, err: errNoSource}
+	for ; seat >= 0; seat-- {
+		if !p.Seats()[seat].Left {
+			c.seats = append(c.seats, seat)
+		}
+	}
+	for headStart := stretch.Timeout(workerstate.AnswerWait); len(c.seats) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
+		if c.resume(headStart) {
+			return nil
+		}
+	}
+	return errors.Join(c.err, p.ctx.Err())
+}
+
+// resume reads from the first seat that answers, and reports whether the cargo is complete.
+func (c *cargoPull) resume(headStart time.Duration) bool {
+	s, hangUp := c.firstToAnswer(headStart)
+	if s == nil {
+		return false
+	}
+	defer hangUp()
+	if s.err = c.read(s); s.err != nil {
+		c.drop(s)
+	}
+	return s.err == nil
+}
+
+// firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
+// earlier requests. It returns nil if all seats fail.
+func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp context.CancelFunc) {
+	seats := slices.Clone(c.seats)
+	results := make(chan *source, len(seats))
+	requests := map[int]context.CancelFunc{}
+	defer func() {
+		for _, cancel := range requests {
+			cancel()
+		}
+	}()
+	for delay := headStart; len(seats)+len(requests) > 0; delay = fallbackDelay {
+		var next <-chan time.Time
+		if len(seats) > 0 {
+			requests[seats[0]] = c.request(seats[0], results)
+			seats, next = seats[1:], time.After(delay)
+		}
+		select {
+		case <-next:
+		case s := <-results:
+			hangUp = requests[s.seat]
+			delete(requests, s.seat)
+			if s.err == nil {
+				return s, hangUp
+			}
+			hangUp()
+			c.drop(s)
+		}
+	}
+	return nil, nil
+}
+
+// request asks a seat for the rest of the cargo. The returned function ends the request and its link.
+func (c *cargoPull) request(seat int, results chan<- *source) context.CancelFunc {
+	ctx, cancel := context.WithCancel(c.part.ctx)
+	from := c.part.Crew.Seats[seat]
+	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
+	c.worker.tasks.Go(func() {
+		s := &source{seat: seat}
+		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, asked)
+		results <- s
+	})
+	return cancel
+}
+
+// drop gives up a seat that has failed.
+func (c *cargoPull) drop(s *source) {
+	w, p := c.worker, c.part
+	c.seats = slices.DeleteFunc(c.seats, func(seat int) bool { return seat == s.seat })
+	c.err = s.err
+	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Crew.Seats[s.seat].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
+	if s.seat == 0 && errors.Is(s.err, errUnreachable) {
+		w.update(func() { w.books.Unreached(p.Part, 0) })
+	}
+}
+
+// read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
+func (c *cargoPull) read(s *source) error {
+	for m := s.first; ; {
+		err := storePiece(c.dst, m, c.asked, c.most)
+		if err != nil || m.Last {
+			return err
+		}
+		silence := time.AfterFunc(c.part.peerTimeout, s.link.Close)
+		m, err = s.link.Receive()
+		silence.Stop()
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// storePiece writes a piece of a cargo, and advances the offset of the request in the order of that piece.
+func storePiece(dst io.Writer, m, asked *internalv1.Piece, most uint64) error {
+	if e := m.Extent; e != nil {
+		file, ok := dst.(panelWriter)
+		if !ok || file.panels.file == nil {
+			return errors.New("it sends the cargo in panel order")
+		}
+		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, m.Data)
+		asked.PanelOffset = uint64(file.panels.scattered())
+		return err
+	}
+	if asked.Offset+uint64(len(m.Data)) > most {
+		return errors.New("it sends too many bytes")
+	}
+	n, err := dst.Write(m.Data)
+	asked.Offset += uint64(n)
+	return err
+}
