@@ -129,6 +129,16 @@ type DeviceState struct {
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
 	Work      Work // of the running part
+	// Key is the work on the running part's key. Its stage is StageKey, or empty if the device reports no such work.
+	Key Work
+	// Receiving lists the waiting parts whose witness is on its way.
+	Receiving []Receiving
+}
+
+// Receiving is the fraction of a part's witness that has arrived.
+type Receiving struct {
+	Fence Fence
+	Done  float64
 }
 
 // Event is what happened: one of the types below.

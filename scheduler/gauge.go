@@ -32,11 +32,13 @@ type Work struct {
 
 // Progress is what users see of a running proof.
 type Progress struct {
-	Stage  string
-	Done   float64       // from 0 to 0.99
-	Left   time.Duration // at least a second
-	Late   bool          // the present step takes much longer than expected
-	Paused bool
+	Stage string
+	Done  float64 // from 0 to 0.99
+	// StageDone is the fraction of StageReceive or StageKey that is done. Done does not include these stages.
+	StageDone float64
+	Left      time.Duration // at least a second
+	Late      bool          // the present step takes much longer than expected
+	Paused    bool
 }
 
 // gauge estimates the progress of one attempt. The zero value has seen no report.
@@ -133,13 +135,13 @@ func (l *lease) shownProgress() Progress {
 		g = l.firstGauge()
 	}
 	whole := l.proofTime()
-	return Progress{
+	return l.loading.show(Progress{
 		Stage:  g.stage,
 		Done:   g.done,
 		Left:   max(scale((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
 		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
 		Paused: l.running() && l.device.guest() != nil && l.device.guest() != l,
-	}
+	})
 }
 
 // shownProgress describes the attempt that should end first.
@@ -161,7 +163,7 @@ func (l *lease) shownLeft(now time.Time) time.Duration {
 	if l.helps() {
 		attempt = l.job.coordinator(l.roster)
 	}
-	if attempt == nil || attempt.gauge.done == 0 {
+	if attempt == nil || attempt.gauge.done == 0 && attempt.loading.stage == "" {
 		return l.remaining(now)
 	}
 	return attempt.shownProgress().Left

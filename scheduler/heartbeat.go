@@ -37,6 +37,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
 			l.listed = true
+			l.followLoading(state, s.now)
 		} else if l.listed || s.now.Sub(l.granted) > s.config.DeliveryGrace {
 			s.lose(l, "the worker no longer lists the lease")
 		}

@@ -27,7 +27,8 @@ type liveWorker struct {
 	ending    bool        // its device is still in the last step of a former part
 	unreached []int
 	awaited   int
-	work      Work
+	work, key Work
+	received  float64 // if it is not 0, its first part waits for the rest of its witness
 }
 
 type livePart struct {
@@ -160,8 +161,12 @@ func (l *live) pass(d time.Duration) {
 }
 
 func (w *liveWorker) state(now time.Time) DeviceState {
-	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work, StepUnaided: w.unaided, Awaited: w.awaited}
+	state := DeviceState{Device: w.hello.Devices[0].ID, Unreached: w.unreached, Work: w.work, Key: w.key, StepUnaided: w.unaided, Awaited: w.awaited}
 	for i, p := range w.parts {
+		if w.received > 0 {
+			state.Waiting, state.Receiving = append(state.Waiting, p.Fence), append(state.Receiving, Receiving{p.Fence, w.received})
+			continue
+		}
 		if state.Fed = append(state.Fed, p.Fence); i > 0 || w.ending {
 			state.Waiting = append(state.Waiting, p.Fence)
 			continue

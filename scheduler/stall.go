@@ -28,7 +28,8 @@ type progress struct {
 	// silent and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
 	// heartbeats do not count.
 	silent, stepless time.Duration
-	// excused is the part of the coordinator's stepless time for which a helper was paused or loaded large values.
+	// excused is the part of the coordinator's stepless time for which a helper was paused, or loaded its witness, its
+	// large values or its key.
 	// The coordinator's own field has the longest such time, also of helpers that have left.
 	excused time.Duration
 	// heldUp is how long any helper of the group has been paused, since this helper joined.
@@ -72,7 +73,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		return
 	}
 	seen.silent += elapsed
-	l.awaitStep(elapsed)
+	p.awaitStep(l, elapsed)
 	if l.adopted && seen.pulses == 0 && state.Pulses != 0 {
 		p.inheritStep(l, state)
 	}
@@ -245,7 +246,7 @@ func (p *groups) watchSuccessor(d *device) {
 
 // awaitStep adds to a coordinator's time without a step. The helpers work in parallel, so the pauses of different helpers
 // do not add up.
-func (l *lease) awaitStep(elapsed time.Duration) {
+func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 	if l.helps() {
 		return
 	}
@@ -256,8 +257,10 @@ func (l *lease) awaitStep(elapsed time.Duration) {
 		if heldUp {
 			h.progress.heldUp += elapsed
 		}
-		loading := h.progress.pulses == 0 && h.progress.excused < l.job.valuesTime()
-		if h.device.guest() != nil || loading {
+		downloads := h.progress.pulses == 0 && h.progress.excused < l.job.valuesTime()
+		// A coordinator that is still making its own key waits for no helper.
+		loads := l.loading.stage == "" && h.loading.advancedWithin(p.s.config.Lease, p.s.now)
+		if h.device.guest() != nil || downloads || loads {
 			h.progress.excused += elapsed
 		}
 		l.progress.excused = max(l.progress.excused, h.progress.excused)

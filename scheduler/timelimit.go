@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// milestones is the number of equal shares of a proof's work, after each of which its time limit begins again. A worker
+// milestones is the number of equal shares of a proof's work and of its key, after each of which the time limit begins again. A worker
 // reports its own progress, so this bounds how often a dishonest worker can extend its limit.
 const milestones = 10
 
@@ -15,7 +15,7 @@ type attemptLimit struct {
 	timeLimit  time.Duration // the running time at which the attempt ends, unless it advances first
 	stallLimit time.Duration // the longest time without progress
 	totalLimit time.Duration // the operator's limit
-	milestone  int           // the number of milestones that the proof has reached
+	milestone  int           // the number of milestones that the key and the proof have reached
 	reported   bool          // a heartbeat has shown the part as running
 }
 
@@ -44,8 +44,11 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 		l.restart(state.RunningFor)
 	}
 	l.reported = true
-	reached := int(min(state.Work.Done, 1) * milestones)
-	if l.helps() || reached <= l.milestone {
+	reached := int(min(state.Key.Done, 1) * milestones)
+	if !l.helps() {
+		reached += int(min(state.Work.Done, 1) * milestones)
+	}
+	if reached <= l.milestone {
 		return
 	}
 	l.milestone = reached

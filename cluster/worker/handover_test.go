@@ -281,3 +281,25 @@ func TestLaterSeatWaitsForABusyDeviceButNotForASilentDevice(t *testing.T) {
 		})
 	}
 }
+
+func TestHeartbeatsShowTheWitnessWhileItArrives(t *testing.T) {
+	rows := func(from, to int) *internalv1.Piece {
+		return &internalv1.Piece{Data: slices.Clone(tableWitness[from:to])}
+	}
+	for done, first := range map[uint32]*internalv1.Piece{250_000: rows(0, 1), 500_000: column(0)} {
+		answers := map[string][]*internalv1.Piece{"second": {first}, "coordinator": {column(0), column(1), {Last: true}}}
+		if first.Extent != nil {
+			answers["coordinator"] = answers["coordinator"][1:]
+		}
+		withGroup(t, &earlierSeats{answers: answers}, func(r *rig, leader *conn) {
+			leader.grant(tableGrant(r.t, 1))
+			if got := leader.lastBeat(r.t).Devices[0].Receiving; len(got) != 1 || got[0].Done != done {
+				r.t.Errorf("the heartbeat has %v, want %d millionths", got, done)
+			}
+			time.Sleep(workerstate.PeerTimeout)
+			if d := leader.lastBeat(r.t).Devices[0]; len(d.Receiving) != 0 || len(d.Fed) != 1 {
+				r.t.Errorf("after the witness, the heartbeat has %v", d)
+			}
+		})
+	}
+}

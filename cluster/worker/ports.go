@@ -147,6 +147,8 @@ type Task struct {
 	Progress func(device.Progress)
 	// Advance, if set, gets the contents of each device.Advance.
 	Advance func(done, begun uint32)
+	// KeyProgress, if set, gets the contents of each device.KeyProgress of the task's key. Its last call says that all is done.
+	KeyProgress func(done, begun uint32)
 	// Steps, if set, gets the contents of each device.Steps, and may keep them.
 	Steps func(*internalv1.PartSteps)
 	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until

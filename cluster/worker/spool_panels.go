@@ -47,6 +47,12 @@ func (s *spool) scattered() int64 {
 	return s.placed[len(s.placed)-1].end
 }
 
+// received is the number of bytes that have arrived, in the order that has come further.
+func (s *spool) received() int64 {
+	size, _, _ := s.state()
+	return max(size, s.scattered())
+}
+
 // gather returns the rest of the piece that contains a position in panel order, which must be less than scattered. The
 // buffer has device.MaxPieceBytes.
 func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {

@@ -34,8 +34,8 @@ type Key struct {
 // proof checks the commitment.
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
-// needs for loading. An error from room is returned as it is.
-func Load(body, values []byte, dev device.Device, room func(bytes int64) error) (*Key, error) {
+// needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.FollowKey.
+func Load(body, values []byte, dev device.Device, room func(bytes int64) error, progress func(done, begun float64)) (*Key, error) {
 	s, err := Open(body)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
@@ -56,6 +56,9 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	}
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
+	}
+	if progress != nil && kind == driver.KeyOrdinary {
+		dev = driver.FollowKey(s, dev, progress)
 	}
 	c, err := engine.BuildKey(s, kind, dev)
 	if err != nil {

@@ -44,7 +44,7 @@ func TestDeviceWithoutMemoryForTheValuesDoesNotBlameTheJob(t *testing.T) {
 	_, err := Load(definition.EncodeBody(s), make([]byte, definition.ValuesBytes(s)), device.NewCPU(1), func(int64) error {
 		restore = leaveAddressSpace(t, 96<<20) // enough for the runtime, but not for the values beside it
 		return nil
-	})
+	}, nil)
 	restore()
 	if !errors.As(err, new(*memory.ExhaustedError)) {
 		t.Skipf("the system has not refused the memory (%v)", err) // An emulator ignores the limit.

@@ -169,12 +169,12 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 		e.ReclaimAt = time.UnixMilli(h.ReclaimMs)
 	}
 	for _, d := range h.Devices {
-		if parts := max(len(d.Waiting), len(d.Fed)); parts > maxResident {
+		if parts := max(len(d.Waiting), len(d.Fed), len(d.Receiving)); parts > maxResident {
 			return e, fault.New(fault.CodeTooBig, "heartbeat: %d waiting parts, but the limit is %d", parts, maxResident)
 		}
 		s := scheduler.DeviceState{
 			Device: scheduler.DeviceID(d.Name), Running: fenceOf(d.Running), RunningFor: time.Duration(d.RunningMs) * time.Millisecond,
-			ResidentBytes: d.ResidentBytes, Pulses: d.Pulses, Steps: d.Steps, Work: workOf(d),
+			ResidentBytes: d.ResidentBytes, Pulses: d.Pulses, Steps: d.Steps, Work: workOf(d), Key: keyWorkOf(d),
 			SteplessFor: time.Duration(d.SteplessMs) * time.Millisecond, StepUnaided: d.StepUnaided, Awaited: int(d.Awaited),
 		}
 		for _, seat := range d.Unreached[:min(len(d.Unreached), scheduler.PositionsMax)] {
@@ -182,6 +182,9 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 		}
 		for _, f := range d.Waiting {
 			s.Waiting = append(s.Waiting, fenceOf(f))
+		}
+		for _, r := range d.Receiving {
+			s.Receiving = append(s.Receiving, scheduler.Receiving{Fence: fenceOf(r.Fence), Done: float64(r.Done) / 1e6})
 		}
 		for _, f := range d.Fed {
 			s.Fed = append(s.Fed, fenceOf(f))

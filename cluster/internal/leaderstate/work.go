@@ -34,3 +34,11 @@ func workOf(d *internalv1.DeviceState) scheduler.Work {
 		DoneAgo: time.Duration(d.Work.DoneAgoMs) * time.Millisecond,
 	}
 }
+
+// keyWorkOf reads how far a device has come with the key of its running part.
+func keyWorkOf(d *internalv1.DeviceState) scheduler.Work {
+	if d.Key == nil {
+		return scheduler.Work{}
+	}
+	return scheduler.Work{Stage: scheduler.StageKey, Done: float64(d.Key.Done) / 1e6, Begun: float64(d.Key.Begun) / 1e6}
+}

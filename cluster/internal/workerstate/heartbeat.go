@@ -23,6 +23,7 @@ type deviceSnapshot struct {
 	unreached []uint32
 	waiting   []Fence
 	fed       []Fence
+	queued    []fencedPart
 }
 
 func (b *Books) snapshot() *snapshot {
@@ -47,6 +48,7 @@ func (b *Books) snapshot() *snapshot {
 		}
 		for _, p := range dev.queue {
 			s.parts = append(s.parts, fencedPart{p, p.fence})
+			d.queued = append(d.queued, fencedPart{p, p.fence})
 			d.waiting = append(d.waiting, p.fence)
 			if p.hasWitness() {
 				d.fed = append(d.fed, p.fence)
@@ -87,6 +89,10 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 				m.Stage = *stage
 			}
 			m.Work = d.part.work.Load().message(now)
+			m.Key = d.part.key.Load().message(now)
+		}
+		for _, p := range d.queued {
+			p.describeWitness(m)
 		}
 		for _, f := range d.waiting {
 			m.Waiting = append(m.Waiting, f.Message())

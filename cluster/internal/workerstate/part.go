@@ -36,6 +36,8 @@ type Part struct {
 	Awaited atomic.Uint32
 
 	work      atomic.Pointer[work]               // nil until the device reports its work
+	key       atomic.Pointer[work]               // nil unless the device has reported its work on the key
+	arriving  atomic.Pointer[arriving]           // nil unless the witness is on its way
 	step      atomic.Pointer[step]               // nil until the first step has ended
 	timeline  atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
 	seats     atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew

@@ -14,11 +14,20 @@ type work struct {
 
 // Advance records a device's report for the heartbeats. Whoever runs the part calls it, at any time.
 func (p *Part) Advance(done, begun uint32, now time.Time) {
-	next := &work{done, begun, now}
-	if last := p.work.Load(); last != nil && last.done == done {
-		next.doneAt = last.doneAt
+	p.work.Store(p.work.Load().next(done, begun, now))
+}
+
+// AdvanceKey is Advance for the key that the device makes before the proof.
+func (p *Part) AdvanceKey(done, begun uint32, now time.Time) {
+	p.key.Store(p.key.Load().next(done, begun, now))
+}
+
+// next returns the state that follows w, which may be nil.
+func (w *work) next(done, begun uint32, now time.Time) *work {
+	if w != nil && w.done == done {
+		now = w.doneAt
 	}
-	p.work.Store(next)
+	return &work{done, begun, now}
 }
 
 // message returns nil if w is nil.
@@ -27,4 +36,27 @@ func (w *work) message(now time.Time) *internalv1.Work {
 		return nil
 	}
 	return &internalv1.Work{Done: w.done, Begun: w.begun, DoneAgoMs: now.Sub(w.doneAt).Milliseconds()}
+}
+
+// arriving is a witness that a worker is receiving.
+type arriving struct {
+	size     int64
+	received func() int64
+}
+
+// FollowWitness has the heartbeats report how many bytes of a witness have been received. They call that function at
+// any time. A size of 0 ends the reports. Whoever fetches the witness calls it, at any time.
+func (p *Part) FollowWitness(size int64, received func() int64) {
+	if size == 0 {
+		p.arriving.Store(nil)
+		return
+	}
+	p.arriving.Store(&arriving{size, received})
+}
+
+// describeWitness adds a witness that is on its way to a heartbeat.
+func (p fencedPart) describeWitness(m *internalv1.DeviceState) {
+	if a := p.arriving.Load(); a != nil {
+		m.Receiving = append(m.Receiving, &internalv1.Receiving{Fence: p.fence.Message(), Done: uint32(1e6 * a.received() / a.size)})
+	}
 }

@@ -21,9 +21,11 @@ type ahead struct {
 	gone   *evictions
 	// progress is the Task.Progress of the task whose answer is being read. It belongs to whoever has the device's turn.
 	progress func(device.Progress)
-	lastID   uint64       // guarded by sending; of the task sent last
-	asked    *worker.Task // guarded by sending; whose answer somebody waits for
-	early    *worker.Task // guarded by sending; sent, and not asked for yet
+	// keyProgress is like progress, for the key that is loaded for that task.
+	keyProgress func(device.KeyProgress)
+	lastID      uint64       // guarded by sending; of the task sent last
+	asked       *worker.Task // guarded by sending; whose answer somebody waits for
+	early       *worker.Task // guarded by sending; sent, and not asked for yet
 }
 
 // next sends the task that will be asked for after the one that runs, or takes back what was
@@ -133,6 +135,11 @@ func (p *process) answer(id uint64) (device.Message, error) {
 		case *device.Progress:
 			if p.progress != nil {
 				p.progress(*m)
+			}
+			continue
+		case *device.KeyProgress:
+			if p.keyProgress != nil {
+				p.keyProgress(*m)
 			}
 			continue
 		case *device.Advance:

@@ -256,7 +256,7 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}
 	defer func() { p.progress = nil }()
-	id, refusal, err := p.task(t)
+	id, refusal, err := p.taskWithKeyProgress(t, clock)
 	if err != nil || refusal != nil {
 		return refusal, err
 	}

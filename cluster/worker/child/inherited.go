@@ -41,7 +41,7 @@ func fixedBytes(threads int) int64 { return reservedBytes + int64(max(threads-1,
 
 // environment returns the variables of a device's process.
 func environment(o Options) []string {
-	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailSteps)
+	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailAll)
 	if o.Threads > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(o.Threads))
 	}

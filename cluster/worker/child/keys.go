@@ -262,3 +262,21 @@ func (p *process) lostKey(t *worker.Task, answer device.Message) bool {
 	p.evicted(keyOf(t))
 	return true
 }
+
+// taskWithKeyProgress is process.task, and counts the work on a key as the task's progress.
+func (p *process) taskWithKeyProgress(t *worker.Task, clock *taskClock) (id uint64, refusal device.Message, err error) {
+	reported := false
+	p.keyProgress = func(m device.KeyProgress) {
+		clock.advanced()
+		if t.KeyProgress != nil {
+			reported = true
+			t.KeyProgress(m.Done, m.Begun)
+		}
+	}
+	defer func() { p.keyProgress = nil }()
+	id, refusal, err = p.task(t)
+	if reported {
+		p.keyProgress(device.KeyProgress{Done: 1e6, Begun: 1e6})
+	}
+	return id, refusal, err
+}

@@ -23,6 +23,7 @@ const (
 	plantVariable = "RPP_TEST_DEVICE_PLANT"
 	keysVariable  = "RPP_TEST_DEVICE_KEYS"
 	limitVariable = "RPP_TEST_LIMIT" // the memory limit in bytes
+	pulseVariable = "RPP_TEST_PULSE"
 )
 
 func TestMain(m *testing.M) {
@@ -43,7 +44,8 @@ func TestMain(m *testing.M) {
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
 	o := device.Options{Threads: threads, MemoryLimit: limit, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}
-	o.Steps = os.Getenv(device.DetailVariable) == device.DetailSteps
+	o.Pulse, _ = time.ParseDuration(os.Getenv(pulseVariable))
+	o.SetDetail(os.Getenv(device.DetailVariable))
 	if slices.Contains(os.Args, gpuArgument) {
 		o.GPU = newPlantedGPU()
 		haltOnSignal()

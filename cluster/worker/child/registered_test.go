@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/zeebo/blake3"
@@ -12,7 +13,9 @@ import (
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
 )
 
@@ -88,4 +91,25 @@ func TestEvictedKeyIsLoadedAgain(t *testing.T) {
 	r.current.held = []device.HeldKey{keyOf(task)}
 	r.current.values = map[device.HeldKey]valuesID{keyOf(task): valuesOf(task)}
 	r.proveCircuit(t, task, want)
+}
+
+func TestKeyCountsAsProgress(t *testing.T) {
+	r := open(t, func(o *Options) { o.Env = append(o.Env, pulseVariable+"=1ms") })
+	s := shapetest.Copy{LogRows: 14, Width: 1, PrepWidth: 64, LogBlowup: 4}.System(t)
+	s.PrepCap = make([]merkle.Digest, 1<<s.FRI.CapHeight) // The device finds out only at the end of the key.
+	task, _ := circuitTask(t)
+	task.Key, task.Values = definition.EncodeBody(s), definition.EncodeValues(s)
+	task.Spec.Fingerprint = blake3.Sum256(task.Key)
+	var shares []uint32
+	var steps uint64
+	task.KeyProgress = func(done, _ uint32) { shares = append(shares, done) }
+	task.Progress = func(m device.Progress) { steps = m.Steps }
+	p, clock := r.current, newTaskClock(&r.pauses, task)
+	answer, err := r.ask(t.Context(), p, task, nil, clock)
+	if f, ok := answer.(*device.Failed); !ok || f.Outcome != device.InvalidWitness {
+		t.Fatalf("the answer is %v (%v)", answer, err)
+	}
+	if len(shares) < 2 || !slices.IsSorted(shares) || shares[len(shares)-1] != 1e6 || steps == 0 || clock.advancedAt.Load() == 0 {
+		t.Errorf("the shares are %v, with %d steps, and the last progress was after %d ns", shares, steps, clock.advancedAt.Load())
+	}
 }

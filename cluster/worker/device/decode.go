@@ -94,6 +94,8 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		m = &Evicted{Keys: r.heldKeys()}
 	case KindAdvance:
 		m = &Advance{ID: r.u64(), Done: r.u32(), Begun: r.u32()}
+	case KindKeyProgress:
+		m = &KeyProgress{Done: r.u32(), Begun: r.u32()}
 	case KindSteps:
 		m = &Steps{ID: r.u64(), Message: r.rest(maxJournalBytes)}
 	case KindStage:

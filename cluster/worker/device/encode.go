@@ -88,6 +88,11 @@ func (m *Advance) encode() (head, tail []byte) {
 	return binary.LittleEndian.AppendUint32(head, m.Begun), nil
 }
 
+func (m *KeyProgress) encode() (head, tail []byte) {
+	head = binary.LittleEndian.AppendUint32(nil, m.Done)
+	return binary.LittleEndian.AppendUint32(head, m.Begun), nil
+}
+
 func (m *Steps) encode() (head, tail []byte) {
 	return binary.LittleEndian.AppendUint64(nil, m.ID), m.Message
 }

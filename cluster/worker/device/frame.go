@@ -14,8 +14,9 @@ const Magic = "RPPDEV\x00\x01"
 // take those frames for a crash. Such a worker starts this program if a package was installed, but its node not yet restarted.
 const DetailVariable = "RPP_DEVICE_DETAIL"
 
-// DetailSteps is the value of DetailVariable by which a worker also asks for KindSteps. A worker of 0.6.0 sets "1".
-const DetailSteps = "2"
+// With detailSteps as the value of DetailVariable, a worker of 0.7.0 also asks for KindSteps. DetailAll adds KindKeyProgress.
+// A worker of 0.6.0 sets "1".
+const detailSteps, DetailAll = "2", "3"
 
 // ErrFrame is wrapped by every error about what was received, but for those of reading.
 var ErrFrame = errors.New("device: invalid frame")

@@ -107,7 +107,15 @@ func (s *server) circuitKey(l *LoadCircuit) (custom.JobKey, error) {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return nil, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)
 	}
-	return decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey)
+	s.advanceKey(0, 0)
+	defer s.keyProgress.Store(nil)
+	return decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey, s.advanceKey)
+}
+
+// advanceKey records that the key at hand has advanced. The next pulse reports it.
+func (s *server) advanceKey(done, begun float64) {
+	s.steps.Add(1)
+	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})
 }
 
 // admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.

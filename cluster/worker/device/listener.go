@@ -53,6 +53,9 @@ func (s *server) pulse(m Message) (stop func()) {
 			select {
 			case <-ticker.C:
 				_ = s.write(&Progress{Steps: s.steps.Load(), Awaited: uint8(s.awaited.Load())}) // as above
+				if key := s.keyProgress.Swap(nil); key != nil && s.o.Keys {
+					_ = s.write(key) // as above
+				}
 			case <-stopped:
 				return
 			}

@@ -29,21 +29,22 @@ const (
 	KindLeave     Kind = 16
 	KindMapped    Kind = 17
 
-	KindReady     Kind = 129
-	KindHeld      Kind = 130
-	KindStage     Kind = 131
-	KindProved    Kind = 132
-	KindFailed    Kind = 133
-	KindMeasured  Kind = 134
-	KindJournal   Kind = 135
-	KindGPUWork   Kind = 136
-	KindEvicted   Kind = 137
-	KindProgress  Kind = 138
-	KindClaim     Kind = 139
-	KindRecovered Kind = 140
-	KindAdvance   Kind = 141
-	KindAwaiting  Kind = 142
-	KindSteps     Kind = 143
+	KindReady       Kind = 129
+	KindHeld        Kind = 130
+	KindStage       Kind = 131
+	KindProved      Kind = 132
+	KindFailed      Kind = 133
+	KindMeasured    Kind = 134
+	KindJournal     Kind = 135
+	KindGPUWork     Kind = 136
+	KindEvicted     Kind = 137
+	KindProgress    Kind = 138
+	KindClaim       Kind = 139
+	KindRecovered   Kind = 140
+	KindAdvance     Kind = 141
+	KindAwaiting    Kind = 142
+	KindSteps       Kind = 143
+	KindKeyProgress Kind = 144
 )
 
 // Message is what one frame says.
@@ -132,7 +133,7 @@ type Join struct {
 
 // Progress shows that the device's process runs, while it loads a key or has a seat. It is not an answer.
 type Progress struct {
-	Steps   uint64 // the stages and results so far, of all tasks
+	Steps   uint64 // the stages, results and pieces of keys so far, of all tasks
 	Awaited uint8  // the position of the helper for which an idle coordinator waits, or 0
 }
 
@@ -179,6 +180,10 @@ type Advance struct {
 	ID          uint64
 	Done, Begun uint32
 }
+
+// KeyProgress says that the key which the device is making has advanced since the last such message. It has the
+// millionths of the key that are done, and that are done or under way. It is not an answer.
+type KeyProgress struct{ Done, Begun uint32 }
 
 // Steps is an rpp.internal.v1.PartSteps of the running task, with the steps that have ended since the last such
 // message. It is not an answer.
@@ -237,21 +242,22 @@ func (m *Progress) kind() Kind {
 	return KindProgress
 }
 
-func (*GPUWork) kind() Kind   { return KindGPUWork }
-func (*Piece) kind() Kind     { return KindPiece }
-func (*Join) kind() Kind      { return KindJoin }
-func (*Journal) kind() Kind   { return KindJournal }
-func (*Calibrate) kind() Kind { return KindCalibrate }
-func (*Drop) kind() Kind      { return KindDrop }
-func (*Ready) kind() Kind     { return KindReady }
-func (*Held) kind() Kind      { return KindHeld }
-func (*Evicted) kind() Kind   { return KindEvicted }
-func (*Advance) kind() Kind   { return KindAdvance }
-func (*Steps) kind() Kind     { return KindSteps }
-func (*Stage) kind() Kind     { return KindStage }
-func (*Proved) kind() Kind    { return KindProved }
-func (*Failed) kind() Kind    { return KindFailed }
-func (*Measured) kind() Kind  { return KindMeasured }
+func (*GPUWork) kind() Kind     { return KindGPUWork }
+func (*Piece) kind() Kind       { return KindPiece }
+func (*Join) kind() Kind        { return KindJoin }
+func (*Journal) kind() Kind     { return KindJournal }
+func (*Calibrate) kind() Kind   { return KindCalibrate }
+func (*Drop) kind() Kind        { return KindDrop }
+func (*Ready) kind() Kind       { return KindReady }
+func (*Held) kind() Kind        { return KindHeld }
+func (*Evicted) kind() Kind     { return KindEvicted }
+func (*Advance) kind() Kind     { return KindAdvance }
+func (*KeyProgress) kind() Kind { return KindKeyProgress }
+func (*Steps) kind() Kind       { return KindSteps }
+func (*Stage) kind() Kind       { return KindStage }
+func (*Proved) kind() Kind      { return KindProved }
+func (*Failed) kind() Kind      { return KindFailed }
+func (*Measured) kind() Kind    { return KindMeasured }
 
 func (m *LoadCircuit) kind() Kind {
 	if m.Mapped {

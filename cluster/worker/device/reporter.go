@@ -34,7 +34,7 @@ func (r *reporter) begin(stage stark.Stage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.stage == "" {
-		_ = r.write(&Stage{r.id, string(stage)})
+		r.writeStage(stage)
 	}
 	r.stage = stage
 	if r.steps != nil {
@@ -75,14 +75,19 @@ func (r *reporter) send() {
 		return
 	}
 	r.pending = nil
-	if r.work != nil {
-		_ = r.write(r.work)
-	}
-	_ = r.write(&Stage{r.id, string(r.stage)})
+	r.writeStage(r.stage)
 	if r.steps != nil {
 		b, _ := proto.Marshal(r.steps.take()) // Every field can be written.
 		_ = r.write(&Steps{r.id, b})
 	}
+}
+
+// writeStage sends a stage after the work so far. From a stage alone, the leader could only guess the work. The caller holds mu.
+func (r *reporter) writeStage(stage stark.Stage) {
+	if r.work != nil {
+		_ = r.write(r.work)
+	}
+	_ = r.write(&Stage{r.id, string(stage)})
 }
 
 // end drops the pending report, so that no report follows the answer.

@@ -28,3 +28,19 @@ func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstStageComesWithItsWork(t *testing.T) {
+	var sent []Message
+	r := &reporter{id: 1, write: func(m Message) error {
+		sent = append(sent, m)
+		return nil
+	}}
+	synctest.Test(t, func(t *testing.T) {
+		r.advance(0, 0.01)
+		r.begin(stark.StagePrepare)
+		r.end()
+	})
+	if want := []Message{&Advance{ID: 1, Begun: 10_000}, &Stage{1, "prepare"}}; !reflect.DeepEqual(sent, want) {
+		t.Errorf("got %v, want %v", sent, want)
+	}
+}

@@ -37,10 +37,17 @@ type Options struct {
 	Pulse time.Duration
 	// NoDetail leaves out the frames that a worker must ask for with DetailVariable.
 	NoDetail bool
-	// Steps has the device report the steps of a running task. A worker asks for that with DetailSteps.
+	// Steps has the device report the steps of a running task.
 	Steps bool
+	// Keys has the device report how far it has come with a key.
+	Keys bool
 	// File receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
 	File func() (file *os.File, padding uint64, err error)
+}
+
+// SetDetail selects the frames that a worker reads, from the value that the worker has given DetailVariable.
+func (o *Options) SetDetail(value string) {
+	o.NoDetail, o.Steps, o.Keys = value == "", value == detailSteps || value == DetailAll, value == DetailAll
 }
 
 // DefaultPulse is the Options.Pulse of a worker's device. It is well below the shortest useful lease period.
@@ -119,10 +126,11 @@ type server struct {
 	// seatWitnesses release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
 	seatWitnesses []func()
 	custody       custody
-	hidden        bool          // a hiding task has run since the buffers were last wiped
-	steps         atomic.Uint64 // for Progress
-	awaited       atomic.Uint32 // for Progress
-	writing       sync.Mutex    // guards out
+	hidden        bool                        // a hiding task has run since the buffers were last wiped
+	steps         atomic.Uint64               // for Progress
+	awaited       atomic.Uint32               // for Progress
+	keyProgress   atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
+	writing       sync.Mutex                  // guards out
 }
 
 func (s *server) write(m Message) error {

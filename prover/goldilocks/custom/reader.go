@@ -24,8 +24,8 @@ func (reader) DecodeBody(body []byte) (Circuit, error)            { return wrap(
 func (reader) Open(body []byte) (Circuit, error)                  { return wrap(registered.Open(body)) }
 func (reader) Split(file []byte) (body, values []byte, err error) { return registered.Split(file) }
 
-func (reader) Load(body, values []byte, cpu *CPU, room func(bytes int64) error) (JobKey, error) {
-	k, err := registered.Load(body, values, ownCPU(cpu), room)
+func (reader) Load(body, values []byte, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error) {
+	k, err := registered.Load(body, values, ownCPU(cpu), room, progress)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ func Progress(p *rppv1.Progress) string {
 	if p == nil {
 		return ""
 	}
-	text := fmt.Sprintf("%d%% done, about %s left, stage %s", p.Percent, timeLeft(time.Duration(p.LeftMs)*time.Millisecond), p.Stage)
+	text := fmt.Sprintf("%s, about %s left, stage %s", share(p), timeLeft(time.Duration(p.LeftMs)*time.Millisecond), p.Stage)
 	switch {
 	case p.Paused:
 		return text + " (paused for an urgent job)"
@@ -20,6 +20,17 @@ func Progress(p *rppv1.Progress) string {
 		return text + " (slower than expected)"
 	}
 	return text
+}
+
+// share says how much is done. The stages before the proof have their own shares.
+func share(p *rppv1.Progress) string {
+	switch p.Stage {
+	case "receive":
+		return fmt.Sprintf("%d%% of the traces received", p.StagePercent)
+	case "key":
+		return fmt.Sprintf("%d%% of the key made", p.StagePercent)
+	}
+	return fmt.Sprintf("%d%% done", p.Percent)
 }
 
 // timeLeft rounds an estimate, but never to zero.

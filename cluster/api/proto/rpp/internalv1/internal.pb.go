@@ -4343,7 +4343,12 @@ type DeviceState struct {
 	StepUnaided bool  `protobuf:"varint,13,opt,name=step_unaided,json=stepUnaided,proto3" json:"step_unaided,omitempty"`
 	// If the running part is a coordinator that has nothing to do but to wait for a helper: that helper's position.
 	// An older worker does not send it.
-	Awaited       uint32 `protobuf:"varint,14,opt,name=awaited,proto3" json:"awaited,omitempty"`
+	Awaited uint32 `protobuf:"varint,14,opt,name=awaited,proto3" json:"awaited,omitempty"`
+	// How far the device has come with the key of the running part. It is absent if the device had the key, and from an
+	// older worker.
+	Key *Work `protobuf:"bytes,15,opt,name=key,proto3" json:"key,omitempty"`
+	// The waiting parts whose witness is on its way from a caller or from another worker. An older worker does not send them.
+	Receiving     []*Receiving `protobuf:"bytes,16,rep,name=receiving,proto3" json:"receiving,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4476,6 +4481,74 @@ func (x *DeviceState) GetAwaited() uint32 {
 	return 0
 }
 
+func (x *DeviceState) GetKey() *Work {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *DeviceState) GetReceiving() []*Receiving {
+	if x != nil {
+		return x.Receiving
+	}
+	return nil
+}
+
+// Receiving says how much of a part's witness has arrived.
+type Receiving struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Fence *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
+	// In millionths.
+	Done          uint32 `protobuf:"varint,2,opt,name=done,proto3" json:"done,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Receiving) Reset() {
+	*x = Receiving{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Receiving) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Receiving) ProtoMessage() {}
+
+func (x *Receiving) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Receiving.ProtoReflect.Descriptor instead.
+func (*Receiving) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *Receiving) GetFence() *Fence {
+	if x != nil {
+		return x.Fence
+	}
+	return nil
+}
+
+func (x *Receiving) GetDone() uint32 {
+	if x != nil {
+		return x.Done
+	}
+	return 0
+}
+
 // Work says how far the proof of a running part has come.
 type Work struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4490,7 +4563,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4502,7 +4575,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4515,7 +4588,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Work) GetDone() uint32 {
@@ -4570,7 +4643,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4582,7 +4655,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4595,7 +4668,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -4742,7 +4815,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4754,7 +4827,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4767,7 +4840,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -4835,7 +4908,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4847,7 +4920,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4860,7 +4933,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -4952,7 +5025,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4964,7 +5037,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4977,7 +5050,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -5013,7 +5086,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5025,7 +5098,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5038,7 +5111,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -5188,7 +5261,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5200,7 +5273,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5213,7 +5286,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -5270,7 +5343,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5282,7 +5355,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5295,7 +5368,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -5371,7 +5444,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5383,7 +5456,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5396,7 +5469,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -5598,7 +5671,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5610,7 +5683,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5623,7 +5696,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5693,7 +5766,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5705,7 +5778,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5718,7 +5791,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5752,7 +5825,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5764,7 +5837,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5777,7 +5850,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Seat) GetDevice() string {
@@ -5836,7 +5909,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5848,7 +5921,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5861,7 +5934,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -5904,7 +5977,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5916,7 +5989,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5929,7 +6002,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -5963,7 +6036,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5975,7 +6048,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5988,7 +6061,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -6339,7 +6412,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05moved\x18\x06 \x01(\tR\x05moved\x12\x1d\n" +
 	"\n" +
 	"sent_bytes\x18\a \x01(\x04R\tsentBytes\x12%\n" +
-	"\x0ereceived_bytes\x18\b \x01(\x04R\rreceivedBytes\"\xe0\x03\n" +
+	"\x0ereceived_bytes\x18\b \x01(\x04R\rreceivedBytes\"\xc3\x04\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -6357,7 +6430,12 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\vstepless_ms\x18\f \x01(\x03R\n" +
 	"steplessMs\x12!\n" +
 	"\fstep_unaided\x18\r \x01(\bR\vstepUnaided\x12\x18\n" +
-	"\aawaited\x18\x0e \x01(\rR\aawaited\"P\n" +
+	"\aawaited\x18\x0e \x01(\rR\aawaited\x12'\n" +
+	"\x03key\x18\x0f \x01(\v2\x15.rpp.internal.v1.WorkR\x03key\x128\n" +
+	"\treceiving\x18\x10 \x03(\v2\x1a.rpp.internal.v1.ReceivingR\treceiving\"M\n" +
+	"\tReceiving\x12,\n" +
+	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x12\n" +
+	"\x04done\x18\x02 \x01(\rR\x04done\"P\n" +
 	"\x04Work\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\rR\x04done\x12\x14\n" +
 	"\x05begun\x18\x02 \x01(\rR\x05begun\x12\x1e\n" +
@@ -6556,7 +6634,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6618,71 +6696,72 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*PartSteps)(nil),             // 57: rpp.internal.v1.PartSteps
 	(*PartStep)(nil),              // 58: rpp.internal.v1.PartStep
 	(*DeviceState)(nil),           // 59: rpp.internal.v1.DeviceState
-	(*Work)(nil),                  // 60: rpp.internal.v1.Work
-	(*PartReport)(nil),            // 61: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 62: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 63: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 64: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 65: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 66: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 67: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 68: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 69: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 70: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 71: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 72: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 73: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 74: rpp.internal.v1.Taken
-	nil,                           // 75: rpp.internal.v1.JoinResponse.SettingsEntry
-	nil,                           // 76: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 77: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 78: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 79: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 80: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 81: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 82: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 83: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 84: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 85: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 86: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 87: rpp.v1.ProfileResponse
+	(*Receiving)(nil),             // 60: rpp.internal.v1.Receiving
+	(*Work)(nil),                  // 61: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 62: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 63: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 64: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 65: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 66: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 67: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 68: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 69: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 70: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 71: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 72: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 73: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 74: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 75: rpp.internal.v1.Taken
+	nil,                           // 76: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 77: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 78: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 79: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 80: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 81: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 82: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 83: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 84: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 85: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 86: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 87: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 88: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
 	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
 	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	75, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	76, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
 	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
 	49, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	82, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	83, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
 	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
 	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
-	76, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	77, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
 	43, // 11: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	83, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	84, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	84, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	85, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
 	47, // 14: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
 	48, // 15: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
 	46, // 16: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
 	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	77, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	78, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
 	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	78, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	82, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	79, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	83, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
 	53, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
 	56, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	61, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	64, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	62, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	65, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
 	51, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
 	52, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
 	54, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
 	55, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
 	55, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	79, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	80, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	80, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	81, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
 	49, // 33: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	69, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	70, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
 	59, // 35: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
 	57, // 36: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
 	49, // 37: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
@@ -6691,82 +6770,85 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	49, // 40: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
 	49, // 41: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
 	49, // 42: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	60, // 43: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	49, // 44: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 45: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	81, // 46: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	62, // 47: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	85, // 48: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	63, // 49: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	49, // 50: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	66, // 51: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	68, // 52: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	72, // 53: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	73, // 54: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	74, // 55: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	51, // 56: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 57: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	70, // 58: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	67, // 59: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	49, // 60: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 61: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	49, // 62: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	49, // 63: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	69, // 64: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	71, // 65: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	49, // 66: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	71, // 67: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	49, // 68: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	49, // 69: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	49, // 70: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	49, // 71: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 72: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 73: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 74: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 75: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 76: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 77: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 78: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 79: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 80: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 81: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 82: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 83: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 84: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 85: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 86: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 87: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 88: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 89: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	86, // 90: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	50, // 91: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 92: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 93: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 94: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 95: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 96: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 97: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 98: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 99: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 100: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 101: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 102: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 103: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 104: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 105: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 106: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 107: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 108: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44, // 109: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 110: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	87, // 111: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	65, // 112: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 113: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	93, // [93:114] is the sub-list for method output_type
-	72, // [72:93] is the sub-list for method input_type
-	72, // [72:72] is the sub-list for extension type_name
-	72, // [72:72] is the sub-list for extension extendee
-	0,  // [0:72] is the sub-list for field type_name
+	61, // 43: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	61, // 44: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
+	60, // 45: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
+	49, // 46: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
+	49, // 47: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 48: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	82, // 49: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	63, // 50: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	86, // 51: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	64, // 52: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49, // 53: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	67, // 54: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	69, // 55: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	73, // 56: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	74, // 57: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	75, // 58: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51, // 59: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 60: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	71, // 61: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	68, // 62: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49, // 63: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 64: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49, // 65: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49, // 66: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	70, // 67: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	72, // 68: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49, // 69: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	72, // 70: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49, // 71: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49, // 72: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49, // 73: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49, // 74: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 75: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 76: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 77: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 78: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 79: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 80: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 81: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 82: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 83: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 84: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 85: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 86: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 87: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 88: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 89: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 90: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 91: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 92: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	87, // 93: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50, // 94: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 95: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 96: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 97: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 98: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 99: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 100: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 101: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 102: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 103: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 104: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 105: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 106: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 107: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 108: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 109: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 110: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 111: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44, // 112: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 113: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	88, // 114: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	66, // 115: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 116: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	96, // [96:117] is the sub-list for method output_type
+	75, // [75:96] is the sub-list for method input_type
+	75, // [75:75] is the sub-list for extension type_name
+	75, // [75:75] is the sub-list for extension extendee
+	0,  // [0:75] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6782,7 +6864,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[62].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[63].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -6798,7 +6880,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   79,
+			NumMessages:   80,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -950,7 +950,8 @@ func (x *Job) GetProgress() *Progress {
 // Progress says how far a proof has come. With several attempts, it describes the attempt that should end first.
 type Progress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The first stage is load, in which the device gets the key and the witness. The prover's stages follow: prepare,
+	// The first stage is load, in which the device gets the key and the witness. It is called receive while the traces
+	// arrive, and key while the device makes the key. The prover's stages follow: prepare,
 	// trace, lookup, quotient, quotient-commit, open, reduce, fold, grind and query. Later versions may add stages.
 	Stage string `protobuf:"bytes,1,opt,name=stage,proto3" json:"stage,omitempty"`
 	// The share of the work that is done, from 0 to 99. It falls if the proof has to begin again.
@@ -960,7 +961,9 @@ type Progress struct {
 	// The present step has already taken much longer than expected, so left_ms is uncertain.
 	Late bool `protobuf:"varint,4,opt,name=late,proto3" json:"late,omitempty"`
 	// The device has paused the proof for a more urgent job.
-	Paused        bool `protobuf:"varint,5,opt,name=paused,proto3" json:"paused,omitempty"`
+	Paused bool `protobuf:"varint,5,opt,name=paused,proto3" json:"paused,omitempty"`
+	// In the stages receive and key, the share of that stage that is done, from 0 to 99. percent does not include them.
+	StagePercent  uint32 `protobuf:"varint,6,opt,name=stage_percent,json=stagePercent,proto3" json:"stage_percent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1028,6 +1031,13 @@ func (x *Progress) GetPaused() bool {
 		return x.Paused
 	}
 	return false
+}
+
+func (x *Progress) GetStagePercent() uint32 {
+	if x != nil {
+		return x.StagePercent
+	}
+	return 0
 }
 
 // Violation is the first place at which traces break their circuit. It contains no cell's value.
@@ -3260,13 +3270,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aworkers\x18\x1b \x01(\rR\aworkers\x12!\n" +
 	"\fcircuit_name\x18\x1c \x01(\tR\vcircuitName\x12!\n" +
 	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
-	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\"\x7f\n" +
+	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\"\xa4\x01\n" +
 	"\bProgress\x12\x14\n" +
 	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
 	"\apercent\x18\x02 \x01(\rR\apercent\x12\x17\n" +
 	"\aleft_ms\x18\x03 \x01(\x03R\x06leftMs\x12\x12\n" +
 	"\x04late\x18\x04 \x01(\bR\x04late\x12\x16\n" +
-	"\x06paused\x18\x05 \x01(\bR\x06paused\"\x85\x01\n" +
+	"\x06paused\x18\x05 \x01(\bR\x06paused\x12#\n" +
+	"\rstage_percent\x18\x06 \x01(\rR\fstagePercent\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +
