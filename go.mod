@@ -41,7 +41,12 @@ require (
 	pgregory.net/rapid v1.3.0
 )
 
-require github.com/ebitengine/purego v0.11.3
+require (
+	github.com/ebitengine/purego v0.11.3
+	lukechampine.com/blake3 v1.5.3
+)
+
+require github.com/klauspost/cpuid/v2 v2.0.9 // indirect
 
 require (
 	github.com/BurntSushi/toml v1.4.1-0.20240526193622-a339e1f7089c // indirect

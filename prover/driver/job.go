@@ -154,7 +154,7 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 	if err != nil {
 		return nil, nil, err
 	}
-	loan, w, err := j.borrowTraces(m)
+	loan, w, err := j.borrowTraces(m, o.Device)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -201,12 +201,12 @@ func (j *Job) admitWitness(m Mode, w *stark.Witness, earlier Tidy) (Tidy, error)
 }
 
 // borrowTraces asks the owner for the traces of an attempt, and completes them to a witness.
-func (j *Job) borrowTraces(m Mode) (Loan, *stark.Witness, error) {
+func (j *Job) borrowTraces(m Mode, dev device.Device) (Loan, *stark.Witness, error) {
 	loan, err := j.Traces.Supply(m)
 	if err != nil || loan.witness != nil {
 		return loan, loan.witness, err
 	}
-	return loan, NewWitness(j.Key.Sys, j.Statement, loan.Traces, j.Seed), nil
+	return loan, NewWitness(j.Key.Sys, j.Statement, loan.Traces, j.Seed, dev), nil
 }
 
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.

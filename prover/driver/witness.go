@@ -2,6 +2,7 @@ package driver
 
 import (
 	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
@@ -11,10 +12,14 @@ import (
 )
 
 // NewWitness returns the witness of a user's circuit, with its masks if the circuit hides and there is a seed.
-func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+// The workers of the device hash the traces. A nil device stands for all cores.
+func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, dev device.Device) *stark.Witness {
+	if dev == nil {
+		dev = new(device.CPU)
+	}
 	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
 	if s.Hides() && seed != nil {
-		w.Masks = mask.New(s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+		w.Masks = mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
 	}
 	return w
 }

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/keccak"
 	"rpp-node/prover/kernels"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/poseidon2"
@@ -28,6 +29,10 @@ var (
 		"SHA-256 has no AVX-512 kernel"}
 	byteHashesNEON = exception{kernels.NEON, kernels.Portable, true,
 		"SHA-256 and BLAKE3 use libraries on arm64"}
+	masksAVX512 = exception{kernels.AVX512, kernels.AVX2, true,
+		"AES takes most of the time of the masks, so their sampling has no AVX-512 kernel"}
+	masksNEON = exception{kernels.NEON, kernels.Portable, true,
+		"the sampling of the masks has no NEON kernel"}
 	benchmarkTraces = exception{kernels.NEON, kernels.Portable, true,
 		"the traces of the benchmark circuits have no NEON kernels"}
 )
@@ -43,7 +48,7 @@ func operations(t *testing.T) []operation {
 		extensionOperations[field.E](field.KoalaBear5, "5", "5"),
 		extensionOperations[field.E](field.BabyBear5, "5", "Binomial5"),
 		extensionOperations[field.E8](field.KoalaBear8, "8", "8"),
-		constraintOperations(), traceOperations(),
+		constraintOperations(), traceOperations(), maskOperations(),
 		goldilocksFieldOperations(), goldilocksConstraintOperations(), goldilocksNTTOperations(), goldilocksPoseidon2Operations(),
 	)
 }
@@ -87,6 +92,11 @@ func keccakOperations() []operation {
 		op("keccak", func() { keccak.Sum256Pairs(digests, pairs) }, unlessSliced("compress256")),
 		op("keccak", func() { keccak.PermuteBatch(&states, &states) }, "permute", rounds),
 	}
+}
+
+func maskOperations() []operation {
+	masks, dst := mask.New(field.KoalaBear, new([mask.SeedBytes]byte), nil, nil, nil), make([]field.Elem, mask.BlockElements)
+	return []operation{op("mask", func() { masks.Fill(dst, mask.Stream{}, 0) }, "accept").unless(masksAVX512, masksNEON)}
 }
 
 func byteHashOperations() (list []operation) {

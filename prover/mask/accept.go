@@ -10,9 +10,10 @@ import (
 
 // accept halves every word, moves the results that are below the modulus to the front, and returns
 // their number.
-func accept(words []field.Elem, modulus uint32) (n int) {
+func accept(words []field.Elem, modulus uint32) int {
 	const group, halves, tops = 8, 1<<63 - 1 - 1<<31, 1<<63 | 1<<31
-	at, gap := 0, 1<<31-uint64(modulus)
+	n, at := acceptVectors(words, modulus)
+	gap := 1<<31 - uint64(modulus)
 	one := func(w field.Elem) {
 		words[n] = w >> 1
 		n += int((uint32(w>>1) - modulus) >> 31)

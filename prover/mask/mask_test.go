@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
 )
 
@@ -90,6 +92,47 @@ func TestElementsAreUniform(t *testing.T) {
 			}
 			if chiSquared > 370 { // five standard deviations above the mean of 255
 				t.Errorf("%s: χ² is %.0f", f.Name(), chiSquared)
+			}
+		}
+	}
+}
+
+func TestMasksDoNotDependOnKernelsOrWorkers(t *testing.T) {
+	defer kernels.Use(kernels.Active())
+	for _, f := range field.Fields {
+		kernels.Use(kernels.Portable)
+		traces := []matrix.Matrix{{Width: 3, Values: first(source(f), Stream{}, 3<<16)}, matrix.New(1<<16, 5)}
+		want := first(New(f, &[SeedBytes]byte{}, nil, nil, traces), Stream{}, 16*BlockElements+13)
+		for _, set := range kernels.Supported() {
+			kernels.Use(set)
+			if !slices.Equal(first(NewOn(parallel.On(3), f, &[SeedBytes]byte{}, nil, nil, traces), Stream{}, len(want)), want) {
+				t.Errorf("%s: three workers with the kernels %s derive other masks", f.Name(), set)
+			}
+		}
+	}
+}
+
+// A key stream hardly ever has a word at the modulus, so the words are chosen.
+func TestOnlyWordsBelowTheModulusAreAccepted(t *testing.T) {
+	defer kernels.Use(kernels.Active())
+	const droppedBits = 2 - field.WordBytes/4 // A 31-bit field ignores the lowest bit of a word.
+	for _, f := range field.Fields {
+		for skipped := range 1 << 10 {
+			var words, want []field.Elem
+			for i := range field.Word(10) {
+				value := f.Modulus() + i
+				if skipped>>i&1 == 0 {
+					value = f.Modulus() - 1 - i
+					want = append(want, field.Elem(value))
+				}
+				words = append(words, field.Elem(value<<droppedBits))
+			}
+			for _, set := range kernels.Supported() {
+				kernels.Use(set)
+				got := slices.Clone(words)
+				if got = got[:accept(got, f.Modulus())]; !slices.Equal(got, want) {
+					t.Fatalf("%s with the kernels %s: accepted %v, want %v", f.Name(), set, got, want)
+				}
 			}
 		}
 	}

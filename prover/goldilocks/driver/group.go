@@ -73,7 +73,7 @@ func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 	}
 	j.Traces.Reclaim()
 	s.Release()
-	loan, w, err := j.borrowTraces(Mode{GPU: o.Accelerator != nil, Split: true})
+	loan, w, err := j.borrowTraces(Mode{GPU: o.Accelerator != nil, Split: true}, o.Device)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ package driver
 
 import (
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/mask"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/ntt"
@@ -13,10 +14,14 @@ import (
 )
 
 // NewWitness returns the witness of a user's circuit, with its masks if the circuit hides and there is a seed.
-func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+// The workers of the device hash the traces. A nil device stands for all cores.
+func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, dev device.Device) *stark.Witness {
+	if dev == nil {
+		dev = new(device.CPU)
+	}
 	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
 	if s.Hides() && seed != nil {
-		w.Masks = mask.New(s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+		w.Masks = mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
 	}
 	return w
 }

@@ -13,6 +13,8 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
+	"rpp-node/prover/internal/blake3sum"
+	"rpp-node/prover/internal/parallel"
 )
 
 // SeedBytes is the length of a seed.
@@ -60,13 +62,17 @@ type Source struct {
 // New derives the masks of a proof from a secret seed and the proof's inputs: the body of the
 // definition, the statement file, and the traces.
 func New(f *field.Field, seed *[SeedBytes]byte, definition, statement []byte, traces []matrix.Matrix) *Source {
-	witness := blake3.New()
-	for _, t := range traces {
-		_, _ = witness.Write(field.Bytes(t.Values)) // a hash never fails
+	return NewOn(parallel.On(1), f, seed, definition, statement, traces)
+}
+
+// NewOn is New on several workers. each calls body over ranges that cover [0, n), perhaps concurrently.
+func NewOn(each func(n int, body func(from, to int)), f *field.Field, seed *[SeedBytes]byte, definition, statement []byte, traces []matrix.Matrix) *Source {
+	tables := make([][]byte, len(traces))
+	for i, t := range traces {
+		tables[i] = field.Bytes(t.Values)
 	}
-	d, s := blake3.Sum256(definition), blake3.Sum256(statement)
 	key, _ := blake3.NewKeyed(seed[:]) // fails only for a key of another length
-	_, _ = fmt.Fprintf(key, "rpp-node masks 1%s%s%s", d, s, witness.Sum(nil))
+	_, _ = fmt.Fprintf(key, "rpp-node masks 1%s%s%s", blake3sum.Sum(each, definition), blake3.Sum256(statement), blake3sum.Sum(each, tables...))
 	block, _ := aes.NewCipher(key.Sum(nil)) // likewise
 	return &Source{modulus: f.Modulus(), cipher: block}
 }
