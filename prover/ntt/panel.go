@@ -60,8 +60,9 @@ func buffers(logBlowup int) int { return min(2, 1<<logBlowup) }
 // 2^log coefficients each, is extended or evaluated on 2^(log+logBlowup) points.
 // Interpolate uses as much as for logBlowup 0. For ExtendInBlocks, see BlockBytes.
 // An extension in tiles stays within this memory, unless it has more workers than panels; InBlocks is then true.
+// The result is for the widest vectors of any CPU, because a cluster predicts on one machine and proves on another.
 func ScratchBytes(width, log, logBlowup, workers int) int {
-	return min(workers, Panels(width)) * buffers(logBlowup) * bufferColumns(width) * 4 << log
+	return min(workers, Panels(width)) * buffers(logBlowup) * panelColumns * 4 << log
 }
 
 // A worker transforms panels, each in a buffer whose rows are contiguous. It belongs to

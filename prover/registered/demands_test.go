@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/kernels"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
 )
@@ -28,12 +29,16 @@ func demandLines(t *testing.T) string {
 	return lines.String()
 }
 
-// The log has these demands, and nodes of different releases compare them.
+// The log has these demands, and nodes of different releases and with different CPUs compare them.
 func TestRecordedDemandsStayEqual(t *testing.T) {
 	want := strings.Split(string(must(os.ReadFile("testdata/demands.txt"))), "\n")
-	for i, got := range strings.Split(demandLines(t), "\n") {
-		if got != want[i] {
-			t.Errorf("got %s, want %s", got, want[i])
+	defer kernels.Use(kernels.Active())
+	for _, set := range kernels.Supported() {
+		kernels.Use(set)
+		for i, got := range strings.Split(demandLines(t), "\n") {
+			if got != want[i] {
+				t.Errorf("with the kernels %s: got %s, want %s", set, got, want[i])
+			}
 		}
 	}
 }
