@@ -6,7 +6,7 @@
 // New pages cost more time than the arithmetic on a small matrix, so Put caches a buffer for the
 // next Get that fits in it. Cached buffers do not increase peak memory, unless Keep allows that: if
 // no cached buffer fits, Get returns as many of them to the operating system as exceed that
-// allowance before it maps a new buffer.
+// allowance before it maps a new buffer. After Recycle, the new buffer takes the pages of the cached buffers.
 //
 // The first access to each page causes a page fault. The prover therefore calls Ready on the buffer
 // of a low-degree extension (LDE) before writing to it.

@@ -21,3 +21,11 @@ func populate([]byte) error { return nil }
 
 // ReleaseProgram leaves the program's pages to the system.
 func ReleaseProgram() {}
+
+// Recycle gives the waiting buffers back and lets no buffer wait, because only Linux can move pages between buffers.
+func Recycle(int64) {
+	Keep(0)
+	Trim()
+}
+
+func mapRecycled(n int) (r region, used bool) { return mapRegion(n), false }

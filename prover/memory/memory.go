@@ -47,6 +47,8 @@ type region struct {
 	ready int    // words whose pages have been brought in
 	// shared words at its start belong to a file (GetShared). Such a region is used again only after Shed, Unshare or Wipe.
 	shared int
+	// joints are the offsets, in ascending order, at which two of the kernel's mappings meet (Recycle).
+	joints []int
 }
 
 var pool = regions{used: map[*uint32]region{}}
@@ -54,11 +56,12 @@ var pool = regions{used: map[*uint32]region{}}
 // regions are all mappings of the process.
 type regions struct {
 	sync.Mutex
-	used    map[*uint32]region // by first word
-	free    []region
-	mapped  int64
-	largest int64 // of mapped, so far
-	kept    int64 // see Keep
+	used     map[*uint32]region // by first word
+	free     []region
+	mapped   int64
+	largest  int64 // of mapped, so far
+	kept     int64 // see Keep
+	recycles bool  // see Recycle
 }
 
 // add counts a new mapping.
@@ -92,7 +95,11 @@ func get(n int) (b []uint32, used bool) {
 	r, used := takeFree(n)
 	if !used {
 		trim(pool.kept - Size(n))
-		r = mapRegion(n)
+		if pool.recycles {
+			r, used = mapRecycled(n)
+		} else {
+			r = mapRegion(n)
+		}
 		pool.add(r)
 	}
 	r.asked = n
@@ -202,6 +209,7 @@ func Keep(bytes int64) {
 	pool.Lock()
 	defer pool.Unlock()
 	pool.kept = bytes
+	pool.recycles = false
 }
 
 // Shed gives waiting buffers back until Keep allows what is mapped. The remaining buffers give up their files.

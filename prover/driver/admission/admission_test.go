@@ -17,3 +17,12 @@ func TestRetainedBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestRecycledBytes(t *testing.T) {
+	f := stark.Footprint{Peak: 500, Buffers: 400}
+	for _, c := range []struct{ witness, limit, want int64 }{{50, 0, 350}, {50, 2000, 350}, {50, 500, 75}, {300, 500, 0}} {
+		if got := recycledBytes(f, c.witness, c.limit); got != c.want {
+			t.Errorf("witness %d, limit %d: %d bytes, want %d", c.witness, c.limit, got, c.want)
+		}
+	}
+}

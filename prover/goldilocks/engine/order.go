@@ -160,5 +160,8 @@ func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.Ti
 	if err := CheckMemory(f.Peak, o.MemoryLimit); err != nil {
 		return nil, err
 	}
+	if o.KeepMemory && !m.Frugal {
+		return admission.Recycle(f, shape.Traces.HeldBytes, o.MemoryLimit), nil
+	}
 	return admission.ResetAndMinimize(f, o.MemoryLimit), nil
 }
