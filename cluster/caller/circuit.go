@@ -23,6 +23,9 @@ import (
 	"rpp-node/prover/registered"
 )
 
+// recalledBytesMin is the size of the preprocessed values from which their commitment takes about a tenth of a second.
+const recalledBytesMin = 1 << 20
+
 // Circuit is a user's own circuit in the form in which a cluster registers it. It is safe for concurrent use.
 type Circuit struct {
 	decoded      custom.Circuit // decoded from body, exactly as a voter decodes it
@@ -132,11 +135,8 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 	case s.LacksValues():
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
 	case !stated:
-		if err := checkLimits(s.Body()); err != nil {
-			return nil, circuitError(err)
-		}
-		if err := commitValues(s); err != nil {
-			return nil, circuitError(err)
+		if err := commitWithinLimits(s); err != nil {
+			return nil, err
 		}
 	}
 	if err := checkRoom(s.ValuesBytes()); err != nil {
@@ -146,6 +146,42 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 		return statedCircuit(s.Body(), s.Values())
 	}
 	return CircuitWith(s.Body(), s.Values())
+}
+
+// Recall returns the body that a definition without a commitment has with the commitment to these values. If it does not
+// know that body, it returns a function that is told the body once it has been computed.
+type Recall func(s custom.Circuit, values []byte) (body []byte, remember func(body []byte))
+
+// RecalledCircuit is CircuitOf, but asks recall before it computes the commitment to many preprocessed values. A
+// recalled commitment is not stored in s.
+func RecalledCircuit(s custom.Circuit, recall Recall) (*Circuit, error) {
+	if !s.LacksCommitment() || s.LacksValues() || s.ValuesBytes() < recalledBytesMin {
+		return CircuitOf(s)
+	}
+	if err := checkRoom(s.ValuesBytes()); err != nil {
+		return nil, err
+	}
+	values := s.Values()
+	body, remember := recall(s, values)
+	if body == nil {
+		if err := commitWithinLimits(s); err != nil {
+			return nil, err
+		}
+		body = s.Body()
+		remember(body)
+	}
+	return CircuitWith(body, values)
+}
+
+// commitWithinLimits computes the missing commitment of a definition, unless no cluster accepts that definition.
+func commitWithinLimits(s custom.Circuit) error {
+	if err := checkLimits(s.Body()); err != nil {
+		return circuitError(err)
+	}
+	if err := commitValues(s); err != nil {
+		return circuitError(err)
+	}
+	return nil
 }
 
 // statedCircuit is CircuitWith for values that nobody has compared with the commitment.

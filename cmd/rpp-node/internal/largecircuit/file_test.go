@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/shapetest"
@@ -33,6 +34,33 @@ func TestCommitmentIsComputedOnceForEachDefinition(t *testing.T) {
 	}
 	values[0] ^= 1
 	if other, _ := commit(); bytes.Equal(other, first) {
+		t.Error("other values get the remembered commitment")
+	}
+}
+
+func TestCommitmentOfADecodedDefinitionIsComputedOnce(t *testing.T) {
+	t.Setenv(remembered.Variable, t.TempDir())
+	file, _, _ := shapetest.Recursion{LogRows: 10, Queries: 1}.Files(t)
+	open := func() (fingerprint [32]byte, computed bool) {
+		s, err := decode.File(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := caller.RecalledCircuit(s, RememberedBody)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c.Fingerprint(), !s.LacksCommitment()
+	}
+	first, computed := open()
+	if !computed {
+		t.Fatal("the first command has not computed the commitment")
+	}
+	if again, computed := open(); computed || again != first {
+		t.Errorf("the second command gets another circuit, or computes the commitment again (%t)", computed)
+	}
+	file[len(file)-8] ^= 1
+	if other, computed := open(); !computed || other == first {
 		t.Error("other values get the remembered commitment")
 	}
 }

@@ -104,8 +104,8 @@ func ReadBody(name string) (s custom.Circuit, largeValues []byte, err error) {
 	return s, nil, err
 }
 
-// ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts. Only the second result has
-// the preprocessed values of a large file.
+// ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts. The first result may lack
+// the preprocessed values and their commitment.
 func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {
 	large, err := largecircuit.Map(name)
 	if err != nil {
@@ -122,7 +122,7 @@ func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	circuit, err := caller.CircuitOf(s)
+	circuit, err := caller.RecalledCircuit(s, largecircuit.RememberedBody)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
