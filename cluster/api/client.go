@@ -120,7 +120,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
 	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(through, anywhere, options)}
 	client.Workers = internalv1connect.NewWorkerServiceClient(through, anywhere, options)
-	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options)
+	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options, connect.WithCodec(pieceCodec{}))
 	client.Health = grpchealth.NewClient(through, anywhere, options)
 	return client
 }

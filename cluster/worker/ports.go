@@ -37,6 +37,7 @@ type Peers interface {
 }
 
 // Pieces go between a conductor and a helper. One goroutine sends, one receives.
+// Receive may overwrite the data of the last but one piece that had data and no extent.
 type Pieces interface {
 	Send(*internalv1.Piece) error
 	Receive() (*internalv1.Piece, error)

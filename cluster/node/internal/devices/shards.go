@@ -45,14 +45,15 @@ type link struct {
 	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 	cancel  context.CancelFunc
 	closed  sync.Once
-	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
+	reading sync.Mutex        // connect forbids Receive and CloseResponse at the same time
+	pieces  api.PieceReceiver // guarded by reading
 }
 
 // Receive returns the next piece from the helper.
 func (l *link) Receive() (*internalv1.Piece, error) {
 	l.reading.Lock()
 	defer l.reading.Unlock()
-	m, err := l.BidiStreamForClient.Receive()
+	m, err := l.pieces.Receive(l.BidiStreamForClient)
 	if err != nil {
 		return nil, api.FromError(err)
 	}
