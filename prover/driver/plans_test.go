@@ -15,7 +15,6 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
@@ -178,7 +177,6 @@ func keyed(t *testing.T, hides bool) (*system.System, *verifier.Statement) {
 // Only real proofs show that a prediction is right, and they take minutes. This test notices that a prediction has changed.
 // After an intended change, run 'make gate-memory', and then this test with -update.
 func TestPredictionsAreUnchanged(t *testing.T) {
-	defer kernels.Use(kernels.Use(kernels.Portable)) // Scratch memory is rounded up to whole vectors.
 	shapes := map[string]driver.Shape{}
 	for _, hides := range []bool{false, true} {
 		sys, st := keyed(t, hides)
