@@ -1,7 +1,6 @@
 package split
 
 import (
-	"math"
 	"slices"
 
 	"rpp-node/prover/merkle"
@@ -19,6 +18,9 @@ const (
 	maxCrownBytes = 16 << 20 // of all crowns together
 )
 
+// logLeavesPerSharedNode is the log of the fewest leaves below each node of the crown of a FRI round that is sent to the helpers.
+const logLeavesPerSharedNode = 6
+
 // crown holds the results of a step that has built Merkle subtrees.
 type crown struct {
 	step      Digest
@@ -28,9 +30,7 @@ type crown struct {
 
 func (k *crown) visit(c *coder) {
 	c.bytes(k.step[:])
-	for i := range counted(c, &k.nodes, len(c.b)/digestBytes) {
-		c.words(k.nodes[i][:], math.MaxUint32)
-	}
+	c.digests(counted(c, &k.nodes, len(c.b)/digestBytes))
 	for i := range counted(c, &k.checksums, 1<<shard.MaxLogShards) {
 		c.bytes(k.checksums[i][:])
 	}
@@ -85,16 +85,37 @@ func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
 	return lacking
 }
 
+// worthSharing reports whether the helpers get the crown of a step. Every proof pays for sending it, while only a takeover
+// gains. A short proof therefore sends no crown of a FRI round. Nor does any proof send the crowns of the last rounds,
+// whose trees a successor builds again in about the time that the sending takes.
+func (c *Coordinator) worthSharing(s *step) bool {
+	if s.extends {
+		return true
+	}
+	j := c.seat.Job
+	return s.commits && s.tree.Folding && c.open() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
+}
+
 // shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
 func (c *Coordinator) shareCrowns() {
-	var calls []*call
+	var (
+		calls   []*call
+		encoded crowns // Most helpers lack the same crowns, so they share one frame.
+		shared  frame
+	)
 	for _, m := range c.members[1:] {
 		if m.inFlight != nil || !m.loaded {
 			continue
 		}
-		if lacking := c.crownsFor(m); lacking != nil {
-			calls = append(calls, c.notify(m, notice(lacking)))
+		lacking := c.crownsFor(m)
+		if lacking == nil {
+			continue
 		}
+		if !slices.EqualFunc(lacking, encoded, func(a, b crown) bool { return a.step == b.step }) {
+			encoded = lacking
+			shared = frameOf(notice(lacking))
+		}
+		calls = append(calls, c.notify(m, shared))
 	}
 	c.awaitSome(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
 }

@@ -82,16 +82,21 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	if !id.Folding {
 		logHeights = j.Sys.Shape(j.Round(id.Round)).LogHeights
 	}
-	ascending := make([]int, len(leaves)) // neighbours share the work of a reader
-	for q := range ascending {
-		ascending[q] = q
+	// A reader derives a block of the stream from its start. In descending order, it can stop at the row that is asked
+	// for, and still has the next rows if they lie in the same block.
+	descending := make([]int, len(leaves))
+	for q := range descending {
+		descending[q] = q
 	}
-	slices.SortFunc(ascending, func(a, b int) int { return leaves[a] - leaves[b] })
+	slices.SortFunc(descending, func(a, b int) int { return leaves[b] - leaves[a] })
 	salts := make([][][]field.Elem, len(leaves))
 	for mat, log := range logHeights {
 		reader := j.saltReader(id, mat, 0, 1<<log)
-		for _, q := range ascending {
+		for _, q := range descending {
 			row := leaves[q] >> (logLeaves - log)
+			if derived, ok := reader.(*mask.Reader); ok {
+				derived.Height = row + 1
+			}
 			salts[q] = append(salts[q], slices.Clone(reader.Rows(row, row+1).Values))
 		}
 	}

@@ -64,9 +64,7 @@ func validDigests(j *shard.Job, digests []merkle.Digest) bool {
 func (m answer[T]) visit(c *coder) {
 	x := m.job.Sys.Ext
 	r := m.result
-	for k := range r.Digests {
-		c.words(r.Digests[k][:], math.MaxUint32)
-	}
+	c.digests(r.Digests)
 	c.want(c.mode != reading || validDigests(m.job, r.Digests), "a word is out of range")
 	for _, k := range slices.Sorted(maps.Keys(r.Values)) {
 		exts(c, x, r.Values[k])

@@ -6,8 +6,10 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"unsafe"
 
 	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/merkle"
 )
 
 type mode int
@@ -110,13 +112,38 @@ func (c *coder) strided(x *field.Ext, v []field.Elem, stride int) {
 		c.elems(x, v)
 		return
 	}
-	if c.mode == counting {
-		c.size += field.WordBytes * x.D * (len(v) / stride)
+	b := c.next(field.WordBytes * x.D * (len(v) / stride))
+	if b == nil {
 		return
 	}
-	for at := 0; at < len(v); at += stride {
-		c.elems(x, v[at:at+x.D])
+	if c.mode == writing {
+		copyRuns(b, field.WordBytes*x.D, field.Bytes(v), field.WordBytes*stride)
+		return
 	}
+	copyRuns(field.Bytes(v), field.WordBytes*stride, b, field.WordBytes*x.D)
+	if !c.want(x.Base.Reduced(v), "a word is out of range") {
+		clear(v)
+	}
+}
+
+// copyRuns copies runs of 32-bit words between two strides in bytes. A run is as long as the shorter stride. The runs
+// are so short that a call of copy for each of them would cost more than its words.
+func copyRuns(dst []byte, dstStride int, src []byte, srcStride int) {
+	run := min(dstStride, srcStride)
+	for ; len(src) > 0; dst, src = dst[dstStride:], src[srcStride:] {
+		at := 0
+		for ; at+16 <= run; at += 16 {
+			*(*[16]byte)(dst[at:]) = [16]byte(src[at:])
+		}
+		for ; at < run; at += 4 {
+			*(*[4]byte)(dst[at:]) = [4]byte(src[at:])
+		}
+	}
+}
+
+// digests visits the nodes of a Merkle tree, whose bytes in memory are their encoding.
+func (c *coder) digests(v []merkle.Digest) {
+	c.bytes(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*digestBytes))
 }
 
 // flag visits a boolean value, and returns it.

@@ -116,9 +116,9 @@ func (c *Coordinator) invite(m *member) <-chan struct{} {
 }
 
 // notify sends an idle helper a message that has no answer.
-func (c *Coordinator) notify(m *member, message func(*coder)) *call {
+func (c *Coordinator) notify(m *member, message frame) *call {
 	r := &call{from: m, notice: true}
-	c.exchange(r, []frame{frameOf(message)}, func() error { return nil })
+	c.exchange(r, []frame{message}, func() error { return nil })
 	return r
 }
 
@@ -225,7 +225,7 @@ func (c *Coordinator) Dismiss() {
 	c.awaitCalls(c.clock.after(dismissTimeout))
 	for _, m := range c.members[1:] {
 		if m.inFlight == nil {
-			c.notify(m, dismissal)
+			c.notify(m, frameOf(dismissal))
 		} else {
 			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
 		}
