@@ -321,7 +321,7 @@ gate-gpu-races: ## check the GPU kernels for data races, and that a removed barr
 gate-aggregate: ## aggregate 1 to 64 proofs, and refuse a bad child in every place
 	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)'
 
-# These names of former gates select measurements.
+# These targets are other names for measurements.
 .PHONY: gate-throughput gate-span
 gate-throughput gate-span:
 	go run ./cmd/tools/measure $(@:gate-%=%) $(MEASURE)
