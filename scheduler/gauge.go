@@ -90,6 +90,9 @@ func (l *lease) followWork(state DeviceState) {
 		l.gauge = l.firstGauge()
 	}
 	l.gauge.advance(state.Work, ran, l.proofTime())
+	if l.loading.stage != "" { // That stage has its own estimate.
+		l.gauge.overrun = 0
+	}
 	if l.coordinates() {
 		l.job.groupGauge = l.gauge
 	}

@@ -91,6 +91,9 @@ func TestProgressShowsTheTracesAndTheKey(t *testing.T) {
 	coordinator.received = 0
 	l.makeKeys(0, 0.25, 8*time.Minute)
 	want(StageKey, 0.25, 6*time.Minute)
+	l.makeKeys(0.25, 0.75, time.Hour)
+	l.makeKeys(0.75, 0.999, 4*time.Minute)
+	want(StageKey, 0.99, 20*time.Second)
 	coordinator.key.Done, coordinator.key.Begun = 1, 1
 	l.pass(time.Second)
 	want(StageLoad, 0, 0)
