@@ -63,23 +63,10 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 	if size > MaxBytes {
 		return nil, fmt.Errorf("%w: the definition has %d bytes, but the limit is %d", ErrTooLarge, size, int64(MaxBytes))
 	}
-	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+numberBytes)
-	if err != nil {
-		return nil, err
-	}
-	r := &reader{rest: head}
-	s, err := r.body(nil)
-	if err != nil {
-		if r.truncated && size > int64(len(head)) {
-			err = fmt.Errorf("%w: the body of the definition exceeds the limit of %d bytes", ErrTooLarge, MaxBodyBytes)
-		}
-		return nil, err
-	}
-	hasValues := r.hasValues()
-	at := int64(len(head) - len(r.rest))
+	s, hasValues, at, err := readBody(file, size)
 	switch {
-	case r.err != nil:
-		return nil, r.err
+	case err != nil:
+		return nil, err
 	case hasValues && !s.HasPreprocessed():
 		return nil, fmt.Errorf("%w: the definition announces preprocessed values, but no table has preprocessed columns", ErrFile)
 	case hasValues:
@@ -92,6 +79,27 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 		return nil, fmt.Errorf("%w: the definition has neither the preprocessed commitment nor the values", ErrFile)
 	}
 	return s, nil
+}
+
+// readBody reads the body of a definition file and the flag after it, and returns where the flag ends. Most bodies are
+// short, so it first tries the beginning of the file, instead of also copying the preprocessed values.
+func readBody(file io.ReaderAt, size int64) (s *system.System, hasValues bool, end int64, err error) {
+	const shortBodyBytes = 1 << 20
+	for _, most := range []int{shortBodyBytes, MaxBodyBytes + numberBytes} {
+		head, err := readHead(file, size, definitionMagic, most)
+		if err != nil {
+			return nil, false, 0, err
+		}
+		r := &reader{rest: head}
+		if s, err = r.body(nil); err == nil {
+			hasValues = r.hasValues()
+			err = r.err
+		}
+		if !r.truncated || size == int64(len(head)) {
+			return s, hasValues, int64(len(head) - len(r.rest)), err
+		}
+	}
+	return nil, false, 0, fmt.Errorf("%w: the body of the definition exceeds the limit of %d bytes", ErrTooLarge, MaxBodyBytes)
 }
 
 // hasValues reads the flag that follows the body.
