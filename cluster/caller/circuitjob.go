@@ -102,18 +102,23 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	}
 	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
 	j := &CircuitJob{caller: c, request: r, submission: req, pieces: pieces, size: size}
-	var prepared registered.Job
-	switch large := size > registered.MaxWitnessBytes; {
-	case r.Delivery == Attached || r.Delivery == Automatic && (large || s.Scheme().Hides()):
-		digest := registered.Digest(pieces)
-		req.Statement, req.WitnessDigest = r.Statement, digest[:]
-		j.spec, prepared, err = s.PrepareAttached(tenant, r.Statement, digest)
-	case large:
+	large := size > registered.MaxWitnessBytes
+	attached := r.Delivery == Attached || r.Delivery == Automatic && (large || s.Scheme().Hides())
+	if large && !attached {
 		err := fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster stores at most %d", size, registered.MaxWitnessBytes)
 		err.Remedy = "attach the traces instead of storing them"
 		return nil, err
-	default:
-		j.spec, prepared, err = s.PrepareStored(tenant, r.Statement, registered.Digest(pieces))
+	}
+	digest, err := digestOf(pieces)
+	if err != nil {
+		return nil, err
+	}
+	var prepared registered.Job
+	if attached {
+		req.Statement, req.WitnessDigest = r.Statement, digest[:]
+		j.spec, prepared, err = s.PrepareAttached(tenant, r.Statement, digest)
+	} else {
+		j.spec, prepared, err = s.PrepareStored(tenant, r.Statement, digest)
 	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
+	"rpp-node/prover/internal/blake3sum"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -86,4 +87,9 @@ func Digest(pieces [][]byte) [32]byte {
 		_, _ = h.Write(piece) // a hash never fails
 	}
 	return [32]byte(h.Sum(nil))
+}
+
+// DigestOn is Digest with a loop that calls body over ranges that cover [0, n), perhaps concurrently.
+func DigestOn(each func(n int, body func(from, to int)), pieces [][]byte) [32]byte {
+	return blake3sum.Sum(each, pieces...)
 }

@@ -9,6 +9,7 @@ type Witness = shared.Witness
 type ThreadModel = shared.ThreadModel
 
 var Digest = shared.Digest
+var DigestOn = shared.DigestOn
 
 const MaxBodyBytes = shared.MaxBodyBytes
 const MaxValuesBytes = shared.MaxValuesBytes
