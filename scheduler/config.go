@@ -141,7 +141,7 @@ func DefaultConfig() Config {
 		HedgeSlack:      300 * time.Millisecond,
 		HedgeShare:      0.05,
 		SplitMax:        SeatsMax,
-		SplitCells:      1 << 23,
+		SplitCells:      defaultSplitCells,
 		SplitBandwidth:  125e6,
 		TimeLimitFactor: 20,
 		TimeLimitMin:    2 * time.Minute,

@@ -24,7 +24,8 @@ type Job struct {
 	Frugal          FrugalMode
 	// GPU is the footprint of a user's circuit that GPUs support.
 	GPU GPUMemory
-	// SavingsPending says that the savings, Frugal and GPU will follow in the event SavingsKnown.
+	Key Key
+	// SavingsPending says that the savings, Frugal, GPU and Key.Cells will follow in the event SavingsKnown.
 	SavingsPending bool
 	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
 	DevicesMax int

@@ -15,7 +15,8 @@ type Forecast struct {
 	MemoryBytes uint64
 	// Computing is the fraction of the whole proof's time in normal mode for which the slowest device computes.
 	Computing float64
-	Wire      time.Duration
+	// Wire is the time of the transfers, except that of attached traces, which also depends on their caller.
+	Wire time.Duration
 	// Frugal says that one device begins the proof in frugal mode. Any other devices join it, and their transfers count as computing.
 	Frugal bool
 }
@@ -66,10 +67,11 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	}
 	g := s.groups.divide(j, devices)
 	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
+	wire := scale((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: computing, Wire: g.wire,
+		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: computing, Wire: wire,
 	}
 }
 

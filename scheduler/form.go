@@ -268,7 +268,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 		j.checks.repeatOnce()
 	}
 	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
-		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, brief(g.time(j)), p.explain(j, g)))
+		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, brief(p.firstLatency(j, g)), p.explain(j, g)))
 	p.s.dequeue(j)
 }
 

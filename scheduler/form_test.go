@@ -67,7 +67,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Blocks, j.Shape.Extension = 4, 0.9 })), 4, "split over 4")
 
-	large := func(j *Job) { j.Shape.WireBytes = 8 << 30 }
+	large := func(j *Job) { j.Shape.WireBytes = 4 << 30 }
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, large)), 1, "the network")
 	f := newFleet(t, 16, patient)
 	group := f.step(job(1, func(*Job) {}))
@@ -78,7 +78,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 		r.Wall, r.LinkRate = g.Predicted, 2.5e9
 		f.step(r)
 	}
-	wantGrants(t, f.step(job(2, large)), 16, "measured: 20000 Mbit/s")
+	wantGrants(t, f.step(job(2, large)), 11, "measured: 20000 Mbit/s")
 }
 
 // Busy devices are held as they become free. They take short jobs meanwhile, and the second group waits for the first.

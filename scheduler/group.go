@@ -158,7 +158,7 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 		return p.s.attach(j, d, role{})
 	}
 	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
-	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax)
+	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
 	if d.room(j) < j.Shape.Blocks {
 		r.frugal = true
 		r.division.Accelerated = !j.Frugal.Even // A successor and an audit need the plan that the device chooses.
@@ -176,7 +176,7 @@ func (p *groups) seat(j *job, d *device, as role, shards int) *lease {
 
 // start grants the job to a new group.
 func (p *groups) start(j *job, g *group, reason string) {
-	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share}
+	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
 	cut := g.firstCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
 	p.announce(p.seatAll(j, r, g.devices, cut.Shares), false, reason)
@@ -198,7 +198,7 @@ func allGrow(devices []*device) bool {
 func (p *groups) seatAll(j *job, r *roster, devices []*device, shares []int) (leases []*lease) {
 	j.group.last, j.group.heirs = r, nil
 	for i, d := range devices {
-		as := role{function: asHelper, roster: r, share: r.share}
+		as := role{function: asHelper, roster: r, share: r.share + r.keyDelay}
 		if i == 0 {
 			as.promote()
 		}

@@ -97,6 +97,9 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if d.uuid != o.UUID || d.aside != o.SetAside {
 			d.cellTimes = nil // they were measured on other hardware
 		}
+		if e.Process != w.process {
+			d.keys = nil
+		}
 		d.kind = o.Kind
 		d.build = build
 		d.threads = o.Threads

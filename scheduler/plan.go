@@ -57,7 +57,9 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 	if len(g.devices) == 1 {
 		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
 	}
-	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s", kind(j.RateKey, j.Class), len(g.devices), brief(g.time(j)), brief(first.run(j)), p.explain(j, g))
+	alone := p.latency(j, first, 1)
+	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
+		kind(j.RateKey, j.Class), len(g.devices), brief(p.firstLatency(j, g)), brief(alone), p.explain(j, g))
 }
 
 const noHelper = "no idle device can help"
@@ -142,7 +144,7 @@ func (p *groups) enlarge(j *job, devices []*device, g *group) *group {
 // witness, which no group shortens.
 func (p *groups) pays(j *job, larger, smaller *group) bool {
 	first := smaller.devices[0]
-	upload := float64(j.witnessBytes()) / p.bandwidth(first.worker) / first.run(j).Seconds()
+	upload := p.uploadSeconds(j, first) / first.run(j).Seconds()
 	gain := SeatGain
 	if len(smaller.devices) == 1 {
 		gain = SplitGain
@@ -156,11 +158,7 @@ func (p *groups) divide(j *job, devices []*device) *group {
 	if !ok {
 		return nil
 	}
-	// Attached traces go down a pipeline, at the speed of its slowest link. The caller's feed takes as long for a whole
-	// proof. All helpers download a stored witness from the leader.
-	traces, helpers := float64(j.AttachedBytes), float64(len(devices)-1)
-	seconds := traces/p.slowestLink(devices) - traces/p.bandwidth(devices[0].worker) + float64(j.InputBytes)/(p.s.config.SplitBandwidth/helpers)
-	return p.withNetwork(j, devices, cut, seconds)
+	return p.withNetwork(j, devices, cut, p.relaySeconds(j, devices)+p.downloadSeconds(j, len(devices)-1))
 }
 
 func membersOf(j *job, devices []*device) []Member {
@@ -171,24 +169,22 @@ func membersOf(j *job, devices []*device) []Member {
 	return members
 }
 
-// withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network. The
-// coordinator collects the quotient, which then goes down the pipeline.
+// withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
 func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *group {
-	if helpers, quotient := float64(len(devices)-1), float64(j.Shape.WireBytes); helpers > 0 {
-		seconds += float64(quotient/p.bandwidth(devices[0].worker)*(helpers/(helpers+1))) + quotient/p.slowestLink(devices)
-	}
+	seconds += p.quotientSeconds(j, devices)
 	return &group{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
 }
 
-func (p *groups) slowestLink(devices []*device) float64 {
-	slowest := p.bandwidth(devices[0].worker)
-	for _, d := range devices[1:] {
-		slowest = min(slowest, p.bandwidth(d.worker))
-	}
-	return slowest
+func (g *group) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
+
+// latency is the time from a grant to the proof, if the proof takes a share of the device's time for the whole proof.
+func (p *groups) latency(j *job, d *device, share float64) time.Duration {
+	return scale(float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
 }
 
-func (g *group) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
+func (p *groups) firstLatency(j *job, g *group) time.Duration {
+	return p.latency(j, g.devices[0], p.firstShare(j, g))
+}
 
 // explain gives the terms of a group's predicted time.
 func (p *groups) explain(j *job, g *group) string {
@@ -197,8 +193,12 @@ func (p *groups) explain(j *job, g *group) string {
 		source = "measured"
 	}
 	cut := g.firstCut(j)
-	return fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
+	text := fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
 		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), brief(g.wire), source, p.bandwidth(w)*8/1e6)
+	if slices.ContainsFunc(g.devices, func(d *device) bool { return d.lacksKey(j) }) {
+		text += "; this includes making the key"
+	}
+	return text
 }
 
 func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.Shape.Repeated) }
@@ -208,7 +208,7 @@ func slowness(d, coordinator *device, j *job) float64 {
 	return rateRatio(d, coordinator, j) / coordinator.slowdown(j)
 }
 
-// rateRatio is the coordinator's rate divided by a helper's rate. Only coordinators are timed, so it uses whichever of the
+// rateRatio is the coordinator's rate divided by a helper's rate. A helper is never timed alone, so it uses whichever of the
 // rates for such jobs and the devices' general rates makes the devices more alike.
 func rateRatio(d, coordinator *device, j *job) float64 {
 	specific, general := d.cellTime(j.rate)/coordinator.cellTime(j.rate), d.fallback/coordinator.fallback

@@ -140,6 +140,20 @@ func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
 	}
 }
 
+// learnHelpers corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
+// one pace. Otherwise the next group would get a coordinator that only seems faster, and whose rate is still a guess.
+func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
+	if whole <= 0 {
+		return
+	}
+	factor := float64(whole) / float64(c.device.run(c.job))
+	for _, id := range c.roster.helpers() {
+		if d := s.byID[id]; d != nil && d != c.device {
+			s.learn(d, c.job, scale(float64(d.run(c.job))*factor))
+		}
+	}
+}
+
 func (s *Scheduler) sumRates(rate int) float64 {
 	sum := 0.0
 	for _, d := range s.devices {

@@ -25,6 +25,12 @@ func (s *Scheduler) report(r Report) {
 	if l.helps() {
 		s.groups.noteHelperLink(l, r)
 	}
+	switch r.Outcome {
+	case Proved, Helped:
+		d.keepKey(j)
+	case Crashed, OutOfMemory, TimeLimit: // Its process has ended.
+		d.keys = nil
+	}
 	if r.Wrong { // a worker's word is enough against its own device
 		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))
 	}
@@ -55,7 +61,11 @@ func (s *Scheduler) report(r Report) {
 			s.counters.Feeds++
 		}
 		if !l.preempts() { // A guest also starts a process and loads its key.
-			s.learn(d, j, l.whole(s.believable(l, r.Wall)))
+			whole := l.whole(s.believable(l, r.Wall))
+			if l.coordinates() && r.StolenShards == 0 {
+				s.learnHelpers(l, whole)
+			}
+			s.learn(d, j, whole)
 		}
 		s.checks.proved(j, resultOf(l, r))
 	case InvalidWitness:

@@ -1,20 +1,27 @@
 package scheduler
 
-// A member of a group does some work on one thread, which a whole proof does not have. A job's Shape is for a device with
-// one thread. On a larger device, that work also keeps all further threads waiting.
+// A member of a group does some work on one thread, which a whole proof does not have, or waits while the coordinator does it
+// between the steps. A job's Shape omits that work. It keeps all threads of a device waiting, so it weighs more on a larger device.
 
 // The serial work in cells, from measurements of the benchmark shapes on a core that needs 130 ns for a cell.
 const (
 	serialCells              = 3e5
-	serialCellsPerShard      = 4e4
+	serialCellsPerShard      = 3.5e4
 	serialCellsPerWireByte   = 1.0 / 130
 	serialCellsPerMaskedByte = 0.5 / 130
+	// cellsPerMember is for the coordinator's messages to one member. Its threads share that work.
+	cellsPerMember = 6e4
 )
 
-// Serial is the time that a member loses to serial work, as a fraction of its own time for the whole proof.
-type Serial struct{ Fixed, PerShard float64 }
+// defaultSplitCells is the default of Config.SplitCells. Serial work cancels the gain of splitting a smaller job.
+const defaultSplitCells = 1 << 23
 
-func (s Serial) with(shards int) float64 { return s.Fixed + float64(s.PerShard*float64(shards)) }
+// Serial is the time that a member loses to serial work, as a fraction of its own time for the whole proof.
+type Serial struct{ Fixed, PerShard, PerMember float64 }
+
+func (s Serial) with(shards, members int) float64 {
+	return s.Fixed + float64(s.PerShard*float64(shards)) + float64(s.PerMember*float64(members))
+}
 
 // SerialOn returns the serial work of a member with so many threads.
 func (j *Job) SerialOn(threads int) Serial {
@@ -22,8 +29,13 @@ func (j *Job) SerialOn(threads int) Serial {
 	if j.Hides {
 		cells += float64(serialCellsPerMaskedByte * float64(j.witnessBytes()))
 	}
-	perCell := float64(min(max(threads, 1), threadsMax)-1) / float64(max(j.Cells, 1))
-	return Serial{Fixed: cells * perCell, PerShard: serialCellsPerShard * perCell}
+	whole := float64(max(j.Cells-min(j.Key.Cells, j.Cells), 1))
+	waiting, messages := min(max(threads, 1), threadsMax), cellsPerMember
+	if j.Cells < defaultSplitCells { // The operator has lowered the limit, and so accepts the costs that the limit stands for.
+		waiting, messages = waiting-1, 0
+	}
+	perCell := float64(waiting) / whole
+	return Serial{Fixed: cells * perCell, PerShard: serialCellsPerShard * perCell, PerMember: messages / whole}
 }
 
 // witnessBytes is the size of the witness that a device receives, if that is large enough to matter.

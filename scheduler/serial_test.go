@@ -26,10 +26,11 @@ func TestSplitMustRepaySerialWorkAndUpload(t *testing.T) {
 		gigabits         float64
 		want             int
 	}{
-		{1, 2, 100, 2},
-		{32, 2, 100, 1},
-		{16, 4, 10, 4},
-		{16, 4, 3, 1},
+		{1, 4, 100, 4},
+		{32, 4, 100, 1},
+		{4, 4, 10, 4},
+		{4, 4, 0.3, 1},
+		{16, 4, 100, 1}, // One core receives the traces, however fast the link is.
 	} {
 		config := DefaultConfig()
 		config.SplitBandwidth = c.gigabits * 1e9 / 8

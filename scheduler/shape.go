@@ -102,7 +102,7 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	timeOf := func(m Member, blocks, n int) float64 {
 		extension := float64(h.Extension * (float64(blocks) / float64(h.Blocks)))
 		rest := float64((1 - h.Repeated - h.Extension) * (float64(n) / float64(shards)))
-		return m.Slowness * (h.Repeated + extension + rest + m.Serial.with(n))
+		return m.Slowness * (h.Repeated + extension + rest + m.Serial.with(n, len(members)))
 	}
 	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
 	for given := range shards {

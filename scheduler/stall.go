@@ -218,7 +218,7 @@ func (p *groups) stepShare(c *lease) float64 {
 	if len(c.members()) == 1 && p.shareOf(c) < stuckShare {
 		return min(p.shareOf(c), 1)
 	}
-	return min(p.shareOf(c), sharedStepMax)
+	return min(p.shareOf(c)+c.roster.keyDelay, sharedStepMax)
 }
 
 // pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least

@@ -16,6 +16,7 @@ type JobSavings struct {
 	AllBlocksSaving uint64
 	Frugal          FrugalMode
 	GPU             GPUMemory
+	KeyCells        uint64
 }
 
 func (SavingsKnown) event() {}
@@ -63,6 +64,7 @@ func (s *Scheduler) savingsKnown(e SavingsKnown) {
 		j.AllBlocksSaving = known.AllBlocksSaving
 		j.Frugal = known.Frugal
 		j.GPU = known.GPU
+		j.Key.Cells = known.KeyCells
 		j.SavingsPending = false
 		if queued {
 			s.enqueue(j, j.decision)

@@ -25,10 +25,13 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	h, d := hashCostsOf(s), float64(s.Ext.D)
 	repeated, extension := leastCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
 	for _, r := range s.Rounds(logHeights) {
+		if r.Kind == system.Preprocessed && !DividesKey(s) { // See RepeatedKeyCost.
+			continue
+		}
 		for _, mat := range r.Mats {
 			logRows := mat.LogHeight + s.FRI.LogBlowup
 			cells := math.Ldexp(float64(mat.Width), logRows)
-			if r.Kind == system.Preprocessed && !DividesKey(s) || logRows <= shard.DefaultPlan().LogCrown { // every key has it, or the coordinator makes it
+			if logRows <= shard.DefaultPlan().LogCrown { // The coordinator makes it.
 				repeated += extendCost*cells + h.tree(logRows, mat.Width)
 				continue
 			}
@@ -49,8 +52,17 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	if m.WireBytes > MaxWireBytes {
 		return Split{Blocks: 1}
 	}
-	whole := CellCost * float64(Cells(s, logHeights))
+	whole := CellCost*float64(Cells(s, logHeights)) - RepeatedKeyCost(s)
 	m.Repeated = min((repeated+wireByteCost*float64(m.WireBytes))/whole, 1)
 	m.Extension = min(extension/whole, 1-m.Repeated)
 	return m
+}
+
+// RepeatedKeyCost is KeyCost if every participant makes the whole key, and otherwise 0. Only a device's first proof of a
+// circuit has that cost, so a Split describes a proof without it.
+func RepeatedKeyCost(s *system.System) float64 {
+	if DividesKey(s) {
+		return 0
+	}
+	return KeyCost(s)
 }

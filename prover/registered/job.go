@@ -64,6 +64,8 @@ type ThreadModel struct {
 	// CardBytes is what the job takes of a GPU, or 0 if no GPU supports its circuit. The GPU's process needs TakeoverBytes
 	// more than normal mode, because its CPU may have to finish the proof.
 	CardBytes, TakeoverBytes int64
+	// RepeatedKeyCells is the work on the key that every participant of a split does in its first proof of the circuit.
+	RepeatedKeyCells uint64
 }
 
 // Savings returns what a device with 1, 2, … threads saves of a demand, which is Job.Cost.PeakBytes or Job.FrugalBytes.

@@ -239,8 +239,12 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	case kind.Key == jobspec.RegisteredKey:
 		job.InputBytes = j.WitnessBytes
 	}
-	if circuit := t.circuitOf(j); circuit.Pieces != "" {
+	circuit := t.circuitOf(j)
+	if circuit.Pieces != "" {
 		job.ValuesBytes = circuit.ValuesBytes
+	}
+	if circuit.ValuesBytes > 0 {
+		job.Key = scheduler.Key{Circuit: circuit.Fingerprint, Bytes: circuit.ValuesBytes}
 	}
 	job.KeptBytes = keptBytes(&j.Statement)
 	return job

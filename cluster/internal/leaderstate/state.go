@@ -122,6 +122,7 @@ func (t *Term) accepted(j *fsm.Job) {
 	job.AllBlocksSaving = jobspec.AllBlocksSaving(model, j.Shape)
 	job.Frugal = jobspec.FrugalMode(model, j.Shape)
 	job.GPU = jobspec.GPUMemory(model, j.MemoryBytes)
+	job.Key.Cells = model.RepeatedKeyCells
 	if job.SavingsPending {
 		t.requestModel(j)
 	}

@@ -83,8 +83,9 @@ func (t *Term) ThreadsModelled(e ModelThreads, m registered.ThreadModel, err err
 		default:
 			known.Jobs = append(known.Jobs, scheduler.JobSavings{
 				Job: scheduler.JobID(id), Savings: jobspec.ThreadSavings(m, j.MemoryBytes), AllBlocksSaving: jobspec.AllBlocksSaving(m, j.Shape),
-				Frugal: jobspec.FrugalMode(m, j.Shape),
-				GPU:    jobspec.GPUMemory(m, j.MemoryBytes),
+				Frugal:   jobspec.FrugalMode(m, j.Shape),
+				GPU:      jobspec.GPUMemory(m, j.MemoryBytes),
+				KeyCells: m.RepeatedKeyCells,
 			})
 		}
 	}

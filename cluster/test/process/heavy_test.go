@@ -81,7 +81,8 @@ func TestMeasureHeavySplit(t *testing.T) {
 	h.prove(nil) // The first job registers the circuit.
 	computed := func() paired.Times {
 		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, heavyShards)})
-		return paired.Times{"model": servers.TermsOf(pair[0], pair[1]).Sum() + a.Transfers(2, linkBits)}
+		computing := servers.TermsOf(pair[0], pair[1]).Sum()
+		return paired.Times{"model": computing + a.Transfers(2, 1, 2*computing, linkBits)}
 	}
 	measured := func() paired.Times { return paired.Times{"model": h.timeOf(h.prove(nil), "conduct")} }
 	paired.Run(t, computed, measured)

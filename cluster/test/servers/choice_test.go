@@ -33,7 +33,7 @@ func worstChoice(j *Job, latencies map[int]Terms) (worst float64) {
 	for _, link := range []float64{1e9, 10e9, 100e9} {
 		latency := func(used int) time.Duration {
 			measured := 1 << (bits.Len(uint(used)) - 1) // The members of this group have at least as many shards.
-			return latencies[measured].Sum() + j.Transfers(used, link)
+			return latencies[measured].Sum() + j.Transfers(used, serverCores, latencies[1].Sum(), link)
 		}
 		for _, workers := range []int{2, 4, 16} {
 			used := choose(j, latencies[1].Sum(), workers, link)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/prover/stark"
+	"rpp-node/scheduler"
 )
 
 // Terms are the parts of a latency, by the name of a step or a stage.
@@ -41,10 +42,12 @@ func (t Terms) OverRows() time.Duration {
 }
 
 // Transfers is the time in which the traces reach a group, and in which its coordinator collects the quotient and passes it on.
-func (j *Job) Transfers(workers int, bitsPerSecond float64) time.Duration {
+// A core of a server with so many threads limits each connection. whole is that server's time for the whole proof.
+func (j *Job) Transfers(workers, threads int, whole time.Duration, bitsPerSecond float64) time.Duration {
 	bytes := j.WitnessBytes
 	if workers > 1 {
 		bytes += 2*j.Split.WireBytes - j.Split.WireBytes/int64(workers)
 	}
-	return time.Duration(8 * float64(bytes) / bitsPerSecond * float64(time.Second))
+	host := scheduler.Host{Threads: threads, CellTime: float64(whole) / float64(j.Cost.Cells)}
+	return time.Duration(float64(bytes) / host.RelayRate(bitsPerSecond/8) * float64(time.Second))
 }

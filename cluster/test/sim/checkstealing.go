@@ -83,7 +83,7 @@ func (c *crew) outlook() outlook {
 // They own shards from the first step that begins after they have warmed up.
 func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
 	seats, slowest := at.seats+more, float64(max(whole, at.slowest))
-	warm := float64(transferTime(at.job.statement.WitnessBytes))
+	warm := float64(at.device.transferTime(at.job.statement.WitnessBytes))
 	warm += slowest * (at.shape.Repeated + at.shape.Extension*float64(divideUp(at.shape.Blocks, seats))/float64(at.shape.Blocks))
 	total := float64(at.fastest) * at.left * at.shape.EvenPart(at.step, at.seats)
 	shared := false

@@ -75,7 +75,7 @@ func (w *worker) seat(p *workerstate.Part) {
 		c = &crew{w: world, job: sp}
 		c.proof = splitmodel.New(sp.workShape(int(p.Crew.LogShards)), c)
 		c.proof.Open = p.Crew.Open
-		c.proof.Wire = transferTime(sp.demand.Shape.WireBytes)
+		c.proof.Wire = s.transferTime(sp.demand.Shape.WireBytes)
 		world.crews[f] = c
 		if len(p.Crew.Seats) > 1 && !p.Crew.Resumes && !p.Crew.Joins { // A takeover now continues this group, even if nobody gets the witness.
 			sp.witnesses = nil
@@ -83,6 +83,7 @@ func (w *worker) seat(p *workerstate.Part) {
 	}
 	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
 	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
+	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
 		c.lead = m

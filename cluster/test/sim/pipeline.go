@@ -77,7 +77,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 		}
 		end := w.w.now // The first seats get the traces while the coordinator does.
 		if p.Crew.Joins {
-			end += transferTime(w.w.spec(p.Job).statement.WitnessBytes)
+			end += w.slots[p.Device.Index].transferTime(w.w.spec(p.Job).statement.WitnessBytes)
 		}
 		w.after(feedStep, func() { w.pull(p, end, w.w.now+sourceWait) })
 	case p.NeedsKeptWitness():

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
+	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )
 
@@ -51,8 +52,19 @@ func (s *spec) timeOn(d *slot) time.Duration {
 	return time.Duration(float64(s.demand.Cells) / d.rate * d.slow * float64(time.Second))
 }
 
-func transferTime(bytes uint64) time.Duration {
-	return time.Duration(float64(bytes) / linkRate * float64(time.Second))
+// transferTime is how long the worker of a device needs to receive some bytes and to pass them on.
+func (d *slot) transferTime(bytes uint64) time.Duration {
+	host := scheduler.Host{Threads: 1}
+	if !d.gpu {
+		host.CellTime = 1e9 / d.rate
+	}
+	return time.Duration(float64(bytes) / host.RelayRate(linkRate) * float64(time.Second))
+}
+
+// serial is the work that a member of a group has beyond its part of the whole proof.
+func (s *spec) serial() splitmodel.Serial {
+	j := scheduler.Job{Cells: s.demand.Cells, Shape: scheduler.Shape{WireBytes: s.demand.Shape.WireBytes}}
+	return splitmodel.Serial(j.SerialOn(1))
 }
 
 func divideUp(a, b int) int { return (a + b - 1) / b }

@@ -51,6 +51,7 @@ func ModelThreads(s *system.System, logHeights []int, witnessBytes int64) Thread
 	frugal := z
 	frugal.Frugal = true
 	m.FrugalSeatBytes = frugal.Bytes(1) - z.Bytes(0)
+	m.RepeatedKeyCells = uint64(driver.RepeatedKeyCost(s) / driver.CellCost)
 	m.CardBytes, m.TakeoverBytes = gpuBytes(s, in)
 	return m
 }

@@ -125,7 +125,7 @@ func (c *Circuit) traceBits() float64 { return 8 * float64(c.TraceBytes) }
 func (c *Circuit) slow(m *model, shapes []shape) error {
 	for i, s := range shapes {
 		if t := &m.times[i]; s == (shape{c.Key, c.Cells}) && c.Feed > 0 {
-			t.feed = c.Feed / 1000
+			t.feed = max(c.Feed/1000, float64(c.TraceBytes)/m.host(c.Cells, t.mean).Rate(c.Link/8))
 			t.source += fmt.Sprintf("; includes a feed of %.3g s", t.feed)
 			if t.total() > proofMax.Seconds() {
 				return refuse("the feed and the proof of one job would take more than two weeks: state a faster --link")
@@ -147,7 +147,7 @@ func (c *Circuit) callerOf(m *model, t timing, workers int, latencyMS float64) [
 	if !c.Attached && c.Link > 0 && latencyMS > 0 { // The latency begins after the upload of stored traces.
 		latencyMS += c.sendingMS()
 	}
-	link := min(feedShare*c.Link, connectionBitsMax)
+	link := 8 * m.host(c.Cells, t.mean).Rate(connectionBytes(feedShare*c.Link/8))
 	return c.Caller.OnCluster(machine, callercost.Cluster{Workers: workers, LatencyMS: latencyMS, LinkBits: link})
 }
 

@@ -41,6 +41,7 @@ type part struct {
 
 	group  *group // nil for a proof that nobody can join
 	member splitmodel.Member
+	host   scheduler.Host
 }
 
 func (p *part) helps() bool { return len(p.Crew) > 0 && p.Crew[0].Fence != p.Fence }
@@ -86,7 +87,8 @@ func (d *device) granted(g scheduler.Grant) {
 	if len(g.Crew) <= 1 && !g.Resumes && d.memory < p.job.job.Frugal.BelowBytes {
 		p.whole = splitmodel.FrugalTime(p.whole)
 	}
-	feed := t.feedTo(len(g.Crew), &p.job.job, r.bandwidth())
+	p.host = d.host(p.job.job.Cells, t.mean)
+	feed := t.feedTo(len(g.Crew), &p.job.job, p.host.RelayRate(r.bandwidth()))
 	if g.Crew != nil {
 		r.seat(p)
 		feed = p.witnessSeconds(feed)

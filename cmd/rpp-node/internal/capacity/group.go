@@ -57,8 +57,8 @@ func (r *run) seat(p *part) {
 		m.Share = max(p.Crew[m.Seat].Shards, 1)
 	}
 	// The coordinator collects the helpers' parts of the quotient, which then passes through all members.
-	transfers := 2 - 1/float64(len(g.proof.Members()))
-	g.proof.Wire = duration(transfers * float64(h.WireBytes) / r.bandwidth())
+	collected := 1 - 1/float64(len(g.proof.Members()))
+	g.proof.Wire = duration(float64(h.WireBytes) * (collected/p.host.Rate(r.bandwidth()) + 1/p.host.RelayRate(r.bandwidth())))
 	r.review()
 }
 
@@ -74,7 +74,7 @@ func (p *part) witnessSeconds(feed float64) float64 {
 	case p.takesOver():
 		return max(p.device.stepEnds-r.now, 0).Seconds()
 	case p.Joins:
-		return float64(j.AttachedBytes+j.InputBytes) / r.bandwidth()
+		return float64(j.AttachedBytes+j.InputBytes) / p.host.Rate(r.bandwidth())
 	}
 	return feed + float64(j.InputBytes)*float64(len(p.Crew)-1)/r.limits.SplitBytes // The helpers share the leader's link.
 }

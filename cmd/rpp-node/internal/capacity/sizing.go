@@ -215,7 +215,12 @@ func (c idleCluster) with(workers int) OneProof {
 	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []shape{{c.job.RateKey, c.job.Cells}}), workers)
 	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: f.Frugal}
 	if fits {
-		p.Network = 1000 * (f.Wire.Seconds() + c.time.feedTo(f.Devices, &c.job, c.limits.SplitBytes))
+		relayRate := c.model.host(c.job.Cells, c.time.mean).RelayRate(c.limits.SplitBytes)
+		fed := f.Devices
+		if f.Frugal { // The other devices join later.
+			fed = 1
+		}
+		p.Network = 1000 * (f.Wire.Seconds() + c.time.feedTo(fed, &c.job, relayRate))
 		p.Latency = c.delay + p.Network + f.Computing*c.wholeMS()
 		p.Meets = p.Latency <= c.target
 	}

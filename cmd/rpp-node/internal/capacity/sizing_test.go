@@ -41,17 +41,20 @@ func circuitQuestion(c Circuit, kinds string, link float64) Question {
 	return q
 }
 
+// isOpenProof reports whether a latency is that of a whole proof, plus the small cost of staying open to helpers.
+func isOpenProof(latency, whole float64) bool { return latency > whole && latency < 1.02*whole }
+
 func TestLeastWorkers(t *testing.T) {
-	for target, d := range map[float64]shapetest.Design{36e3: shapetest.A, 44e3: shapetest.B} {
+	for target, d := range map[float64]shapetest.Design{36e3: shapetest.A, 57e3: shapetest.B} {
 		c := circuitOf(t, d)
 		s := must(Size(circuitQuestion(c, slowKind("x", ""), 10e9), target))
 		points := s.Kinds[0].Points
-		if s.Wanted["x"] != 4 || len(points) != 16 || points[0].Latency != 100e3 || points[0].MemoryBytes != c.MemoryBytes || points[2].Meets {
+		if s.Wanted["x"] != 4 || len(points) != 16 || !isOpenProof(points[0].Latency, 100e3) || points[0].MemoryBytes != c.MemoryBytes || points[2].Meets {
 			t.Errorf("%v: %+v", d, s)
 		}
-		for i, p := range points[1:] {
-			if p.Used < 2 || p.Used > p.Workers || p.Latency > points[i].Latency || p.MemoryBytes >= c.MemoryBytes || p.Network == 0 {
-				t.Errorf("%v: %+v follows %+v", d, p, points[i])
+		for i, p := range points[2:] { // Two workers may not repay the transfers.
+			if p.Used < 2 || p.Used > p.Workers || p.Latency > points[i+1].Latency || p.MemoryBytes >= c.MemoryBytes || p.Network == 0 {
+				t.Errorf("%v: %+v follows %+v", d, p, points[i+1])
 			}
 		}
 	}
@@ -100,7 +103,7 @@ func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
 	c.Threads = registered.ModelThreads(shapetest.A.System(t), shapetest.A.Statement().LogHeights, c.TraceBytes)
 	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
 	p := must(Size(q, 100e3)).Kinds[0].Points
-	if !p[0].Frugal || p[0].Latency != 130e3 || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {
+	if !p[0].Frugal || !isOpenProof(p[0].Latency, 130e3) || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {
 		t.Errorf("%+v", p)
 	}
 	q.Load = must(q.Circuit.AddTo(nil, "1/h", time.Hour, 1))

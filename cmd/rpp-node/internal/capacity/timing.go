@@ -61,6 +61,14 @@ type model struct {
 	times       []timing // by shape
 }
 
+// host is the CPU of the device's worker, which needs so many seconds for so many cells.
+func (m *model) host(cells uint64, seconds float64) scheduler.Host {
+	if scheduler.IsGPU(m.kernels) {
+		return scheduler.Host{Threads: m.threads}
+	}
+	return scheduler.Host{Threads: m.threads, CellTime: 1e9 * seconds / float64(max(cells, 1))}
+}
+
 // offer is the device as its worker announces it.
 func (m *model) offer(id scheduler.DeviceID, shapes []shape) scheduler.Device {
 	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Pauses: !scheduler.IsGPU(m.kernels), Rates: map[string]float64{}}

@@ -1,0 +1,59 @@
+package scheduler
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+)
+
+// keyed takes 100 s on one device, of which its key takes 20 s.
+func keyed(id, circuit byte) JobAccepted {
+	e := heavy(id, "t")
+	e.Job.MemoryBytes = 1 << 30
+	e.Job.Key = Key{Circuit: [32]byte{circuit}, Bytes: 1 << 20, Cells: e.Job.Cells / 5}
+	return e
+}
+
+func TestKeyDelaysOnlyTheFirstProofAndNeverShrinksTheGroup(t *testing.T) {
+	f := newFleet(t, 16, patient)
+	prove := func(e JobAccepted) time.Duration {
+		group := f.step(e)
+		wantGrants(t, group, 16, "split over 16")
+		if named := strings.Contains(group[0].Reason, "making the key"); named != (group[0].Predicted > 20*time.Second) {
+			t.Errorf("%v is predicted, because: %s", group[0].Predicted, group[0].Reason)
+		}
+		f.finish(group)
+		return group[0].Predicted
+	}
+	first, later, other := prove(keyed(1, 1)), prove(keyed(2, 1)), prove(keyed(3, 2))
+	if first < 28*time.Second || later > 13*time.Second || other < 28*time.Second {
+		t.Errorf("predicted %v for the first proof, %v for a later proof, and %v for another circuit", first, later, other)
+	}
+	for circuit := range byte(keysKept - 1) {
+		prove(keyed(10+circuit, 10+circuit))
+	}
+	if evicted := prove(keyed(4, 1)); evicted < 28*time.Second {
+		t.Errorf("predicted %v after the key had to make room", evicted)
+	}
+}
+
+func TestNextGroupIsPredictedAtThePaceOfTheLast(t *testing.T) {
+	f := newFleet(t, 16, patient)
+	job := func(id byte) JobAccepted {
+		e := heavy(id, "t")
+		e.Job.MemoryBytes = 1 << 30
+		e.Job.Shape.WireBytes = 0
+		return e
+	}
+	group := f.step(job(1))
+	for i := range group {
+		group[i].Predicted *= 5
+	}
+	f.finish(group)
+	next := f.step(job(2))
+	wantGrants(t, next, 16, "")
+	if got := float64(next[0].Predicted) / float64(group[0].Predicted); math.Abs(got-1) > 0.01 {
+		t.Errorf("the last proof took %v, but %v is predicted for the next", group[0].Predicted, next[0].Predicted)
+	}
+}

@@ -1,0 +1,81 @@
+package scheduler
+
+import "cmp"
+
+// A worker decrypts, copies and encrypts each byte that it receives or sends, and one core serves a connection. On a fast
+// link, that core determines the time of a transfer.
+
+// transferCellsPerByte is the work of receiving a byte, or of sending it, from the runs of 'make measure MEASURE=split'.
+const transferCellsPerByte = 0.03
+
+// referenceCellTime is the nanoseconds for a cell on the core by which cells are defined.
+const referenceCellTime = 100
+
+// Host is the CPU of a device's worker.
+type Host struct {
+	Threads int // of the device
+	// CellTime is the nanoseconds in which all these threads do a cell of work. With 0, a core has the reference speed.
+	// That is for a GPU, whose time says nothing about its host.
+	CellTime float64
+}
+
+// Rate is the bytes per second that the worker receives, or sends, over a link with so many bytes per second.
+func (h Host) Rate(link float64) float64 {
+	coreCellTime := cmp.Or(h.CellTime*float64(min(max(h.Threads, 1), threadsMax)), referenceCellTime)
+	return min(link, 1e9/(transferCellsPerByte*coreCellTime))
+}
+
+// RelayRate is Rate for a worker that passes on what it receives. A single core does both in turn.
+func (h Host) RelayRate(link float64) float64 {
+	if h.Threads > 1 {
+		return h.Rate(link)
+	}
+	return h.Rate(2*link) / 2
+}
+
+func (d *device) host(j *job) Host {
+	if d.gpu {
+		return Host{Threads: d.threads}
+	}
+	return Host{Threads: d.threads, CellTime: d.cellTime(j.rate)}
+}
+
+// rate is the bytes per second that a device's worker receives or sends.
+func (p *groups) rate(d *device, j *job) float64 { return d.host(j).Rate(p.bandwidth(d.worker)) }
+
+// pipelineRate is the bytes per second that pass through all members of a group.
+func (p *groups) pipelineRate(j *job, devices []*device) float64 {
+	slowest := p.rate(devices[0], j)
+	for _, d := range devices {
+		slowest = min(slowest, d.host(j).RelayRate(p.bandwidth(d.worker)))
+	}
+	return slowest
+}
+
+// uploadSeconds is the time in which the witness reaches a device. No group shortens it.
+func (p *groups) uploadSeconds(j *job, d *device) float64 {
+	return float64(j.witnessBytes()) / p.rate(d, j)
+}
+
+// relaySeconds is the further time until attached traces have gone down the pipeline, which they do while they arrive.
+func (p *groups) relaySeconds(j *job, devices []*device) float64 {
+	if len(devices) == 1 {
+		return 0
+	}
+	traces := float64(j.AttachedBytes)
+	return traces/p.pipelineRate(j, devices) - traces/p.rate(devices[0], j)
+}
+
+// downloadSeconds is the time in which all helpers download a stored witness from the leader.
+func (p *groups) downloadSeconds(j *job, helpers int) float64 {
+	return float64(j.InputBytes) * float64(helpers) / p.s.config.SplitBandwidth
+}
+
+// quotientSeconds is the time in which the coordinator collects the quotient, which then goes down the pipeline.
+func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
+	if len(devices) == 1 {
+		return 0
+	}
+	helpers, quotient := float64(len(devices)-1), float64(j.Shape.WireBytes)
+	return float64(quotient/p.rate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
+}
