@@ -55,7 +55,10 @@ func (r splitRun) String() string {
 
 func (c *splitCluster) submitCommand(stem string, flags ...string) *exec.Cmd {
 	args := []string{"submit", stem, "--retry", "--timeout=1h", "--json", "-o", filepath.Join(c.name, "proof")}
-	return c.clientCommand(append(args, flags...)...)
+	cmd := c.clientCommand(append(args, flags...)...)
+	// A client commits to a circuit's preprocessed values once, and not for each cluster.
+	cmd.Env = append(os.Environ(), "RPP_REMEMBER="+filepath.Join(c.s.shared, "remembered"))
+	return cmd
 }
 
 // submit waits for a proof, and returns the ID of its job.
