@@ -24,9 +24,9 @@ var (
 )
 
 // measure returns the latency without a network, by the number of workers.
-func measure(j *Job, warm bool) map[int]Terms {
-	whole := j.Run(Group{Cores: serverCores, Warm: warm})[0]
-	runs := j.Run(Group{Cores: serverCores, Warm: warm, Shares: groupShares})
+func measure(j *Job, cores int, warm bool) map[int]Terms {
+	whole := j.Run(Group{Cores: cores, Warm: warm})[0]
+	runs := j.Run(Group{Cores: cores, Warm: warm, Shares: groupShares})
 	latencies := map[int]Terms{1: TermsOf(whole, whole)}
 	for workers, place := range memberOf {
 		latencies[workers] = TermsOf(runs[0], runs[place])
@@ -38,7 +38,7 @@ func measure(j *Job, warm bool) map[int]Terms {
 func ratio(part, whole time.Duration) float64 { return float64(part) / float64(whole) }
 
 // recordLatencies records the latencies relative to a proof on the caller's own server, without a network and with one.
-func recordLatencies(name string, j *Job, latencies map[int]Terms) {
+func recordLatencies(name string, j *Job, cores int, latencies map[int]Terms) {
 	local := latencies[1].Sum()
 	paired.Record(j.t, name+"-local", local.Seconds())
 	for workers, terms := range latencies {
@@ -46,7 +46,7 @@ func recordLatencies(name string, j *Job, latencies map[int]Terms) {
 		if workers > 1 {
 			paired.Record(j.t, on, ratio(terms.Sum(), local))
 		}
-		paired.Record(j.t, on+"-link", ratio(terms.Sum()+j.Transfers(workers, serverCores, local, linkBits), local))
+		paired.Record(j.t, on+"-link", ratio(terms.Sum()+j.Transfers(workers, cores, local, linkBits), local))
 	}
 }
 
@@ -57,8 +57,8 @@ func TestMeasureServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			j := shapes[name](t)
 			for range paired.Count(t) {
-				latencies := measure(j, false)
-				recordLatencies(name, j, latencies)
+				latencies := measure(j, serverCores, false)
+				recordLatencies(name, j, serverCores, latencies)
 				paired.Record(t, name+"-choice", worstChoice(j, latencies))
 			}
 		})
@@ -70,7 +70,22 @@ func TestMeasureServersHeavy(t *testing.T) {
 	paired.Only(t)
 	h := recursionJob(t, 17)
 	for range paired.Count(t) {
-		recordLatencies("H", h, measure(h, true))
+		recordLatencies("H", h, serverCores, measure(h, serverCores, true))
+	}
+}
+
+// TestMeasureServersOneCore models the later proofs that the measurements split-* time, which shows the error of the model.
+func TestMeasureServersOneCore(t *testing.T) {
+	paired.Only(t)
+	for name, job := range map[string]func(*testing.T) *Job{
+		"H": func(t *testing.T) *Job { return recursionJob(t, 14) }, "A": shapes["A"], "B": shapes["B"],
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job(t)
+			for range paired.Count(t) {
+				recordLatencies(name, j, 1, measure(j, 1, true))
+			}
+		})
 	}
 }
 

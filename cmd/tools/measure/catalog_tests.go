@@ -246,6 +246,11 @@ var splitMeasurements = []measurement{
 		Figures: serverFigures("H", "H, 2^17 rows, cached key"),
 	},
 	{
+		Name: "servers-one-core", About: "the same model for the one-core workers of split-*",
+		Package: serversTests, Test: "TestMeasureServersOneCore", Needs: []string{needLinux}, Pairs: 1,
+		Figures: slices.Concat(oneCoreFigures("H"), oneCoreFigures("A"), oneCoreFigures("B")),
+	},
+	{
 		Name: "servers-unjoined", About: "an open proof of shape A without helpers on 16 cores",
 		Package: serversTests, Test: "TestMeasureServersUnjoined", Needs: []string{needLinux},
 		Figures: []figure{{
@@ -276,6 +281,16 @@ func serverFigures(shape, row string) []figure {
 		figures = append(figures,
 			figure{Name: name, About: about, Cell: place(column, 1)},
 			figure{Name: name + "-link", About: about + ", at 10 Gbit/s", Cell: place(column, 2)})
+	}
+	return figures
+}
+
+func oneCoreFigures(shape string) (figures []figure) {
+	for _, workers := range splitWorkers {
+		column := fmt.Sprint(workers, " workers")
+		figures = append(figures, figure{
+			Name: fmt.Sprintf("%s-on%d-link", shape, workers), About: "latency of " + column + " ÷ a local proof, at 10 Gbit/s", Worse: neither,
+		})
 	}
 	return figures
 }
