@@ -154,12 +154,14 @@ const (
 	batch = field.WordBytes * field.WordBytes
 	// fusedLevels without rows are made by one loop. A task then has enough work to be worth handing out.
 	fusedLevels = 4
+	// saltBlockRows is the number of rows whose salts are derived together.
+	saltBlockRows = 1 << 10
 )
 
 // granule is the least number of nodes in a task, for a level whose nodes have 2^below rows each. Salts are derived in
 // blocks, so a task that reads only a part of a block wastes the rest.
 func (t *Tree) granule(width, below int) int {
-	const saltBlockRows, leastTasks = 1 << 10, 64
+	const leastTasks = 64
 	if t.salter == nil {
 		return batch
 	}
@@ -234,7 +236,11 @@ const atOnce = 64
 // nodes than the widest.
 func (t *Tree) fromRows(dst []merkle.Digest, below, from int) {
 	if below == 0 {
-		t.widest(dst, from)
+		for len(dst) > 0 { // A reader holds the salts of all rows that it is asked for.
+			n := min(len(dst), saltBlockRows-from%saltBlockRows)
+			t.widest(dst[:n], from)
+			dst, from = dst[n:], from+n
+		}
 		return
 	}
 	n := min(len(dst), atOnce)
