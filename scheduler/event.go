@@ -36,7 +36,7 @@ type Job struct {
 	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
 	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
 	AttachedBytes uint64
-	// Hides says that every member of a group masks the traces.
+	// Hides says that the proof has zero knowledge.
 	Hides bool
 	// KeptBytes is how much more memory the job needs on a worker with WorkerJoined.KeepsWitness.
 	KeptBytes uint64

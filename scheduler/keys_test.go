@@ -57,3 +57,22 @@ func TestNextGroupIsPredictedAtThePaceOfTheLast(t *testing.T) {
 		t.Errorf("the last proof took %v, but %v is predicted for the next", group[0].Predicted, next[0].Predicted)
 	}
 }
+
+func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
+	f := newFleet(t, 2, func(c *Config, w *WorkerJoined) {
+		patient(c, w)
+		w.NoSplits = true
+	})
+	e := heavy(1, "t")
+	e.Job.MemoryBytes = 1 << 30
+	first := f.step(e)[0]
+	c := f.leases[first.Fence]
+	c.promote()
+	c.share = 0 // Helpers have come and gone.
+	first.Predicted *= 3
+	f.finish([]Grant{first})
+	e.Job.ID, e.Job.Spec = JobID{2}, JobID{2}
+	if next := f.step(e)[0]; next.Predicted < first.Predicted {
+		t.Errorf("the last proof took %v, but %v is predicted for the next", first.Predicted, next.Predicted)
+	}
+}

@@ -140,6 +140,21 @@ func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
 	}
 }
 
+// learnFrom corrects the rates of the devices that have made a proof.
+func (s *Scheduler) learnFrom(l *lease, r Report) {
+	took := s.believable(l, r.Wall)
+	whole := l.whole(took)
+	switch beganAlone := l.firstShards == 1<<logShardsMax; {
+	case !l.coordinates():
+	case beganAlone && took > l.device.run(l.job):
+		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.
+		whole = took
+	case r.StolenShards == 0:
+		s.learnHelpers(l, whole)
+	}
+	s.learn(l.device, l.job, whole)
+}
+
 // learnHelpers corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
 // one pace. Otherwise the next group would get a coordinator that only seems faster, and whose rate is still a guess.
 func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {

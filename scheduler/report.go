@@ -61,11 +61,7 @@ func (s *Scheduler) report(r Report) {
 			s.counters.Feeds++
 		}
 		if !l.preempts() { // A guest also starts a process and loads its key.
-			whole := l.whole(s.believable(l, r.Wall))
-			if l.coordinates() && r.StolenShards == 0 {
-				s.learnHelpers(l, whole)
-			}
-			s.learn(d, j, whole)
+			s.learnFrom(l, r)
 		}
 		s.checks.proved(j, resultOf(l, r))
 	case InvalidWitness:

@@ -5,12 +5,11 @@ package scheduler
 
 // The serial work in cells, from measurements of the benchmark shapes on a core that needs 130 ns for a cell.
 const (
-	serialCells              = 3e5
-	serialCellsPerShard      = 3.5e4
-	serialCellsPerWireByte   = 1.0 / 130
-	serialCellsPerMaskedByte = 0.5 / 130
+	serialCells            = 3e5
+	serialCellsPerShard    = 3.5e4
+	serialCellsPerWireByte = 1.0 / 130
 	// cellsPerMember is for the coordinator's messages to one member. Its threads share that work.
-	cellsPerMember = 6e4
+	cellsPerMember = 4e4
 )
 
 // defaultSplitCells is the default of Config.SplitCells. Serial work cancels the gain of splitting a smaller job.
@@ -26,9 +25,6 @@ func (s Serial) with(shards, members int) float64 {
 // SerialOn returns the serial work of a member with so many threads.
 func (j *Job) SerialOn(threads int) Serial {
 	cells := serialCells + float64(serialCellsPerWireByte*float64(j.Shape.WireBytes))
-	if j.Hides {
-		cells += float64(serialCellsPerMaskedByte * float64(j.witnessBytes()))
-	}
 	whole := float64(max(j.Cells-min(j.Key.Cells, j.Cells), 1))
 	waiting, messages := min(max(threads, 1), threadsMax), cellsPerMember
 	if j.Cells < defaultSplitCells { // The operator has lowered the limit, and so accepts the costs that the limit stands for.

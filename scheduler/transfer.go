@@ -47,7 +47,11 @@ func (p *groups) rate(d *device, j *job) float64 { return d.host(j).Rate(p.bandw
 func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	slowest := p.rate(devices[0], j)
 	for _, d := range devices {
-		slowest = min(slowest, d.host(j).RelayRate(p.bandwidth(d.worker)))
+		host := d.host(j)
+		if first := devices[0]; !d.gpu && !first.gpu { // The slowest of many noisy rates would be too slow.
+			host.CellTime = first.cellTime(j.rate) * rateRatio(d, first, j)
+		}
+		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))
 	}
 	return slowest
 }
