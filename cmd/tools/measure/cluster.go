@@ -26,6 +26,7 @@ type cluster struct {
 
 	// These fields are optional.
 	settings []string // lines of TOML for every node
+	wrapper  []string // a command that executes each node
 	network  *network // carries the connections to the nodes
 	logs     string   // a folder for a log of each node, instead of the session's log
 }
@@ -101,7 +102,8 @@ func (c *cluster) launch(name, role string, serveFlags ...string) error {
 	if role == "worker" {
 		serve = []string{"worker", "--threads=1"}
 	}
-	cmd := c.s.command(c.program, slices.Concat(serve, flags, serveFlags)...)
+	words := slices.Concat(c.wrapper, []string{c.program}, serve, flags, serveFlags)
+	cmd := c.s.command(words[0], words[1:]...)
 	if kernels.Selected() == kernels.AVX512.String() {
 		// A device would choose its Poseidon2 kernel by a short trial, and an unlucky choice would slow all its proofs.
 		cmd.Env = append(os.Environ(), kernels.Variable+"=avx512-integer")

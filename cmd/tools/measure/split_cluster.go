@@ -37,6 +37,8 @@ func (o splitOptions) startSplitCluster(s *session, name, program string, worker
 	c.network, c.throttle = newNetwork(c.linkRate(startShare)), startThrottle(startShare)
 	s.tb.Cleanup(c.network.close)
 	s.tb.Cleanup(c.throttle.end)
+	// If the throttle had to wait for a core, a device could calibrate itself at full speed, and would seem too fast for any helper.
+	c.wrapper = []string{"nice", "-n", "12"}
 	c.logs = filepath.Join(s.files, name)
 	if err := os.MkdirAll(c.logs, 0o755); err != nil {
 		return nil, err

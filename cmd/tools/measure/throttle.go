@@ -2,8 +2,10 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -52,26 +54,27 @@ func (b *budget) update(earned, used time.Duration) (pause bool) {
 
 func startThrottle(share float64) *throttle {
 	t := &throttle{share: share, stop: make(chan struct{}), processes: map[int]*throttled{}, childOf: map[int]int{}}
-	t.stopped.Go(t.run)
+	last := time.Now()
+	t.every(throttleTick, func() {
+		now := time.Now()
+		t.enforce(now.Sub(last))
+		last = now
+	})
+	t.every(childScan, func() { t.addChildren() })
 	return t
 }
 
-func (t *throttle) run() {
-	ticks, scans := time.NewTicker(throttleTick), time.NewTicker(childScan)
-	defer ticks.Stop()
-	defer scans.Stop()
-	for last := time.Now(); ; {
-		select {
-		case <-t.stop:
-			return
-		case <-scans.C:
-			t.addChildren()
-		case <-ticks.C:
-			now := time.Now()
-			t.enforce(now.Sub(last))
-			last = now
+func (t *throttle) every(period time.Duration, work func()) {
+	t.stopped.Go(func() {
+		for ticks := time.Tick(period); ; {
+			select {
+			case <-t.stop:
+				return
+			case <-ticks:
+				work()
+			}
 		}
-	}
+	})
 }
 
 // end lets all processes run at full speed again.
@@ -111,15 +114,18 @@ func (t *throttle) addParent(pid int) {
 	t.childOf[pid] = 0
 }
 
-// addChildren returns the number of children that it has ever found.
+// addChildren returns the number of children that it has ever found. It searches without the lock, because that can take long.
 func (t *throttle) addChildren() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for parent, child := range t.childOf {
-		if t.processes[child] != nil {
+	for _, parent := range slices.Collect(maps.Keys(t.childOf)) {
+		if t.processes[t.childOf[parent]] != nil {
 			continue
 		}
-		for _, child := range childrenOf(parent) {
+		t.mu.Unlock()
+		children := childrenOf(parent)
+		t.mu.Lock()
+		for _, child := range children {
 			if t.processes[child] == nil {
 				t.addLocked(child)
 				t.childOf[parent] = child
