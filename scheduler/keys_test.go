@@ -65,14 +65,14 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 	})
 	e := heavy(1, "t")
 	e.Job.MemoryBytes = 1 << 30
+	e.Job.Shape.BlockBytes = 1 << 20
 	first := f.step(e)[0]
 	c := f.leases[first.Fence]
 	c.promote()
 	c.share = 0 // Helpers have come and gone.
 	first.Predicted *= 3
 	f.finish([]Grant{first})
-	e.Job.ID, e.Job.Spec = JobID{2}, JobID{2}
-	if next := f.step(e)[0]; next.Predicted < first.Predicted {
-		t.Errorf("the last proof took %v, but %v is predicted for the next", first.Predicted, next.Predicted)
+	if next := c.device.run(c.job); next < first.Predicted {
+		t.Errorf("the last proof took %v, but %v is predicted for the next", first.Predicted, next)
 	}
 }
