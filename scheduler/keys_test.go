@@ -76,3 +76,18 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 		t.Errorf("the last proof took %v, but %v is predicted for the next", first.Predicted, next)
 	}
 }
+
+func TestGroupThatHasLostAHelperCorrectsNoHelpersRate(t *testing.T) {
+	f := newFleet(t, 4, patient)
+	e := heavy(1, "t")
+	e.Job.MemoryBytes = 1 << 30
+	group := f.step(e)
+	helper := f.leases[group[1].Fence]
+	before := helper.device.run(helper.job)
+	f.step(reportOf(group[3], Crashed))
+	group[0].Predicted *= 5
+	f.finish(group[:3])
+	if after := helper.device.run(helper.job); after != before {
+		t.Errorf("the prediction has changed from %v to %v", before, after)
+	}
+}

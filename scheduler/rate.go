@@ -158,12 +158,12 @@ func (s *Scheduler) learnFrom(l *lease, r Report) {
 // learnHelpers corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
 // one pace. Otherwise the next group would get a coordinator that only seems faster, and whose rate is still a guess.
 func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
-	if whole <= 0 {
+	if whole <= 0 { // That includes every group that a helper has left or joined.
 		return
 	}
 	factor := float64(whole) / float64(c.device.run(c.job))
 	for _, id := range c.roster.helpers() {
-		if d := s.byID[id]; d != nil && d != c.device {
+		if d := s.byID[id]; d != nil && d != c.device && !d.doubted {
 			s.learn(d, c.job, scale(float64(d.run(c.job))*factor))
 		}
 	}

@@ -24,18 +24,24 @@ func TestSplitMustRepaySerialWorkAndUpload(t *testing.T) {
 	for _, c := range []struct {
 		threads, workers int
 		gigabits         float64
+		traceBytes       uint64
 		want             int
 	}{
-		{1, 4, 100, 4},
-		{32, 4, 100, 1},
-		{4, 4, 10, 4},
-		{4, 4, 0.3, 1},
-		{16, 4, 100, 1}, // One core receives the traces, however fast the link is.
+		{1, 2, 100, 60e6, 2},
+		{32, 2, 100, 60e6, 1},
+		{16, 4, 10, 60e6, 4},
+		{16, 4, 1, 60e6, 1},
+		{1, 2, 100, jobB.AttachedBytes, 1}, // The workers' cores limit the transfers, however fast the link is.
+		{1, 4, 100, jobB.AttachedBytes, 4},
+		{16, 16, 10, jobB.AttachedBytes, 8},
+		{16, 16, 1, jobB.AttachedBytes, 1},
 	} {
 		config := DefaultConfig()
 		config.SplitBandwidth = c.gigabits * 1e9 / 8
 		config.RateDefault = 5.2e6
-		f, _ := ForecastOn(config, jobB, Device{Threads: c.threads, MemoryBytes: 8 << 30}, c.workers)
+		job := jobB
+		job.AttachedBytes = c.traceBytes
+		f, _ := ForecastOn(config, job, Device{Threads: c.threads, MemoryBytes: 8 << 30}, c.workers)
 		if f.Devices != c.want {
 			t.Errorf("%+v: %+v", c, f)
 		}

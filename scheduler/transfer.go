@@ -2,8 +2,12 @@ package scheduler
 
 import "cmp"
 
-// A worker decrypts, copies and encrypts each byte that it receives or sends, and one core serves a connection. On a fast
-// link, that core determines the time of a transfer.
+// A worker decrypts, copies and encrypts each byte that it receives or sends. On a fast link, that work determines the time
+// of a transfer.
+
+// coresPerTransfer is how many cores can share one direction of a transfer. One goroutine serves the connection, and another
+// copies and hashes the pieces. Their work is assumed to be equal, because only workers with one core have been timed.
+const coresPerTransfer = 2
 
 // transferCellsPerByte is the work of receiving a byte, or of sending it, from the runs of 'make measure MEASURE=split'.
 const transferCellsPerByte = 0.03
@@ -20,17 +24,16 @@ type Host struct {
 }
 
 // Rate is the bytes per second that the worker receives, or sends, over a link with so many bytes per second.
-func (h Host) Rate(link float64) float64 {
-	coreCellTime := cmp.Or(h.CellTime*float64(min(max(h.Threads, 1), threadsMax)), referenceCellTime)
-	return min(link, 1e9/(transferCellsPerByte*coreCellTime))
-}
+func (h Host) Rate(link float64) float64 { return h.rateOfEach(1, link) }
 
-// RelayRate is Rate for a worker that passes on what it receives. A single core does both in turn.
-func (h Host) RelayRate(link float64) float64 {
-	if h.Threads > 1 {
-		return h.Rate(link)
-	}
-	return h.Rate(2*link) / 2
+// RelayRate is Rate for a worker that passes on what it receives.
+func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2, link) }
+
+func (h Host) rateOfEach(directions int, link float64) float64 {
+	threads := float64(min(max(h.Threads, 1), threadsMax))
+	coreCellTime := cmp.Or(h.CellTime*threads, referenceCellTime)
+	cores := min(threads/float64(directions), coresPerTransfer)
+	return min(link, cores*1e9/(transferCellsPerByte*coreCellTime))
 }
 
 func (d *device) host(j *job) Host {

@@ -2,7 +2,7 @@ package scheduler
 
 import "testing"
 
-func TestOneCoreLimitsAFastLink(t *testing.T) {
+func TestCoresLimitAFastLink(t *testing.T) {
 	const slow, fast = 1e6, 1e12
 	core := Host{Threads: 1, CellTime: referenceCellTime}
 	server := Host{Threads: 16, CellTime: referenceCellTime / 16.0}
@@ -11,9 +11,9 @@ func TestOneCoreLimitsAFastLink(t *testing.T) {
 	for name, c := range map[string][2]float64{
 		"a slow link":                 {core.RelayRate(slow), slow},
 		"one core that passes on":     {core.RelayRate(fast), limit / 2},
-		"many cores":                  {server.RelayRate(fast), limit},
+		"many cores":                  {server.RelayRate(fast), coresPerTransfer * limit},
 		"a core that is half as fast": {slowed.Rate(fast), limit / 2},
-		"the host of a GPU":           {Host{Threads: 8}.Rate(fast), limit},
+		"the host of a GPU":           {Host{Threads: 8}.Rate(fast), coresPerTransfer * limit},
 	} {
 		if c[0] != c[1] || limit > 10e9/8 {
 			t.Errorf("%s: %g bytes per second instead of %g", name, c[0], c[1])
