@@ -130,7 +130,8 @@ type DeviceState struct {
 	// Unreached has the positions in its group whose workers a running coordinator could not reach.
 	Unreached []int
 	Work      Work // of the running part
-	// Key is the work on the running part's key. Its stage is StageKey, or empty if the device reports no such work.
+	// Key is the work on the key of the running part, or of a takeover that waits for the device.
+	// Its stage is StageKey, or empty if the device reports no such work.
 	Key Work
 	// Receiving lists the waiting parts whose witness is on its way.
 	Receiving []Receiving

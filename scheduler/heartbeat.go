@@ -60,7 +60,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		}
 		s.groups.watch(l, state)
 	}
-	s.groups.watchSuccessor(d)
+	s.groups.watchSuccessor(d, state)
 	s.preemption.watchConsensus(d)
 	for i, l := range d.queue {
 		if i > 0 && !l.over() && slices.Contains(state.Waiting, l.fence) {

@@ -26,7 +26,8 @@ type loading struct {
 
 // loadingOf returns the stage before the proof that a heartbeat reports for a part, or the zero value.
 func loadingOf(l *lease, state DeviceState) Work {
-	if l.fence == state.Running && state.Key.Done < 1 {
+	takesOver := state.Running == Fence{} && l.roster != nil && l.roster.resumed
+	if (l.fence == state.Running || takesOver) && state.Key.Stage != "" && state.Key.Done < 1 {
 		return state.Key
 	}
 	if at := slices.IndexFunc(state.Receiving, func(r Receiving) bool { return r.Fence == l.fence }); at >= 0 {

@@ -49,6 +49,20 @@ func TestDeviceThatHangsInItsKeyIsReplaced(t *testing.T) {
 	}
 }
 
+func TestSuccessorMayFinishItsKey(t *testing.T) {
+	l, coordinator := newKeyGroup(t)
+	l.makeKeys(0, 0.1, time.Minute)
+	l.report(coordinator.hello.Worker, 1, Crashed)
+	for _, w := range l.workers {
+		w.ending = true
+	}
+	successor := l.jobs[JobID{1}].leases[0]
+	l.makeKeys(0.1, 0.9, 2*time.Hour)
+	if v := l.wantMembers(1, 3); successor.over() || v.Progress.Stage != StageKey {
+		t.Errorf("%+v", v)
+	}
+}
+
 // A coordinator without the memory for other shards must wait for a helper that is still loading.
 func TestHelperKeepsItsSeatWhileItLoads(t *testing.T) {
 	for stage, set := range map[string]func(w *liveWorker, done float64){

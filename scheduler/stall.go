@@ -232,12 +232,16 @@ func (p *groups) pairTime(c *lease) time.Duration {
 	return scale(float64(c.device.run(c.job)) * share)
 }
 
-// watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part.
+// watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part, or its key.
 // If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
-func (p *groups) watchSuccessor(d *device) {
+func (p *groups) watchSuccessor(d *device, state DeviceState) {
 	l := d.head()
 	if l == nil || !l.coordinates() || !l.roster.resumed || l.running() {
 		return
+	}
+	if l.loading.stage == StageKey && l.loading.advancedWithin(p.s.config.Lease, p.s.now) {
+		l.progress.silent = 0
+		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.ran(p.s.now)}, p.s.now)
 	}
 	if !l.job.attached() || slices.ContainsFunc(l.members()[1:], (*lease).fed) {
 		p.watch(l, DeviceState{})

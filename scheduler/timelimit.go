@@ -10,13 +10,16 @@ import (
 // reports its own progress, so this bounds how often a dishonest worker can extend its limit.
 const milestones = 10
 
+func milestoneOf(w Work) int { return int(min(w.Done, 1) * milestones) }
+
 // attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit toward totalLimit.
 type attemptLimit struct {
-	timeLimit  time.Duration // the running time at which the attempt ends, unless it advances first
-	stallLimit time.Duration // the longest time without progress
-	totalLimit time.Duration // the operator's limit
-	milestone  int           // the number of milestones that the key and the proof have reached
-	reported   bool          // a heartbeat has shown the part as running
+	timeLimit    time.Duration // the running time at which the attempt ends, unless it advances first
+	stallLimit   time.Duration // the longest time without progress
+	totalLimit   time.Duration // the operator's limit
+	milestone    int           // the number of milestones that the proof has reached
+	keyMilestone int           // the same for its key
+	reported     bool          // a heartbeat has shown the part as running
 }
 
 func (s *Scheduler) firstLimit(j *job, d *device) attemptLimit {
@@ -44,14 +47,11 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 		l.restart(state.RunningFor)
 	}
 	l.reported = true
-	reached := int(min(state.Key.Done, 1) * milestones)
-	if !l.helps() {
-		reached += int(min(state.Work.Done, 1) * milestones)
-	}
-	if reached <= l.milestone {
+	key, proof := milestoneOf(state.Key), milestoneOf(state.Work)
+	if key <= l.keyMilestone && (l.helps() || proof <= l.milestone) {
 		return
 	}
-	l.milestone = reached
+	l.keyMilestone, l.milestone = max(l.keyMilestone, key), max(l.milestone, proof)
 	l.restart(state.RunningFor)
 	if !l.coordinates() {
 		return

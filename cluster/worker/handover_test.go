@@ -198,6 +198,7 @@ func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 			first.Crew.Open = true
 			takeover.Crew.Resumes = true
 			task := seatHelper(r, leader, first)
+			task.KeyProgress(1, 2)
 			r.dev.set(func() { r.dev.stopsAfter = step })
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			synctest.Wait()
@@ -219,6 +220,9 @@ func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 			}
 			if fed := leader.lastBeat(r.t).Devices[0].Fed; displaced != c.displaced || (len(fed) == 1) != c.takeover {
 				r.t.Errorf("%s: displaced=%t, and the parts %v count as fed", name, displaced, fed)
+			}
+			if key := leader.lastBeat(r.t).Devices[0].Key; (key != nil) != c.takeover {
+				r.t.Errorf("%s: the heartbeat has the key %v", name, key)
 			}
 			time.Sleep(2 * time.Second)
 		})

@@ -19,6 +19,8 @@ type deviceSnapshot struct {
 	*Device
 	running *Fence
 	part    *Part // that is running
+	// stopping is a stopped helper whose device must end its step or its key before a waiting part takes over.
+	stopping *Part
 	runTime
 	unreached []uint32
 	waiting   []Fence
@@ -48,6 +50,9 @@ func (b *Books) snapshot() *snapshot {
 		}
 		for _, p := range dev.queue {
 			s.parts = append(s.parts, fencedPart{p, p.fence})
+			if p.succeeds() {
+				d.stopping = dev.busy
+			}
 			d.queued = append(d.queued, fencedPart{p, p.fence})
 			d.waiting = append(d.waiting, p.fence)
 			if p.hasWitness() {
@@ -90,6 +95,8 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			}
 			m.Work = d.part.work.Load().message(now)
 			m.Key = d.part.key.Load().message(now)
+		} else if d.stopping != nil {
+			m.Key, m.Steps = d.stopping.key.Load().message(now), d.stopping.Steps()
 		}
 		for _, p := range d.queued {
 			p.describeWitness(m)

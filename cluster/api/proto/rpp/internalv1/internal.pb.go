@@ -4345,7 +4345,7 @@ type DeviceState struct {
 	// An older worker does not send it.
 	Awaited uint32 `protobuf:"varint,14,opt,name=awaited,proto3" json:"awaited,omitempty"`
 	// How far the device has come with the key of the running part. It is absent if the device had the key, and from an
-	// older worker.
+	// older worker. Without a running part, key and steps are those of a stopped helper whose successor waits for the device.
 	Key *Work `protobuf:"bytes,15,opt,name=key,proto3" json:"key,omitempty"`
 	// The waiting parts whose witness is on its way from a caller or from another worker. An older worker does not send them.
 	Receiving     []*Receiving `protobuf:"bytes,16,rep,name=receiving,proto3" json:"receiving,omitempty"`
