@@ -25,6 +25,7 @@ type arrival struct {
 	heldWitness               // its spool is set while the witness is arriving, too
 	complete    bool          // the witness has been checked, and its memory file has been sealed
 	took        time.Duration // to fill that file
+	gaps        time.Duration // the part of that time in which the earlier seats had nothing to send
 	err         error         // why it will not come
 	broken      int
 }

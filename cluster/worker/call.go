@@ -65,13 +65,13 @@ type calls func() ([]Link, error)
 func (w *Worker) call(p *part) calls {
 	if p.Helps() {
 		late := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
-		return func() ([]Link, error) { return p.awaitConductor(late) }
+		return func() ([]Link, error) { return p.awaitCoordinator(late) }
 	}
 	for position, seat := range p.Crew.GetSeats() {
 		p.calls = append(p.calls, w.callHelper(p, position, seat))
 	}
 	first := p.calls[:len(firstSeats(p.Crew))]
-	limited, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerWait))
+	limited, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {
 		defer cancel()
 		for _, c := range first {
@@ -87,16 +87,16 @@ func (w *Worker) call(p *part) calls {
 	}
 }
 
-// awaitConductor returns a helper's link to its coordinator.
-func (p *part) awaitConductor(late <-chan time.Time) ([]Link, error) {
+// awaitCoordinator returns a helper's link to its coordinator.
+func (p *part) awaitCoordinator(late <-chan time.Time) ([]Link, error) {
 	select {
-	case l := <-p.conductor:
+	case l := <-p.coordinator:
 		return []Link{l}, nil
 	case <-late:
 	case <-p.ctx.Done():
 	}
-	if len(p.conductor) > 0 { // while the inputs took their time
-		return []Link{<-p.conductor}, nil
+	if len(p.coordinator) > 0 { // while the inputs took their time
+		return []Link{<-p.coordinator}, nil
 	}
 	return nil, &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not connect"}
 }
@@ -111,17 +111,15 @@ func (w *Worker) callHelper(p *part, position int, to *internalv1.Seat) *helperC
 	}
 	w.tasks.Go(func() {
 		defer close(c.ended)
-		l, _, err := w.connect(ctx, p, to, &internalv1.Piece{Seat: to.Fence})
+		answered := func() { w.update(func() { c.waiting = false }) }
+		l, _, err := w.connect(ctx, p, to, &internalv1.Piece{Seat: to.Fence}, answered)
 		switch {
 		case err == nil:
 			c.link = meteredLink{p.meter.wrap(l, w.cfg.Now), l}
+			answered()
 		case errors.Is(err, errUnreachable):
 			w.update(func() { w.noteUnreached(p, position, err) })
-			return
-		case ctx.Err() != nil:
-			return
 		}
-		w.update(func() { c.waiting = false })
 	})
 	return c
 }
@@ -137,7 +135,7 @@ func (w *Worker) noteUnreached(p *part, position int, err error) {
 // report a helper that cannot be reached. The books are locked.
 func (w *Worker) endCalls(p *part) {
 	for position, c := range p.calls {
-		if c.waiting && w.cfg.Now().Sub(c.began) >= stretch.Timeout(workerstate.AnswerWait) {
+		if c.waiting && w.cfg.Now().Sub(c.began) >= stretch.Timeout(workerstate.AnswerTimeout) {
 			w.noteUnreached(p, position, errors.New("it has not answered before the end of the proof"))
 		}
 	}

@@ -18,8 +18,8 @@ var errUnreachable = errors.New("the worker cannot be reached")
 
 // connect opens a stream to the worker of a seat, sends a request, and returns the first answer. The link lasts as long
 // as ctx. A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until the
-// part's peer timeout. A failure that comes at once is final.
-func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece) (Link, *internalv1.Piece, error) {
+// part's peer timeout. A failure that comes at once is final. refused is called whenever the worker answers that it lacks the grant.
+func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, refused func()) (Link, *internalv1.Piece, error) {
 	limited, cancel := context.WithTimeout(ctx, p.peerTimeout)
 	defer cancel()
 	var refusal error
@@ -32,6 +32,7 @@ func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, requ
 		}
 		if fault.Is(err, fault.CodeNoLease) {
 			refusal = err
+			refused()
 		}
 		switch {
 		case limited.Err() == nil && w.cfg.Now().Sub(began) >= grantWait:

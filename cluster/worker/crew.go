@@ -78,7 +78,7 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	l := &served{Pieces: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	defer l.cancel()
-	p.conductor <- l
+	p.coordinator <- l
 	for m := new(internalv1.Piece); ; {
 		if err := stream.Send(m); err != nil {
 			return err

@@ -193,6 +193,20 @@ func (g *group) wantAtWork(frozen []int) {
 	}
 }
 
+// wantHandovers checks that no device waits a second timeout for a frozen seat before it takes its witness over.
+func (g *group) wantHandovers(frozen []int) {
+	began := time.Now()
+	var yielding sync.WaitGroup
+	for _, m := range g.members {
+		if task := m.task(); task != nil && !slices.Contains(frozen, m.seat) {
+			yielding.Go(func() { task.Yield(new(tableCustody)) })
+		}
+	}
+	if yielding.Wait(); time.Since(began) > yieldTimeout+waitingEvery {
+		g.members[0].t.Errorf("the handovers have taken %v", time.Since(began))
+	}
+}
+
 func (g *group) wantUnreached(seats []int) {
 	c := g.members[0]
 	var got []int
@@ -212,7 +226,7 @@ func TestFrozenHelpersCostTheOthersOneWait(t *testing.T) {
 				g.freeze(frozen)
 				g.grantAll()
 				g.feed()
-				time.Sleep(workerstate.AnswerWait + slack)
+				time.Sleep(workerstate.AnswerTimeout + slack)
 				g.wantAtWork(frozen)
 				time.Sleep(workerstate.PeerTimeout)
 				g.wantUnreached(frozen)
@@ -225,11 +239,39 @@ func TestFrozenHelpersCostTheOthersOneWait(t *testing.T) {
 				g.freeze(frozen)
 				g.feed()
 				time.Sleep(workerstate.PeerTimeout + slack)
+				g.wantHandovers(frozen)
 				g.wantAtWork(frozen)
 				g.wantUnreached(nil)
 			})
 		})
 	}
+}
+
+func TestCoordinatorWithoutAnyHelperWaitsOnce(t *testing.T) {
+	withWorkers(t, func(g *group) {
+		c, helpers := g.members[0], []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}
+		g.freeze(helpers)
+		g.grantAll()
+		g.feed()
+		time.Sleep(workerstate.AnswerTimeout)
+		task := c.task()
+		if task == nil {
+			c.t.Fatal("the coordinator has not begun")
+		}
+		task.Yield(new(tableCustody))
+		if took := time.Since(g.began); took > workerstate.AnswerTimeout {
+			c.t.Errorf("the device has its witness after %v", took)
+		}
+		for _, l := range task.Links[:task.Helpers()] {
+			if _, err := l.Receive(); err == nil {
+				c.t.Error("a frozen helper has answered")
+			}
+		}
+		if took := time.Since(g.began); took > workerstate.PeerTimeout {
+			c.t.Errorf("the device knows after %v that it must compute all shards", took)
+		}
+		g.wantUnreached(helpers)
+	})
 }
 
 func TestSlowHelpersKeepTheirSeats(t *testing.T) {
@@ -239,7 +281,7 @@ func TestSlowHelpersKeepTheirSeats(t *testing.T) {
 		}
 		g.grantAll()
 		g.feed()
-		time.Sleep(workerstate.AnswerWait)
+		time.Sleep(workerstate.AnswerTimeout)
 		if g.members[0].task() == nil {
 			g.members[0].t.Fatal("the coordinator still waits for the slow helpers")
 		}
@@ -254,9 +296,10 @@ func TestShortProofReportsTheHelpersThatHaveNotAnswered(t *testing.T) {
 		c := g.members[0]
 		c.dev.set(func() { c.dev.takes = time.Second })
 		g.freeze([]int{7})
+		g.members[16].leader.Close() // This worker answers, but never gets its grant.
 		g.grantAll()
 		g.feed()
-		time.Sleep(workerstate.AnswerWait + time.Second)
+		time.Sleep(workerstate.AnswerTimeout + time.Second)
 		if report := c.leader.report(c.t, fence(1), internalv1.Outcome_OUTCOME_PROVED); !slices.Equal(report.Unreached, []uint32{7}) {
 			c.t.Errorf("the report names the seats %v", report.Unreached)
 		}

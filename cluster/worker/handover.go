@@ -16,13 +16,13 @@ import (
 // A later seat then gets the witness from that device, in panel order (see package handover).
 
 // yieldTimeout is how long a device waits for the pulls that are under way, beyond the time that its own witness took
-// to arrive. A pull that takes longer starts again in panel order.
+// to arrive, without gaps. A pull that takes longer starts again in panel order.
 const yieldTimeout = 2 * time.Second
 
 // yield gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
 func (w *Worker) yield(p *part, c Custody) {
 	w.mu.Lock()
-	timeout := yieldTimeout + p.arrival.took
+	timeout := yieldTimeout + max(p.arrival.took-p.arrival.gaps, 0)
 	w.mu.Unlock()
 	ctx, cancel := context.WithTimeout(p.ctx, timeout)
 	defer cancel()
@@ -61,7 +61,7 @@ func (s *witnessSender) passRecovered(ctx context.Context, c Custody, size int64
 }
 
 // passPanel sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
-// A device that is only busy gets any time, because it cannot answer while it extends a matrix.
+// A device that is only busy cannot answer while it extends a matrix, so only its task's limit on the time without progress ends that wait.
 func (s *witnessSender) passPanel(ctx context.Context, c Custody, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {

@@ -34,10 +34,10 @@ type part struct {
 	jobEnded     bool          // guarded by Worker.mu; no other part of the job will follow
 
 	// Of a helper: its link, once.
-	conductor chan Link
-	called    bool          // guarded by Worker.mu
-	displaced chan struct{} // see Task.Displaced
-	displace  func()        // closes that channel, once
+	coordinator chan Link
+	called      bool          // guarded by Worker.mu
+	displaced   chan struct{} // see Task.Displaced
+	displace    func()        // closes that channel, once
 
 	// Of a coordinator: the helpers that have joined, and the calls by position.
 	joins chan Joiner
@@ -45,7 +45,7 @@ type part struct {
 }
 
 func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Duration) *part {
-	p := &part{Part: booked, conductor: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
+	p := &part{Part: booked, coordinator: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.displace = sync.OnceFunc(func() { close(p.displaced) })

@@ -34,19 +34,21 @@ type cargoPull struct {
 	asked  *internalv1.Piece // the cargo, and the offsets that have been reached
 	most   uint64
 	dst    io.Writer
-	seats  []int // the seats that have not failed, the nearest first
-	err    error // of the seat that has failed last
+	seats  []int     // the seats that have not failed, the nearest first
+	err    error     // of the seat that has failed last
+	dataAt time.Time // when the last data came, or else when the pull began
 }
 
 // pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
 func (w *Worker) pull(p *part, seat int, cargo internalv1.Cargo, most int64, dst io.Writer) error {
 	c := &cargoPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: cargo}, most: uint64(most), dst: dst, err: errNoSource}
+	c.dataAt = w.cfg.Now()
 	for ; seat >= 0; seat-- {
 		if !p.Seats()[seat].Left {
 			c.seats = append(c.seats, seat)
 		}
 	}
-	for headStart := stretch.Timeout(workerstate.AnswerWait); len(c.seats) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
+	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(c.seats) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
 		if c.resume(headStart) {
 			return nil
 		}
@@ -106,7 +108,7 @@ func (c *cargoPull) request(seat int, results chan<- *source) context.CancelFunc
 	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
 	c.worker.tasks.Go(func() {
 		s := &source{seat: seat}
-		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, asked)
+		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, asked, func() {})
 		results <- s
 	})
 	return cancel
@@ -126,6 +128,9 @@ func (c *cargoPull) drop(s *source) {
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
 func (c *cargoPull) read(s *source) error {
 	for m := s.first; ; {
+		if len(m.Data) > 0 {
+			c.noteData()
+		}
 		err := storePiece(c.dst, m, c.asked, c.most)
 		if err != nil || m.Last {
 			return err
@@ -137,6 +142,15 @@ func (c *cargoPull) read(s *source) error {
 			return err
 		}
 	}
+}
+
+// noteData records a long gap before a piece of the witness. Such a gap says nothing about the speed of the links.
+func (c *cargoPull) noteData() {
+	now := c.worker.cfg.Now()
+	if gap := now.Sub(c.dataAt); gap >= waitingEvery && c.asked.Cargo == internalv1.Cargo_CARGO_TRACES {
+		c.worker.update(func() { c.part.arrival.gaps += gap })
+	}
+	c.dataAt = now
 }
 
 // storePiece writes a piece of a cargo, and advances the offset of the request in the order of that piece.

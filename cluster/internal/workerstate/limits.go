@@ -25,10 +25,10 @@ const (
 
 	// PeerTimeout is how long a worker of a group may be silent before another gives it up, unless a lease is longer.
 	PeerTimeout = 10 * time.Second
-	// AnswerWait is how long a participant waits for another worker's answer before it goes on without that answer.
-	AnswerWait = 2 * time.Second
-	// GrantSkew is the usual limit on the time between the grants of a group's seats. A helper waits for its conductor's call
-	// for that much longer than the conductor tries.
+	// AnswerTimeout is how long a participant waits for another worker's answer before it goes on without that answer.
+	AnswerTimeout = 2 * time.Second
+	// GrantSkew is the usual limit on the time between the grants of a group's seats. A helper waits for its coordinator's call
+	// for that much longer than the coordinator tries.
 	GrantSkew = time.Second
 
 	// longPart is the predicted time above which a part does not overtake a short part.

@@ -201,7 +201,7 @@ func (c *crew) connect() (settled bool) {
 			}
 		}
 		switch waited := c.w.now - call.began; {
-		case waited < workerstate.AnswerWait:
+		case waited < workerstate.AnswerTimeout:
 			settled = false
 			c.Wake(max(callRetry, waited/2))
 		case waited < workerstate.PeerTimeout:
@@ -292,7 +292,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 		return e
 	}
 	for i, call := range c.calls {
-		unanswered := !call.over && w.w.now-call.began >= workerstate.AnswerWait
+		unanswered := !call.over && w.w.now-call.began >= workerstate.AnswerTimeout
 		if unanswered {
 			c.giveUp(i)
 		}
