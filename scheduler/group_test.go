@@ -29,7 +29,7 @@ func TestPlan(t *testing.T) {
 		reason         string
 		change         func(*Config, *WorkerJoined)
 	}{
-		{2, 2, 40e6, "split over 2 devices: predicted 2.535s instead of 4s alone", nil},
+		{2, 2, 40e6, "split over 2 devices: predicted 2.635s instead of 4.1s alone", nil},
 		{3, 2, 40e6, "split over 2", nil}, // one of three would have two shards all the same
 		{5, 4, 40e6, "split over 4", nil},
 		{4, 2, 40e6, "split over 2", func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 }},

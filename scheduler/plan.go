@@ -177,9 +177,14 @@ func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64
 
 func (g *group) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
 
-// latency is the time from a grant to the proof, if the proof takes a share of the device's time for the whole proof.
+// The work in cells of a client, which reads and hashes the witness, and verifies the proof.
+const clientCells, clientCellsPerByte = 1e6, 0.012
+
+// latency is the time that a client waits, if the proof takes a share of the device's time for the whole proof. The client
+// is assumed to have a core like those of the device's worker.
 func (p *groups) latency(j *job, d *device, share float64) time.Duration {
-	return scale(float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
+	client := float64((clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))) * d.host(j).coreCellTime())
+	return scale(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
 }
 
 func (p *groups) firstLatency(j *job, g *group) time.Duration {

@@ -30,11 +30,14 @@ func (h Host) Rate(link float64) float64 { return h.rateOfEach(1, link) }
 func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2, link) }
 
 func (h Host) rateOfEach(directions int, link float64) float64 {
-	threads := float64(min(max(h.Threads, 1), threadsMax))
-	coreCellTime := cmp.Or(h.CellTime*threads, referenceCellTime)
-	cores := min(threads/float64(directions), coresPerTransfer)
-	return min(link, cores*1e9/(transferCellsPerByte*coreCellTime))
+	cores := min(h.cores()/float64(directions), coresPerTransfer)
+	return min(link, cores*1e9/(transferCellsPerByte*h.coreCellTime()))
 }
+
+func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax)) }
+
+// coreCellTime is the nanoseconds for a cell on one core.
+func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), referenceCellTime) }
 
 func (d *device) host(j *job) Host {
 	if d.gpu {
