@@ -243,7 +243,7 @@ var splitMeasurements = []measurement{
 	{
 		Name: "servers-heavy", About: "modelled splits of shape H among workers with 16 cores",
 		Package: serversTests, Test: "TestMeasureServersHeavy", Needs: []string{needLinux}, Pairs: 1,
-		Figures: serverFigures("H", "H, 2^17 rows, cached key"),
+		Figures: serverFigures("servers-heavy", "H", "H, 2^17 rows, cached key"),
 	},
 	{
 		Name: "servers-one-core", About: "the same model for the one-core workers of split-*",
@@ -267,9 +267,9 @@ func sharingFigures(name, row string) []figure {
 	}
 }
 
-func serverFigures(shape, row string) []figure {
+func serverFigures(table, shape, row string) []figure {
 	place := func(column string, part int) cell {
-		return cell{Table: "servers", Row: row, Column: column, Part: part}
+		return cell{Table: table, Row: row, Column: column, Part: part}
 	}
 	figures := []figure{
 		{Name: shape + "-local", About: "modelled time of a local proof", Unit: seconds, Worse: neither, Cell: place("local proof, s", 0)},
@@ -290,13 +290,14 @@ func oneCoreFigures(shape string) (figures []figure) {
 		column := fmt.Sprint(workers, " workers")
 		figures = append(figures, figure{
 			Name: fmt.Sprintf("%s-on%d-link", shape, workers), About: "latency of " + column + " ÷ a local proof, at 10 Gbit/s", Worse: neither,
+			Cell: cellOf("servers-one-core", shape, column),
 		})
 	}
 	return figures
 }
 
 func choiceFigures(shape, row string) []figure {
-	return append(serverFigures(shape, row), figure{Name: shape + "-choice", About: "latency of the scheduler's worst choice ÷ one worker"})
+	return append(serverFigures("servers", shape, row), figure{Name: shape + "-choice", About: "latency of the scheduler's worst choice ÷ one worker"})
 }
 
 var faultMeasurements = []measurement{

@@ -52,8 +52,14 @@ func (c splitCase) figures(kind string) []figure {
 	if c.Paired {
 		return []figure{{Name: kind, About: "latency of a " + kind + " proof"}}
 	}
-	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ such a proof on one device", OfMachine: true}
-	predicted := figure{Name: kind + "-predicted", About: "the scheduler's prediction of that ratio", Worse: neither}
+	place := func(row string) cell {
+		if !c.isStandard() {
+			return cell{}
+		}
+		return cellOf("split-"+c.shape.name, kind+" proof | "+row, fmt.Sprint(c.workers, " workers"))
+	}
+	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ such a proof on one device", OfMachine: true, Cell: place("measured")}
+	predicted := figure{Name: kind + "-predicted", About: "the scheduler's prediction of that ratio", Worse: neither, Cell: place("predicted")}
 	if kind == onlyFirst {
 		latency.Worse = neither // A cluster gives only one sample.
 	}

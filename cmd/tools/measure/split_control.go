@@ -17,6 +17,9 @@ const controlLogRows = 13
 func (o splitOptions) controlMeasurement() measurement {
 	shape := &splitShape{name: "control", about: "a small shape A", files: withLogRows(shapetest.A, controlLogRows).Files}
 	f := figure{Name: "cpu", About: "CPU time of a whole proof on a slowed device ÷ on a device at full speed", Worse: neither}
+	if o.isStandard() {
+		f.Cell = cellOf("split-control", "16 slowed devices that each make a whole proof", "CPU time ÷ one device at full speed")
+	}
 	return measurement{
 		Name: "split-control", About: "the cost of slowing 16 workers down", Figures: []figure{f},
 		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: splitProofs, MaxPairs: splitProofs,

@@ -85,11 +85,49 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		fmt.Sprintf("a first proof with its set-up takes %s.", light[0]),
 		fmt.Sprintf("needs %s, or %s with Plonky3's set-up", light[1], caller("Plonky3's")[1]),
 		fmt.Sprintf("blow-up 2 takes %s times as long", on16("Keccak AIR, Keccak trees")),
-		fmt.Sprintf("needed %s of one worker's time", row(`two workers, first proof \| (\S+) \|`)[0]),
 	} {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
 		}
+	}
+}
+
+// The README repeats the measured splits, and both pages state how far the model of large servers is from them.
+func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
+	readme, page := strings.Join(strings.Fields(readPage(t, "README.md")), " "), readPage(t, "docs/reference/benchmarks.md")
+	row := func(table, name string) (values []float64) {
+		_, rest, _ := strings.Cut(page, "<!-- measure: "+table+" -->")
+		_, rest, _ = strings.Cut(rest, "\n| "+name+" | ")
+		cells, _, _ := strings.Cut(rest, " |\n")
+		for cell := range strings.SplitSeq(cells, " | ") {
+			median, _, _ := strings.Cut(cell, " ")
+			value, err := strconv.ParseFloat(median, 64)
+			if err != nil {
+				t.Fatalf("the row %q of the table %s: %v", name, table, err)
+			}
+			values = append(values, value)
+		}
+		return values
+	}
+	var wanted []string
+	var ratios []float64
+	for _, shape := range []string{"H", "A", "B"} {
+		table := "split-" + strings.ToLower(shape)
+		later, first := row(table, "later proof | measured"), row(table, "first proof | measured")
+		wanted = append(wanted, fmt.Sprintf("| %.2f | %.2f | %.2f | %.2f | %.2f |", later[0], later[1], later[2], later[3], first[3]))
+		for i, modelled := range row("servers-one-core", shape) {
+			ratios = append(ratios, modelled/later[i])
+		}
+	}
+	deviation := fmt.Sprintf("%.2f to %.2f of the measured", slices.Min(ratios), slices.Max(ratios))
+	headline := fmt.Sprintf("takes [%.2f of the time]", row("split-h", "later proof | measured")[3])
+	for _, want := range append(wanted, deviation, headline) {
+		if !strings.Contains(readme, want) {
+			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
+		}
+	}
+	if !strings.Contains(page, deviation) {
+		t.Errorf("the benchmarks must say %q, to agree with their tables", deviation)
 	}
 }
 
