@@ -242,14 +242,18 @@ func (s *sharing) loseLate() {
 		kill("conduct")
 		resume()
 	})
-	if leases := s.leases(id); len(leases["conduct"]) != 2 || len(leases["prove"]) > 0 {
-		s.t.Errorf("after two late losses, no helper has taken over: %v", leases)
+	leases := s.leases(id)
+	if len(leases["conduct"]) != 2 || len(leases["prove"]) > 0 {
+		s.t.Fatalf("after two late losses, no helper has taken over: %v", leases)
 	}
+	takeover := max(leases["conduct"][0].StartUs, leases["conduct"][1].StartUs)
 	resp, err := s.access("acme").Jobs.Get(s.t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
 	s.must(err)
-	steps := map[string]int{} // the shards in the successor's journal; the killed coordinator has reported none
+	steps := map[string]int{} // the shards in the successor's journal
 	for _, span := range resp.Msg.Timeline.GetSpans() {
-		steps[span.Name] += len(span.Shards)
+		if span.StartUs >= takeover { // The killed coordinator has reported its steps while it ran.
+			steps[span.Name] += len(span.Shards)
+		}
 	}
 	if steps["query"] == 0 || steps["commit-trace"]+steps["commit-lookup"]+steps["commit-quotient"] > 0 {
 		s.t.Errorf("the successor has repeated a commitment, or has not reported its steps: %v", steps)
