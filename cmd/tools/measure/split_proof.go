@@ -130,6 +130,9 @@ func (c *splitCluster) keepTimeline(job, extension string, flags ...string) ([]b
 	return out.stdout, os.WriteFile(filepath.Join(c.logs, fmt.Sprintf("%d.%s", c.proofs, extension)), out.stdout, 0o644)
 }
 
+// endedWithJob is the outcome of a helper whose report was still on its way when the proof was released.
+const endedWithJob = "revoked: the job has ended"
+
 var predictionText = regexp.MustCompile(`predicted (\S+) instead of (\S+) alone`)
 
 // readTimeline reads the output of 'jobs show --timeline --json'.
@@ -160,7 +163,7 @@ func (r *splitRun) readTimeline(text []byte) error {
 		case span.Kind != "lease":
 		case span.Name != "help":
 			r.Predicted = predictedRatio(span.Reason)
-		case span.Outcome != "helped":
+		case span.Outcome != "helped" && span.Outcome != endedWithJob:
 			r.Dropped++
 		}
 	}

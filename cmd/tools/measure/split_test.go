@@ -81,7 +81,7 @@ func TestTimelineGivesThePredictionAndTheDroppedHelpers(t *testing.T) {
 		{"kind": "lease", "name": "prove", "outcome": "crashed", "reason": "registered"},
 		{"kind": "lease", "name": "conduct", "outcome": "proved", "reason": "split over 4 devices: predicted 15s instead of 1m0s alone; 16 shards"},
 		{"kind": "lease", "name": "help", "outcome": "helped"},
-		{"kind": "lease", "name": "help", "outcome": "helped"},
+		{"kind": "lease", "name": "help", "outcome": "revoked: the job has ended"},
 		{"kind": "lease", "name": "help", "outcome": "orphaned"},
 		{"kind": "step", "name": "fetch"},
 		{"kind": "step", "name": "open", "reason": "inherited", "shards": [4, 5]},
