@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
@@ -106,11 +107,10 @@ func (c memoryCase) measure(t *testing.T, bin string) (m memoryFigures) {
 
 // reservation is the memory that the job needs on each of the case's devices, which have one thread.
 func (c memoryCase) reservation(t *testing.T, circuit, statement []byte) int64 {
-	body, _, err := decode.Split(circuit)
-	if err != nil {
-		t.Fatal(err)
+	opened, err := decode.File(circuit)
+	if err == nil && opened.LacksCommitment() {
+		err = opened.CommitValues(new(custom.CPU), 0)
 	}
-	opened, err := decode.Registered(body)
 	if err != nil {
 		t.Fatal(err)
 	}
