@@ -14,12 +14,11 @@ const relaySeats = 3
 
 // quotientRelay is a device's link to its group's pipeline. A coordinator writes the quotient to it, and a helper reads it.
 type quotientRelay struct {
-	spool          *spool
-	helps          bool
-	offset         int64  // of the next piece that the helper reads
-	next, previous []byte // the buffers into which the helper reads in turn
-	ctx            context.Context
-	cancel         context.CancelFunc
+	spool  *spool
+	helps  bool
+	offset int64 // of the next piece that the helper reads
+	ctx    context.Context
+	cancel context.CancelFunc
 }
 
 // relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
@@ -58,11 +57,7 @@ func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
 		<-r.ctx.Done()
 		return nil, io.EOF
 	}
-	if r.next == nil {
-		r.next = make([]byte, device.MaxPieceBytes)
-	}
-	data, err := r.spool.readAt(r.ctx, r.next, r.offset)
-	r.next, r.previous = r.previous, r.next
+	data, err := r.spool.readAt(r.ctx, make([]byte, device.MaxPieceBytes), r.offset)
 	r.offset += int64(len(data))
 	return &internalv1.Piece{Data: data}, err
 }
