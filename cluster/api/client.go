@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/pieces"
 	"rpp-node/cluster/internal/upload"
 )
 
@@ -120,7 +121,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
 	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(through, anywhere, options)}
 	client.Workers = internalv1connect.NewWorkerServiceClient(through, anywhere, options)
-	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options, connect.WithCodec(pieceCodec{}))
+	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options, connect.WithCodec(pieces.Codec{}))
 	client.Health = grpchealth.NewClient(through, anywhere, options)
 	return client
 }

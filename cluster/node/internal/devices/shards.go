@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/pieces"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 )
@@ -45,8 +46,8 @@ type link struct {
 	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 	cancel  context.CancelFunc
 	closed  sync.Once
-	reading sync.Mutex        // connect forbids Receive and CloseResponse at the same time
-	pieces  api.PieceReceiver // guarded by reading
+	reading sync.Mutex      // connect forbids Receive and CloseResponse at the same time
+	pieces  pieces.Receiver // guarded by reading
 }
 
 // Receive returns the next piece from the helper.

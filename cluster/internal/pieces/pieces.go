@@ -1,4 +1,4 @@
-package api
+package pieces
 
 import (
 	"fmt"
@@ -10,16 +10,16 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// PieceReceiver receives the pieces of a stream of Client.Shards into two buffers in turn. A new buffer for each piece
+// Receiver receives the pieces of a stream whose client uses Codec into two buffers in turn. A new buffer for each piece
 // would cost more in page faults and garbage collection than the piece's decryption. The zero value is ready for use.
-type PieceReceiver struct {
+type Receiver struct {
 	piece          *internalv1.Piece // that is being received
 	next, previous []byte
 }
 
 // Receive returns the next piece. Its data stays valid until a second later piece has been received into the buffers. Pieces
 // without data or with an extent do not use the buffers.
-func (r *PieceReceiver) Receive(stream *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]) (*internalv1.Piece, error) {
+func (r *Receiver) Receive(stream *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]) (*internalv1.Piece, error) {
 	conn, err := stream.Conn()
 	if err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func (r *PieceReceiver) Receive(stream *connect.BidiStreamForClient[internalv1.P
 }
 
 // unmarshal uses the buffers for a piece that has no other field than its data, as the pieces of a long transfer do.
-func (r *PieceReceiver) unmarshal(encoded []byte) error {
+func (r *Receiver) unmarshal(encoded []byte) error {
 	const dataField = 2
 	if number, kind, tagBytes := protowire.ConsumeTag(encoded); number == dataField && kind == protowire.BytesType {
 		if data, n := protowire.ConsumeBytes(encoded[tagBytes:]); len(data) > 0 && tagBytes+n == len(encoded) {
@@ -44,15 +44,15 @@ func (r *PieceReceiver) unmarshal(encoded []byte) error {
 	return proto.Unmarshal(encoded, r.piece)
 }
 
-// pieceCodec is connect's protobuf codec, except that it also fills a PieceReceiver.
-type pieceCodec struct{}
+// Codec is connect's protobuf codec, except that it also fills a Receiver.
+type Codec struct{}
 
-func (pieceCodec) Name() string { return "proto" }
+func (Codec) Name() string { return "proto" }
 
-func (c pieceCodec) Marshal(message any) ([]byte, error) { return c.MarshalAppend(nil, message) }
+func (c Codec) Marshal(message any) ([]byte, error) { return c.MarshalAppend(nil, message) }
 
 // MarshalAppend lets connect reuse its buffers.
-func (pieceCodec) MarshalAppend(b []byte, message any) ([]byte, error) {
+func (Codec) MarshalAppend(b []byte, message any) ([]byte, error) {
 	m, ok := message.(proto.Message)
 	if !ok {
 		return nil, fmt.Errorf("%T is not a protobuf message", message)
@@ -60,9 +60,9 @@ func (pieceCodec) MarshalAppend(b []byte, message any) ([]byte, error) {
 	return proto.MarshalOptions{}.MarshalAppend(b, m)
 }
 
-func (pieceCodec) Unmarshal(encoded []byte, message any) error {
+func (Codec) Unmarshal(encoded []byte, message any) error {
 	switch m := message.(type) {
-	case *PieceReceiver:
+	case *Receiver:
 		return m.unmarshal(encoded)
 	case proto.Message:
 		return proto.Unmarshal(encoded, m)
