@@ -43,6 +43,10 @@ func (rep *Replica) StorePieceFor(ctx context.Context, tenant string, digest fsm
 	})
 }
 
+// lateVoterWaitMin is the least time that a voter gets after the quorum. The quorum may have been faster than a healthy
+// voter's new connection.
+const lateVoterWaitMin = 250 * time.Millisecond
+
 // completeQuorum calls store for all other voters, and returns when they and this node are a quorum. The remaining voters
 // then get as much time again. A healthy voter thus has every piece of an upload, and counts it after an election.
 func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Context, fsm.NodeID) error) error {
@@ -67,7 +71,7 @@ func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Conte
 				failed = err
 			}
 		} else if lacking--; lacking == 0 {
-			await(answers, len(voters)-i-1, time.Since(began))
+			await(answers, len(voters)-i-1, max(time.Since(began), lateVoterWaitMin))
 			return nil
 		}
 	}
@@ -78,8 +82,8 @@ func (rep *Replica) completeQuorum(ctx context.Context, store func(context.Conte
 }
 
 // await waits for so many answers, but at most for the given time.
-func await(answers <-chan error, count int, patience time.Duration) {
-	end := time.After(patience)
+func await(answers <-chan error, count int, timeout time.Duration) {
+	end := time.After(timeout)
 	for range count {
 		select {
 		case <-answers:
