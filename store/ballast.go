@@ -27,6 +27,14 @@ func newBallast(fsys vfs.FS, dir string, bytes int64) *ballast {
 
 func (b *ballast) path() string { return b.fs.PathJoin(b.dir, ballastName) }
 
+// adopt takes over the file that an earlier run has left, whatever its size.
+func (b *ballast) adopt() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	_, err := b.fs.Stat(b.path())
+	b.held = err == nil
+}
+
 // release deletes the file and says whether that has freed anything.
 func (b *ballast) release() bool {
 	b.mu.Lock()
@@ -42,9 +50,7 @@ func (b *ballast) release() bool {
 func (b *ballast) restore(admit func(bytes int64) error) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.held {
-		return nil
-	}
+	b.held = false
 	info, err := b.fs.Stat(b.path())
 	switch {
 	case err == nil && info.Size() == b.bytes && b.bytes > 0:

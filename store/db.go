@@ -40,9 +40,15 @@ func Open(o Options) (*DB, error) {
 	}
 	f := newFaults(o)
 	g := &gate{FS: o.FS, faults: f, ballast: newBallast(o.FS, o.Dir, o.BallastBytes)}
+	if o.BallastOf != nil {
+		g.ballast = o.BallastOf.gate.ballast
+	}
 	db := &DB{fs: o.FS, dir: o.Dir, headroom: o.Headroom, gate: g, faults: f, closing: make(chan struct{})}
 	if err := db.open(o); err != nil {
 		return nil, fmt.Errorf("store %s: %w", o.Dir, typed(err))
+	}
+	if o.BallastOf != nil {
+		return db, nil
 	}
 	if err := g.ballast.restore(db.Admit); err != nil {
 		o.Log.Warn("store: cannot create the ballast file", "dir", o.Dir, "err", err)
@@ -66,15 +72,16 @@ func (db *DB) open(o Options) (err error) {
 			err = errors.Join(err, db.lock.Close())
 		}
 	}()
+	db.prepareBallast(o.Log)
 	if err := checkWAL(o.FS, o.Dir); err != nil {
 		return err
 	}
 	if db.gate.manifest, err = openManifestLog(o.FS, o.Dir); err != nil {
 		return err
 	}
-	db.pdb, err = openPebble(o.Dir, pebbleOptions(o, db.gate, db.lock, exists))
+	db.pdb, err = awaitPebble(db.faults, o.Dir, pebbleOptions(o, db.gate, db.lock, exists))
 	if err == nil {
-		err = settleVersion(pebbleOf(db))
+		err = db.faults.await(func() error { return settleVersion(pebbleOf(db)) })
 		if err == nil && !exists {
 			err = writeFormat(o.FS, o.Dir)
 		}
@@ -84,7 +91,7 @@ func (db *DB) open(o Options) (err error) {
 				return nil
 			}
 		}
-		err = errors.Join(err, pebbleOf(db).Close())
+		err = errors.Join(err, db.faults.await(pebbleOf(db).Close))
 	} else if errors.Is(err, pebble.ErrDBDoesNotExist) {
 		err = fmt.Errorf("%w: the database is missing: %w", ErrCorrupt, err)
 	} else if exists && refused(err) {
@@ -99,6 +106,19 @@ func (db *DB) open(o Options) (err error) {
 func refused(err error) bool {
 	var number syscall.Errno
 	return !errors.As(err, &number) && !errors.Is(err, ErrFailed) && !strings.Contains(err.Error(), "format major version")
+}
+
+// awaitPebble also returns if the store stops, because Pebble would wait for its first flush for ever.
+func awaitPebble(f *faults, dir string, o *pebble.Options) (*pebble.DB, error) {
+	var pdb *pebble.DB
+	err := f.await(func() (err error) {
+		pdb, err = openPebble(dir, o)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return pdb, nil
 }
 
 // openPebble turns the panic of a failed sync of the folder into an error.
@@ -290,10 +310,5 @@ func (db *DB) close() error {
 		db.inflight.Wait()
 		done <- errors.Join(typed(pebbleOf(db).Close()), db.gate.manifest.close(), db.lock.Close())
 	}()
-	select {
-	case err := <-done:
-		return err
-	case <-db.faults.parked:
-		return db.faults.first()
-	}
+	return db.faults.result(done)
 }

@@ -138,6 +138,24 @@ func (f *faults) first() error {
 	return f.corrupt
 }
 
+// await runs a call into Pebble, and returns its error, or the fault after which it may never return.
+func (f *faults) await(call func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- call() }()
+	return f.result(done)
+}
+
+// result is await for a call that is already running.
+func (f *faults) result(done <-chan error) error {
+	select {
+	case err := <-done:
+		return err
+	case <-f.parked:
+		<-f.stopped // The gate freezes before the fault is recorded.
+		return f.first()
+	}
+}
+
 // park never returns.
 func (f *faults) park() {
 	f.abandon()

@@ -39,9 +39,11 @@ func (g *gate) change(retry bool, call func() error) error {
 		g.faults.park()
 	}
 	err := call()
-	if err != nil && retry && isDiskFull(err) && g.ballast.release() {
-		g.faults.report(FaultDiskFull, err)
-		err = call()
+	if err != nil && retry && isDiskFull(err) {
+		if g.ballast.release() {
+			g.faults.report(FaultDiskFull, err)
+		}
+		err = call() // Another writer may just have released the ballast.
 	}
 	if !g.armed.Load() {
 		return err

@@ -8,10 +8,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+// FS is a file system on which a DB can live.
+type FS = vfs.FS
+
 // Options say where a DB lives and what it may use. Only Dir is required.
 type Options struct {
 	// FS is the file system; nil stands for the operating system's.
-	FS vfs.FS
+	FS FS
 	// Dir is the folder, made if it is not there. It belongs to this DB alone.
 	Dir string
 	// Log takes what Pebble reports; nil discards it.
@@ -23,6 +26,9 @@ type Options struct {
 	// BallastBytes is the size of a file that is kept to be deleted when the disk is
 	// full, so that Raft can compact and end in order; 0 keeps none.
 	BallastBytes int64
+	// BallastOf is another DB on the same disk. If it is set, a full disk costs the ballast
+	// of that DB, and this DB keeps none.
+	BallastOf *DB
 	// Headroom is what Admit leaves free.
 	Headroom Headroom
 	// OnFault is told each distinct fault once. It is called from Pebble's goroutines,

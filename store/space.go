@@ -3,9 +3,14 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"log/slog"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
+
+// openFreeBytes is the free space below which Open releases the ballast. It suffices for the first flush.
+const openFreeBytes = 4 * defaultMemTableBytes
 
 // Space is what the disk below a DB has. Both are zero if the file system cannot say.
 type Space struct {
@@ -47,6 +52,22 @@ func (db *DB) admit(bytes int64, divisor uint64) error {
 		return fmt.Errorf("%w: %d bytes are free, %d bytes must stay free, and %d bytes are requested", ErrDiskFull, s.FreeBytes, keep, want)
 	}
 	return nil
+}
+
+// prepareBallast makes an existing ballast available to the writes of Open. On a nearly full disk, it releases the
+// ballast at once, because a sync that fails for lack of space cannot be repeated.
+func (db *DB) prepareBallast(log *slog.Logger) {
+	db.gate.ballast.adopt()
+	if s, err := db.Space(); err == nil && s.TotalBytes > 0 && s.FreeBytes < openFreeBytes && db.gate.ballast.release() {
+		log.Warn("store: deleted the ballast file because the disk is full", "dir", db.dir, "free_bytes", s.FreeBytes)
+	}
+}
+
+// Missing reports whether the folder of this DB has been deleted or moved, or its volume has been unmounted.
+// Writes to files that are still open succeed nevertheless.
+func (db *DB) Missing() bool {
+	_, err := db.fs.Stat(db.fs.PathJoin(db.dir, formatName))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // ReleaseBallast deletes the ballast, if there is one. A full disk does the same.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -139,6 +140,58 @@ func TestDiskFullReleasesBallast(t *testing.T) {
 			t.Errorf("without ballast: %v, %v", err, kinds)
 		}
 		db.Close()
+	}
+}
+
+// fullDisk refuses writes while a ballast exists, or always.
+func fullDisk(mem vfs.FS, ballast string, always bool) vfs.FS {
+	return errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		_, missing := mem.Stat(ballast)
+		if op.Kind == errorfs.OpFileWrite && strings.HasSuffix(op.Path, ".sst") && (always || missing == nil) {
+			return syscall.ENOSPC
+		}
+		return nil
+	}))
+}
+
+func TestOpenOnAFullDisk(t *testing.T) {
+	for _, staysFull := range []bool{false, true} {
+		mem := vfs.NewMem()
+		o := testOptions(mem)
+		o.BallastBytes = 1 << 10
+		db := open(t, o)
+		set(t, db, "key", "value")
+		if err := db.Close(); err != nil {
+			t.Fatal(err)
+		}
+		o.FS = fullDisk(mem, db.gate.ballast.path(), staysFull)
+		db, err := Open(o)
+		if staysFull {
+			if !errors.Is(err, ErrDiskFull) {
+				t.Errorf("a disk that stays full: %v", err)
+			}
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v, err := db.Get([]byte("key")); string(v) != "value" || db.Close() != nil {
+			t.Errorf("after the release of the ballast: %q, %v", v, err)
+		}
+	}
+}
+
+func TestSharedBallast(t *testing.T) {
+	mem := vfs.NewMem()
+	o := testOptions(mem)
+	o.BallastBytes = 1 << 10
+	owner := open(t, o)
+	defer owner.Close()
+	other := open(t, Options{FS: fullDisk(mem, owner.gate.ballast.path(), false), Dir: "other", BallastOf: owner})
+	defer other.Close()
+	set(t, other, "key", "value")
+	if err := other.Flush(); err != nil || owner.BallastHeld() {
+		t.Errorf("flush: %v; the ballast is held: %t", err, owner.BallastHeld())
 	}
 }
 

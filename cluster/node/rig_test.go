@@ -26,6 +26,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/test/fakedisk"
 	"rpp-node/cluster/test/fakenet"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
@@ -60,6 +61,7 @@ const passphrase = "of a test's cluster"
 // host is the machine of a node.
 type host struct {
 	api, gossip *fakenet.GossipTransport
+	disk        *fakedisk.Disk
 	node        *Node // nil while the node is down
 }
 
@@ -140,7 +142,7 @@ func (w *world) node(name string) *Node  { return w.hosts[name].node }
 // config returns the configuration of a node, and gives a new node its host.
 func (w *world) config(name string) config.Config {
 	if w.hosts[name] == nil {
-		w.hosts[name] = &host{api: w.net.Transport(), gossip: w.net.Transport()}
+		w.hosts[name] = &host{api: w.net.Transport(), gossip: w.net.Transport(), disk: fakedisk.New()}
 		w.names = append(w.names, name)
 	}
 	c := config.Default()
@@ -159,7 +161,7 @@ func (w *world) tryOpen(name string) (err error) {
 	c := Config{
 		Config: w.config(name), Version: "test", Build: "test", Now: w.now, Rand: rand.Reader, Disk: identity.OS,
 		Log:  slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", name),
-		Dial: w.dialer(), Gossip: w.net.Again(h.gossip),
+		Dial: w.dialer(), Gossip: w.net.Again(h.gossip), Stores: h.disk,
 		Listen: func(string) (net.Listener, error) { return limitedListener{listen(w.net.Again(h.api)), &w.intake}, nil },
 		Device: func(context.Context, int) (worker.Device, error) {
 			return cmp.Or[worker.Device](w.device, standIn{w, name + "/0"}), nil

@@ -93,7 +93,7 @@ const maxPartFiles = 25
 // homes names the only folders that may import a third party, tests included,
 // so that replacing one stays a local change.
 var homes = map[string][]string{
-	"github.com/cockroachdb/pebble":     {"store", "cluster/test/bubble"}, // its file system that crashes
+	"github.com/cockroachdb/pebble":     {"store", "cluster/test/bubble", "cluster/test/fakedisk"}, // its file systems that crash and fail
 	"github.com/consensys/gnark-crypto": {"prover"},
 	"github.com/ebitengine/purego":      {"prover/gpu/internal/driver"},
 	"rpp-node/prover/gpu":               {"prover/gpu", "cmd"}, // whoever imports it needs glibc

@@ -21,6 +21,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/jitter"
 	"rpp-node/cluster/internal/stretch"
+	"rpp-node/store"
 )
 
 // Self is the running node. Its exported fields are set before any goroutine reads them, and never
@@ -33,6 +34,7 @@ type Self struct {
 	Now     func() time.Time
 	Rand    io.Reader
 	Disk    identity.FS
+	Stores  store.FS // nil for the operating system's file system
 	Dial    func(ctx context.Context, address string) (net.Conn, error)
 	// Peers are addresses of voters from the command line. Load adds a worker's stored peers.
 	Peers []string

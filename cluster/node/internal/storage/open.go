@@ -35,7 +35,7 @@ type Stores struct {
 
 // OpenData opens the data store, with the artifacts, the index of keys and the audit log in it.
 func (st *Stores) OpenData() (err error) {
-	if st.Data, err = st.database(st.Self.Dir.Data(), int64(st.Self.Config.Store.Ballast), false); err != nil {
+	if st.Data, err = st.database(store.Options{Dir: st.Self.Dir.Data(), BallastBytes: int64(st.Self.Config.Store.Ballast)}); err != nil {
 		return err
 	}
 	seal, made, err := secrets.OpenSealer(st.Self.Disk, st.Self.Dir, st.Self.Rand)
@@ -80,7 +80,7 @@ func dropWitnesses(a *artifact.Store) error {
 
 // OpenRaft opens the store of a voter's Raft log.
 func (st *Stores) OpenRaft() (err error) {
-	if st.raftDB, err = st.database(st.Self.Dir.Raft(), 0, true); err != nil {
+	if st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true}); err != nil {
 		return err
 	}
 	st.RaftLog, err = raftlog.Open(st.raftDB)
@@ -117,19 +117,16 @@ func (st *Stores) Close() (err error) {
 
 // database opens one of the node's stores. Corruption stops the Raft store permanently. In the data store, only
 // the damaged artifact is quarantined, when it is read.
-func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, error) {
+func (st *Stores) database(o store.Options) (*store.DB, error) {
 	s := st.Self.Config.Store
-	return store.Open(store.Options{
-		Dir: dir, Log: st.Self.Log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
-		Headroom:         headroom(s),
-		StopOnCorruption: stop,
-		OnFault: func(f store.Fault) {
-			st.Self.Log.Error("store", "dir", dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
-			if f.Stopped {
-				st.Tasks.Fail(Explain(fmt.Errorf("store %s: %w", dir, f.Err)))
-			}
-		},
-	})
+	o.FS, o.Log, o.CacheBytes, o.Headroom = st.Self.Stores, st.Self.Log, int64(s.Cache), headroom(s)
+	o.OnFault = func(f store.Fault) {
+		st.Self.Log.Error("store", "dir", o.Dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
+		if f.Stopped {
+			st.Tasks.Fail(Explain(fmt.Errorf("store %s: %w", o.Dir, f.Err)))
+		}
+	}
+	return store.Open(o)
 }
 
 // headroom converts the settings, in which zero means no limit. A store would replace a zero by its default.

@@ -1,0 +1,97 @@
+package fakedisk
+
+import (
+	"path/filepath"
+	"sync"
+	"syscall"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+)
+
+// TotalBytes is the size of every Disk.
+const TotalBytes = 1 << 40
+
+// Disk is a file system for node.Config.Stores. It can outlive a node.
+type Disk struct {
+	vfs.FS
+
+	mu      sync.Mutex // guards the rest
+	free    uint64
+	failure error
+	stall   chan struct{} // nil while writes complete
+}
+
+// New returns an empty disk.
+func New() *Disk {
+	d := &Disk{free: TotalBytes}
+	d.FS = errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(d.inject))
+	return d
+}
+
+// SetFree sets the free space, which writes do not use up. At 0, writes fail with ENOSPC. The deletion of a ballast
+// adds its size.
+func (d *Disk) SetFree(bytes uint64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.free = bytes
+}
+
+// FailWrites makes every change fail with err. nil ends the failure.
+func (d *Disk) FailWrites(err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.failure = err
+}
+
+// Stall blocks every change until resume is called.
+func (d *Disk) Stall() (resume func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	stall := make(chan struct{})
+	d.stall = stall
+	return sync.OnceFunc(func() { close(stall) })
+}
+
+// GetDiskUsage implements vfs.FS.
+func (d *Disk) GetDiskUsage(path string) (vfs.DiskUsage, error) {
+	if _, err := d.Stat(path); err != nil {
+		return vfs.DiskUsage{}, err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return vfs.DiskUsage{AvailBytes: d.free, TotalBytes: TotalBytes, UsedBytes: TotalBytes - d.free}, nil
+}
+
+// Remove implements vfs.FS.
+func (d *Disk) Remove(name string) error {
+	info, err := d.Stat(name)
+	if err != nil {
+		return err
+	}
+	if err := d.FS.Remove(name); err != nil {
+		return err
+	}
+	if filepath.Base(name) == "BALLAST" {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.free = min(d.free+uint64(info.Size()), TotalBytes)
+	}
+	return nil
+}
+
+func (d *Disk) inject(op errorfs.Op) error {
+	if op.Kind.ReadOrWrite() == errorfs.OpIsRead {
+		return nil
+	}
+	d.mu.Lock()
+	stall, failure, full := d.stall, d.failure, d.free == 0
+	d.mu.Unlock()
+	if stall != nil {
+		<-stall
+	}
+	if failure == nil && full && (op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileWriteAt) {
+		return syscall.ENOSPC
+	}
+	return failure
+}
