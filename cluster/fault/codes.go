@@ -178,6 +178,8 @@ const (
 	CodeCircuitsOff Code = "C515-circuits-off"
 	// CodeFilesMissing means that a voter cannot be removed yet, because the remaining voters lack files.
 	CodeFilesMissing Code = "C516-files-missing"
+	// CodeCannotLead means that the leadership was not transferred, because the new leader could not accept jobs.
+	CodeCannotLead Code = "C517-cannot-lead"
 )
 
 // Codes C6xx are about storage and keys.
@@ -294,6 +296,7 @@ var codes = map[Code]struct {
 	CodeNotFinalised: {Conflict, "upgrade every voter, then run 'rpp-node cluster finalise'"},
 	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
 	CodeFilesMissing: {Conflict, "keep all voters running until the files are copied; if a voter's disk is lost, add --force, which gives up the files that only that voter had"},
+	CodeCannotLead:   {Conflict, "repair that voter as 'rpp-node status' advises, or choose another voter; --force transfers the leadership anyway"},
 	CodeCircuitsOff:  {Conflict, "ask an operator to run 'rpp-node circuits enable'"},
 
 	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},

@@ -61,8 +61,8 @@ const passphrase = "of a test's cluster"
 // host is the machine of a node.
 type host struct {
 	api, gossip *fakenet.GossipTransport
-	disk        *fakedisk.Disk
-	node        *Node // nil while the node is down
+	disk        *fakedisk.Disk // set at the first start
+	node        *Node          // nil while the node is down
 }
 
 func init() {
@@ -142,7 +142,7 @@ func (w *world) node(name string) *Node  { return w.hosts[name].node }
 // config returns the configuration of a node, and gives a new node its host.
 func (w *world) config(name string) config.Config {
 	if w.hosts[name] == nil {
-		w.hosts[name] = &host{api: w.net.Transport(), gossip: w.net.Transport(), disk: fakedisk.New()}
+		w.hosts[name] = &host{api: w.net.Transport(), gossip: w.net.Transport()}
 		w.names = append(w.names, name)
 	}
 	c := config.Default()
@@ -158,6 +158,7 @@ func (w *world) config(name string) config.Config {
 
 func (w *world) tryOpen(name string) (err error) {
 	h := w.hosts[name]
+	h.disk = cmp.Or(h.disk, fakedisk.New())
 	c := Config{
 		Config: w.config(name), Version: "test", Build: "test", Now: w.now, Rand: rand.Reader, Disk: identity.OS,
 		Log:  slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", name),

@@ -1221,7 +1221,9 @@ func (x *TrustRecord) GetIssuerChain() [][]byte {
 type ReadTrustRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The digest of the caller's record.
-	Digest        []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
+	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
+	// Ignored. A voter sends it to test whether large messages reach another voter.
+	Padding       []byte `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1259,6 +1261,13 @@ func (*ReadTrustRequest) Descriptor() ([]byte, []int) {
 func (x *ReadTrustRequest) GetDigest() []byte {
 	if x != nil {
 		return x.Digest
+	}
+	return nil
+}
+
+func (x *ReadTrustRequest) GetPadding() []byte {
+	if x != nil {
+		return x.Padding
 	}
 	return nil
 }
@@ -2476,6 +2485,8 @@ type ReportRequest struct {
 	TrustDigest []byte `protobuf:"bytes,25,opt,name=trust_digest,json=trustDigest,proto3" json:"trust_digest,omitempty"`
 	// For a voter: the ID of the operator in its data directory, or 32 zero bytes. Empty if that is unknown.
 	Operator []byte `protobuf:"bytes,26,opt,name=operator,proto3" json:"operator,omitempty"`
+	// The space that a voter has for new jobs. It is 0 from releases up to 0.7.0.
+	RoomBytes uint64 `protobuf:"varint,27,opt,name=room_bytes,json=roomBytes,proto3" json:"room_bytes,omitempty"`
 	// Absent from a worker, and from an older voter.
 	Settings      *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2650,6 +2661,13 @@ func (x *ReportRequest) GetOperator() []byte {
 		return x.Operator
 	}
 	return nil
+}
+
+func (x *ReportRequest) GetRoomBytes() uint64 {
+	if x != nil {
+		return x.RoomBytes
+	}
+	return 0
 }
 
 func (x *ReportRequest) GetSettings() *SettingsProposal {
@@ -6155,9 +6173,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x10exposed_until_ms\x18\b \x01(\x03R\x0eexposedUntilMs\x12\x14\n" +
 	"\x05roots\x18\t \x03(\fR\x05roots\x12!\n" +
 	"\fissuer_chain\x18\n" +
-	" \x03(\fR\vissuerChain\"*\n" +
+	" \x03(\fR\vissuerChain\"D\n" +
 	"\x10ReadTrustRequest\x12\x16\n" +
-	"\x06digest\x18\x01 \x01(\fR\x06digest\"I\n" +
+	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"I\n" +
 	"\x11ReadTrustResponse\x124\n" +
 	"\x06record\x18\x01 \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x06record\"H\n" +
 	"\x12ReadHistoryRequest\x12\x1a\n" +
@@ -6228,7 +6247,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xf2\x05\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\x91\x06\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -6253,7 +6272,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\x12!\n" +
 	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\x12!\n" +
 	"\ftrust_digest\x18\x19 \x01(\fR\vtrustDigest\x12\x1a\n" +
-	"\boperator\x18\x1a \x01(\fR\boperator\x12=\n" +
+	"\boperator\x18\x1a \x01(\fR\boperator\x12\x1d\n" +
+	"\n" +
+	"room_bytes\x18\x1b \x01(\x04R\troomBytes\x12=\n" +
 	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\"\xdc\x01\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12\x16\n" +

@@ -524,7 +524,10 @@ type Quorum struct {
 	// The voters that the responding node, or the leader if one responded, can reach. This includes the node itself.
 	Reachable uint32 `protobuf:"varint,2,opt,name=reachable,proto3" json:"reachable,omitempty"`
 	// The other voters, each as "NAME (ADDRESS)", or as its address if its name is not known.
-	Unreachable   []string `protobuf:"bytes,3,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	Unreachable []string `protobuf:"bytes,3,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	// How many more voters may fail before the cluster refuses jobs. Voters with Member.cannot_serve count as failed.
+	// Absent if no leader has responded, or if the leader runs release 0.7.0 or older.
+	MayFail       *uint32 `protobuf:"varint,4,opt,name=may_fail,json=mayFail,proto3,oneof" json:"may_fail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -578,6 +581,13 @@ func (x *Quorum) GetUnreachable() []string {
 		return x.Unreachable
 	}
 	return nil
+}
+
+func (x *Quorum) GetMayFail() uint32 {
+	if x != nil && x.MayFail != nil {
+		return *x.MayFail
+	}
+	return 0
 }
 
 // HealthFinding is one problem, or one note, of a health assessment.
@@ -1599,7 +1609,9 @@ type Member struct {
 	// The fault on which the node has stopped, if it could still tell another node.
 	Fault string `protobuf:"bytes,35,opt,name=fault,proto3" json:"fault,omitempty"`
 	// Why a voter does not get its vote, if the leader knows an obstacle.
-	NoVote        string `protobuf:"bytes,36,opt,name=no_vote,json=noVote,proto3" json:"no_vote,omitempty"`
+	NoVote string `protobuf:"bytes,36,opt,name=no_vote,json=noVote,proto3" json:"no_vote,omitempty"`
+	// Why a voter could not store a job or lead now, as the leader sees it. Empty if it could.
+	CannotServe   string `protobuf:"bytes,37,opt,name=cannot_serve,json=cannotServe,proto3" json:"cannot_serve,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1833,6 +1845,13 @@ func (x *Member) GetFault() string {
 func (x *Member) GetNoVote() string {
 	if x != nil {
 		return x.NoVote
+	}
+	return ""
+}
+
+func (x *Member) GetCannotServe() string {
+	if x != nil {
+		return x.CannotServe
 	}
 	return ""
 }
@@ -2896,8 +2915,10 @@ func (x *RemoveResponse) GetOperatorKept() string {
 
 type TransferLeadershipRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty means the voter with the most recent log.
-	Node          string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Empty means the voter that is best able to lead.
+	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Transfer even to a voter that cannot accept jobs.
+	Force         bool `protobuf:"varint,2,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2937,6 +2958,13 @@ func (x *TransferLeadershipRequest) GetNode() string {
 		return x.Node
 	}
 	return ""
+}
+
+func (x *TransferLeadershipRequest) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
 }
 
 type TransferLeadershipResponse struct {
@@ -4986,11 +5014,13 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x16\n" +
 	"\x14ApplySettingsRequest\"D\n" +
 	"\x15ApplySettingsResponse\x12+\n" +
-	"\bsettings\x18\x01 \x03(\v2\x0f.rpp.v1.SettingR\bsettings\"`\n" +
+	"\bsettings\x18\x01 \x03(\v2\x0f.rpp.v1.SettingR\bsettings\"\x8d\x01\n" +
 	"\x06Quorum\x12\x16\n" +
 	"\x06voters\x18\x01 \x01(\rR\x06voters\x12\x1c\n" +
 	"\treachable\x18\x02 \x01(\rR\treachable\x12 \n" +
-	"\vunreachable\x18\x03 \x03(\tR\vunreachable\"\xa0\x01\n" +
+	"\vunreachable\x18\x03 \x03(\tR\vunreachable\x12\x1e\n" +
+	"\bmay_fail\x18\x04 \x01(\rH\x00R\amayFail\x88\x01\x01B\v\n" +
+	"\t_may_fail\"\xa0\x01\n" +
 	"\rHealthFinding\x12\x14\n" +
 	"\x05level\x18\x01 \x01(\tR\x05level\x12\x14\n" +
 	"\x05cause\x18\x02 \x01(\tR\x05cause\x12\x18\n" +
@@ -5064,7 +5094,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\x9c\a\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xbf\a\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -5100,7 +5130,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06prover\x18! \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\x12/\n" +
 	"\x13unreachable_workers\x18\" \x03(\tR\x12unreachableWorkers\x12\x14\n" +
 	"\x05fault\x18# \x01(\tR\x05fault\x12\x17\n" +
-	"\ano_vote\x18$ \x01(\tR\x06noVote\"\x97\x03\n" +
+	"\ano_vote\x18$ \x01(\tR\x06noVote\x12!\n" +
+	"\fcannot_serve\x18% \x01(\tR\vcannotServe\"\x97\x03\n" +
 	"\fProverReport\x12\x13\n" +
 	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x12\x19\n" +
 	"\bkey_hits\x18\x02 \x01(\x04R\akeyHits\x12\x1d\n" +
@@ -5191,9 +5222,10 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"not_member\x18\x02 \x01(\bR\tnotMember\x12\x1a\n" +
 	"\boperator\x18\x03 \x01(\tR\boperator\x12#\n" +
-	"\roperator_kept\x18\x04 \x01(\tR\foperatorKept\"/\n" +
+	"\roperator_kept\x18\x04 \x01(\tR\foperatorKept\"E\n" +
 	"\x19TransferLeadershipRequest\x12\x12\n" +
-	"\x04node\x18\x01 \x01(\tR\x04node\"4\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
+	"\x05force\x18\x02 \x01(\bR\x05force\"4\n" +
 	"\x1aTransferLeadershipResponse\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\"\x11\n" +
 	"\x0fSnapshotRequest\"R\n" +
@@ -5574,6 +5606,7 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
+	file_rpp_v1_cluster_proto_msgTypes[5].OneofWrappers = []any{}
 	file_rpp_v1_cluster_proto_msgTypes[60].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
