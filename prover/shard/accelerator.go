@@ -59,9 +59,10 @@ func (p *participant[T]) fallBack(err error) bool {
 }
 
 // sendsAway reports whether the accelerator does a step. It does not grind for a hiding proof: if it missed the smallest
-// nonce, the proof would be valid, and another attempt would open the same masks at other rows. Nor does it hash a key.
+// nonce, the proof would be valid, and another attempt would open the same masks at other rows. Nor does it hash a key, or
+// confirm the crown.
 func (p *participant[T]) sendsAway(s *StepOf[T]) bool {
-	return p.away != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree
+	return p.away != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree && s.Kind != Confirm
 }
 
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {

@@ -11,7 +11,8 @@
 // the traces.
 //
 // In a hiding proof, a participant masks each matrix before it extends it (masks.go), and derives the
-// salts of the Merkle trees as it hashes them (salts.go). The types are generic over the element type of
+// salts of the Merkle trees as it hashes them (salts.go). A second participant confirms the masks of the crown (confirm.go).
+// The types are generic over the element type of
 // the extension, and narrow.go has their instances for field.E.
 //
 // Package prover/stark is the coordinator. It owns the transcript and the crown (the tables and

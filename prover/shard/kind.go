@@ -18,10 +18,11 @@ const (
 	Gather                 // the codeword, and the inputs that are not rolled in yet
 	Query                  // rows and nodes of one tree
 	Grind                  // a range of witnesses for the proof of work → the smallest
+	Confirm                // masks that only the coordinator applies → checksum, which is the same for every shard
 )
 
 func (k Kind) String() string {
-	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query", "grind"}[k]
+	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query", "grind", "confirm"}[k]
 }
 
 // TreeID names a tree that is cut into shards: of a commitment, or of folding round

@@ -16,12 +16,13 @@ type ClaimsOf[T field.Element] struct {
 
 // ResultOf is a task's output, as its Kind says.
 type ResultOf[T field.Element] struct {
-	Digests []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
-	Values  map[int][]T      // Evaluate: by table; Gather: by log height
-	Kept    bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
-	Sums    []OpenSumOf[T]   // Open
-	Opened  [][][]field.Elem // Query: for each row asked for, the row of every matrix
-	Nonce   uint32           // Grind: the smallest witness of the range, or its end
+	Digests  []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
+	Values   map[int][]T      // Evaluate: by table; Gather: by log height
+	Kept     bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
+	Sums     []OpenSumOf[T]   // Open
+	Opened   [][][]field.Elem // Query: for each row asked for, the row of every matrix
+	Nonce    uint32           // Grind: the smallest witness of the range, or its end
+	Checksum [32]byte         // Confirm
 }
 
 // OpenSumOf is a partial sum of the openings of one matrix: for each point, each column.

@@ -4,13 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"flag"
-	"fmt"
 	"io"
 	"iter"
 	"math/rand/v2"
 	"net"
-	"os"
 	"path"
 	"sync"
 	"testing"
@@ -19,6 +16,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/interop"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -26,13 +24,12 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-var update = flag.Bool("update", false, "write the golden files")
-
 // vector is a proof of upstream's.
 type vector struct {
 	key   *stark.Key
 	in    *interop.Instance
 	proof []byte
+	masks mask.Generator // nil unless the proof hides
 }
 
 func load(t testing.TB, circuit, instance string) *vector {
@@ -46,12 +43,13 @@ func load(t testing.TB, circuit, instance string) *vector {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &vector{stark.NewKey(s, device.NewCPU(1)), in, vectors.Bytes(t, "batch2/"+circuit+".bin")}
+	return &vector{stark.NewKey(s, device.NewCPU(1)), in, vectors.Bytes(t, "batch2/"+circuit+".bin"), nil}
 }
 
 func (v *vector) seat(plan shard.Plan) (*Seat, *participant[field.E]) {
 	s := new(Seat)
 	s.Load(shard.NewJob(v.key.Sys, v.key.Prep, v.key.Programs, v.in.LogHeights, v.in.Publics, plan), v.in.Traces, device.NewCPU(1), shard.Part{})
+	s.Job.Masks = v.masks
 	return s, s.Part.(*participant[field.E])
 }
 
@@ -196,22 +194,6 @@ func TestHelperLost(t *testing.T) {
 	}
 }
 
-func TestGolden(t *testing.T) {
-	h := &helper{}
-	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1, Even: true}, h)
-	for name, tap := range map[string]tap{"conductor": h.down, "helper": h.up} {
-		name, got := fmt.Sprintf("testdata/%s_v5.bin", name), bytes.Join(tap.frames, nil)
-		if *update {
-			if err := os.WriteFile(name, got, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if want, err := os.ReadFile(name); err != nil || !bytes.Equal(got, want) {
-			t.Errorf("%s differs: %v", name, err)
-		}
-	}
-}
-
 func blankChunks(j *shard.Job) (chunks []matrix.Matrix) {
 	for _, m := range j.Round(system.Quotient).Mats {
 		chunks = append(chunks, matrix.New(1<<j.LogHeights[m.Table], j.Sys.Ext.D))
@@ -297,7 +279,7 @@ func FuzzRequest(f *testing.F) {
 		r.step.Seen.Chunks = chunks
 		_, frames, _ := p.do(r)
 		for k, got := range frames {
-			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer[field.E]{job: j, result: &want}.visit)) {
+			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answerOf(j, &r.step, &want, nil).visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])
 			}
 		}

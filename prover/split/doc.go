@@ -11,7 +11,8 @@
 // commitment, so that a helper can take over without repeating it. If a Clock is set, idle participants steal shards from
 // late participants. A group with a Listener admits further helpers while it proves, and moves shards to them.
 //
-// This package does not check whether a well-formed result is correct, except for the inherited subtrees of a hiding proof.
+// This package does not check whether a well-formed result is correct, except in a hiding proof: the members confirm its
+// inherited subtrees (confirm.go), and the masks that only the coordinator applies (masks.go).
 // Each seat keeps a journal, and after an invalid proof Coordinator.Compare has the members repeat each other's results, so
 // that the journals show which result was wrong.
 //

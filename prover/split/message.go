@@ -10,7 +10,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// magic begins an invitation; its last byte is the version of the format.
+// magic begins an invitation; its last byte is the oldest version of the format that the coordinator speaks.
+// A helper announces a later version in its answer.
 var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
 
 // maxLog exceeds the base-2 logarithm of every height.
@@ -101,7 +102,7 @@ func nameOf[T field.Element](j *shard.Job, s *shard.StepOf[T], chunks Digest) Di
 }
 
 func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
-	number(c, &s.Kind, shard.Grind)
+	number(c, &s.Kind, shard.Confirm)
 	visitSeen(c, j, &s.Seen)
 	number(c, &s.Tree.Round, max(system.Permutation, system.Random))
 	c.boolean(&s.Tree.Folding)

@@ -3,15 +3,25 @@ package split
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"io"
+	"math/rand/v2"
 	"os"
 	"strings"
 	"testing"
 
+	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/interop"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 )
+
+var update = flag.Bool("update", false, "write the golden files")
 
 // recorded is a stream whose other end is a golden file.
 type recorded struct {
@@ -21,11 +31,15 @@ type recorded struct {
 }
 
 func replay(t *testing.T, name string) *recorded {
+	return &recorded{Reader: bytes.NewReader(golden(t, name))}
+}
+
+func golden(t *testing.T, name string) []byte {
 	b, err := os.ReadFile("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &recorded{Reader: bytes.NewReader(b)}
+	return b
 }
 
 func (r *recorded) Write(b []byte) (int, error) { return r.written.Write(b) }
@@ -55,5 +69,71 @@ func TestCoordinatorProvesWithoutAHelperOfVersion4(t *testing.T) {
 	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: plan})
 	if err != nil || !bytes.Equal(got, v.proof) || !errors.Is(old.Err, ErrFrame) {
 		t.Errorf("the proof differs (%v), or the helper's link has not failed (%v)", err, old.Err)
+	}
+}
+
+// hidingVector has a tall table and a table that lies in a crown of 2^7 nodes.
+func hidingVector(t *testing.T) *vector {
+	table := shapetest.Table{LogRows: 5, Free: 1, Derived: 1, Terms: 1, Degree: 2}
+	d := shapetest.Design{Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 1, LogArity: 3, Queries: 1, Hides: true, Tables: []shapetest.Table{table, table}}
+	d.Tables[0].LogRows++
+	s, st := d.System(t), d.Statement()
+	in := &interop.Instance{LogHeights: st.LogHeights, Publics: st.Publics, Traces: d.Traces(rand.New(rand.NewPCG(1, 2)))}
+	v := &vector{key: stark.NewKey(s, device.NewCPU(1)), in: in, masks: mask.New(s.Ext.Base, &[mask.SeedBytes]byte{7}, nil, nil, in.Traces)}
+	proof, err := stark.ProveOf[field.E](v.key, &stark.Witness{Traces: in.Traces, Publics: in.Publics, Masks: v.masks}, stark.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v.proof = codec.EncodeOf(s.Codec(), nil, proof)
+	return v
+}
+
+func TestGolden(t *testing.T) {
+	h := &helper{}
+	if ran := hidingVector(t).prove(t, shard.Plan{LogShards: 1, LogCrown: 7, Even: true}, h); ran[shard.Confirm] != 4 {
+		t.Errorf("the proof has %d Confirm steps, want one for the streams and one for each of three commitments", ran[shard.Confirm])
+	}
+	for name, tap := range map[string]tap{"conductor_v6.bin": h.down, "helper_v6.bin": h.up} {
+		got := bytes.Join(tap.frames, nil)
+		if *update {
+			if err := os.WriteFile("testdata/"+name, got, 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if !bytes.Equal(got, golden(t, name)) {
+			t.Errorf("%s differs", name)
+		}
+	}
+}
+
+var planOfVersion5 = shard.Plan{LogShards: 1, Even: true}
+
+func TestCoordinatorSpeaksVersion5(t *testing.T) {
+	v, old := load(t, "range_kk_d5_small", "range"), replay(t, "helper_v5.bin")
+	link := &Link{Stream: old}
+	c := Invite([]*Link{link}, nil, nil, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: planOfVersion5, Witness: []byte("witness")}, nil)
+	s, own := v.seat(planOfVersion5)
+	defer own.Release()
+	c.AssignShards(s, nil)
+	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: planOfVersion5})
+	c.Dismiss()
+	if err != nil || link.Err != nil || !bytes.Equal(got, v.proof) || !bytes.Equal(old.written.Bytes(), golden(t, "conductor_v5.bin")) {
+		t.Errorf("the proof (%v) or the requests (%v) differ", err, link.Err)
+	}
+}
+
+// Apart from one more subtree in its first answer, a helper writes the bytes of version 5.
+func TestHelperSpeaksVersion5(t *testing.T) {
+	old := replay(t, "conductor_v5.bin")
+	link := &Link{Stream: old}
+	if _, err := new(Seat).Accept(link, 16, nil); err != nil {
+		t.Fatal(err)
+	}
+	announcing := frameOf((&ready{built: []subtree{version6}}).message(planOfVersion5))
+	s, p := load(t, "range_kk_d5_small", "range").seat(planOfVersion5)
+	defer p.Release()
+	results := golden(t, "helper_v5.bin")[len(frameOf(new(ready).message(planOfVersion5))):]
+	if err := s.Serve(link, nil, nil); err != nil || !bytes.Equal(old.written.Bytes(), append(announcing, results...)) {
+		t.Errorf("the answers differ (%v)", err)
 	}
 }

@@ -198,9 +198,34 @@ func (c *conductor[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, bas
 func (c *conductor[T]) commit(k system.RoundKind) error {
 	ct, base, err := c.subtrees(shard.Commit, shard.TreeID{Round: k})
 	if err == nil {
+		err = c.confirm(k)
+	}
+	if err == nil {
 		c.addCrown(k, ct, base)
 	}
 	return err
+}
+
+// A confirmer is a runner whose other participants can confirm the masks of the crown. Confirm need not wait for them.
+type confirmer[T field.Element] interface {
+	Confirm(*shard.StepOf[T]) error
+}
+
+// confirm begins the Confirm steps that belong to a commitment of a hiding proof.
+func (c *conductor[T]) confirm(k system.RoundKind) error {
+	others, ok := c.runner.(confirmer[T])
+	if !ok || !c.job.Sys.Hides() {
+		return nil
+	}
+	if c.job.HasUncut(k) {
+		if err := others.Confirm(&shard.StepOf[T]{Kind: shard.Confirm, Seen: c.seen, Tree: shard.TreeID{Round: k}}); err != nil {
+			return err
+		}
+	}
+	if k != system.Main {
+		return nil
+	}
+	return others.Confirm(&shard.StepOf[T]{Kind: shard.Confirm, Tree: shard.StreamsTree})
 }
 
 // commitKey finds the tree over the preprocessed columns. The shards hash a divided key, unless an earlier proof of

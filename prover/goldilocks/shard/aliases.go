@@ -19,6 +19,7 @@ const CommitFold = shared.CommitFold
 const Gather = shared.Gather
 const Query = shared.Query
 const Grind = shared.Grind
+const Confirm = shared.Confirm
 
 type TreeID = shared.TreeID
 type Work = shared.Work

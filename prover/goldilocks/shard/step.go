@@ -19,7 +19,7 @@ type StepOf[T field.Element] struct {
 	Kind Kind
 	Seen SeenOf[T]
 
-	Tree  TreeID      // Commit, CommitFold, Query
+	Tree  TreeID      // Commit, CommitFold, Query, Confirm
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
 	Nodes []tree.Node // Query: likewise
 
@@ -65,6 +65,8 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		ok = claimed
 	case Grind:
 		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+	case Confirm:
+		ok = confirmable(j, s)
 	case Commit, CommitFold, Query:
 		switch id := s.Tree; id {
 		case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:

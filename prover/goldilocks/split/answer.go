@@ -28,6 +28,7 @@ type answer[T field.Element] struct {
 	job      *shard.Job
 	result   *shard.ResultOf[T]
 	checksum *Digest // nil if the step has none
+	confirms bool    // the step is a Confirm, whose checksum is the result itself
 }
 
 // answerOf returns the answer to a step that reads or writes the given values.
@@ -35,7 +36,7 @@ func answerOf[T field.Element](j *shard.Job, s *shard.StepOf[T], result *shard.R
 	if !j.Sys.Hides() || s.Kind != shard.Commit && s.Kind != shard.CommitFold && s.Kind != shard.Query {
 		checksum = nil
 	}
-	return answer[T]{j, result, checksum}
+	return answer[T]{job: j, result: result, checksum: checksum, confirms: s.Kind == shard.Confirm}
 }
 
 // name is the digest of the answer without its checksum, so that the results of a CPU and a GPU can be compared.
@@ -76,6 +77,9 @@ func (m answer[T]) visit(c *coder) {
 	}
 	for _, row := range slices.Concat(r.Opened...) {
 		c.elems(x, row)
+	}
+	if m.confirms {
+		c.bytes(r.Checksum[:])
 	}
 	number(c, &r.Nonce, uint32(min(x.Base.Modulus(), math.MaxUint32)))
 	if m.checksum != nil {

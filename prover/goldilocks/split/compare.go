@@ -14,6 +14,9 @@ const compareSlack = 10 * time.Second
 // computed again by the next member, step by step. At the first difference, all other members compute that result
 // too. Compare blames no member: each member's journal now has its results, so the journals can outvote a wrong member.
 func (c *Coordinator) Compare() (differ bool) {
+	if c.compareMasks() {
+		return true
+	}
 	if len(c.members) < 2 || c.err != nil {
 		return false
 	}

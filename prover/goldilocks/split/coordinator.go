@@ -40,7 +40,8 @@ type Coordinator struct {
 	// relaying is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
 	relaying      <-chan struct{}
 	relayRecorded bool
-	steps         []*step     // the finished steps
+	steps         []*step // the finished steps
+	maskChecks    []*maskCheck
 	known         knownValues // of the latest step
 	worked        bool        // the coordinator has begun a shard
 	resumed       bool        // a member has held shards from an earlier coordinator
@@ -73,8 +74,9 @@ type member struct {
 // until it sends the call to Coordinator.finished.
 type call struct {
 	from    *member
-	barrier *barrier // nil for the answer to the invitation, and for a notice
-	notice  bool     // it has no answer
+	barrier *barrier   // nil for the answer to the invitation, and for a notice
+	check   *maskCheck // nil unless it asks for a Confirm step
+	notice  bool       // it has no answer
 	shards  []int
 	partOf  int // if the step is requested in parts, the number of shards in all of them
 	began   time.Time
@@ -182,6 +184,10 @@ func (c *Coordinator) finishCall(r *call) {
 	m.inFlight = nil
 	switch took := c.clock.now().Sub(r.began); {
 	case r.notice:
+	case r.check != nil:
+		if r.err == nil {
+			r.check.compareAnswer(r)
+		}
 	case r.barrier == nil:
 		c.dropCopies(r.ready.crowns)
 		m.ready = r.ready

@@ -22,6 +22,7 @@ func (s *Seat) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) in
 	} else if capacity != nil {
 		m.capacity = capacity(in.Plan)
 	}
+	m.confirms = true
 	return in, l.send(frameOf(m.message(in.Plan)))
 }
 
@@ -70,7 +71,7 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 		if len(r.shards) == 0 {
 			s.noteWork(r.step.Kind, r.expected)
 			frames = []frame{frameOf(acknowledgement)}
-		} else {
+		} else if r.step.Kind != shard.Confirm {
 			s.noteWork(r.step.Kind, r.shards)
 			s.perShard += took / time.Duration(len(r.shards))
 		}

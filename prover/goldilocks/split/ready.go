@@ -18,6 +18,7 @@ type ready struct {
 	capacity int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
 	crowns   crowns
 	built    []subtree
+	confirms bool // it speaks version 6, and so takes Confirm steps
 	// These are Seat.longestRequest and Seat.perShard.
 	longestRequest, earlierPerShard time.Duration
 }
@@ -28,6 +29,10 @@ type subtree struct {
 	shard  int
 	result Digest
 }
+
+// version6 is the subtree with which a helper announces version 6. A coordinator of version 5 refuses any further field,
+// but ignores a subtree of an unknown step.
+var version6 = subtree{step: Digest{'R', 'P', 'P', 'S', 'T', 'E', 'P', 6}}
 
 // message returns the encoding of the answer under a plan.
 func (m *ready) message(plan shard.Plan) func(*coder) {
@@ -41,11 +46,27 @@ func (m *ready) message(plan shard.Plan) func(*coder) {
 		milliseconds(c, &m.longestRequest)
 		milliseconds(c, &m.earlierPerShard)
 		m.crowns.visit(c)
-		for i := range counted(c, &m.built, MaxEntries) {
-			c.bytes(m.built[i].step[:])
-			number(c, &m.built[i].shard, shards-1)
-			c.bytes(m.built[i].result[:])
-		}
+		m.visitSubtrees(c, shards)
+	}
+}
+
+// visitSubtrees visits the list of subtrees, whose first entry may announce the version.
+func (m *ready) visitSubtrees(c *coder, shards int) {
+	list := m.built
+	if m.confirms {
+		list = slices.Concat([]subtree{version6}, list[:min(len(list), MaxEntries-1)])
+	}
+	for i := range counted(c, &list, MaxEntries) {
+		c.bytes(list[i].step[:])
+		number(c, &list[i].shard, shards-1)
+		c.bytes(list[i].result[:])
+	}
+	if c.mode != reading {
+		return
+	}
+	m.confirms = len(list) > 0 && list[0] == version6
+	if m.built = list; m.confirms {
+		m.built = list[1:]
 	}
 }
 
@@ -79,10 +100,10 @@ func (s *Seat) ready() ready {
 	return m
 }
 
-// noteWork records that the seat has computed a step for some shards. Queries and proofs of work do not count, because
-// they do not go to a shard's owner.
+// noteWork records that the seat has computed a step for some shards. Queries, proofs of work and confirmations do not
+// count, because they do not go to a shard's owner.
 func (s *Seat) noteWork(k shard.Kind, shards []int) {
-	if k == shard.Query || k == shard.Grind {
+	if k == shard.Query || k == shard.Grind || k == shard.Confirm {
 		return
 	}
 	progress := 2*len(s.crowns) + 1

@@ -1,0 +1,110 @@
+package shard
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+// FRI finds a lost mask only if two participants have masked the same matrix. The coordinator masks the crown by itself,
+// so a second participant confirms it with Confirm steps:
+//
+//   - The step for a commitment covers all rows and salts of its matrices that are not cut.
+//   - The step for the streams covers all salts of FRI's trees that are not cut, and the beginning of every stream of masks.
+//     It needs no challenge and no rows.
+//
+// The verifier ties the salts that a proof reveals to its trees, so the salts need not be hashed again.
+
+// StreamsTree is the Tree of the Confirm step for the streams.
+var StreamsTree = TreeID{Folding: true}
+
+// streamSample is the number of elements of each stream that are compared.
+const streamSample = 64
+
+// HasUncut reports whether a commitment has a matrix that is not cut.
+func (j *Job) HasUncut(k system.RoundKind) bool {
+	r := j.Round(k)
+	return r != nil && slices.ContainsFunc(r.Mats, func(m system.Mat) bool { return !j.Sharded(&m) })
+}
+
+// confirmable reports whether a Confirm step names masks of the job, and has the decisions on which they depend.
+func confirmable[T field.Element](j *Job, s *StepOf[T]) bool {
+	known := false
+	switch s.Tree {
+	case StreamsTree:
+		return j.Sys.Hides()
+	case TreeID{Round: system.Main}, TreeID{Round: system.Random}:
+		known = true
+	case TreeID{Round: system.Permutation}:
+		known = s.Seen.Lookups != nil
+	case TreeID{Round: system.Quotient}:
+		known = s.Seen.Chunks != nil
+	}
+	return known && j.Sys.Hides() && j.HasUncut(s.Tree.Round)
+}
+
+// confirm returns the result of a Confirm step.
+func (p *participant[T]) confirm(id TreeID) [32]byte {
+	if id == StreamsTree {
+		return p.checksumOf(append(p.job.uncutFoldSalts(), p.job.streamSamples()))
+	}
+	var covered []matrix.Matrix
+	for i, m := range p.job.Round(id.Round).Mats {
+		if !p.job.Sharded(&m) {
+			rows := p.Whole(id.Round, i)
+			covered = append(covered, rows, p.job.allSalts(id, i, rows.Height()))
+		}
+	}
+	return p.checksumOf(covered)
+}
+
+// checksumOf covers every cell of some matrices, which may be empty.
+func (p *participant[T]) checksumOf(mats []matrix.Matrix) [32]byte {
+	mats, _ = present(mats)
+	sum := newRowSum(mats)
+	sum.addAll(p.dev.For)
+	return blake3.Sum256(binary.LittleEndian.AppendUint64(nil, sum.total.Load()))
+}
+
+// allSalts returns the salts of a matrix that is not cut. The result is empty if its tree has no salts.
+func (j *Job) allSalts(id TreeID, mat, height int) matrix.Matrix {
+	if j.Trees(id).Salt == 0 {
+		return matrix.Matrix{}
+	}
+	return j.saltReader(id, mat, 0, height).Rows(0, height)
+}
+
+// uncutFoldSalts returns the salts of the rounds of folding that the coordinator makes.
+func (j *Job) uncutFoldSalts() (salts []matrix.Matrix) {
+	for round := j.cutFolds; round < len(j.Arities); round++ {
+		id := TreeID{Folding: true, Index: round}
+		salts = append(salts, j.allSalts(id, 0, 1<<j.LogLeaves(id)))
+	}
+	return salts
+}
+
+// streamSamples has a row with the beginning of each stream that the job can name.
+func (j *Job) streamSamples() matrix.Matrix {
+	var streams []mask.Stream
+	for _, r := range j.Rounds {
+		for mat := range r.Mats {
+			for purpose := mask.Rows; purpose <= mask.Polynomial; purpose++ {
+				streams = append(streams, stream(purpose, r.Kind, mat))
+			}
+		}
+	}
+	for round := range j.Arities {
+		streams = append(streams, mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding, Index: round})
+	}
+	samples := matrix.New(len(streams), streamSample)
+	for i, s := range streams {
+		j.Masks.Fill(samples.Row(i), s, 0)
+	}
+	return samples
+}

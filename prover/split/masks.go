@@ -1,0 +1,161 @@
+package split
+
+import (
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+)
+
+// The helpers confirm the masks that only the coordinator applies (see shard.Confirm). A helper does so while it would wait
+// for the crown anyway, and before its next step, so that it has confirmed a commitment even if it leaves later.
+
+// maskCheck is a Confirm step, which has a result only for shard 0.
+type maskCheck struct {
+	*barrier
+	want      Digest    // the coordinator's result
+	asked     []*member // the helpers that have got the request
+	confirmed bool      // a helper has given the same result
+	disputed  bool      // a helper has given another result
+}
+
+// ofStreams reports whether the check needs no rows. It is so cheap that every helper does it.
+func (k *maskCheck) ofStreams() bool { return k.tree == shard.StreamsTree }
+
+// checkMasks computes the coordinator's result of a Confirm step, while the idle helpers compute theirs.
+func (c *Coordinator) checkMasks(s *step) error {
+	k := &maskCheck{barrier: c.newBarrier(s)}
+	c.maskChecks = append(c.maskChecks, k)
+	c.flush(c.askIdle(c.dueCheck))
+	own := &call{from: c.members[0], shards: []int{0}, began: c.clock.now()}
+	before := c.clock.cpu()
+	if own.replies, own.err = s.task.compute(own.shards, nil); own.err != nil {
+		return own.err
+	}
+	own.cpu = c.clock.cpu() - before
+	k.want = own.replies[0].digest
+	k.recordResult(k.label, own, 0, "")
+	return nil
+}
+
+// dueCheck returns the check that a helper should do before its next step, or nil. A helper without shards would first
+// have to mask all tables. It may also have lost its shards by being late, so its answer is not awaited.
+func (c *Coordinator) dueCheck(m *member) *maskCheck {
+	if !m.loaded && len(m.held) == 0 {
+		return nil
+	}
+	return c.nextCheck(m, func(k *maskCheck) bool {
+		awaited := func(other *member) bool {
+			return other.inFlight != nil && other.inFlight.check == k && slices.Contains(c.owners, other)
+		}
+		return k.ofStreams() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
+	})
+}
+
+// nextCheck returns the first of the selected checks that a member can do, and has not been asked for.
+func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *maskCheck {
+	for _, k := range c.maskChecks {
+		if m.link != nil && m.confirms && !slices.Contains(k.asked, m) && selected(k) {
+			return k
+		}
+	}
+	return nil
+}
+
+// askIdle sends each idle helper the check that is chosen for it, if any. The returned channels are closed when the
+// requests are written.
+func (c *Coordinator) askIdle(choose func(*member) *maskCheck) (written []<-chan struct{}) {
+	for _, m := range c.members[1:] {
+		if m.inFlight != nil {
+			continue
+		}
+		if k := choose(m); k != nil {
+			k.asked = append(k.asked, m)
+			written = append(written, k.startRemote(&call{from: m, barrier: k.barrier, check: k, shards: []int{0}}, nil))
+		}
+	}
+	return written
+}
+
+// compareAnswer compares a helper's result with the coordinator's result.
+func (k *maskCheck) compareAnswer(r *call) {
+	k.recordResult(k.label, r, 0, "")
+	if r.replies[0].digest == k.want {
+		k.confirmed = true
+	} else {
+		k.disputed = true
+	}
+}
+
+// disputedCheck returns the first check on which a helper disagrees with the coordinator, or nil.
+func (c *Coordinator) disputedCheck() *maskCheck {
+	if at := slices.IndexFunc(c.maskChecks, func(k *maskCheck) bool { return k.disputed }); at >= 0 {
+		return c.maskChecks[at]
+	}
+	return nil
+}
+
+// maskError returns the error of a proof with a disputed check, or nil.
+func (c *Coordinator) maskError() error {
+	switch k := c.disputedCheck(); {
+	case k == nil:
+		return nil
+	case k.ofStreams():
+		return fmt.Errorf("%w: two participants derive different masks or salts", stark.ErrResult)
+	default:
+		return fmt.Errorf("%w: two participants have different masked rows or salts for the short tables of the %s commitment",
+			stark.ErrResult, commitLabels[k.tree.Round])
+	}
+}
+
+// confirmMasks completes the checks before the proof is given out. If no helper is left, or none answers in time, the
+// remaining masks are as unchecked as those of a whole proof.
+func (c *Coordinator) confirmMasks() error {
+	open := func(k *maskCheck) bool { return !k.confirmed }
+	late := c.clock.after(compareSlack + c.members[0].perShard)
+	for c.maskError() == nil && slices.ContainsFunc(c.maskChecks, open) {
+		c.askIdle(func(m *member) *maskCheck {
+			return c.nextCheck(m, func(k *maskCheck) bool { return open(k) && c.mayConfirm(m) })
+		})
+		if !slices.ContainsFunc(c.members[1:], func(m *member) bool { return m.inFlight != nil && c.mayConfirm(m) }) {
+			break
+		}
+		select {
+		case r := <-c.finished:
+			c.finishCall(r)
+		case <-late:
+			return nil
+		}
+	}
+	return c.maskError()
+}
+
+// mayConfirm reports whether a finished proof waits for a helper. It does not wait for a joiner that has had no rows,
+// because that helper may still be downloading the traces.
+func (c *Coordinator) mayConfirm(m *member) bool {
+	hasAnswered := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.notice
+	return (m.confirms || !hasAnswered) && (m.index < c.invited || m.loaded && len(m.requested) > 0)
+}
+
+// compareMasks has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
+// whether there is such a check.
+func (c *Coordinator) compareMasks() bool {
+	disputed := c.disputedCheck()
+	if disputed == nil {
+		return false
+	}
+	late := c.clock.after(c.repeatTimeout())
+	for {
+		c.askIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
+		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.check != nil }) {
+			return true
+		}
+		select {
+		case r := <-c.finished:
+			c.finishCall(r)
+		case <-late:
+			return true
+		}
+	}
+}
