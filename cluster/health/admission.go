@@ -38,7 +38,7 @@ func (a *assessment) admission() {
 			deviceless = true
 			a.add(level, NoDevice, "", "no device takes work, so %s are refused: %s", which, whyNoDevice(s))
 		case fault.CodeDiskFull:
-			a.add(level, DiskFull, "", "%s are refused: %s", which, r.Reason).Remedy = DiskFull.remedy("the leader")
+			a.add(level, DiskFull, "", "%s are refused: %s", which, r.Reason).Remedy = a.leaderRemedy(DiskFull)
 		default:
 			a.add(level, Overloaded, r.Code, "%s are refused (%s): %s", which, r.Code, r.Reason)
 		}

@@ -28,11 +28,12 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 		a.add(Degraded, StateUnknown, "", "the workers, jobs, keys and settings are unknown: %s", reason)
 	} else {
 		a.admission()
+		a.leader()
 		a.pools()
 		a.settings(now)
 	}
 	for _, m := range s.Members {
-		a.member(m)
+		a.member(m, now)
 	}
 	h := summarise(complete(abridge(a.findings), FromMessages(s.Findings), now), Degraded)
 	s.Health, s.Reasons, s.Findings = h.Level.String(), h.Reasons, Messages(h.Findings)
@@ -98,7 +99,7 @@ func (a *assessment) pools() {
 }
 
 // member checks one node. No problem of a single node makes the cluster worse than degraded.
-func (a *assessment) member(m *rppv1.Member) {
+func (a *assessment) member(m *rppv1.Member, now time.Time) {
 	if m.NoVote != "" {
 		a.add(Degraded, NoVote, m.Name, "%s has no vote: %s", m.Name, m.NoVote)
 	}
@@ -109,6 +110,9 @@ func (a *assessment) member(m *rppv1.Member) {
 		return
 	}
 	if m.Liveness == livenessLeft {
+		if m.Role == roleVoter && m.NoVote == "" {
+			a.departedVoter(m, now)
+		}
 		return
 	}
 	if m.Liveness == livenessUnknown {
@@ -130,6 +134,9 @@ func (a *assessment) member(m *rppv1.Member) {
 	for _, f := range ownFindings(m) {
 		switch {
 		case f.Cause == KeysMissing && lacksKeys:
+		case f.Cause == DiskFull && m.Role != roleVoter:
+			full := a.add(Degraded, DiskFull, m.Name, "%s is %s: %s", m.Name, f.Level, f.Reason)
+			full.Since, full.Remedy = f.Since, "free disk space on "+m.Name+", or enlarge its volume; the retention does not affect a worker"
 		case f.Level == Healthy:
 			a.add(Healthy, f.Cause, m.Name, "%s: %s", m.Name, f.Reason).Since = f.Since
 		default:

@@ -27,27 +27,33 @@ const (
 	WorkerLink       Cause = "worker-link"
 	SettingsDiffer   Cause = "settings-differ"
 	NoVote           Cause = "no-vote"
+	VoterBehind      Cause = "voter-behind"
 )
 
 // Causes that a node reports about itself.
 const (
-	NotReady     Cause = "not-ready"
-	DiskFull     Cause = "disk-full"
-	DiskStalled  Cause = "disk-stalled"
-	DiskSlow     Cause = "disk-slow"
-	ClockAhead   Cause = "clock-ahead"
-	KeysMissing  Cause = "keys-missing"
-	FilesMissing Cause = "files-missing"
-	FilesLost    Cause = "files-lost"
-	GPUMissing   Cause = "gpu-missing"
-	GPUFailing   Cause = "gpu-failing"
-	DeviceStuck  Cause = "device-stuck"
-	Certificate  Cause = "certificate"
-	OverBudget   Cause = "over-budget"
-	RemovedVoter Cause = "removed-voter"
+	NotReady        Cause = "not-ready"
+	DiskFull        Cause = "disk-full"
+	DiskStalled     Cause = "disk-stalled"
+	DiskSlow        Cause = "disk-slow"
+	ClockAhead      Cause = "clock-ahead"
+	KeysMissing     Cause = "keys-missing"
+	FilesMissing    Cause = "files-missing"
+	FilesLost       Cause = "files-lost"
+	GPUMissing      Cause = "gpu-missing"
+	GPUFailing      Cause = "gpu-failing"
+	DeviceStuck     Cause = "device-stuck"
+	Certificate     Cause = "certificate"
+	OverBudget      Cause = "over-budget"
+	RemovedVoter    Cause = "removed-voter"
+	DataMissing     Cause = "data-missing"
+	VoterLink       Cause = "voter-link"
+	CannotReplicate Cause = "cannot-replicate"
 	// NodeFault is every other problem of a node, and every cause that this release does not know.
 	NodeFault Cause = "node-fault"
 )
+
+const linkRemedy = "check the firewall and the MTU between NAME and the other voters (see \"A link between voters fails\" in the runbook)"
 
 // remedies says what to do about each cause. NAME stands for the subject of the finding. A node
 // sends only the cause of its problems, so it cannot suggest commands to an operator.
@@ -70,13 +76,19 @@ var remedies = map[Cause]string{
 		"the cluster tries again by itself",
 	SettingsDiffer: "give NAME the same value in the configuration of every voter, and restart the edited voters one by one; " +
 		"'rpp-node cluster settings' lists the values",
-	NoVote: "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
+	NoVote:      "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
+	VoterBehind: "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
 
 	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
 		"voters and that a majority of them is running",
-	DiskFull:    "free disk space on NAME, or shorten the retention (see \"A disk fills\" in the runbook)",
-	DiskStalled: "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
-	DiskSlow:    "move the data directory of NAME to a faster disk, or stop other programs that write to it",
+	DiskFull: "free disk space on NAME, or enlarge its volume; if witnesses or proofs fill the disk, keep them for less time " +
+		"(see \"A disk fills\" in the runbook)",
+	DataMissing: "if the data directory of NAME was moved or unmounted, put it back and restart the node; if it was deleted, " +
+		"replace the node (see \"A data directory is gone\" in the runbook)",
+	VoterLink:       linkRemedy,
+	CannotReplicate: linkRemedy,
+	DiskStalled:     "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
+	DiskSlow:        "move the data directory of NAME to a faster disk, or stop other programs that write to it",
 	ClockAhead: "if the clock of NAME is wrong, correct it; otherwise run 'rpp-node cluster finalise', after which the " +
 		"leader sets the cluster's clock back",
 	KeysMissing:  "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",

@@ -34,6 +34,8 @@ type Quorum struct {
 	Voters      uint32   `json:"voters"`
 	Reachable   uint32   `json:"reachable"`
 	Unreachable []string `json:"unreachable"`
+	// MayFail is how many more voters may fail. It is absent if no leader has said so.
+	MayFail *uint32 `json:"may_fail,omitempty"`
 }
 
 // Member is one node as another sees it.
@@ -55,6 +57,7 @@ type Member struct {
 	Reasons     []string `json:"reasons"`
 	DiskFree    uint64   `json:"disk_free_bytes"`
 	Weight      float64  `json:"weight"`
+	CannotServe string   `json:"cannot_serve,omitempty"`
 }
 
 // Queue is the work of the cluster.
@@ -123,7 +126,7 @@ func newClusterStatus(s *rppv1.StatusResponse, all bool) (ClusterStatus, error) 
 	}
 	maps.Copy(c.Unknown, s.Unknown)
 	if q := s.Quorum; q != nil {
-		c.Quorum = &Quorum{Voters: q.Voters, Reachable: q.Reachable, Unreachable: list(q.Unreachable)}
+		c.Quorum = &Quorum{Voters: q.Voters, Reachable: q.Reachable, Unreachable: list(q.Unreachable), MayFail: q.MayFail}
 	}
 	for _, m := range s.Members {
 		c.Members = append(c.Members, memberOf(m, all))
@@ -155,7 +158,7 @@ func memberOf(m *rppv1.Member, all bool) Member {
 		RaftState: m.RaftState, Version: m.Version, Devices: []Device{},
 		Draining: m.Draining, Quarantined: m.Quarantined, Seen: m.SeenMs,
 		KeysReady: m.KeysReady, KeysWanted: m.KeysWanted, Health: m.Health,
-		Reasons: list(m.Reasons), DiskFree: m.DiskFreeBytes, Weight: m.Weight,
+		Reasons: list(m.Reasons), DiskFree: m.DiskFreeBytes, Weight: m.Weight, CannotServe: m.CannotServe,
 	}
 	for _, d := range m.Devices {
 		device := Device{

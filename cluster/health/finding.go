@@ -46,6 +46,9 @@ func summarise(findings []Finding, reasonsFrom Level) Health {
 	return h
 }
 
+// Worst returns the worst level of the findings.
+func Worst(findings []Finding) Level { return summarise(findings, Unhealthy).Level }
+
 // OfStatus returns the health that a cluster's status reports.
 func OfStatus(s *rppv1.StatusResponse) (Health, error) {
 	h := Health{Reasons: list(s.Reasons), Findings: FromMessages(s.Findings)}

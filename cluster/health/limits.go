@@ -20,6 +20,9 @@ const (
 	// staleAfter is when a member's last report says too little about it.
 	staleAfter = 30 * time.Second
 
+	// restartGrace is how long a voter that has shut down may stay away before that degrades the cluster.
+	restartGrace = 20 * time.Second
+
 	// refusalSpan is how long a refused submission keeps the cluster degraded.
 	refusalSpan = 30 * time.Second
 

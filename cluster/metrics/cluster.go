@@ -136,6 +136,7 @@ func (m *Metrics) ReceiptCame(outcome string) {
 type members struct {
 	gossip, coverage *prometheus.GaugeVec
 	quarantined      *prometheus.GaugeVec
+	mayFail          *prometheus.GaugeVec
 	voters, alive    prometheus.Gauge
 }
 
@@ -145,6 +146,8 @@ func (m *Metrics) newMembers() members {
 		coverage: m.gauges("rpp_cluster_key_coverage_ratio", "Fraction of nodes that hold every current key of a family. Only the leader exports it, and only for families that have keys.", "proof"),
 		voters:   m.gauge("rpp_cluster_voters", "Number of voters in the Raft configuration, as this voter sees it."),
 		alive:    m.gauge("rpp_cluster_voters_alive", "Number of voters that gossip reports as alive, including this voter."),
+		mayFail: m.gauges("rpp_cluster_voters_may_fail",
+			"Number of further voters that may fail before the cluster refuses jobs. A voter that is down or cannot serve counts as failed. Only the leader exports it."),
 
 		quarantined: m.gauges("rpp_cluster_quarantined", "Number of devices and of nodes in the quarantine list. Only voters export it.", "kind"),
 	}
@@ -171,6 +174,11 @@ func (m *Metrics) SetVoters(voters, alive int) {
 	m.members.alive.Set(float64(alive))
 }
 
+// SetVotersMayFail says how many more voters may fail.
+func (m *Metrics) SetVotersMayFail(count int) {
+	m.members.mayFail.WithLabelValues().Set(float64(count))
+}
+
 // SetCoverage says which share of the nodes holds a family's keys.
 func (m *Metrics) SetCoverage(family string, ratio float64) {
 	m.members.coverage.WithLabelValues(families.of(family)).Set(ratio)
@@ -179,6 +187,7 @@ func (m *Metrics) SetCoverage(family string, ratio float64) {
 // LeadsNot takes back what only a leader knows: what it said last must not stand for good.
 func (m *Metrics) LeadsNot() {
 	m.members.coverage.Reset()
+	m.members.mayFail.Reset()
 	m.SetRunning(0, 0, 0)
 	m.SetWaitingWork(0)
 	m.SetBusyWorkers(0)

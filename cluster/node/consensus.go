@@ -79,7 +79,7 @@ func (n *Node) openRaft() (err error) {
 
 		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
 		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: n.gossip}, StableFor: time.Second, Interval: 250 * time.Millisecond, HasData: n.mayVote},
-		Log:   s.Log, Now: s.Now, Disk: n.stores.Disks,
+		Log:   s.Log, Now: s.Now, Disk: n.stores.Disks, Successors: n.leadership.Ranking,
 	})
 	if err != nil {
 		return storage.Explain(err)

@@ -25,6 +25,7 @@ func (n *Node) openLoops() error {
 			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
 			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop, s.fetches.Run,
 			n.history.Run, s.keys.KeepPreloads, n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
+			n.leadership.Run, n.leadership.Links.Run,
 		)
 	}
 	for _, loop := range append(loops, n.devices.Run) {

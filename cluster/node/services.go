@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/node/internal/incidents"
 	"rpp-node/cluster/node/internal/jobs"
 	"rpp-node/cluster/node/internal/keyservice"
+	"rpp-node/cluster/node/internal/leadership"
 	"rpp-node/cluster/node/internal/members"
 	"rpp-node/cluster/node/internal/pki"
 	"rpp-node/cluster/node/internal/profiles"
@@ -79,7 +80,8 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	}
 	s.members = &members.Manager{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Dialer: n.peers.Dialer,
-		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Census: n.census, Commit: n.commit, Policy: n.policy, Recorder: n.recorder, View: n.view,
+		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Leadership: &n.leadership,
+		Access: s.access, Census: n.census, Commit: n.commit, Policy: n.policy, Recorder: n.recorder, View: n.view,
 	}
 	s.admission = &members.Admission{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
@@ -138,14 +140,19 @@ func (n *Node) wireStoredData(samples *status.Samples) {
 
 func (n *Node) wireStatus(samples *status.Samples) {
 	s := n.services
+	links := &leadership.Links{Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Peers: n.peers, View: n.view}
 	s.health = &status.Local{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
-		Stores: n.stores, Telemetry: n.telemetry, Inventory: &n.replica.Inventory,
+		Stores: n.stores, Telemetry: n.telemetry, Inventory: &n.replica.Inventory, Links: links,
 		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Removed: n.removed, Replica: n.replica, View: n.view,
+	}
+	n.leadership.Parts = leadership.Parts{
+		Self: n.self, Tasks: n.tasks, Raft: n.raft, Gossip: n.gossip, Links: links, Local: s.health,
+		Monitor: &n.telemetry.Monitor, Recorder: n.recorder, Reports: s.reports, View: n.view,
 	}
 	s.status = &status.Cluster{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Reports: s.reports, History: samples,
-		Stores: n.stores, Telemetry: n.telemetry, Local: s.health,
+		Stores: n.stores, Telemetry: n.telemetry, Local: s.health, Leadership: &n.leadership,
 		Devices: n.devices, Identity: n.identity, KeyService: s.keys, Manager: s.members, Peers: n.peers, Policy: n.policy, Replica: n.replica, View: n.view,
 	}
 	s.profiler = &profiles.Profiler{Self: n.self, Devices: n.devices, Peers: n.peers, Recorder: n.recorder, View: n.view}

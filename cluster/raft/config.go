@@ -99,6 +99,10 @@ type Config struct {
 	TrailingLogs      uint64        // 4096 entries kept behind a snapshot
 	AppendEntriesMax  int           // 64 entries in one message, and in one batch for the Machine
 
+	// Successors lists the voters that a leader prefers when it resigns, the best first. It must
+	// return at once, also while the disk is stalled. nil: no preference.
+	Successors func() []string
+
 	Disk  Disk   // nil: the disk never stalls
 	Pilot *Pilot // nil: membership changes only by calls
 	Log   *slog.Logger
@@ -132,6 +136,9 @@ func (c *Config) fill() error {
 	}
 	if c.Disk == nil {
 		c.Disk = soundDisk{}
+	}
+	if c.Successors == nil {
+		c.Successors = func() []string { return nil }
 	}
 	if c.IsCorrupt == nil {
 		c.IsCorrupt = func(error) bool { return false }

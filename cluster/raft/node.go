@@ -25,7 +25,8 @@ type Node struct {
 
 	storedEnd     uint64 // the last index that the node had when it was opened
 	confirmations *confirmations
-	leadership    chan bool // holds the latest change; written by supervise
+	leadership    chan bool          // holds the latest change; written by supervise
+	resignations  chan resignRequest // read by supervise
 	supervising   sync.WaitGroup
 }
 
@@ -44,6 +45,7 @@ func Open(c Config) (*Node, error) {
 	n := &Node{
 		conf: c, guard: g, layer: l, shim: newShim(c.Machine, g), contacts: newContacts(t, &c, g.failed),
 		calls: newCalls(), changes: make(chan struct{}, 1), confirmations: newConfirmations(), leadership: make(chan bool, 1),
+		resignations: make(chan resignRequest),
 	}
 	n.changes <- struct{}{}
 	if err := n.start(); err != nil {

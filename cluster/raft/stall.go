@@ -1,7 +1,9 @@
 package raft
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,7 +26,7 @@ func (soundDisk) Waiting() bool { return false }
 
 var (
 	errStalled  = errors.New("the disk of this member is stalled")
-	errResigned = errors.New("this member stepped down because its disk stalled")
+	errResigned = errors.New("this member has stepped down")
 )
 
 // stall keeps a member whose disk is stalled from leading. The library cannot do that: its
@@ -132,9 +134,11 @@ func (n *Node) supervise() {
 		case <-look.C:
 			leader, _ := n.Leader()
 			n.contacts.election.settle(n.raft, leader != "")
-			if term := n.Term(); n.State() == Leader && n.conf.Disk.Stalled() {
-				n.stepDown(term)
+			if n.conf.Disk.Stalled() {
+				n.stepDown("its disk is stalled")
 			}
+		case r := <-n.resignations:
+			r.done <- n.stepDown(r.reason)
 		}
 	}
 }
@@ -148,35 +152,68 @@ func (n *Node) announce(leads bool) {
 	n.leadership <- leads
 }
 
+// resignRequest asks supervise to step down.
+type resignRequest struct {
+	reason string
+	done   chan bool
+}
+
+// Resign gives up the leadership without first sending the rest of the log, for when a transfer has failed.
+// It reports whether this member has resigned.
+func (n *Node) Resign(reason string) bool {
+	r := resignRequest{reason, make(chan bool, 1)}
+	select {
+	case n.resignations <- r:
+		return <-r.done
+	case <-n.calls.ended:
+		return false
+	}
+}
+
 // stepDown resigns if the other voters can go on without this member. If they cannot, for
 // example because all voters share the stalled disk, an election would only add to the outage.
-func (n *Node) stepDown(term uint64) {
+func (n *Node) stepDown(reason string) bool {
+	term := n.Term()
+	if n.State() != Leader {
+		return false
+	}
 	members := n.Members()
 	up := answering(members, n.conf.Now(), n.conf.HeartbeatTimeout)
-	var heir Member
-	voters, sound := 0, 0
+	var sound []Member
+	voters := 0
 	for _, m := range members {
 		if !m.Voter {
 			continue
 		}
 		voters++
-		if m.ID == n.conf.ID || !up[m.ID] || n.contacts.of(m.ID).diskWaiting {
-			continue
-		}
-		if sound++; m.LastIndex >= heir.LastIndex {
-			heir = m
+		if m.ID != n.conf.ID && up[m.ID] && !n.contacts.of(m.ID).diskWaiting {
+			sound = append(sound, m)
 		}
 	}
-	if sound <= voters/2 {
-		return
+	if len(sound) <= voters/2 {
+		return false
 	}
+	heir := heirAmong(sound, n.conf.Successors())
 	n.contacts.stall.resign(term)
 	n.announce(false)
 	n.supervising.Go(func() {
 		// If the request is lost, the followers campaign when they miss the heartbeats.
 		err := n.contacts.TimeoutNow(hraft.ServerID(heir.ID), hraft.ServerAddress(heir.Address),
 			&hraft.TimeoutNowRequest{RPCHeader: n.header()}, new(hraft.TimeoutNowResponse))
-		n.conf.Log.Error("the leader steps down because its disk is stalled", "term", term, "successor", heir.ID, "asked", err == nil)
+		n.conf.Log.Error("the leader steps down because "+reason, "term", term, "successor", heir.ID, "asked", err == nil)
+	})
+	return true
+}
+
+// heirAmong returns the most preferred of the members with the longest log. A member with a shorter log could lose
+// the election.
+func heirAmong(members []Member, preferred []string) Member {
+	preference := map[string]int{}
+	for i, id := range preferred {
+		preference[id] = len(preferred) - i
+	}
+	return slices.MaxFunc(members, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.LastIndex, b.LastIndex), cmp.Compare(preference[a.ID], preference[b.ID]))
 	})
 }
 

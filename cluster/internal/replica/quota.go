@@ -89,6 +89,25 @@ func (rep *Replica) Admit(bytes int64) error {
 	return err
 }
 
+// RoomBytes returns the space that new jobs may take, or 0 if nothing is known to limit it.
+func (rep *Replica) RoomBytes() uint64 {
+	if room := rep.room(); room.known {
+		return room.bytes
+	}
+	return 0
+}
+
+// CheckRoom returns an error if the disk or store.quota leaves no space even for a small job.
+func (rep *Replica) CheckRoom() error {
+	if err := rep.Admit(0); err != nil {
+		return err
+	}
+	if room := rep.room(); room.bytes < smallProofBytes {
+		return fmt.Errorf("%w: only %s of store.quota are neither in use nor reserved for accepted jobs", store.ErrDiskFull, mebibytes(room.bytes))
+	}
+	return nil
+}
+
 // Reserve refuses files, and further bytes for proofs, that would take a tenant beyond its limit. A file that already
 // counts for the tenant needs no space. The reservation counts until done is called, which must be after the files were
 // stored and the command that refers to them was applied, or after a failure.

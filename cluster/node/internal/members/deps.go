@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/internal/succession"
 	"rpp-node/cluster/node/internal/self"
 )
 
@@ -24,6 +25,11 @@ type Authority interface {
 // Census is the part of replica.Census that this package uses.
 type Census interface {
 	MayLeave(ctx context.Context, voter *fsm.Member) error
+}
+
+// Leadership is the part of leadership.Watch that this package uses.
+type Leadership interface {
+	Successors() []succession.Voter
 }
 
 // Policy is the part of policy.Keeper that this package uses.

@@ -2,6 +2,7 @@ package members
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -9,10 +10,12 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/succession"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/raft"
 )
 
-// TransferLeadership makes the requested voter the leader, or any other voter if the request names none.
+// TransferLeadership makes the requested voter the leader, or the best other voter if the request names none.
 func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, req *rppv1.TransferLeadershipRequest) (*rppv1.TransferLeadershipResponse, error) {
 	id := ""
 	if req.Node != "" {
@@ -34,6 +37,10 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 	if id == mgr.Self.ID.String() || id == "" && hasMoved {
 		return &rppv1.TransferLeadershipResponse{Leader: mgr.Self.Name}, nil
 	}
+	id, err := mgr.chooseSuccessor(ctx, id, req.Force)
+	if err != nil {
+		return nil, err
+	}
 	// Raft continues a transfer when the caller leaves, so the audit record must not depend on the caller.
 	transfer, cancel := context.WithTimeout(mgr.Tasks.Context(), stretch.Timeout(applyTimeout))
 	defer cancel()
@@ -42,6 +49,35 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 	}
 	mgr.Recorder.Record(caller, "leadership.transfer", req.Node)
 	return &rppv1.TransferLeadershipResponse{Leader: mgr.View.NameOf(mgr.successor(ctx))}, nil
+}
+
+// chooseSuccessor returns the ID for a transfer to a voter, or to the best voter if id is empty. It refuses a voter that
+// cannot serve, unless force is set. Raft refuses a voter that has no vote or does not answer.
+func (mgr *Manager) chooseSuccessor(ctx context.Context, id string, force bool) (string, error) {
+	// A voter that has just been repaired, or has just met this leader, gets the time for its next report.
+	ctx, cancel := context.WithTimeout(ctx, reporting.Interval+statusTimeout)
+	defer cancel()
+	for {
+		ranked := mgr.Leadership.Successors()
+		i := slices.IndexFunc(ranked, func(v succession.Voter) bool { return id == "" || v.ID == id })
+		if i < 0 || !ranked[i].Heard {
+			return id, nil
+		}
+		v := ranked[i]
+		if force || v.Confirmed() || ctx.Err() != nil && v.Obstacle == nil {
+			return v.ID, nil
+		}
+		if ctx.Err() != nil && id == "" {
+			return "", fault.New(fault.CodeCannotLead, "no other voter could accept jobs as the leader; %s: %s", v.Name, v.Obstacle.Reason)
+		}
+		if ctx.Err() != nil {
+			return "", fault.New(fault.CodeCannotLead, "%s could not accept jobs as the leader: %s", v.Name, v.Obstacle.Reason)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(reportPause):
+		}
+	}
 }
 
 // successor waits until another node is the leader and returns its ID. It returns "" after a timeout.
@@ -71,7 +107,12 @@ func (mgr *Manager) HandOver() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
-	if err := mgr.Raft.TransferLeadership(ctx, ""); err != nil {
+	// Some voter must lead, so the best voter takes over even if it cannot serve.
+	id := ""
+	if ranked := mgr.Leadership.Successors(); len(ranked) > 0 && ranked[0].Prompt {
+		id = ranked[0].ID
+	}
+	if err := mgr.Raft.TransferLeadership(ctx, id); err != nil {
 		mgr.Self.Log.Info("failed to transfer leadership before shutdown", "error", err)
 		return
 	}

@@ -7,6 +7,8 @@ const (
 	fleetPause = time.Second
 	// successorPause is the time between two checks for the new leader after a transfer.
 	successorPause = 5 * time.Millisecond
+	// reportPause is the time between two checks for a new report of a successor.
+	reportPause = 50 * time.Millisecond
 	// statusTimeout is how long another node may take to answer a status request or to accept a
 	// connection.
 	statusTimeout = time.Second

@@ -25,22 +25,23 @@ import (
 // Manager implements the membership calls of ClusterService, and the leader's periodic work on
 // members.
 type Manager struct {
-	Self     *self.Self
-	Tasks    *lifecycle.Group
-	Machine  *fsm.Machine   // nil on a worker
-	Raft     *raft.Node     // nil on a worker
-	Leader   *leader.Leader // nil on a worker
-	Gossip   *gossip.Gossip
-	Reports  *reporting.Table
-	Clones   *reporting.Clones
-	Reach    *fleet.Reach
-	Dialer   *transport.Dialer
-	Access   Access
-	Census   Census
-	Commit   self.Committer
-	Policy   Policy
-	Recorder self.Recorder
-	View     *view.View
+	Self       *self.Self
+	Tasks      *lifecycle.Group
+	Machine    *fsm.Machine   // nil on a worker
+	Raft       *raft.Node     // nil on a worker
+	Leader     *leader.Leader // nil on a worker
+	Gossip     *gossip.Gossip
+	Reports    *reporting.Table
+	Clones     *reporting.Clones
+	Reach      *fleet.Reach
+	Dialer     *transport.Dialer
+	Access     Access
+	Census     Census
+	Commit     self.Committer
+	Leadership Leadership
+	Policy     Policy
+	Recorder   self.Recorder
+	View       *view.View
 
 	fleet    fleet.Watch
 	removals removals

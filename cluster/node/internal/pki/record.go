@@ -17,7 +17,9 @@ import (
 
 // ReadTrust implements the call of PeerService.
 func (auth *Authority) ReadTrust(_ context.Context, _ api.Caller, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
-	return auth.View.OwnTrust().Update(req.Digest), nil
+	resp := auth.View.OwnTrust().Update(req.Digest)
+	resp.Padding = req.Padding
+	return resp, nil
 }
 
 // KeepTrust keeps the trust record current until ctx is done. The record normally comes from the leader, but a node

@@ -15,6 +15,7 @@ type Health interface {
 	Describe(h health.Health) []byte
 	Health() health.Health
 	Ready() (missing []string)
+	RoomBytes() uint64
 }
 
 // Devices is the part of devices.Host that this package uses.

@@ -153,6 +153,7 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	record := rp.View.Trust()
 	if rp.Self.Role == identity.Voter {
 		req.Operator = rp.Self.Operator()
+		req.RoomBytes = rp.Local.RoomBytes()
 		req.Settings = rp.Settings.Proposal()
 	} else {
 		record.Describe(req)

@@ -37,6 +37,7 @@ type Report struct {
 	Settled       bool   // no clone of the node can be running, so its addresses are reliable
 	APIAddress    string // empty if the node does not report its addresses
 	GossipAddress string
+	RoomBytes     uint64 // a voter's space for new jobs; 0 if it is not known
 	Operator      []byte // see self.Self.Operator
 
 	HasHealth bool // false for older releases, which do not report their health

@@ -74,7 +74,9 @@ func (cl *Cluster) assessed(v *leaderstate.View, voters []voter) *rppv1.StatusRe
 		resp.Leader = cl.Self.Name
 		queue(resp, v)
 		cl.deviceStates(resp, v)
-		cl.reportedHealth(resp)
+		own := cl.Local.Health()
+		cl.reportedHealth(resp, own)
+		addObstacles(resp, cl.Leadership.Voters(own.Findings))
 		cl.reportedProvers(resp)
 		cl.explainMissingVotes(resp)
 		resp.Admission = cl.admission(v)
@@ -96,8 +98,8 @@ func (cl *Cluster) assess(s *rppv1.StatusResponse) {
 
 // reportedHealth replaces what gossip says about the health of the nodes by their reports to this
 // leader, which are more recent.
-func (cl *Cluster) reportedHealth(resp *rppv1.StatusResponse) {
-	said := map[string][]*rppv1.HealthFinding{cl.Self.ID.String(): cl.Local.Health().Report()}
+func (cl *Cluster) reportedHealth(resp *rppv1.StatusResponse, own health.Health) {
+	said := map[string][]*rppv1.HealthFinding{cl.Self.ID.String(): own.Report()}
 	for id, r := range cl.Reports.Fresh(cl.Self.Now()) {
 		if r.HasHealth && id != cl.Self.ID {
 			said[id.String()] = r.Findings
@@ -142,7 +144,7 @@ func (cl *Cluster) admission(v *leaderstate.View) *rppv1.Admission {
 		}
 		a.Closed[i].Families = append(a.Closed[i].Families, family)
 	}
-	disk := cl.Replica.DiskError(cl.Replica.Admit(0))
+	disk := cl.Replica.DiskError(cl.Replica.CheckRoom())
 	for _, family := range a.Families {
 		if err := v.Refusal(keys.ClassOf(family)); err != nil {
 			closed(err, family)

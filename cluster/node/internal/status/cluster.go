@@ -40,6 +40,7 @@ type Cluster struct {
 	Devices    Devices
 	Identity   Identity
 	KeyService KeyService
+	Leadership Leadership
 	Local      *Local
 	Manager    Members
 	Peers      *peers.Pool

@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/succession"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/worker"
 )
@@ -36,6 +37,16 @@ type KeyService interface {
 	KeyCoverage() []*rppv1.KeyCoverage
 }
 
+// Leadership is the part of leadership.Watch that this package uses.
+type Leadership interface {
+	Voters(own []health.Finding) []succession.Voter
+}
+
+// Links is the part of leadership.Links that this package uses.
+type Links interface {
+	Findings() []health.Finding
+}
+
 // Members is the part of members.Manager that this package uses.
 type Members interface {
 	LivenessCounts() map[string]int
@@ -49,7 +60,8 @@ type Policy interface {
 
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
-	Admit(bytes int64) error
+	CheckRoom() error
+	RoomBytes() uint64
 	Allowance(tenant string) replica.Allowance
 	DiskError(err error) error
 }

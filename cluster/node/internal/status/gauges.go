@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/succession"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/worker/rusage"
@@ -121,6 +122,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		m.LeadsNot()
 		return
 	}
+	m.SetVotersMayFail(succession.MayFail(cl.Leadership.Voters(cl.Local.Health().Findings)))
 	m.SetRunning(v.Leased, v.Leases, v.OldestUnproven)
 	m.SetWaitingWork(v.WaitingWork)
 	m.SetUnserved(v.OldestUnserved)

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
 	"rpp-node/prover/circuit"
+	"rpp-node/store"
 )
 
 // Local describes this node and assesses its health.
@@ -38,6 +40,7 @@ type Local struct {
 	Devices   Devices
 	Identity  Identity
 	Inventory *replica.Inventory
+	Links     Links
 	Recorder  *auditlog.Recorder
 	Removed   *RemovedVoters
 	Replica   Replica
@@ -147,13 +150,8 @@ func (loc *Local) Findings() (list []health.Finding) {
 		return list // The other checks read the disk, and might not return.
 	}
 	list = append(list, loc.Commit.ClockFindings()...)
-	room := loc.Stores.Data.Admit
-	if loc.Machine != nil {
-		room = loc.Replica.Admit // A voter also keeps room for the proofs of the accepted jobs.
-	}
-	if err := room(0); err != nil {
-		list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskFull, Reason: err.Error()})
-	}
+	list = append(list, loc.spaceFindings()...)
+	list = append(list, loc.Links.Findings()...)
 	list = append(list, loc.Recorder.Findings()...)
 	if reason := datadir.InodeShortage(string(loc.Self.Dir)); reason != "" {
 		list = append(list, health.Finding{Level: health.Degraded, Reason: reason})
@@ -175,6 +173,33 @@ func (loc *Local) Findings() (list []health.Finding) {
 		list = append(list, health.Finding{Level: health.Degraded, Cause: health.KeysMissing, Reason: fmt.Sprintf("%d circuit keys are not on this node yet", missing)})
 	}
 	return list
+}
+
+// spaceFindings says why the node cannot store more.
+func (loc *Local) spaceFindings() []health.Finding {
+	if dir := loc.Stores.Missing(); dir != "" {
+		reason := "its data directory is gone: " + dir + " has been deleted, moved or unmounted"
+		return []health.Finding{{Level: health.Unhealthy, Cause: health.DataMissing, Reason: reason}}
+	}
+	err := loc.Stores.Data.Admit(0)
+	if loc.Machine != nil {
+		err = loc.Replica.CheckRoom() // A voter also keeps room for the proofs of the accepted jobs.
+	}
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, store.ErrDiskFull):
+		return []health.Finding{{Level: health.Degraded, Cause: health.DiskFull, Reason: err.Error()}}
+	}
+	return []health.Finding{{Level: health.Unhealthy, Reason: "cannot read the free space of its disk: " + err.Error()}}
+}
+
+// RoomBytes returns the space that a voter has for new jobs, or 0 if it is not known.
+func (loc *Local) RoomBytes() uint64 {
+	if loc.Stores.Disks.Stalled() {
+		return 0
+	}
+	return loc.Replica.RoomBytes()
 }
 
 // Families returns the names of all circuit families.

@@ -7,11 +7,14 @@ import (
 	"slices"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
+
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/succession"
 	"rpp-node/cluster/transport"
 )
 
@@ -87,6 +90,25 @@ func quorumOf(voters []voter) *rppv1.Quorum {
 		}
 	}
 	return q
+}
+
+// addObstacles says which of the judged voters cannot serve, and how many more may fail.
+func addObstacles(resp *rppv1.StatusResponse, voters []succession.Voter) {
+	if resp.Quorum != nil {
+		resp.Quorum.MayFail = proto.Uint32(uint32(succession.MayFail(voters)))
+	}
+	for _, v := range voters {
+		i := slices.IndexFunc(resp.Members, func(m *rppv1.Member) bool { return m.Id == v.ID })
+		if i < 0 || v.Obstacle == nil {
+			continue
+		}
+		m := resp.Members[i]
+		m.CannotServe = v.Obstacle.Reason
+		if v.Obstacle.Unreported {
+			seen := &rppv1.HealthFinding{Level: health.Degraded.String(), Cause: string(v.Obstacle.Cause), Reason: v.Obstacle.Reason}
+			health.SetMember(m, append([]*rppv1.HealthFinding{seen}, m.Findings...))
+		}
+	}
 }
 
 // addMissingVoters lists the voters that this node's copy of the replicated state lacks. An address stands in for an

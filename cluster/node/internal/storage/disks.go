@@ -49,6 +49,17 @@ func (st *Stores) Findings() (list []health.Finding) {
 	return list
 }
 
+// Missing returns the directory of a store that has disappeared while the node runs, or "".
+func (st *Stores) Missing() string {
+	switch {
+	case st.Data.Missing():
+		return st.Self.Dir.Data()
+	case st.raftDB != nil && st.raftDB.Missing():
+		return st.Self.Dir.Raft()
+	}
+	return ""
+}
+
 // SetGauges sets the gauges of the watched stores.
 func (st *Stores) SetGauges(m *metrics.Metrics) {
 	for _, d := range st.Disks.Conditions() {

@@ -113,16 +113,18 @@ func revokedTokens(ids []string) string {
 
 type clusterTransferCmd struct {
 	remote.Flags
-	Node string `arg:"" optional:"" help:"Name or ID of the voter that should become the leader. Default: the voter whose log is most up to date." type:"id"`
+	Node  string `arg:"" optional:"" help:"Name or ID of the voter that should become the leader. Default: the voter that is best able to lead." type:"id"`
+	Force bool   `help:"Transfer even to a voter that cannot accept jobs. That voter hands over again as soon as another voter can serve."`
 }
 
 func (c *clusterTransferCmd) Help() string {
-	return "Examples:\n  rpp-node cluster transfer --data a\n  rpp-node cluster transfer b --data a"
+	return "The command refuses a voter that could not accept jobs, for example because its disk is full. A leader that " +
+		"cannot accept jobs hands over by itself.\n\nExamples:\n  rpp-node cluster transfer --data a\n  rpp-node cluster transfer b --data a"
 }
 
 func (c *clusterTransferCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: c.Node}))
+		resp, err := to.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: c.Node, Force: c.Force}))
 		if err != nil {
 			return err
 		}

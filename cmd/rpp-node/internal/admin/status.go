@@ -36,8 +36,8 @@ func (c *clusterStatusCmd) Help() string {
 	return "Any node can report the status of the whole cluster. The cluster is unhealthy if it refuses every valid " +
 		"job. It is degraded if it refuses some valid jobs, or if a part of it does not work. Each problem is " +
 		"shown with the time when it began and how to fix it.\n\nWith --wait-healthy, the command waits until " +
-		"there is a leader, every node that has not been shut down is healthy and has its keys, and the workers " +
-		"accept work.\n\nExamples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
+		"there is a leader, every running node is healthy and has its keys, and the workers accept work. A voter that " +
+		"has shut down degrades the cluster after 20 seconds.\n\nExamples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
 		"5m --data a\n  rpp-node cluster status --as me --api b.example.net:7400 --json"
 }
 
@@ -121,6 +121,9 @@ func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
 	}
 	printFinalise(w, s)
 	printMinVersion(w, s)
+	if spare := describeSpareVoters(s.Quorum); spare != "" {
+		_ = output.Line(w, 2, "%s", spare)
+	}
 	fmt.Fprintln(w)
 	if err := printMembers(w, s.Members, true); err != nil {
 		return err

@@ -30,7 +30,11 @@ func printSummary(w io.Writer, s *rppv1.StatusResponse) error {
 	}
 	printFinalise(w, s)
 	t := output.NewTable(w)
-	t.Row("voters", summariseNodes(s.Members, "voter"))
+	voters := summariseNodes(s.Members, "voter")
+	if spare := describeSpareVoters(s.Quorum); spare != "" {
+		voters += "; " + spare
+	}
+	t.Row("voters", voters)
 	t.Row("workers", summariseNodes(s.Members, "worker"))
 	t.Row("devices", summariseDevices(s.Members))
 	t.Row("jobs", summariseQueue(s.Queue))
@@ -73,6 +77,8 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 			state = "shut down"
 		case present(m) && awaitsVote(m):
 			state = "without a vote yet"
+		case present(m) && m.CannotServe != "":
+			state = "unable to serve"
 		case m.Draining && present(m):
 			state = "drained"
 		}
@@ -88,6 +94,17 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "none")
+}
+
+// describeSpareVoters says how many more voters may fail. It returns "" if the leader does not say so.
+func describeSpareVoters(q *rppv1.Quorum) string {
+	switch {
+	case q == nil || q.MayFail == nil:
+		return ""
+	case q.GetMayFail() == 0:
+		return "no more voters may fail"
+	}
+	return output.Count(q.GetMayFail(), "more voter") + " may fail"
 }
 
 // awaitsVote reports whether a node is a voter that does not count towards the majority yet.

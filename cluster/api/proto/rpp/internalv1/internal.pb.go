@@ -1222,7 +1222,7 @@ type ReadTrustRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The digest of the caller's record.
 	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Ignored. A voter sends it to test whether large messages reach another voter.
+	// A voter sends it to test whether large messages pass between it and another voter.
 	Padding       []byte `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1275,7 +1275,9 @@ func (x *ReadTrustRequest) GetPadding() []byte {
 type ReadTrustResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absent if the caller has the same record.
-	Record        *TrustRecord `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
+	Record *TrustRecord `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
+	// The padding of the request. Releases up to 0.7.0 leave it empty.
+	Padding       []byte `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1313,6 +1315,13 @@ func (*ReadTrustResponse) Descriptor() ([]byte, []int) {
 func (x *ReadTrustResponse) GetRecord() *TrustRecord {
 	if x != nil {
 		return x.Record
+	}
+	return nil
+}
+
+func (x *ReadTrustResponse) GetPadding() []byte {
+	if x != nil {
+		return x.Padding
 	}
 	return nil
 }
@@ -6176,9 +6185,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x03(\fR\vissuerChain\"D\n" +
 	"\x10ReadTrustRequest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
-	"\apadding\x18\x02 \x01(\fR\apadding\"I\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"c\n" +
 	"\x11ReadTrustResponse\x124\n" +
-	"\x06record\x18\x01 \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x06record\"H\n" +
+	"\x06record\x18\x01 \x01(\v2\x1c.rpp.internal.v1.TrustRecordR\x06record\x12\x18\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"H\n" +
 	"\x12ReadHistoryRequest\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\"w\n" +

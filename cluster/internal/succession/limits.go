@@ -1,0 +1,34 @@
+package succession
+
+import "time"
+
+// Tick is the time between two calls of Planner.Observe. The limits below count these calls.
+const Tick = time.Second
+
+const (
+	// silentTicks is how long a voter that gossip calls alive may not answer the leader.
+	silentTicks = 5
+	// lagTicks is how old the committed entries may be that a voter's log lacks.
+	lagTicks = 10
+
+	// A tick at which this voter cannot serve adds strainStep to its strain, and any other tick takes 1 away. A leader
+	// hands over at strainLimit, which four bad ticks in a row reach. The other voters have reported by then
+	// whether they share the problem.
+	strainStep, strainLimit = 2, 8
+
+	// A voter must have been able to serve for steadyTicks after its first problem. The time doubles with each further
+	// problem, up to steadyDoublings times.
+	steadyTicks, steadyDoublings = 20, 3
+	// A problem that returns within relapseTicks is the same problem. After forgetTicks, earlier problems no longer count.
+	relapseTicks, forgetTicks = 5, 600
+	// retryTicks is the time between two attempts to hand over.
+	retryTicks = 10
+
+	// roomBytesMin is the least space that a successor must have above its reserve.
+	roomBytesMin = 4 << 20
+	// roomFactor is how many times more space a successor must have than a leader that refuses only large jobs.
+	roomFactor = 2
+)
+
+// blockedAfter is how long the probes of a link must fail before the link counts as blocked.
+const blockedAfter = 10 * time.Second
