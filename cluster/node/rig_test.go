@@ -62,6 +62,7 @@ const passphrase = "of a test's cluster"
 type host struct {
 	api, gossip *fakenet.GossipTransport
 	disk        *fakedisk.Disk // set at the first start
+	dropsLarge  atomic.Bool    // the link loses full-sized packets
 	node        *Node          // nil while the node is down
 }
 
@@ -169,6 +170,7 @@ func (w *world) tryOpen(name string) (err error) {
 		},
 		Reference: func(context.Context) (worker.Device, error) { return standIn{w, "reference"}, nil },
 	}
+	h.limitPackets(&c)
 	if strings.HasPrefix(name, "worker") {
 		c.Devices = 1
 	}

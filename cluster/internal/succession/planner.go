@@ -159,6 +159,8 @@ func (p *Planner) Decide(voters []Voter) *Handover {
 	leader := voters[i]
 	because, roomNeeded := leader.Obstacle, uint64(0)
 	switch {
+	case because != nil && because.Cause == health.DiskStalled: // A transfer needs the disk, so Raft resigns instead.
+		return nil
 	case because != nil && p.strain >= strainLimit:
 	case because == nil && p.refusing && leader.RoomBytes > 0:
 		because = &Obstacle{Cause: health.DiskFull, Reason: "it has refused a job for lack of disk space"}

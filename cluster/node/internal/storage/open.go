@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"syscall"
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -134,11 +135,16 @@ func headroom(s config.Store) store.Headroom {
 	return store.Headroom{MinFreeBytes: max(uint64(s.MinFree), 1), MinFreeFraction: max(s.MinFreeShare, math.SmallestNonzeroFloat64)}
 }
 
-// Explain adds an error code with a remedy to an error about a corrupt store. A voter must not continue with less
-// data than it has acknowledged, so the store is never truncated or repaired in place.
+// Explain adds an error code with a remedy to an error about a corrupt store or a full disk. A voter must not continue
+// with less data than it has acknowledged, so the store is never truncated or repaired in place.
 func Explain(err error) error {
-	if store.IsCorruption(err) {
+	switch {
+	case store.IsCorruption(err):
 		return fault.New(fault.CodeStore, "%w", err)
+	case errors.Is(err, store.ErrDiskFull) || errors.Is(err, syscall.ENOSPC):
+		full := fault.New(fault.CodeDiskFull, "%w", err)
+		full.Remedy = "free space on the disk of the data directory, but delete no file in that directory; then start the node again"
+		return full
 	}
 	return err
 }

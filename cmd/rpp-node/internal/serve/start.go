@@ -95,13 +95,43 @@ func (f *runFlags) configuration(e *cli.Env, deviceCount *int) (config.Config, e
 }
 
 func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
-	load := func() (config.Config, error) { return f.configuration(e, deviceCount) }
-	if err := f.belong(e, role, load); err != nil {
+	signals := listenForSignals(f.Signal)
+	defer signals.stop()
+	start := newSupervisor(e.Err, signals.end)
+	var k config.Config
+	start.begin("reading the configuration and the data directory", stallTimeout)
+	err := start.run(func(ctx context.Context) (err error) {
+		k, err = f.prepare(ctx, e, start, role, deviceCount)
 		return err
+	})
+	for err == nil {
+		err = runNode(e, k, f, signals, start)
+		if !fault.Is(err, fault.CodeRetired) || f.Join == "" {
+			break
+		}
+		fmt.Fprintf(e.Err, "%s; joining again\n", fault.Of(err).Message)
+		start.begin("joining the cluster again", joinStallTimeout)
+		err = start.run(func(ctx context.Context) error { return f.rejoin(ctx, k) })
+	}
+	if errors.Is(err, errAborted) { // The node has not run.
+		fmt.Fprintln(e.Err, err)
+		return nil
+	}
+	if errors.As(err, new(stuckError)) {
+		return exit.StartUpError(err)
+	}
+	return err
+}
+
+// prepare joins the cluster if necessary, and returns the node's configuration.
+func (f *runFlags) prepare(ctx context.Context, e *cli.Env, start *supervisor, role identity.Role, deviceCount *int) (config.Config, error) {
+	load := func() (config.Config, error) { return f.configuration(e, deviceCount) }
+	if err := f.belong(ctx, e, start, role, load); err != nil {
+		return config.Config{}, err
 	}
 	k, err := load() // A voter that has just joined has inherited settings.
 	if err != nil {
-		return err
+		return k, err
 	}
 	if lacks := f.lacks(k); lacks != "" {
 		fmt.Fprintln(e.Err, "warning:", lacks)
@@ -109,20 +139,11 @@ func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
 	for _, warning := range sizeWarnings(k.Store) {
 		fmt.Fprintln(e.Err, "warning:", warning)
 	}
-	for {
-		err := runNode(e, k, f)
-		if !fault.Is(err, fault.CodeRetired) || f.Join == "" {
-			return err
-		}
-		fmt.Fprintf(e.Err, "%s; joining again\n", fault.Of(err).Message)
-		if err := f.rejoin(k); err != nil {
-			return err
-		}
-	}
+	return k, nil
 }
 
 // rejoin has a pool worker that the leader retired join again with its token.
-func (f *runFlags) rejoin(k config.Config) error {
+func (f *runFlags) rejoin(ctx context.Context, k config.Config) error {
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return err
@@ -135,8 +156,6 @@ func (f *runFlags) rejoin(k config.Config) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := cli.SignalContext()
-	defer stop()
 	_, err = join(ctx, t, bootstrap.Joining{
 		Data: k.Node.Data, Name: m.Name, Peers: peers, Again: true,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
@@ -146,7 +165,7 @@ func (f *runFlags) rejoin(k config.Config) error {
 
 // belong makes sure that the data directory is that of a node of the role, joining if it is
 // nobody's yet.
-func (f *runFlags) belong(e *cli.Env, role identity.Role, load func() (config.Config, error)) error {
+func (f *runFlags) belong(ctx context.Context, e *cli.Env, start *supervisor, role identity.Role, load func() (config.Config, error)) error {
 	k, err := load()
 	if err != nil {
 		return err
@@ -165,8 +184,7 @@ func (f *runFlags) belong(e *cli.Env, role identity.Role, load func() (config.Co
 		if err != nil {
 			return err
 		}
-		ctx, stop := cli.SignalContext()
-		defer stop()
+		start.begin("joining the cluster", joinStallTimeout)
 		_, err = f.joinNode(ctx, t, load, peers)
 		return err
 	case errors.Is(err, datadir.ErrNotMember) && interrupted(k.Node.Data):
@@ -198,14 +216,17 @@ type nodeAddresses struct {
 }
 
 // runNode runs a node until a signal or a fault ends it.
-func runNode(e *cli.Env, k config.Config, f *runFlags) error {
-	signals := listenForSignals(f.Signal)
-	defer signals.stop()
+func runNode(e *cli.Env, k config.Config, f *runFlags, signals *signals, start *supervisor) error {
 	peers, err := remote.ParseAddresses("--peers", f.Peers)
 	if err != nil {
 		return err
 	}
-	n, err := openNode(e, k, peers)
+	var n *node.Node
+	start.begin("reading the data directory", stallTimeout)
+	err = start.run(func(ctx context.Context) (err error) {
+		n, err = openNode(ctx, e, start, k, peers)
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -221,11 +242,29 @@ func runNode(e *cli.Env, k config.Config, f *runFlags) error {
 	if err != nil {
 		e.Log.Warn("cannot write the node's addresses to standard output", "error", err) // it serves all the same
 	}
-	return errors.Join(signals.await(e, n, f), n.Close())
+	cause := signals.await(e, n, f)
+	var end chan os.Signal
+	if cause != nil { // Otherwise await is still listening for a second signal.
+		end = signals.end
+	}
+	return errors.Join(cause, closeNode(newSupervisor(e.Err, end), n, time.Duration(k.Advanced.Election)))
 }
 
+// closeNode stops a node. Its error never counts as an aborted or failed start.
+func closeNode(stop *supervisor, n *node.Node, election time.Duration) error {
+	stop.begin("shutting down", stallTimeout+raftStopFactor*election)
+	err := stop.run(func(context.Context) error { return n.Close() })
+	if errors.Is(err, errAborted) || errors.As(err, new(stuckError)) {
+		return errors.New(err.Error())
+	}
+	return err
+}
+
+// raftStopFactor is how many election timeouts Raft may need to stop.
+const raftStopFactor = 5
+
 // openNode starts a node.
-func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
+func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, peers []string) (*node.Node, error) {
 	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
@@ -235,6 +274,7 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 		return nil, exit.StartUpError(err)
 	}
 	log := nodeLog(e, k.Log).With("node", m.Name)
+	start.begin("looking for GPUs", gpuStallTimeout)
 	cards, about := devices.NodeGPUs(k.Devices, log)
 	s := devices.Shares(k.Devices, m.Role == identity.Worker.String(), len(cards))
 	s.Keys = int64(k.Store.KeyCache)
@@ -242,9 +282,10 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 	for i := range cards {
 		about.Devices[i].Name = layout.Name(s.Count + i)
 	}
-	n, err := node.Open(context.Background(), node.Config{
+	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
-		Listen: hosts.Listen, Dial: transport.TCP,
+		Starting: func(step string) { start.begin(step, stallTimeout) },
+		Listen:   hosts.Listen, Dial: transport.TCP,
 		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
 		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
 		MemoryBytes: host.TotalMemory(),
