@@ -99,14 +99,22 @@ type manifestLog struct {
 	next int // the slot to write
 }
 
-// openManifestLog compares the MANIFEST that Pebble would open with what was written down.
-func openManifestLog(fsys vfs.FS, dir string) (*manifestLog, error) {
-	path := fsys.PathJoin(dir, manifestLogName)
-	slots, err := readManifestLog(fsys, path)
+// checkedManifestLog compares the MANIFEST that Pebble would open with what was written down, and returns the slots.
+func checkedManifestLog(fsys vfs.FS, dir string) ([2]manifestSlot, error) {
+	slots, err := readManifestLog(fsys, fsys.PathJoin(dir, manifestLogName))
 	if err != nil {
-		return nil, err
+		return slots, err
 	}
 	current, err := currentManifest(fsys, dir)
+	if err != nil || current == "" {
+		return slots, err
+	}
+	return slots, checkManifest(fsys, current, slots[:])
+}
+
+// openManifestLog checks the MANIFEST, and opens the file for writing.
+func openManifestLog(fsys vfs.FS, dir string) (*manifestLog, error) {
+	slots, err := checkedManifestLog(fsys, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -117,12 +125,7 @@ func openManifestLog(fsys vfs.FS, dir string) (*manifestLog, error) {
 			newest, next = s, 1-i
 		}
 	}
-	if current != "" {
-		if err := checkManifest(fsys, current, slots[:]); err != nil {
-			return nil, err
-		}
-	}
-	f, err := fsys.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
+	f, err := fsys.OpenReadWrite(fsys.PathJoin(dir, manifestLogName), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, err
 	}
@@ -213,4 +216,9 @@ func (l *manifestLog) append(sum *manifestSum) error {
 	return l.file.Sync()
 }
 
-func (l *manifestLog) close() error { return l.file.Close() }
+func (l *manifestLog) close() error {
+	if l == nil { // The store is read-only.
+		return nil
+	}
+	return l.file.Close()
+}

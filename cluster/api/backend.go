@@ -48,6 +48,8 @@ type Cluster interface {
 	TransferLeadership(context.Context, Caller, *rppv1.TransferLeadershipRequest) (*rppv1.TransferLeadershipResponse, error)
 	Snapshot(context.Context, Caller, *rppv1.SnapshotRequest) (*rppv1.SnapshotResponse, error)
 	Backup(ctx context.Context, caller Caller, req *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error
+	BackupVoter(ctx context.Context, caller Caller, req *rppv1.BackupVoterRequest, send func(*rppv1.BackupVoterResponse) error) error
+	RecordBackup(context.Context, Caller, *rppv1.RecordBackupRequest) (*rppv1.RecordBackupResponse, error)
 	// Restore reads messages until receive returns io.EOF. The first names digest and size;
 	// that the data has that size is checked, that it has that digest is not.
 	Restore(ctx context.Context, caller Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error)

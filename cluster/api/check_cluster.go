@@ -91,6 +91,20 @@ func (s *Server) checkRotate(r *rppv1.RotateRequest) error {
 	return s.checkFamily("family", r.Family)
 }
 
+func checkBackupVoter(r *rppv1.BackupVoterRequest) error {
+	if len(r.File) == 0 {
+		return nil
+	}
+	return checkDigest("file", r.File)
+}
+
+func checkRecordBackup(r *rppv1.RecordBackupRequest) error {
+	if r.TakenMs <= 0 {
+		return badField("taken_ms", "must be positive")
+	}
+	return nil
+}
+
 // restore checks the messages of a backup that is sent back.
 type restore struct {
 	begun bool

@@ -55,6 +55,17 @@ func (c cluster) Backup(ctx context.Context, req *connect.Request[rppv1.BackupRe
 	return c.s.ended(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req.Msg, out.Send))
 }
 
+func (c cluster) BackupVoter(ctx context.Context, req *connect.Request[rppv1.BackupVoterRequest], out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
+	if err := checkBackupVoter(req.Msg); err != nil {
+		return c.s.ended(ctx, err)
+	}
+	return c.s.ended(ctx, c.s.Cluster.BackupVoter(ctx, CallerOf(ctx), req.Msg, out.Send))
+}
+
+func (c cluster) RecordBackup(ctx context.Context, req *connect.Request[rppv1.RecordBackupRequest]) (*connect.Response[rppv1.RecordBackupResponse], error) {
+	return answer(ctx, c.s, req, checkRecordBackup, c.s.Cluster.RecordBackup)
+}
+
 func (c cluster) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
 	var checks restore
 	res, err := c.s.Cluster.Restore(ctx, CallerOf(ctx), func() (*rppv1.RestoreRequest, error) {

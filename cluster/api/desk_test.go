@@ -208,6 +208,18 @@ func (d *desk) Backup(ctx context.Context, c Caller, r *rppv1.BackupRequest, sen
 	return errors.Join(send(res), send(&rppv1.BackupResponse{Digest: digest(3)}))
 }
 
+func (d *desk) BackupVoter(ctx context.Context, c Caller, r *rppv1.BackupVoterRequest, send func(*rppv1.BackupVoterResponse) error) error {
+	res, err := note(ctx, d, c, r, &rppv1.BackupVoterResponse{Digest: digest(3)})
+	if err != nil {
+		return err
+	}
+	return send(res)
+}
+
+func (d *desk) RecordBackup(ctx context.Context, c Caller, r *rppv1.RecordBackupRequest) (*rppv1.RecordBackupResponse, error) {
+	return note(ctx, d, c, r, &rppv1.RecordBackupResponse{})
+}
+
 func (d *desk) RestoreProof(ctx context.Context, c Caller, r *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	return note(ctx, d, c, r, &rppv1.RestoreProofResponse{})
 }

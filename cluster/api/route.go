@@ -129,6 +129,8 @@ var routes = actions(map[identity.Action]route{
 	identity.ClusterTransferLeadership: short(leader, unique),
 	identity.ClusterSnapshot:           long(voter, harmless),
 	identity.ClusterBackup:             streaming(leader, smallBodyMax, harmless),
+	identity.ClusterBackupVoter:        streaming(voter, smallBodyMax, harmless),
+	identity.ClusterRecordBackup:       short(leader, harmless),
 	identity.ClusterRestore:            streaming(leader, restoreBodyMax, unique),
 	identity.ClusterRestoreProof:       heavy(leader, large, circuitBodyMax, harmless),
 	identity.ClusterRotateGossipKey:    long(leader, unique),

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,6 +61,9 @@ type Report struct {
 func (f *File) Check(o Options) (*Report, error) {
 	if f.contents > raft.AllFiles {
 		return nil, damaged("the header announces the unknown contents %d", f.contents)
+	}
+	if err := checkDigestForm(o.Digest); err != nil {
+		return nil, err
 	}
 	state, err := decodeState(f.State)
 	if err != nil {
@@ -154,6 +158,18 @@ func digestOf(state fsm.Digest, omitted int) fsm.Digest {
 	return fsm.DigestOf(binary.LittleEndian.AppendUint64(state[:], uint64(omitted)))
 }
 
+// checkDigestForm refuses a digest that no backup can have. An abbreviation is too short to detect tampering.
+func checkDigestForm(printed string) error {
+	const digits = 2 * len(fsm.Digest{})
+	trimmed := strings.TrimSpace(printed)
+	if _, err := hex.DecodeString(trimmed); printed == "" || err == nil && len(trimmed) == digits {
+		return nil
+	}
+	refusal := fault.New(fault.CodeBackup, "--digest must have all %d hexadecimal digits, but %.80q has %d characters", digits, trimmed, len(trimmed))
+	refusal.Remedy = "give the whole digest that 'rpp-node cluster backup' printed"
+	return refusal
+}
+
 // matchDigest finds the number of omitted files, up to most, for which a state has the printed digest. It needs only
 // the state, so it also authenticates a damaged backup.
 func matchDigest(printed string, state fsm.Digest, most int) (omitted int, ok bool) {
@@ -180,6 +196,17 @@ func (r *Report) EachIntact(restore func(*Item) error) error {
 		done += item.Bytes
 	}
 	return nil
+}
+
+// IntactProofs returns the intact proof of each job that has one.
+func (r *Report) IntactProofs() map[fsm.JobID]*Item {
+	proofs := map[fsm.JobID]*Item{}
+	for _, item := range r.Intact {
+		for _, id := range item.Jobs {
+			proofs[id] = item
+		}
+	}
+	return proofs
 }
 
 // Read returns the bytes of an intact item.

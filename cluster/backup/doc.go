@@ -2,6 +2,9 @@
 // replicated state, as cluster/raft encodes it, optionally followed by the blobs of the registered circuits and by the
 // released proofs. docs/formats/raft-backup.md describes the format.
 //
+// A [Draft] is a backup that is being taken. Its state comes from the leader ([Client.Begin]), or without a leader from
+// the log of one running or stopped voter ([Client.BeginStale], [Stopped.Begin]). All three write the same format.
+//
 // The state names the digest and the size of every other file. [File.Check] uses them to authenticate those files, and
 // to find the intact files behind a damaged place. Its [Report] is the input of [Client.Restore] and of a recovery, so
 // neither can skip the check. The package holds the state and at most one other file in memory, and starts no goroutines.

@@ -145,6 +145,11 @@ func (c *Caller) Close() { c.http.CloseIdleConnections() }
 // ResetAddresses undoes SetAddresses.
 func (c *Caller) ResetAddresses() { c.SetAddresses(*c.addresses.Load()) }
 
+// Roots returns the keys of the root certificates that the caller trusts, the newest first.
+func (c *Caller) Roots() [][ed25519.PublicKeySize]byte {
+	return identity.RootKeys(c.credential.Roots())
+}
+
 // Sign signs a message with the caller's key. It also returns the certificate chain, with the root last.
 func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
 	return ed25519.Sign(c.credential.Key(), message), c.credential.Certificate().Certificate

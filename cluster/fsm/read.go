@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 	"strings"
@@ -99,6 +100,17 @@ func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64
 		}
 	}
 	return jobs, 0
+}
+
+// AllJobs yields a copy of every job, the oldest first.
+func (s *State) AllJobs() iter.Seq[*Job] {
+	return func(yield func(*Job) bool) {
+		for j := range s.all.jobs() {
+			if !yield(j.clone()) {
+				return
+			}
+		}
+	}
 }
 
 // LiveJobs lists the live jobs in the order in which they were accepted.

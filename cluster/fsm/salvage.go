@@ -13,8 +13,17 @@ type Salvage struct {
 	HasProof func(Digest) bool // whether a released proof is still there
 	// HasCircuit reports whether a blob of a registered circuit is still there. If it is nil, none is.
 	HasCircuit func(Digest) bool
+	// HasWitness reports whether the witness of an unfinished job is still there. If it is nil, none is.
+	HasWitness func(Digest) bool
 	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
 	KeepOperators bool
+	// Isolated makes a copy for a drill, which has another root and none of the former members.
+	Isolated bool
+}
+
+func (by *Salvage) stored(kind ArtifactKind, d Digest) bool {
+	has := map[ArtifactKind]func(Digest) bool{ProofArtifact: by.HasProof, CircuitArtifact: by.HasCircuit, WitnessArtifact: by.HasWitness}[kind]
+	return has != nil && has(d)
 }
 
 // Salvaged says what that has meant.
@@ -25,6 +34,7 @@ type Salvaged struct {
 	// OperatorsKnown is false if the backup is too old to record the voters' operators.
 	OperatorsKnown bool
 	Lost
+	Extension Extension
 }
 
 // Salvage makes the state of a backup that of the cluster which goes on from it. No log has
@@ -56,15 +66,18 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 	if !by.KeepOperators {
 		leaving = slices.Concat(out.Removed, out.Operators)
 	}
+	if by.Isolated {
+		leaving = s.Members()
+		s.origin.roots, s.control = nil, DualControl{}
+	}
 	for _, m := range leaving {
 		t.applied++
 		if err := (&RemoveMember{NodeID: m.ID}).apply(t); err != nil {
 			return nil, err
 		}
 	}
-	out.Lost = s.FailLost("every voter was lost", func(kind ArtifactKind, d Digest) bool {
-		return kind == ProofArtifact && by.HasProof(d) || kind == CircuitArtifact && by.HasCircuit != nil && by.HasCircuit(d)
-	})
+	out.Lost = s.FailLost("every voter was lost", by.stored)
+	out.Extension = s.ExtendExpired(func(JobID) bool { return true })
 	s.origin.recoveredMS = by.NowMS
 	t.applied++
 	return out, (&Finalise{Version: CommandVersion}).apply(t)

@@ -31,6 +31,8 @@ const (
 	ClusterTransferLeadership Action = "/rpp.v1.ClusterService/TransferLeadership"
 	ClusterSnapshot           Action = "/rpp.v1.ClusterService/Snapshot"
 	ClusterBackup             Action = "/rpp.v1.ClusterService/Backup"
+	ClusterBackupVoter        Action = "/rpp.v1.ClusterService/BackupVoter"
+	ClusterRecordBackup       Action = "/rpp.v1.ClusterService/RecordBackup"
 	ClusterRestore            Action = "/rpp.v1.ClusterService/Restore"
 	ClusterRestoreProof       Action = "/rpp.v1.ClusterService/RestoreProof"
 	ClusterRotateGossipKey    Action = "/rpp.v1.ClusterService/RotateGossipKey"
@@ -204,6 +206,8 @@ var rights = map[Action]map[Role]Scope{
 	ClusterProfile:            {Operator: All},
 	ClusterSnapshot:           {Operator: All},
 	ClusterBackup:             {Operator: All},
+	ClusterBackupVoter:        {Voter: All, Operator: All}, // a voter only from itself, because it may have no operator yet
+	ClusterRecordBackup:       {Operator: All},
 	ClusterRestore:            {Operator: All},
 	ClusterRestoreProof:       {Operator: All},
 	ClusterRotateGossipKey:    {Operator: All},

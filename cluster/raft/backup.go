@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	hraft "github.com/hashicorp/raft"
 	"github.com/zeebo/blake3"
@@ -92,12 +93,7 @@ func (n *Node) BackupAnnouncing(ctx context.Context, w io.Writer, contents Conte
 		return 0, err
 	}
 	defer r.Close()
-	head := []byte(backupMagic)
-	head = binary.LittleEndian.AppendUint32(head, backupVersion)
-	head = binary.LittleEndian.AppendUint64(head, meta.Index)
-	head = binary.LittleEndian.AppendUint32(head, uint32(meta.Term))
-	head = binary.LittleEndian.AppendUint32(head, uint32(contents))
-	head = binary.LittleEndian.AppendUint64(head, uint64(meta.Size))
+	head := backupHeader(Position{meta.Term, meta.Index}, contents, meta.Size)
 	h := blake3.New()
 	both := io.MultiWriter(w, h)
 	if _, err := both.Write(head); err != nil {
@@ -111,6 +107,23 @@ func (n *Node) BackupAnnouncing(ctx context.Context, w io.Writer, contents Conte
 	}
 	_, err = w.Write(h.Sum(nil))
 	return meta.Index, err
+}
+
+func backupHeader(at Position, contents Contents, stateBytes int64) []byte {
+	head := []byte(backupMagic)
+	head = binary.LittleEndian.AppendUint32(head, backupVersion)
+	head = binary.LittleEndian.AppendUint64(head, at.Index)
+	head = binary.LittleEndian.AppendUint32(head, uint32(at.Term))
+	head = binary.LittleEndian.AppendUint32(head, uint32(contents))
+	return binary.LittleEndian.AppendUint64(head, uint64(stateBytes))
+}
+
+// NewBackup encodes a state that includes the entries up to a position. The result announces no contents.
+func NewBackup(at Position, state []byte) *Backup {
+	b := slices.Concat(backupHeader(at, Unannounced, int64(len(state))), state, make([]byte, blake3Bytes))
+	backup := &Backup{Index: at.Index, Term: at.Term, State: b[backupHeaderBytes:][:len(state)], Bytes: b}
+	backup.Announce(Unannounced)
+	return backup
 }
 
 // Restore replaces the state of the whole cluster by a backup's. The members stay those of

@@ -21,23 +21,27 @@ func Replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(io.Re
 // ReplayInto is like Replay, but executes the snapshot and the entries on an empty machine.
 func ReplayInto(logs hraft.LogStore, snapshots hraft.SnapshotStore, m Machine) error {
 	s := &shim{user: m}
-	return replay(logs, snapshots, func(meta *hraft.SnapshotMeta, r io.Reader) error {
-		if err := m.Restore(r); err != nil {
-			return err
+	return replay(logs, snapshots, s.replaySnapshot, s.replayEntry)
+}
+
+func (s *shim) replaySnapshot(meta *hraft.SnapshotMeta, r io.Reader) error {
+	if err := s.user.Restore(r); err != nil {
+		return err
+	}
+	s.StoreConfiguration(meta.ConfigurationIndex, meta.Configuration)
+	return nil
+}
+
+func (s *shim) replayEntry(l *hraft.Log) error {
+	switch l.Type {
+	case hraft.LogCommand:
+		if h, halted := s.user.Apply(l.Index, l.Data).(Halt); halted {
+			return h.Err
 		}
-		s.StoreConfiguration(meta.ConfigurationIndex, meta.Configuration)
-		return nil
-	}, func(l *hraft.Log) error {
-		switch l.Type {
-		case hraft.LogCommand:
-			if h, halted := m.Apply(l.Index, l.Data).(Halt); halted {
-				return h.Err
-			}
-		case hraft.LogConfiguration:
-			s.StoreConfiguration(l.Index, hraft.DecodeConfiguration(l.Data))
-		}
-		return nil
-	})
+	case hraft.LogConfiguration:
+		s.StoreConfiguration(l.Index, hraft.DecodeConfiguration(l.Data))
+	}
+	return nil
 }
 
 func replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(*hraft.SnapshotMeta, io.Reader) error, entry func(*hraft.Log) error) error {

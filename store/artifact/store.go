@@ -72,6 +72,22 @@ func New(db *store.DB, opt Options) (*Store, error) {
 	return s, nil
 }
 
+// Reader reads the artifacts of a store from store.OpenReadOnly.
+type Reader struct{ store *Store }
+
+// NewReader returns a Reader. Without a Sealer, it cannot read witnesses.
+func NewReader(db *store.DB, sealer *Sealer) *Reader {
+	return &Reader{&Store{
+		db:     db,
+		opt:    Options{Sealer: sealer, Now: func() time.Time { return time.Time{} }}, // No date is ever written.
+		claims: claims{held: map[Digest]chan struct{}{}},
+		known:  known{all: true},
+	}}
+}
+
+// Get is like Store.Get, but a damaged artifact stays where it is.
+func (r *Reader) Get(d Digest) ([]byte, error) { return r.store.Get(d) }
+
 // recount reads what is held from the records, and which instances were used.
 func (s *Store) recount() (spokenOf, error) {
 	spoken := spokenOf{}

@@ -32,6 +32,21 @@ var (
 // Open reads and checks what the store has and removes incomplete snapshots. The store has
 // one Log.
 func Open(db *store.DB) (*Log, error) {
+	l, err := OpenReadOnly(db)
+	if err != nil {
+		return nil, err
+	}
+	if err := l.snapshots.clearIncomplete(); err != nil {
+		return nil, err
+	}
+	if err := l.snapshots.reap(); err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+// OpenReadOnly is like Open, but removes nothing. The caller must not write to the Log.
+func OpenReadOnly(db *store.DB) (*Log, error) {
 	l := &Log{db: db}
 	l.stable.db = db
 	l.snapshots.db = db

@@ -44,8 +44,8 @@ type snapshots struct {
 	nextSeq uint64   // guarded by mu
 }
 
-// load reads the records, checks the newest snapshot, since raft would fall back to one
-// that the log may not reach any more, and removes the chunks of incomplete ones.
+// load reads the records, and checks the newest snapshot, since raft would fall back to one
+// that the log may not reach any more.
 func (s *snapshots) load() error {
 	_, upper := store.KeyspaceBounds(store.KeyspaceRaftSnapshot)
 	err := s.db.Scan(recordKey(0), upper, func(key, value []byte) error {
@@ -70,10 +70,7 @@ func (s *snapshots) load() error {
 			return err
 		}
 	}
-	if err := s.clearIncomplete(); err != nil {
-		return err
-	}
-	return s.reap()
+	return nil
 }
 
 // clearIncomplete removes the chunks that belong to no record.

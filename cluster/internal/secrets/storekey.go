@@ -39,6 +39,20 @@ func OpenSealer(disk identity.FS, l datadir.Dir, random io.Reader) (s *artifact.
 	return s, made, err
 }
 
+// ReadSealer reads the store key of a stopped node. It never creates the key.
+func ReadSealer(disk identity.FS, l datadir.Dir) (*artifact.Sealer, error) {
+	b, _, err := disk.Read(l.StoreKeyFile(), storeKeyBytes)
+	if err != nil {
+		return nil, err
+	}
+	defer clear(b)
+	key, ok := storeKeyOf(b)
+	if !ok {
+		return nil, fault.New(fault.CodeIdentityFile, "%s: checksum mismatch", l.StoreKeyFile())
+	}
+	return artifact.NewSealer(key)
+}
+
 func newStoreKey(random io.Reader) ([]byte, error) {
 	b := make([]byte, artifact.StoreKeyBytes, storeKeyBytes)
 	if _, err := io.ReadFull(random, b); err != nil {

@@ -33,6 +33,7 @@ type Service struct {
 	Replica   Replica
 
 	restoring restoring // guarded by Commit.Pause
+	offered   offered
 }
 
 // Snapshot takes a Raft snapshot on this node.
@@ -75,8 +76,21 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.Bac
 	if err != nil {
 		return err
 	}
-	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(index), "digest", hex.EncodeToString(sum.Sum(nil)))
-	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil)})
+	action := "cluster.backup"
+	if req.Preview {
+		action = "restore.preview"
+	}
+	bs.Recorder.Record(caller, action, fmt.Sprint(index), "digest", hex.EncodeToString(sum.Sum(nil)))
+	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil), Voter: bs.Self.Name})
+}
+
+// RecordBackup stores the time of a complete backup in the replicated state, where it survives elections and restarts.
+func (bs *Service) RecordBackup(ctx context.Context, caller api.Caller, req *rppv1.RecordBackupRequest) (*rppv1.RecordBackupResponse, error) {
+	takenMS := min(req.TakenMs, bs.Self.Now().UnixMilli()) // A time in the future would silence the alert.
+	if _, err := bs.Commit.ProposeAs(ctx, commit.Actor(caller), fsm.NewRecordBackup(takenMS, req.AllProofs)); err != nil {
+		return nil, err
+	}
+	return &rppv1.RecordBackupResponse{}, nil
 }
 
 // needsFiles reports whether files follow the state even in a backup without all proofs.

@@ -11,6 +11,7 @@ import (
 // Authority is the part of pki.Authority that this package uses.
 type Authority interface {
 	RecordRoots(ctx context.Context)
+	RootKeys() []fsm.RootKey
 }
 
 // Peers is the part of peers.Pool that this package uses.

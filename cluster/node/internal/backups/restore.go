@@ -13,6 +13,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/commit"
@@ -58,7 +59,7 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	if caller.Request != [32]byte{} { // The same ID with another backup is another request.
 		caller.Request = fsm.DigestOf(slices.Concat(caller.Request[:], first.Digest))
 	}
-	resp, err := bs.replaceState(ctx, caller, b.Bytes, first.Digest)
+	resp, err := bs.replaceState(ctx, b.Bytes, restoring{caller: caller, digest: first.Digest, otherCluster: first.OtherCluster})
 	if stored := new(rppv1.RestoreResponse); fault.Is(err, fault.CodeNoQuorum) && bs.Commit.Recall(caller, stored) && bs.Raft.Barrier(ctx) == nil {
 		stored.Index = bs.Raft.AppliedIndex()
 		return stored, nil
@@ -71,10 +72,17 @@ type restoring struct {
 	caller api.Caller
 	digest []byte
 	answer *rppv1.RestoreResponse // set by Adapt
+
+	otherCluster bool // the caller accepts the backup of another cluster
 }
 
-func (bs *Service) replaceState(ctx context.Context, caller api.Caller, backup, digest []byte) (*rppv1.RestoreResponse, error) {
-	if err := bs.Access.RequireApproval(ctx, caller, "restore the backup with digest %x", digest); err != nil {
+func (bs *Service) replaceState(ctx context.Context, state []byte, r restoring) (*rppv1.RestoreResponse, error) {
+	caller, digest := r.caller, r.digest
+	act := fmt.Sprintf("restore the backup with digest %x", digest)
+	if r.otherCluster {
+		act += ", even if it belongs to another cluster"
+	}
+	if err := bs.Access.RequireApproval(ctx, caller, "%s", act); err != nil {
 		return nil, err
 	}
 	bs.Retention.Hold(bs.Self.Now())
@@ -90,8 +98,8 @@ func (bs *Service) replaceState(ctx context.Context, caller api.Caller, backup, 
 	if bs.Commit.Outcome(caller).Done {
 		return nil, commit.Completed()
 	}
-	bs.restoring = restoring{caller: caller, digest: digest}
-	if err := bs.Raft.Restore(ctx, bytes.NewReader(backup)); err != nil {
+	bs.restoring = r
+	if err := bs.Raft.Restore(ctx, bytes.NewReader(state)); err != nil {
 		return nil, err // Raft's error distinguishes an invalid backup from lost leadership
 	}
 	resp := bs.restoring.answer
@@ -123,20 +131,28 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var refused *fault.Error
-	bs.Machine.View(func(present *fsm.State) { refused = s.Succeed(present) })
-	if refused != nil {
-		return nil, refused
+	bs.Machine.View(func(present *fsm.State) { err = bs.succeed(s, present) })
+	if err != nil {
+		return nil, err
 	}
 	gone, err := bs.goneFiles(s)
 	if err != nil {
 		return nil, err
 	}
 	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool { return !gone[d] })
+	bs.Machine.View(func(present *fsm.State) { s.ExtendExpired(backup.Returning(present)) })
 	bs.noteRestore(s)
 	var b bytes.Buffer
 	_, err = s.Freeze().WriteTo(&b)
 	return b.Bytes(), err
+}
+
+func (bs *Service) succeed(s, present *fsm.State) error {
+	plan := backup.NewPlan(s, present, bs.Authority.RootKeys())
+	if err := plan.CheckOrigin(bs.restoring.otherCluster); err != nil {
+		return err
+	}
+	return plan.Succeed(s, present)
 }
 
 // receiver is an io.Reader over a stream of messages.

@@ -17,10 +17,15 @@ import (
 	"rpp-node/cluster/internal/certs"
 )
 
+// RootKeys returns the keys of this node's root certificates, the newest first.
+func (auth *Authority) RootKeys() []fsm.RootKey {
+	return identity.RootKeys(auth.Keeper.Current().Roots())
+}
+
 // RecordRoots puts the keys of this node's root certificates into the state, for a backup. If that
 // fails, for example before the cluster is finalised, the backup is made without them.
 func (auth *Authority) RecordRoots(ctx context.Context) {
-	roots := identity.RootKeys(auth.Keeper.Current().Roots())
+	roots := auth.RootKeys()
 	var recorded bool
 	if auth.Machine.View(func(s *fsm.State) { recorded = slices.Equal(s.Roots(), roots) }); !recorded {
 		auth.Commit.Try(ctx, &fsm.RecordRoots{Roots: roots})

@@ -3114,7 +3114,9 @@ type BackupRequest struct {
 	CircuitBlob []byte `protobuf:"bytes,1,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
 	// The files that the caller will append to the state, for the field "contents" of the backup's header: 1 for the
 	// circuits and the needed proofs, if there are any, and 2 for the circuits and all proofs. Releases up to 0.6.0 ignore it.
-	Contents      uint32 `protobuf:"varint,2,opt,name=contents,proto3" json:"contents,omitempty"`
+	Contents uint32 `protobuf:"varint,2,opt,name=contents,proto3" json:"contents,omitempty"`
+	// The caller only compares the state with a backup that it may restore. The audit record says so.
+	Preview       bool `protobuf:"varint,3,opt,name=preview,proto3" json:"preview,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3163,11 +3165,20 @@ func (x *BackupRequest) GetContents() uint32 {
 	return 0
 }
 
+func (x *BackupRequest) GetPreview() bool {
+	if x != nil {
+		return x.Preview
+	}
+	return false
+}
+
 type BackupResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	// In the last message only.
-	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	// The name of the leader, in the last message of the state. Releases up to 0.7.0 leave it empty.
+	Voter         string `protobuf:"bytes,3,opt,name=voter,proto3" json:"voter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3216,19 +3227,243 @@ func (x *BackupResponse) GetDigest() []byte {
 	return nil
 }
 
+func (x *BackupResponse) GetVoter() string {
+	if x != nil {
+		return x.Voter
+	}
+	return ""
+}
+
+type BackupVoterRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If set, any other voter refuses the call with C509-unreachable, so that the client tries its next address.
+	Voter string `protobuf:"bytes,1,opt,name=voter,proto3" json:"voter,omitempty"`
+	// If set, the stream does not carry the state, but the proof or the circuit's file with this BLAKE3-256 digest.
+	File []byte `protobuf:"bytes,2,opt,name=file,proto3" json:"file,omitempty"`
+	// Whether the caller will append all proofs to the state, and not only those that histories and aggregations need.
+	AllProofs     bool `protobuf:"varint,3,opt,name=all_proofs,json=allProofs,proto3" json:"all_proofs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BackupVoterRequest) Reset() {
+	*x = BackupVoterRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BackupVoterRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BackupVoterRequest) ProtoMessage() {}
+
+func (x *BackupVoterRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BackupVoterRequest.ProtoReflect.Descriptor instead.
+func (*BackupVoterRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *BackupVoterRequest) GetVoter() string {
+	if x != nil {
+		return x.Voter
+	}
+	return ""
+}
+
+func (x *BackupVoterRequest) GetFile() []byte {
+	if x != nil {
+		return x.File
+	}
+	return nil
+}
+
+func (x *BackupVoterRequest) GetAllProofs() bool {
+	if x != nil {
+		return x.AllProofs
+	}
+	return false
+}
+
+type BackupVoterResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
+	// In the last message only.
+	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	// The name of the voter, in the last message only.
+	Voter         string `protobuf:"bytes,3,opt,name=voter,proto3" json:"voter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BackupVoterResponse) Reset() {
+	*x = BackupVoterResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BackupVoterResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BackupVoterResponse) ProtoMessage() {}
+
+func (x *BackupVoterResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BackupVoterResponse.ProtoReflect.Descriptor instead.
+func (*BackupVoterResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *BackupVoterResponse) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *BackupVoterResponse) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+func (x *BackupVoterResponse) GetVoter() string {
+	if x != nil {
+		return x.Voter
+	}
+	return ""
+}
+
+type RecordBackupRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The time of the backup's state, by the cluster's clock.
+	TakenMs int64 `protobuf:"varint,1,opt,name=taken_ms,json=takenMs,proto3" json:"taken_ms,omitempty"`
+	// Whether the backup contains all proofs.
+	AllProofs     bool `protobuf:"varint,2,opt,name=all_proofs,json=allProofs,proto3" json:"all_proofs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordBackupRequest) Reset() {
+	*x = RecordBackupRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordBackupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordBackupRequest) ProtoMessage() {}
+
+func (x *RecordBackupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordBackupRequest.ProtoReflect.Descriptor instead.
+func (*RecordBackupRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *RecordBackupRequest) GetTakenMs() int64 {
+	if x != nil {
+		return x.TakenMs
+	}
+	return 0
+}
+
+func (x *RecordBackupRequest) GetAllProofs() bool {
+	if x != nil {
+		return x.AllProofs
+	}
+	return false
+}
+
+type RecordBackupResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordBackupResponse) Reset() {
+	*x = RecordBackupResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordBackupResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordBackupResponse) ProtoMessage() {}
+
+func (x *RecordBackupResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordBackupResponse.ProtoReflect.Descriptor instead.
+func (*RecordBackupResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+}
+
 type RestoreRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// In the first message only.
-	Digest        []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
-	Size          uint64 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
-	Data          []byte `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
+	Size   uint64 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	Data   []byte `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	// Accept the backup of another cluster with the same name, although that discards jobs. In the first message only.
+	OtherCluster  bool `protobuf:"varint,4,opt,name=other_cluster,json=otherCluster,proto3" json:"other_cluster,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3240,7 +3475,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3253,7 +3488,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -3277,6 +3512,13 @@ func (x *RestoreRequest) GetData() []byte {
 	return nil
 }
 
+func (x *RestoreRequest) GetOtherCluster() bool {
+	if x != nil {
+		return x.OtherCluster
+	}
+	return false
+}
+
 type RestoreResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Index uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
@@ -3289,7 +3531,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3301,7 +3543,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3314,7 +3556,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -3352,7 +3594,7 @@ type RestoreProofRequest struct {
 
 func (x *RestoreProofRequest) Reset() {
 	*x = RestoreProofRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3364,7 +3606,7 @@ func (x *RestoreProofRequest) String() string {
 func (*RestoreProofRequest) ProtoMessage() {}
 
 func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3377,7 +3619,7 @@ func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
 func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RestoreProofRequest) GetDigest() []byte {
@@ -3410,7 +3652,7 @@ type RestoreProofResponse struct {
 
 func (x *RestoreProofResponse) Reset() {
 	*x = RestoreProofResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3422,7 +3664,7 @@ func (x *RestoreProofResponse) String() string {
 func (*RestoreProofResponse) ProtoMessage() {}
 
 func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3435,7 +3677,7 @@ func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
 func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RestoreProofResponse) GetStored() bool {
@@ -3453,7 +3695,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3465,7 +3707,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3478,7 +3720,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 type RotateGossipKeyResponse struct {
@@ -3491,7 +3733,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3503,7 +3745,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3516,7 +3758,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -3541,7 +3783,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3553,7 +3795,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3566,7 +3808,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 type ListQuarantineResponse struct {
@@ -3578,7 +3820,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3590,7 +3832,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3603,7 +3845,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -3629,7 +3871,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3641,7 +3883,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3654,7 +3896,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -3717,7 +3959,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3729,7 +3971,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3742,7 +3984,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -3774,7 +4016,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3786,7 +4028,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3799,7 +4041,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 type PreloadRequest struct {
@@ -3814,7 +4056,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3826,7 +4068,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3839,7 +4081,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -3869,7 +4111,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3881,7 +4123,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3894,7 +4136,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -3933,7 +4175,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3945,7 +4187,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3958,7 +4200,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 type CoverageResponse struct {
@@ -3973,7 +4215,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3985,7 +4227,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3998,7 +4240,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -4035,7 +4277,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4047,7 +4289,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4060,7 +4302,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -4110,7 +4352,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4122,7 +4364,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4135,7 +4377,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -4245,7 +4487,7 @@ type KeyLoad struct {
 
 func (x *KeyLoad) Reset() {
 	*x = KeyLoad{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4257,7 +4499,7 @@ func (x *KeyLoad) String() string {
 func (*KeyLoad) ProtoMessage() {}
 
 func (x *KeyLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4270,7 +4512,7 @@ func (x *KeyLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLoad.ProtoReflect.Descriptor instead.
 func (*KeyLoad) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *KeyLoad) GetNode() string {
@@ -4315,7 +4557,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4327,7 +4569,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4340,7 +4582,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -4375,7 +4617,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4387,7 +4629,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4400,7 +4642,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -4442,7 +4684,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4454,7 +4696,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4467,7 +4709,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -4515,7 +4757,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4527,7 +4769,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4540,7 +4782,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -4567,7 +4809,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4579,7 +4821,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4592,7 +4834,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -4617,7 +4859,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4629,7 +4871,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4642,7 +4884,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 type ListValidatorsRequest struct {
@@ -4655,7 +4897,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4667,7 +4909,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4680,7 +4922,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -4699,7 +4941,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4711,7 +4953,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4724,7 +4966,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -4753,7 +4995,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4765,7 +5007,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4778,7 +5020,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -4858,7 +5100,7 @@ type ProfileRequest struct {
 
 func (x *ProfileRequest) Reset() {
 	*x = ProfileRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +5112,7 @@ func (x *ProfileRequest) String() string {
 func (*ProfileRequest) ProtoMessage() {}
 
 func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +5125,7 @@ func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileRequest.ProtoReflect.Descriptor instead.
 func (*ProfileRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ProfileRequest) GetTarget() string {
@@ -4917,7 +5159,7 @@ type ProfileResponse struct {
 
 func (x *ProfileResponse) Reset() {
 	*x = ProfileResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4929,7 +5171,7 @@ func (x *ProfileResponse) String() string {
 func (*ProfileResponse) ProtoMessage() {}
 
 func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4942,7 +5184,7 @@ func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileResponse.ProtoReflect.Descriptor instead.
 func (*ProfileResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ProfileResponse) GetProfile() []byte {
@@ -5232,17 +5474,34 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10SnapshotResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x14\n" +
-	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"N\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"h\n" +
 	"\rBackupRequest\x12!\n" +
 	"\fcircuit_blob\x18\x01 \x01(\fR\vcircuitBlob\x12\x1a\n" +
-	"\bcontents\x18\x02 \x01(\rR\bcontents\"<\n" +
+	"\bcontents\x18\x02 \x01(\rR\bcontents\x12\x18\n" +
+	"\apreview\x18\x03 \x01(\bR\apreview\"R\n" +
 	"\x0eBackupResponse\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"P\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x14\n" +
+	"\x05voter\x18\x03 \x01(\tR\x05voter\"]\n" +
+	"\x12BackupVoterRequest\x12\x14\n" +
+	"\x05voter\x18\x01 \x01(\tR\x05voter\x12\x12\n" +
+	"\x04file\x18\x02 \x01(\fR\x04file\x12\x1d\n" +
+	"\n" +
+	"all_proofs\x18\x03 \x01(\bR\tallProofs\"W\n" +
+	"\x13BackupVoterResponse\x12\x12\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x14\n" +
+	"\x05voter\x18\x03 \x01(\tR\x05voter\"O\n" +
+	"\x13RecordBackupRequest\x12\x19\n" +
+	"\btaken_ms\x18\x01 \x01(\x03R\atakenMs\x12\x1d\n" +
+	"\n" +
+	"all_proofs\x18\x02 \x01(\bR\tallProofs\"\x16\n" +
+	"\x14RecordBackupResponse\"u\n" +
 	"\x0eRestoreRequest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
-	"\x04data\x18\x03 \x01(\fR\x04data\"O\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\x12#\n" +
+	"\rother_cluster\x18\x04 \x01(\bR\fotherCluster\"O\n" +
 	"\x0fRestoreResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04jobs\x18\x02 \x01(\rR\x04jobs\x12\x12\n" +
@@ -5370,7 +5629,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vduration_ms\x18\x03 \x01(\x03R\n" +
 	"durationMs\"+\n" +
 	"\x0fProfileResponse\x12\x18\n" +
-	"\aprofile\x18\x01 \x01(\fR\aprofile2\xe2\v\n" +
+	"\aprofile\x18\x01 \x01(\fR\aprofile2\xf7\f\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
 	"\aMembers\x12\x16.rpp.v1.MembersRequest\x1a\x17.rpp.v1.MembersResponse\"\x03\x90\x02\x01\x12F\n" +
@@ -5382,7 +5641,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06Remove\x12\x15.rpp.v1.RemoveRequest\x1a\x16.rpp.v1.RemoveResponse\x12[\n" +
 	"\x12TransferLeadership\x12!.rpp.v1.TransferLeadershipRequest\x1a\".rpp.v1.TransferLeadershipResponse\x12=\n" +
 	"\bSnapshot\x12\x17.rpp.v1.SnapshotRequest\x1a\x18.rpp.v1.SnapshotResponse\x129\n" +
-	"\x06Backup\x12\x15.rpp.v1.BackupRequest\x1a\x16.rpp.v1.BackupResponse0\x01\x12<\n" +
+	"\x06Backup\x12\x15.rpp.v1.BackupRequest\x1a\x16.rpp.v1.BackupResponse0\x01\x12H\n" +
+	"\vBackupVoter\x12\x1a.rpp.v1.BackupVoterRequest\x1a\x1b.rpp.v1.BackupVoterResponse0\x01\x12I\n" +
+	"\fRecordBackup\x12\x1b.rpp.v1.RecordBackupRequest\x1a\x1c.rpp.v1.RecordBackupResponse\x12<\n" +
 	"\aRestore\x12\x16.rpp.v1.RestoreRequest\x1a\x17.rpp.v1.RestoreResponse(\x01\x12I\n" +
 	"\fRestoreProof\x12\x1b.rpp.v1.RestoreProofRequest\x1a\x1c.rpp.v1.RestoreProofResponse\x12R\n" +
 	"\x0fRotateGossipKey\x12\x1e.rpp.v1.RotateGossipKeyRequest\x1a\x1f.rpp.v1.RotateGossipKeyResponse\x12T\n" +
@@ -5416,7 +5677,7 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 83)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
@@ -5460,85 +5721,89 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*SnapshotResponse)(nil),           // 39: rpp.v1.SnapshotResponse
 	(*BackupRequest)(nil),              // 40: rpp.v1.BackupRequest
 	(*BackupResponse)(nil),             // 41: rpp.v1.BackupResponse
-	(*RestoreRequest)(nil),             // 42: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 43: rpp.v1.RestoreResponse
-	(*RestoreProofRequest)(nil),        // 44: rpp.v1.RestoreProofRequest
-	(*RestoreProofResponse)(nil),       // 45: rpp.v1.RestoreProofResponse
-	(*RotateGossipKeyRequest)(nil),     // 46: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 47: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 48: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 49: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 50: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 51: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 52: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 53: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 54: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 55: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 56: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 57: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 58: rpp.v1.KeyCoverage
-	(*KeyLoad)(nil),                    // 59: rpp.v1.KeyLoad
-	(*RotateRequest)(nil),              // 60: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 61: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 62: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 63: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 64: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 65: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 66: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 67: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 68: rpp.v1.ValidatorKeys
-	(*ProfileRequest)(nil),             // 69: rpp.v1.ProfileRequest
-	(*ProfileResponse)(nil),            // 70: rpp.v1.ProfileResponse
-	nil,                                // 71: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 72: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	nil,                                // 73: rpp.v1.StatusResponse.UnknownEntry
-	nil,                                // 74: rpp.v1.Setting.DifferingEntry
-	nil,                                // 75: rpp.v1.Device.RatesEntry
-	nil,                                // 76: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 77: rpp.v1.CoverageResponse.PreloadedMsEntry
-	nil,                                // 78: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 79: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 80: rpp.v1.Capacity
-	(*History)(nil),                    // 81: rpp.v1.History
-	(*Machine)(nil),                    // 82: rpp.v1.Machine
+	(*BackupVoterRequest)(nil),         // 42: rpp.v1.BackupVoterRequest
+	(*BackupVoterResponse)(nil),        // 43: rpp.v1.BackupVoterResponse
+	(*RecordBackupRequest)(nil),        // 44: rpp.v1.RecordBackupRequest
+	(*RecordBackupResponse)(nil),       // 45: rpp.v1.RecordBackupResponse
+	(*RestoreRequest)(nil),             // 46: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 47: rpp.v1.RestoreResponse
+	(*RestoreProofRequest)(nil),        // 48: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 49: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 50: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 51: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 52: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 53: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 54: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 55: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 56: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 57: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 58: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 59: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 60: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 61: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 62: rpp.v1.KeyCoverage
+	(*KeyLoad)(nil),                    // 63: rpp.v1.KeyLoad
+	(*RotateRequest)(nil),              // 64: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 65: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 66: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 67: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 68: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 69: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 70: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 71: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 72: rpp.v1.ValidatorKeys
+	(*ProfileRequest)(nil),             // 73: rpp.v1.ProfileRequest
+	(*ProfileResponse)(nil),            // 74: rpp.v1.ProfileResponse
+	nil,                                // 75: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 76: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	nil,                                // 77: rpp.v1.StatusResponse.UnknownEntry
+	nil,                                // 78: rpp.v1.Setting.DifferingEntry
+	nil,                                // 79: rpp.v1.Device.RatesEntry
+	nil,                                // 80: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 81: rpp.v1.CoverageResponse.PreloadedMsEntry
+	nil,                                // 82: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 83: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 84: rpp.v1.Capacity
+	(*History)(nil),                    // 85: rpp.v1.History
+	(*Machine)(nil),                    // 86: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	79, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	83, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
 	20, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
 	17, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
 	19, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	58, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	80, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	62, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	84, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
 	6,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	71, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	75, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
 	7,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	81, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
-	72, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	73, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
+	85, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	76, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	77, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
 	5,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
 	2,  // 13: rpp.v1.StatusResponse.settings:type_name -> rpp.v1.Setting
-	74, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
+	78, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
 	2,  // 15: rpp.v1.ApplySettingsResponse.settings:type_name -> rpp.v1.Setting
 	8,  // 16: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
 	8,  // 17: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
 	18, // 18: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
 	22, // 19: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	82, // 20: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	86, // 20: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
 	6,  // 21: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
 	21, // 22: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
-	75, // 23: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	76, // 24: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	79, // 23: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	80, // 24: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
 	20, // 25: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
 	29, // 26: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	50, // 27: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	58, // 28: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	58, // 29: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	57, // 30: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	77, // 31: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
-	78, // 32: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	59, // 33: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
-	68, // 34: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	68, // 35: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	54, // 27: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	62, // 28: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	62, // 29: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	61, // 30: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	81, // 31: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
+	82, // 32: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	63, // 33: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
+	72, // 34: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	72, // 35: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
 	0,  // 36: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
 	23, // 37: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
 	25, // 38: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
@@ -5549,52 +5814,56 @@ var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	36, // 43: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
 	38, // 44: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
 	40, // 45: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	42, // 46: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	44, // 47: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
-	46, // 48: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	48, // 49: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	51, // 50: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	15, // 51: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	13, // 52: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	3,  // 53: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
-	9,  // 54: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	11, // 55: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	69, // 56: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
-	53, // 57: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	55, // 58: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	60, // 59: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	62, // 60: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	64, // 61: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	66, // 62: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 63: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	24, // 64: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	26, // 65: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	28, // 66: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	31, // 67: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	33, // 68: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	35, // 69: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	37, // 70: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	39, // 71: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	41, // 72: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	43, // 73: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	45, // 74: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
-	47, // 75: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	49, // 76: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	52, // 77: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	16, // 78: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	14, // 79: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	4,  // 80: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
-	10, // 81: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	12, // 82: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	70, // 83: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
-	54, // 84: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	56, // 85: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	61, // 86: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	63, // 87: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	65, // 88: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	67, // 89: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	63, // [63:90] is the sub-list for method output_type
-	36, // [36:63] is the sub-list for method input_type
+	42, // 46: rpp.v1.ClusterService.BackupVoter:input_type -> rpp.v1.BackupVoterRequest
+	44, // 47: rpp.v1.ClusterService.RecordBackup:input_type -> rpp.v1.RecordBackupRequest
+	46, // 48: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	48, // 49: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	50, // 50: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	52, // 51: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	55, // 52: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	15, // 53: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	13, // 54: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	3,  // 55: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
+	9,  // 56: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	11, // 57: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	73, // 58: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
+	57, // 59: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	59, // 60: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	64, // 61: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	66, // 62: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	68, // 63: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	70, // 64: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 65: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	24, // 66: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	26, // 67: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	28, // 68: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	31, // 69: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	33, // 70: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	35, // 71: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	37, // 72: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	39, // 73: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	41, // 74: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	43, // 75: rpp.v1.ClusterService.BackupVoter:output_type -> rpp.v1.BackupVoterResponse
+	45, // 76: rpp.v1.ClusterService.RecordBackup:output_type -> rpp.v1.RecordBackupResponse
+	47, // 77: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	49, // 78: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	51, // 79: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	53, // 80: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	56, // 81: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	16, // 82: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	14, // 83: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	4,  // 84: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
+	10, // 85: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	12, // 86: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	74, // 87: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
+	58, // 88: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	60, // 89: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	65, // 90: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	67, // 91: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	69, // 92: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	71, // 93: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	65, // [65:94] is the sub-list for method output_type
+	36, // [36:65] is the sub-list for method input_type
 	36, // [36:36] is the sub-list for extension type_name
 	36, // [36:36] is the sub-list for extension extendee
 	0,  // [0:36] is the sub-list for field type_name
@@ -5607,14 +5876,14 @@ func file_rpp_v1_cluster_proto_init() {
 	}
 	file_rpp_v1_capacity_proto_init()
 	file_rpp_v1_cluster_proto_msgTypes[5].OneofWrappers = []any{}
-	file_rpp_v1_cluster_proto_msgTypes[60].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[64].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   79,
+			NumMessages:   83,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

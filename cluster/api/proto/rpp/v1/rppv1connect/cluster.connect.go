@@ -59,6 +59,12 @@ const (
 	ClusterServiceSnapshotProcedure = "/rpp.v1.ClusterService/Snapshot"
 	// ClusterServiceBackupProcedure is the fully-qualified name of the ClusterService's Backup RPC.
 	ClusterServiceBackupProcedure = "/rpp.v1.ClusterService/Backup"
+	// ClusterServiceBackupVoterProcedure is the fully-qualified name of the ClusterService's
+	// BackupVoter RPC.
+	ClusterServiceBackupVoterProcedure = "/rpp.v1.ClusterService/BackupVoter"
+	// ClusterServiceRecordBackupProcedure is the fully-qualified name of the ClusterService's
+	// RecordBackup RPC.
+	ClusterServiceRecordBackupProcedure = "/rpp.v1.ClusterService/RecordBackup"
 	// ClusterServiceRestoreProcedure is the fully-qualified name of the ClusterService's Restore RPC.
 	ClusterServiceRestoreProcedure = "/rpp.v1.ClusterService/Restore"
 	// ClusterServiceRestoreProofProcedure is the fully-qualified name of the ClusterService's
@@ -120,6 +126,11 @@ type ClusterServiceClient interface {
 	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
 	// Backup streams the replicated state, followed by its digest.
 	Backup(context.Context, *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error)
+	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
+	// every entry in its log, or one of its files. A voter's identity may call only that voter.
+	BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest]) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error)
+	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
+	RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error)
 	// Restore replaces the replicated state. The first message contains the digest.
 	Restore(context.Context) *connect.ClientStreamForClient[v1.RestoreRequest, v1.RestoreResponse]
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
@@ -219,6 +230,18 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("Backup")),
 			connect.WithClientOptions(opts...),
 		),
+		backupVoter: connect.NewClient[v1.BackupVoterRequest, v1.BackupVoterResponse](
+			httpClient,
+			baseURL+ClusterServiceBackupVoterProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("BackupVoter")),
+			connect.WithClientOptions(opts...),
+		),
+		recordBackup: connect.NewClient[v1.RecordBackupRequest, v1.RecordBackupResponse](
+			httpClient,
+			baseURL+ClusterServiceRecordBackupProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("RecordBackup")),
+			connect.WithClientOptions(opts...),
+		),
 		restore: connect.NewClient[v1.RestoreRequest, v1.RestoreResponse](
 			httpClient,
 			baseURL+ClusterServiceRestoreProcedure,
@@ -302,6 +325,8 @@ type clusterServiceClient struct {
 	transferLeadership *connect.Client[v1.TransferLeadershipRequest, v1.TransferLeadershipResponse]
 	snapshot           *connect.Client[v1.SnapshotRequest, v1.SnapshotResponse]
 	backup             *connect.Client[v1.BackupRequest, v1.BackupResponse]
+	backupVoter        *connect.Client[v1.BackupVoterRequest, v1.BackupVoterResponse]
+	recordBackup       *connect.Client[v1.RecordBackupRequest, v1.RecordBackupResponse]
 	restore            *connect.Client[v1.RestoreRequest, v1.RestoreResponse]
 	restoreProof       *connect.Client[v1.RestoreProofRequest, v1.RestoreProofResponse]
 	rotateGossipKey    *connect.Client[v1.RotateGossipKeyRequest, v1.RotateGossipKeyResponse]
@@ -363,6 +388,16 @@ func (c *clusterServiceClient) Snapshot(ctx context.Context, req *connect.Reques
 // Backup calls rpp.v1.ClusterService.Backup.
 func (c *clusterServiceClient) Backup(ctx context.Context, req *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error) {
 	return c.backup.CallServerStream(ctx, req)
+}
+
+// BackupVoter calls rpp.v1.ClusterService.BackupVoter.
+func (c *clusterServiceClient) BackupVoter(ctx context.Context, req *connect.Request[v1.BackupVoterRequest]) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error) {
+	return c.backupVoter.CallServerStream(ctx, req)
+}
+
+// RecordBackup calls rpp.v1.ClusterService.RecordBackup.
+func (c *clusterServiceClient) RecordBackup(ctx context.Context, req *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error) {
+	return c.recordBackup.CallUnary(ctx, req)
 }
 
 // Restore calls rpp.v1.ClusterService.Restore.
@@ -435,6 +470,11 @@ type ClusterServiceHandler interface {
 	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
 	// Backup streams the replicated state, followed by its digest.
 	Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error
+	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
+	// every entry in its log, or one of its files. A voter's identity may call only that voter.
+	BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest], *connect.ServerStream[v1.BackupVoterResponse]) error
+	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
+	RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error)
 	// Restore replaces the replicated state. The first message contains the digest.
 	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error)
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
@@ -530,6 +570,18 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("Backup")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterServiceBackupVoterHandler := connect.NewServerStreamHandler(
+		ClusterServiceBackupVoterProcedure,
+		svc.BackupVoter,
+		connect.WithSchema(clusterServiceMethods.ByName("BackupVoter")),
+		connect.WithHandlerOptions(opts...),
+	)
+	clusterServiceRecordBackupHandler := connect.NewUnaryHandler(
+		ClusterServiceRecordBackupProcedure,
+		svc.RecordBackup,
+		connect.WithSchema(clusterServiceMethods.ByName("RecordBackup")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterServiceRestoreHandler := connect.NewClientStreamHandler(
 		ClusterServiceRestoreProcedure,
 		svc.Restore,
@@ -620,6 +672,10 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceSnapshotHandler.ServeHTTP(w, r)
 		case ClusterServiceBackupProcedure:
 			clusterServiceBackupHandler.ServeHTTP(w, r)
+		case ClusterServiceBackupVoterProcedure:
+			clusterServiceBackupVoterHandler.ServeHTTP(w, r)
+		case ClusterServiceRecordBackupProcedure:
+			clusterServiceRecordBackupHandler.ServeHTTP(w, r)
 		case ClusterServiceRestoreProcedure:
 			clusterServiceRestoreHandler.ServeHTTP(w, r)
 		case ClusterServiceRestoreProofProcedure:
@@ -689,6 +745,14 @@ func (UnimplementedClusterServiceHandler) Snapshot(context.Context, *connect.Req
 
 func (UnimplementedClusterServiceHandler) Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Backup is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest], *connect.ServerStream[v1.BackupVoterResponse]) error {
+	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.BackupVoter is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RecordBackup is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error) {
