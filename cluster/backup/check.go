@@ -28,7 +28,7 @@ type Options struct {
 	Progress Progress // may be nil
 }
 
-// Progress is told how many bytes of an activity, such as "checking", are done.
+// Progress is told how many bytes of an activity, such as "checking", are done. total is 0 if it is unknown.
 type Progress func(activity string, done, total int64)
 
 func (p Progress) tell(activity string, done, total int64) {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/config"
@@ -25,12 +26,18 @@ import (
 	"rpp-node/store/raftlog"
 )
 
-// Recovery describes how to recover a cluster that has lost every voter.
+// Recovery describes how to recover a cluster that has lost a majority of its voters.
 type Recovery struct {
 	Founding              // describes the new first voter; the cluster's ID comes from Root
 	Root     *identity.CA // with its private key decrypted
 	Backup   *backup.File
 	Check    backup.Options // for the check of the backup
+	// Survivors are the data directories of stopped voters. They supply the witnesses of unfinished jobs, and the
+	// other files that the backup lacks.
+	Survivors []string
+	// Drill makes an isolated copy. It gets a new root, so no member of the real cluster can connect to it, and the
+	// real cluster refuses its backups.
+	Drill bool
 	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
 	KeepOperators bool
 	ChainID       *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
@@ -51,6 +58,10 @@ type Recovered struct {
 	Jobs    int
 	Proofs  int           // the number of restored proofs
 	Members []*fsm.Member // without the new voter and its operator
+	// Continued are the unfinished jobs that the recovered cluster proves.
+	Continued []*fsm.Job
+	// Unreadable says why the files of some survivors cannot be read.
+	Unreadable []error
 	// Approvers are the approvers of dual control, including those that the recovery has removed.
 	Approvers []fsm.NodeID
 	// RootChecked is false if the backup is too old to name its roots.
@@ -87,11 +98,22 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, err
 	}
 	r.Config.Cluster.ChainID = out.ChainID
+	survivors, err := r.openSurvivors()
+	if err != nil {
+		return nil, err
+	}
+	defer survivors.close()
+	out.Unreadable = survivors.unreadable()
 	if err := clearRecovery(r.Disk, l); err != nil {
 		return nil, err
 	}
 	if err := r.Disk.WriteAtomic(l.RecoveryMarker(), nil, 0o600); err != nil {
 		return nil, err
+	}
+	if r.Drill {
+		if r.Root, err = identity.NewRoot(r.Cluster, r.Now, r.Rand); err != nil {
+			return nil, err
+		}
 	}
 	pinned, err := r.Root.WithPredecessors(state.Roots())
 	if err != nil {
@@ -100,7 +122,7 @@ func Recover(r Recovery) (*Recovered, error) {
 	if err := foundVoter(r.Founding, r.Root, pinned); err != nil {
 		return nil, err
 	}
-	if err := r.fillStores(l, state, out); err != nil {
+	if err := r.fillStores(l, survivors, out); err != nil {
 		return nil, err
 	}
 	if err := r.inheritSettings(l, cluster); err != nil {
@@ -170,11 +192,13 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 
 // fillStores fills the node's stores. The proofs and circuits come first, because the recovered state depends on
 // which of them exist.
-func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) error {
-	stored, err := r.restoreArtifacts(l, out.Backup)
+func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) error {
+	state := out.Backup.State
+	stored, err := r.restoreArtifacts(l, out.Backup, from)
 	if err != nil {
 		return err
 	}
+	out.Backup.Missing = slices.DeleteFunc(out.Backup.Missing, func(item *backup.Item) bool { return stored[item.Digest] != 0 })
 	dir := identity.OpenDir(r.Disk, l.Identity())
 	own, err := dir.Load(r.Cluster)
 	if err != nil {
@@ -186,7 +210,8 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
 		HasProof:      func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
 		HasCircuit:    func(d fsm.Digest) bool { return stored[d] != 0 },
-		KeepOperators: r.KeepOperators,
+		HasWitness:    func(d fsm.Digest) bool { return stored[d] == artifact.Witness },
+		KeepOperators: r.KeepOperators, Isolated: r.Drill,
 	}); failed != nil {
 		return failed
 	}
@@ -195,6 +220,7 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	}
 	count := state.Counters()
 	out.Jobs, out.Members = count.Live+count.Finished, state.Members()
+	out.Continued = state.LiveJobs()
 	for _, kind := range stored {
 		if kind == artifact.Proof {
 			out.Proofs++
@@ -215,9 +241,9 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	return errors.Join(err, db.Close())
 }
 
-// restoreArtifacts stores the backup's intact proofs and blobs of registered circuits, and returns the kinds that they
-// are stored as.
-func (r *Recovery) restoreArtifacts(l datadir.Dir, report *backup.Report) (map[fsm.Digest]artifact.Kind, error) {
+// restoreArtifacts stores the backup's intact proofs and blobs of registered circuits, and then the survivors' files. It
+// returns the kinds that they are stored as.
+func (r *Recovery) restoreArtifacts(l datadir.Dir, report *backup.Report, from survivors) (map[fsm.Digest]artifact.Kind, error) {
 	seal, _, err := secrets.OpenSealer(r.Disk, l, r.Rand)
 	if err != nil {
 		return nil, err
@@ -242,5 +268,8 @@ func (r *Recovery) restoreArtifacts(l datadir.Dir, report *backup.Report) (map[f
 		}
 		return artifacts.PutChecked(stored[item.Digest], artifact.Digest(item.Digest), b)
 	})
+	if err == nil {
+		err = from.supply(report.State, artifacts, stored, r.Check.Progress)
+	}
 	return stored, errors.Join(err, db.Close())
 }

@@ -55,6 +55,11 @@ type Options struct {
 	RetryFor  time.Duration      // as in api.ClientConfig
 
 	StallLimit api.StallLimit // as in api.ClientConfig
+
+	// FollowRecovered stores the voters of a recovered cluster even if the directory has none of their addresses.
+	// Without it, NotFollowed is called for each answer of such a cluster, unless it is nil.
+	FollowRecovered bool
+	NotFollowed     func(address string)
 }
 
 // ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
@@ -121,7 +126,8 @@ func Open(o Options) (*Caller, error) {
 		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient, Retrying: o.Retrying, RetryFor: o.RetryFor,
 		StallLimit: o.StallLimit,
 	})
-	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
+	learning := &learningVoters{RoundTripper: voters.Transport, known: m.Voters, peers: peers, followRecovered: o.FollowRecovered, ignored: o.NotFollowed}
+	learning.changed = func(list []string) {
 		if len(o.Addresses) == 0 {
 			learnt := hosts.Union(peers, list)
 			current.Store(&learnt)
@@ -130,7 +136,8 @@ func Open(o Options) (*Caller, error) {
 		if !c.Identity().Role.Node() { // a node keeps its own directory up to date
 			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
 		}
-	}}
+	}
+	voters.Transport = learning
 	return &Caller{
 		Client:     client,
 		Membership: *m, Identity: c.Identity(), http: voters, credential: c,

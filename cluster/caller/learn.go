@@ -18,6 +18,10 @@ import (
 type learningVoters struct {
 	http.RoundTripper
 	changed func(voters []string) // called under mu
+	peers   []string              // the addresses through which the user joined
+	// followRecovered accepts the voters of a recovered cluster at an unknown address. Otherwise ignored is called, if it is set.
+	followRecovered bool
+	ignored         func(address string)
 
 	mu    sync.Mutex
 	known []string // guarded by mu
@@ -26,10 +30,24 @@ type learningVoters struct {
 // RoundTrip sends a request, and reads the list of voters from the answer.
 func (l *learningVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
-	if err == nil {
-		l.learn(resp.Header.Get(transport.VotersHeader), r.URL.Host)
+	if err != nil {
+		return resp, err
 	}
-	return resp, err
+	header := resp.Header.Get(transport.VotersHeader)
+	if resp.Header.Get(transport.RecoveredHeader) == "" || l.followRecovered || l.knowsAny(r.URL.Host, header) {
+		l.learn(header, r.URL.Host)
+	} else if l.ignored != nil {
+		l.ignored(r.URL.Host)
+	}
+	return resp, nil
+}
+
+// knowsAny reports whether the user already calls the address of an answer, or one of the voters in its header.
+func (l *learningVoters) knowsAny(from, header string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	answering := append(strings.SplitN(header, ",", fsm.MaxVoters+1), from)
+	return slices.ContainsFunc(slices.Concat(l.known, l.peers), func(a string) bool { return slices.Contains(answering, a) })
 }
 
 // learn processes the header of an answer that came from an address. That address stays in the list even if the

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/console"
 	"rpp-node/cluster/crash"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/commit"
@@ -126,6 +127,11 @@ func (n *Node) setVotersHeader(w http.ResponseWriter, r *http.Request) {
 	}
 	if leader, _ := n.view.LeaderAddress(); leader != "" && n.recorder.Replayed() {
 		w.Header().Set(transport.VotersHeader, strings.Join(n.view.VotingAddresses(), ","))
+		n.machine.View(func(s *fsm.State) {
+			if s.RecoveredMS() != 0 {
+				w.Header().Set(transport.RecoveredHeader, "true")
+			}
+		})
 	}
 }
 

@@ -11,6 +11,10 @@ import (
 // store the list, so they follow the cluster as voters are replaced.
 const VotersHeader = "Rpp-Voters"
 
+// RecoveredHeader accompanies VotersHeader if the cluster was recovered from a backup. The original cluster may still be
+// running, so a client must not follow such a cluster to new addresses unasked.
+const RecoveredHeader = "Rpp-Recovered"
+
 // detourTimeout limits the time to connect to a node that the caller has not named.
 const detourTimeout = 2 * time.Second
 

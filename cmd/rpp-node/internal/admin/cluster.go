@@ -34,6 +34,7 @@ type ClusterCmd struct {
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
 	Backup     backups.BackupCmd    `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
 	Verify     backups.VerifyCmd    `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
+	Extract    backups.ExtractCmd   `cmd:"" name:"extract-backup" help:"List or extract the proofs in a backup file, without a cluster."`
 	Restore    backups.RestoreCmd   `cmd:"" help:"Replace the cluster's replicated state with a backup."`
 	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that encrypts gossip, the membership messages between nodes."`
 	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`

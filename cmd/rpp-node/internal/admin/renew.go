@@ -23,8 +23,9 @@ func (c *RenewCmd) Help() string {
 	return "You rarely need this command: every command that calls a cluster renews your certificate automatically, " +
 		"up to 30 days after it has expired.\n\nOn a voter's machine, use --data to renew the certificate of that " +
 		"voter's operator, no matter how long ago it expired. If the voter has no operator, the command creates " +
-		"one. The cluster trusts the voter in this case, and records the action in the audit log.\n\nExamples:\n  " +
-		"rpp-node renew --as me\n  rpp-node renew --data /var/lib/rpp"
+		"one. The cluster trusts the voter in this case, and records the action in the audit log.\n\nIf the cluster was " +
+		"recovered at new addresses, give one of them with --api. The identity then uses that cluster from now on.\n\nExamples:\n  " +
+		"rpp-node renew --as me\n  rpp-node renew --as me --api 10.0.1.1:7400\n  rpp-node renew --data /var/lib/rpp"
 }
 
 // renewResult is what the command prints.
@@ -51,6 +52,7 @@ func (c *RenewCmd) Run(e *cli.Env) error {
 func (c *RenewCmd) renew(ctx context.Context) (identity.Identity, error) {
 	with, err := c.Options()
 	with.Retrying = remote.NoteRetry
+	with.FollowRecovered = true
 	if err != nil {
 		return identity.Identity{}, err
 	}

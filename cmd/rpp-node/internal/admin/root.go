@@ -1,10 +1,12 @@
 package admin
 
 import (
+	"crypto/x509"
 	"encoding/hex"
 	"fmt"
 	"time"
 
+	"rpp-node/cluster/backup"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -35,7 +37,8 @@ func (c *rootShowCmd) Help() string {
 type rootResult struct {
 	File      string    `json:"file"`
 	Cluster   string    `json:"cluster"`
-	Digest    string    `json:"digest"` // what join tokens pin
+	Digest    string    `json:"digest"`   // what join tokens pin
+	Key       string    `json:"root_key"` // as the commands for backups show it
 	NotBefore time.Time `json:"not_before"`
 	NotAfter  time.Time `json:"not_after"`
 	Opens     *bool     `json:"opens,omitempty"` // with --check
@@ -44,7 +47,10 @@ type rootResult struct {
 func rootResultOf(file string, s *identity.SealedRoot) rootResult {
 	c := s.Certificate()
 	digest := identity.RootDigest(c)
-	return rootResult{File: file, Cluster: s.Cluster(), Digest: hex.EncodeToString(digest[:]), NotBefore: c.NotBefore.UTC(), NotAfter: c.NotAfter.UTC()}
+	return rootResult{
+		File: file, Cluster: s.Cluster(), Digest: hex.EncodeToString(digest[:]), NotBefore: c.NotBefore.UTC(), NotAfter: c.NotAfter.UTC(),
+		Key: backup.RootID(identity.RootKeys([]*x509.Certificate{c})),
+	}
 }
 
 func (c *rootShowCmd) Run(e *cli.Env) error {
@@ -64,6 +70,7 @@ func (c *rootShowCmd) Run(e *cli.Env) error {
 		return output.WriteJSON(e.Out, &r)
 	}
 	fmt.Fprintf(e.Out, "root of cluster %s, digest %s\nvalid from %s until %s%s\n", r.Cluster, r.Digest, r.NotBefore.Format(time.DateOnly), r.NotAfter.Format(time.DateOnly), left(r.NotAfter))
+	fmt.Fprintf(e.Out, "its backups show the root key %s\n", r.Key)
 	if c.Check {
 		fmt.Fprintln(e.Out, "the passphrase is correct")
 	}

@@ -1,3 +1,3 @@
-// Package backups has the commands that write, check and restore a backup. 'rpp-node recover' shares their flags and
+// Package backups has the commands that write, check, extract and restore a backup. 'rpp-node recover' shares their flags and
 // their report of a damaged backup.
 package backups

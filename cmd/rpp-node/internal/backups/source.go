@@ -64,7 +64,11 @@ func (c *requirements) open(e *cli.Env, name string) (_ *Source, err error) {
 
 func progressOn(notes *terminal.Notes) backup.Progress {
 	return func(activity string, done, total int64) {
-		notes.Doing(fmt.Sprintf("%s the backup: %s of %s", activity, output.Bytes(uint64(done)), output.Bytes(uint64(total))))
+		text := activity + " the backup: " + output.Bytes(uint64(done))
+		if total > 0 {
+			text += " of " + output.Bytes(uint64(total))
+		}
+		notes.Doing(text)
 	}
 }
 

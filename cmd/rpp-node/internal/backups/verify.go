@@ -34,6 +34,9 @@ type verifyResult struct {
 	Digest       string    `json:"digest"`
 	Cluster      string    `json:"cluster"`
 	Taken        time.Time `json:"backup_of"` // by the cluster's clock
+	Root         string    `json:"root_key,omitempty"`
+	Term         uint64    `json:"log_term"`
+	Index        uint64    `json:"log_index"`
 	Jobs         int       `json:"jobs"`
 	Proofs       int       `json:"proofs"`
 	LeftOut      int       `json:"proofs_left_out"`
@@ -56,6 +59,7 @@ func (c *VerifyCmd) Run(e *cli.Env) error {
 		File: c.File, OK: refusal == nil, Bytes: report.Bytes, Digest: report.Digest.String(),
 		Cluster: report.State.Cluster(), Taken: time.UnixMilli(report.State.NowMS()).UTC(), Jobs: jobs.Live + jobs.Finished,
 		Proofs: backup.CountProofs(report.Intact), LeftOut: report.LeftOut, Findings: FindingsOf(report),
+		Root: backup.RootID(report.State.Roots()), Term: f.Term, Index: f.Index,
 	}
 	for _, item := range report.Intact {
 		if len(item.Circuits) > 0 {
@@ -72,6 +76,7 @@ func (c *VerifyCmd) Run(e *cli.Env) error {
 func (r *verifyResult) print(w io.Writer) error {
 	_ = output.Line(w, 0, "backup of cluster %s as of %s: %s, %s, %s", r.Cluster, r.Taken.Format(time.RFC3339),
 		output.Count(r.Jobs, "job"), output.Count(r.Proofs, "intact proof"), output.Count(r.CircuitFiles, "intact circuit file"))
+	fmt.Fprintf(w, "its root key is %s, and it ends at log term %d, index %d\n", cmp.Or(r.Root, "not recorded"), r.Term, r.Index)
 	if r.LeftOut > 0 {
 		fmt.Fprintf(w, "it leaves out %s, as a backup without --proofs does\n", output.Count(r.LeftOut, "released proof"))
 	}

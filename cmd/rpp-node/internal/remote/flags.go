@@ -86,6 +86,7 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	}
 	with.Patient = patient
 	with.Retrying = f.noteRetry
+	with.NotFollowed = f.noteRecovered
 	with.RetryFor = f.retryFor
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()

@@ -47,6 +47,16 @@ func (f *Flags) ReadOnly() *Flags {
 	return f
 }
 
+// LocalVoter returns the name of the voter in the data directory. It returns "" if there is none, or if the command names
+// addresses, or an identity without a data directory.
+func (f *Flags) LocalVoter() string {
+	m, err := datadir.ReadMembership(identity.OS, f.DataDir())
+	if err != nil || m.Role != identity.Voter.String() || len(f.API) > 0 || f.As != "" && f.Data == "" {
+		return ""
+	}
+	return m.Name
+}
+
 // callLocally opens the access of a command without --as: as the operator in the data directory.
 // If that operator is missing or expired long ago, the node's identity stands in for it or, on a
 // voter, has the cluster admit it.

@@ -19,7 +19,7 @@ import (
 )
 
 // A command may open several clients, but prints each of these notes only once.
-var retryNoted, stopNoted, selectionNoted sync.Once
+var retryNoted, stopNoted, selectionNoted, recoveredNoted sync.Once
 
 // quietUntil ends the time in which retries are normal, because the nodes may have started just before the command.
 var quietUntil = time.Now().Add(startPatience)
@@ -37,6 +37,14 @@ func (f *Flags) noteRetry(e *fault.Error) {
 		if advice := f.otherCluster(); advice != "" && e.Code == fault.CodeUnreachable {
 			note(advice)
 		}
+	})
+}
+
+// noteRecovered says how to move the identity to a recovered cluster.
+func (f *Flags) noteRecovered(address string) {
+	recoveredNoted.Do(func() {
+		note(fmt.Sprintf("the cluster at %s was recovered from a backup, so your identity keeps its stored addresses; "+
+			"if that cluster replaces yours, run 'rpp-node renew%s'", address, f.ShellArgs()))
 	})
 }
 

@@ -2,7 +2,6 @@ package serve
 
 import (
 	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"log/slog"
@@ -21,8 +20,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// RecoverCmd is 'rpp-node recover', which rebuilds a cluster from a backup after the loss of every
-// voter.
+// RecoverCmd is 'rpp-node recover', which rebuilds a cluster from a backup after the loss of a
+// majority of the voters.
 type RecoverCmd struct {
 	nodeFlags
 	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup', or - for standard input." required:"" placeholder:"FILE" type:"path"`
@@ -32,23 +31,29 @@ type RecoverCmd struct {
 
 	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
 
+	Survivor []string `help:"Data directory of a stopped voter of the cluster. Unfinished jobs continue with its witnesses, and it supplies the proofs that the backup lacks. It is only read. Repeat the flag for several voters." placeholder:"DIR" type:"path" sep:"none"`
+	Drill    bool     `help:"Make an isolated copy, to test a backup while the real cluster runs. The copy has a new root and none of the members, so no user or worker of the real cluster can connect to it."`
+
 	backups.CheckFlags
 	admin.PassphraseFlag
 	JSON bool `help:"Print the result as JSON."`
 }
 
 func (c *RecoverCmd) Help() string {
-	return "Use this command only if every voter and its disk are lost. If you can still start a majority of the " +
-		"voters, do that instead.\n\nThe command creates a voter in the data directory. This voter continues the " +
+	return "Use this command only if a majority of the voters is lost for good, or with --drill. If you can still start a " +
+		"majority, do that instead. If a voter survives, stop it, write its data with 'rpp-node cluster backup --stale " +
+		"--proofs', and name its directory with --survivor.\n\nThe command creates a voter in the data directory. This voter continues the " +
 		"same cluster, with the same name, root CA, members, keys and jobs. The workers, validators and operators " +
 		"in the backup can connect again, including any that were removed after the backup was made. The lost " +
 		"voters, the operators in their data directories, and members that joined after the backup, cannot connect. " +
 		"Erase or isolate the lost voters, because a majority of them would form a second cluster.\n\n" +
 		"The command first checks the whole backup, as 'rpp-node cluster verify-backup' does. It needs no other node. If it " +
-		"is interrupted, run it again.\n\nThe command lists the jobs that it cannot recover: jobs that were in " +
-		"progress, and jobs whose released proof is not in the backup. To have them proved again, submit them " +
-		"again with the same witness and idempotency key.\n\nExample:\n  rpp-node recover --backup cluster.backup " +
-		"--root root.sealed --passphrase-file passphrase --data a --name a --listen 10.0.0.1:7400"
+		"is interrupted, run it again.\n\nThe command lists the jobs that it cannot recover: unfinished jobs " +
+		"whose witness no survivor has, and jobs whose released proof is not in the backup. To have them proved again, submit them " +
+		"again with the same witness and idempotency key.\n\nExamples:\n  rpp-node recover --backup cluster.backup " +
+		"--root root.sealed --passphrase-file passphrase --data a --name a --listen 10.0.0.1:7400\n" +
+		"  rpp-node recover --backup last.backup --survivor old --root root.sealed --data a --name a --listen 10.0.0.1:7400\n" +
+		"  rpp-node recover --drill --backup cluster.backup --root root.sealed --data drill --name drill --listen 127.0.0.1:7500"
 }
 
 // recoverResult is what the command prints.
@@ -66,6 +71,10 @@ type recoverResult struct {
 	Members  []string  `json:"members"`
 	Lost     []lostJob `json:"lost"`
 
+	Drill     bool          `json:"drill"`
+	Continued []backups.Job `json:"continued"` // unfinished jobs that the cluster proves
+	backups.Extension
+
 	// The operators in the lost voters' data directories.
 	OperatorsRemoved []string `json:"operators_removed"`
 	OperatorsKept    []string `json:"operators_kept"`
@@ -75,11 +84,8 @@ type recoverResult struct {
 
 // lostJob is a job that has to be submitted again.
 type lostJob struct {
-	Job     string   `json:"job"`
-	Family  string   `json:"family"`
-	Tenants []string `json:"tenants"`
-	Keys    []string `json:"idempotency_keys"`
-	Lost    string   `json:"lost"` // witness or proof
+	backups.Job
+	Lost string `json:"lost"` // witness or proof
 }
 
 func (c *RecoverCmd) Run(e *cli.Env) error {
@@ -109,11 +115,11 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r := recoverResult{Cluster: root.Cluster(), Node: k.Node.Name, Data: k.Node.Data, Operator: datadir.OperatorDir(k.Node.Data)}
+	r := recoverResult{Cluster: root.Cluster(), Node: k.Node.Name, Data: k.Node.Data, Operator: datadir.OperatorDir(k.Node.Data), Drill: c.Drill}
 	got, err := bootstrap.Recover(bootstrap.Recovery{
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
 		Root:     root, Backup: f.File, Check: f.Options, KeepOperators: c.KeepOperator, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
-		SecurityFloor: c.Floor,
+		SecurityFloor: c.Floor, Survivors: c.Survivor, Drill: c.Drill,
 		Keep: func(recovered config.Config) error {
 			k, err := c.load() // It now has the inherited settings.
 			if err != nil {
@@ -130,12 +136,17 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	}
 	r.Findings = backups.FindingsOf(got.Backup)
 	r.Warn(e.Err)
-	c.warnOfOperators(e.Err, got)
+	for _, reason := range got.Unreadable {
+		_ = output.Line(e.Err, 0, "warning: cannot read all files of %v", reason)
+	}
+	if !c.Drill {
+		c.warnOfOperators(e.Err, got)
+	}
 	if !got.RootChecked {
 		fmt.Fprintln(e.Err, "warning: this backup does not record its root, so only the cluster's name was compared. "+
 			"If former members are refused with C101, the root belongs to another cluster: recover again with the right one.")
 	}
-	r.take(got, c.KeepOperator)
+	r.take(got, c.KeepOperator && !c.Drill)
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
@@ -175,20 +186,41 @@ func (r *recoverResult) take(got *bootstrap.Recovered, keepOperators bool) {
 	}
 	add := func(jobs []*fsm.Job, what string) {
 		for _, j := range jobs {
-			l := lostJob{Job: hex.EncodeToString(j.ID[:]), Family: j.Family, Lost: what}
-			for _, s := range j.Subscriptions {
-				l.Tenants, l.Keys = append(l.Tenants, s.Tenant), append(l.Keys, s.Key)
-			}
-			r.Lost = append(r.Lost, l)
+			r.Lost = append(r.Lost, lostJob{backups.JobOf(j), what})
 		}
 	}
 	add(got.UnderWay, "witness")
 	add(got.Unproved, "proof")
+	r.Continued, r.Extension = backups.JobsOf(got.Continued), backups.ExtensionOf(got.Extension)
 }
 
 func (r *recoverResult) print(w io.Writer, next string) error {
 	fmt.Fprintf(w, "recovered cluster %s, chain %d, as of %s: %s, %s\n", r.Cluster, r.ChainID, r.Backup.Format(time.RFC3339), output.Count(r.Jobs, "job"), output.Count(r.Proofs, "proof"))
 	fmt.Fprintf(w, "its voter is %s, and the identity of its new operator is in %s\n", r.Node, r.Operator)
+	r.printMembers(w)
+	r.Extension.Print(w)
+	if n := len(r.Continued); n > 0 {
+		fmt.Fprintf(w, "%s %s\n", output.Count(n, "unfinished job"), output.Agree(n, "continues", "continue"))
+	}
+	if len(r.Lost) > 0 {
+		fmt.Fprintf(w, "lost jobs, which stay failed until they are submitted again: %d\n", len(r.Lost))
+		t := output.NewTable(w, "JOB", "FAMILY", "LOST", "TENANT", "KEY")
+		for _, l := range r.Lost {
+			t.Row(l.ID, l.Family, l.Lost, strings.Join(l.Tenants, ","), strings.Join(l.Keys, ","))
+		}
+		if err := t.Flush(); err != nil {
+			return err
+		}
+	}
+	_, err := fmt.Fprintf(w, "next: %s\n", next)
+	return err
+}
+
+func (r *recoverResult) printMembers(w io.Writer) {
+	if r.Drill {
+		fmt.Fprintln(w, "this is an isolated copy with its own root: no member of the real cluster can connect to it")
+		return
+	}
 	fmt.Fprintf(w, "voters removed permanently: %s\n", strings.Join(r.Removed, ", "))
 	if len(r.OperatorsRemoved) > 0 {
 		fmt.Fprintf(w, "operators removed with them: %s\n", strings.Join(r.OperatorsRemoved, ", "))
@@ -200,16 +232,4 @@ func (r *recoverResult) print(w io.Writer, next string) error {
 	if len(r.Members) > 0 {
 		fmt.Fprintf(w, "still members: %s\n", strings.Join(r.Members, ", "))
 	}
-	if len(r.Lost) > 0 {
-		fmt.Fprintf(w, "lost jobs, which stay failed until they are submitted again: %d\n", len(r.Lost))
-		t := output.NewTable(w, "JOB", "FAMILY", "LOST", "TENANT", "KEY")
-		for _, l := range r.Lost {
-			t.Row(l.Job, l.Family, l.Lost, strings.Join(l.Tenants, ","), strings.Join(l.Keys, ","))
-		}
-		if err := t.Flush(); err != nil {
-			return err
-		}
-	}
-	_, err := fmt.Fprintf(w, "next: %s\n", next)
-	return err
 }
