@@ -30,6 +30,12 @@ type target struct {
 	calls   int
 	refusal fault.Code // the answer to every file
 	state   []byte
+	present []byte // the cluster's own state, as Backup sends it
+}
+
+func (c *target) Backup(_ context.Context, _ *connect.Request[rppv1.BackupRequest], stream *connect.ServerStream[rppv1.BackupResponse]) error {
+	digest := fsm.DigestOf(c.present)
+	return stream.Send(&rppv1.BackupResponse{Data: c.present, Digest: digest[:]})
 }
 
 func (c *target) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -69,6 +75,7 @@ func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.R
 func (c *target) restore(t *testing.T, s *sample, cluster string) (restored *Restored, err error) {
 	report, err := check(bytes.NewReader(s.file), Options{})
 	must(t, err)
+	c.present = report.file.Restorable
 	synctest.Test(t, func(t *testing.T) {
 		client := api.NewClient(api.ClientConfig{HTTP: &http.Client{Transport: c}, Addresses: []string{"voter.invalid:1"}, Once: true})
 		operator := &caller.Caller{Client: client, Identity: identity.Identity{Cluster: cluster}}

@@ -28,6 +28,7 @@ type Caller struct {
 	*api.Client
 	Membership datadir.Membership
 	Identity   identity.Identity
+	Roots      [][ed25519.PublicKeySize]byte // the keys of the trusted root certificates, the newest first
 	http       *http.Client
 	credential *identity.Credential
 	rand       io.Reader
@@ -140,7 +141,7 @@ func Open(o Options) (*Caller, error) {
 	voters.Transport = learning
 	return &Caller{
 		Client:     client,
-		Membership: *m, Identity: c.Identity(), http: voters, credential: c,
+		Membership: *m, Identity: c.Identity(), Roots: identity.RootKeys(c.Roots()), http: voters, credential: c,
 		rand: o.Rand, dialer: dialer, addresses: current, stallLimit: o.StallLimit,
 		verifier: proving.NewVerifier(m.SecurityFloor),
 	}, nil
@@ -151,11 +152,6 @@ func (c *Caller) Close() { c.http.CloseIdleConnections() }
 
 // ResetAddresses undoes SetAddresses.
 func (c *Caller) ResetAddresses() { c.SetAddresses(*c.addresses.Load()) }
-
-// Roots returns the keys of the root certificates that the caller trusts, the newest first.
-func (c *Caller) Roots() [][ed25519.PublicKeySize]byte {
-	return identity.RootKeys(c.credential.Roots())
-}
 
 // Sign signs a message with the caller's key. It also returns the certificate chain, with the root last.
 func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
