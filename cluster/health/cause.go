@@ -46,6 +46,7 @@ const (
 	Certificate     Cause = "certificate"
 	OverBudget      Cause = "over-budget"
 	RemovedVoter    Cause = "removed-voter"
+	Stopping        Cause = "stopping"
 	DataMissing     Cause = "data-missing"
 	VoterLink       Cause = "voter-link"
 	CannotReplicate Cause = "cannot-replicate"
@@ -83,8 +84,9 @@ var remedies = map[Cause]string{
 		"voters and that a majority of them is running",
 	DiskFull: "free disk space on NAME, or enlarge its volume; if witnesses or proofs fill the disk, keep them for less time " +
 		"(see \"A disk fills\" in the runbook)",
-	DataMissing: "if the data directory of NAME was moved or unmounted, put it back and restart the node; if it was deleted, " +
+	DataMissing: "if the data directory of NAME was moved or unmounted, put it back and start the node again; if it was deleted, " +
 		"replace the node (see \"A data directory is gone\" in the runbook)",
+	Stopping:        "read the log of NAME, fix the cause, and start the node again",
 	VoterLink:       linkRemedy,
 	CannotReplicate: linkRemedy,
 	DiskStalled:     "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",

@@ -48,11 +48,12 @@ type Config struct {
 
 // Cache is the node's keys. It is safe for concurrent use.
 type Cache struct {
-	cfg     Config
-	decoded *lru.Cache[fsm.Digest, *key.Verifying]
-	held    held
-	flights flights
-	kick    chan struct{}
+	cfg      Config
+	decoded  *lru.Cache[fsm.Digest, *key.Verifying]
+	unstored *lru.Cache[fsm.Digest, []byte] // by digest: the blobs for which the disk has no room
+	held     held
+	flights  flights
+	kick     chan struct{}
 }
 
 // New makes a cache over what the store has.
@@ -63,6 +64,7 @@ func New(cfg Config) *Cache {
 			cfg.Observer.Evicted(k.Family)
 		}
 	}})
+	c.unstored = lru.New(lru.Options[fsm.Digest, []byte]{CapacityBytes: unstoredBytes})
 	return c
 }
 
@@ -109,7 +111,9 @@ func (c *Cache) blob(ctx context.Context, fingerprint fsm.Digest, kind keycache.
 	if !ok {
 		return nil, fault.New(fault.CodeKeyMissing, "key %s is not registered in the cluster", fingerprint)
 	}
-	if err := c.pull(ctx, k); err != nil {
+	if err := c.pull(ctx, k); artifact.NoRoom(err) {
+		return c.derivedInMemory(ctx, k, kind)
+	} else if err != nil {
 		return nil, err
 	}
 	return c.stored(fingerprint, kind)
@@ -209,7 +213,9 @@ func (c *Cache) Follow(ctx context.Context) {
 			}
 			if err := c.pull(ctx, k); err != nil {
 				c.cfg.Log.Warn("could not download key", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "error", err)
-				pause = retryPause
+				if !artifact.NoRoom(err) {
+					pause = retryPause
+				}
 			}
 		}
 		select {

@@ -7,6 +7,8 @@ const (
 	// how much larger than its encoding one is taken to be.
 	decodedBytes  = 16 << 20
 	decodedFactor = 4
+	// unstoredBytes bounds the keys that a node with a full disk keeps in memory between jobs.
+	unstoredBytes = 256 << 20
 	// systemsBytes bounds the registered circuits that a voter keeps decoded. A decoded circuit is
 	// taken to need systemFactor times the size of its body, and systemOverheadBytes more.
 	systemsBytes        = 256 << 20

@@ -3,6 +3,7 @@ package keys
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/zeebo/blake3"
@@ -82,15 +83,43 @@ func (c *Cache) pullBlob(ctx context.Context, k fsm.Key, b blob) error {
 	if ctx.Err() != nil || !fault.Is(absent, fault.CodeNotFound) && !fault.Is(absent, fault.CodeUnreachable) {
 		return absent
 	}
-	vk, data, err := c.compute(k.VariantID)
-	if err == nil && b.kind == keycache.Verifying {
-		data = vk.Encode()
-	}
-	if err != nil || blake3.Sum256(data) != b.digest {
+	data, err := c.deriveBlob(k, b)
+	if err != nil {
 		return absent
 	}
 	_, err = c.cfg.Blobs.Put(artifact.Key, data)
 	return err
+}
+
+// deriveBlob computes one blob of a registered key.
+func (c *Cache) deriveBlob(k fsm.Key, b blob) ([]byte, error) {
+	vk, data, err := c.compute(k.VariantID)
+	if err != nil {
+		return nil, err
+	}
+	if b.kind == keycache.Verifying {
+		data = vk.Encode()
+	}
+	if blake3.Sum256(data) != b.digest {
+		return nil, fault.New(fault.CodeKeyChanged, "this node derives another %s key of %s than the cluster has", kindName(b.kind), k.VariantID)
+	}
+	return data, nil
+}
+
+// derivedInMemory returns a blob for which the disk has no room. Without it, a worker's devices would try
+// the job again and again while other jobs wait.
+func (c *Cache) derivedInMemory(ctx context.Context, k fsm.Key, kind keycache.Kind) ([]byte, error) {
+	blobs := blobsOf(k)
+	b := blobs[slices.IndexFunc(blobs[:], func(b blob) bool { return b.kind == kind })]
+	data, release, err := c.unstored.Acquire(ctx, b.digest, func(context.Context) ([]byte, int64, error) {
+		data, err := c.deriveBlob(k, b)
+		return data, int64(len(data)), err
+	})
+	if err != nil {
+		return nil, err
+	}
+	release()
+	return data, nil
 }
 
 // checkVerifying compares a verifying key with the fingerprint and the names that it was

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"testing"
@@ -68,7 +69,14 @@ func TestLeaderThatCannotServeHandsOver(t *testing.T) {
 			if leader.Name() == "voter-1" {
 				t.Fatalf("%s: voter-1 still leads: %v", c.cause, w.status().Findings)
 			}
-			w.release(ctx, w.caller(w.data("acme"), true, leader.APIAddress()), w.witness())
+			job, proof := w.release(ctx, w.caller(w.data("acme"), true, leader.APIAddress()), w.witness())
+			if c.cause == health.DiskFull { // Users still call the former leader, which cannot store the proof.
+				got, err := w.callAt(w.data("acme"), w.node("voter-1").APIAddress()).Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+				check(t, err)
+				if !bytes.Equal(got.Msg.ProofFile, proof) {
+					t.Error("the full voter serves another proof")
+				}
+			}
 			term := leader.raft.Term()
 			time.Sleep(time.Minute)
 			w.wantFinding(c.cause, health.Degraded, "voter-1")

@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
 	"rpp-node/store/artifact"
 )
 
@@ -99,5 +100,18 @@ func TestFinishedJobExpires(t *testing.T) {
 		}
 		_, err := n.services.jobs.FetchProof(ctx, api.Caller{}, &rppv1.FetchProofRequest{Id: job.Id})
 		wantCode(t, "the proof of an expired job", err, fault.CodeNoJob)
+	})
+}
+
+func TestWorkerWithAFullDiskProves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		w.setFree(belowReserve, "worker-1")
+		w.release(ctx, w.validator("acme"), w.witness())
+		if held := w.node("worker-1").keys.Held(); len(held) > 0 {
+			t.Errorf("the worker has stored %d keys", len(held))
+		}
+		time.Sleep(3 * time.Second)
+		w.wantFinding(health.DiskFull, health.Degraded, "worker-1", "the retention does not affect a worker")
 	})
 }

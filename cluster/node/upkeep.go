@@ -14,6 +14,7 @@ func (n *Node) upkeep(ctx context.Context) {
 	var expired, anchored time.Time
 	for {
 		now := n.self.Now()
+		n.stopIfDataIsGone()
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
 			if err := n.policy.Agree(ctx); err != nil {
@@ -33,6 +34,14 @@ func (n *Node) upkeep(ctx context.Context) {
 			return
 		case <-n.tasks.Next(upkeepPause):
 		}
+	}
+}
+
+// stopIfDataIsGone stops a voter whose writes are no longer durable, if the other voters are a majority without it.
+// Otherwise it keeps running, because a backup can still save its state.
+func (n *Node) stopIfDataIsGone() {
+	if err := n.stores.CheckPresent(); err != nil && len(n.commit.Voters()) > 2 {
+		n.tasks.Fail(err)
 	}
 }
 

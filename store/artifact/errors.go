@@ -1,6 +1,10 @@
 package artifact
 
-import "errors"
+import (
+	"errors"
+
+	"rpp-node/store"
+)
 
 // The ways in which a request can fail, beside store.ErrDiskFull and the store's own
 // errors. Every error that leaves the package begins with its name.
@@ -18,3 +22,6 @@ var (
 	ErrPlan     = errors.New("invalid garbage collection plan")
 	ErrVersion  = errors.New("unsupported format version")
 )
+
+// NoRoom reports whether an error means that the disk or the quota has no room for an artifact.
+func NoRoom(err error) bool { return errors.Is(err, store.ErrDiskFull) || errors.Is(err, ErrQuota) }

@@ -97,3 +97,25 @@ func pieceOf(chunk []byte, req *internalv1.ChunkRequest) (data []byte, remaining
 	data = rest[:min(int64(len(rest)), int64(req.Length))]
 	return data, uint32(len(rest) - len(data)), nil
 }
+
+// whole reads all chunks of an artifact into memory. The caller must check the digest.
+func (d download) whole(ctx context.Context, req *internalv1.ChunkRequest) ([]byte, error) {
+	var b []byte
+	for count := uint32(1); req.Index < count; req.Index++ {
+		resp, err := d.chunk(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		if resp.Size > witnessBytes {
+			return nil, fault.New(fault.CodeTooBig, "the witness has %d bytes, but the limit is %d", resp.Size, witnessBytes)
+		}
+		if count = resp.Count; b == nil {
+			b = make([]byte, 0, resp.Size)
+		}
+		b = append(b, resp.Data...)
+		if uint64(len(b)) > resp.Size {
+			return nil, fault.New(fault.CodeCorrupt, "the witness is longer than its declared size")
+		}
+	}
+	return b, nil
+}

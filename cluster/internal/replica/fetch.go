@@ -144,26 +144,19 @@ func (rep *Replica) FetchLeased(ctx context.Context, leader *peerapi.Client, g *
 // FetchUnderLease downloads the witness of a grant's job, a blob of its registered circuit, or the proof of one
 // of its children. The caller must check the digest.
 func (rep *Replica) FetchUnderLease(ctx context.Context, leader *peerapi.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
-	req := &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence}
-	from := rep.newDownload(leader)
-	var b []byte
-	for count := uint32(1); req.Index < count; req.Index++ {
-		resp, err := from.chunk(ctx, req)
-		if err != nil {
-			return nil, err
-		}
-		if resp.Size > witnessBytes {
-			return nil, fault.New(fault.CodeTooBig, "the witness has %d bytes, but the limit is %d", resp.Size, witnessBytes)
-		}
-		if count = resp.Count; b == nil {
-			b = make([]byte, 0, resp.Size)
-		}
-		b = append(b, resp.Data...)
-		if uint64(len(b)) > resp.Size {
-			return nil, fault.New(fault.CodeCorrupt, "the witness is longer than its declared size")
+	return rep.newDownload(leader).whole(ctx, &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence})
+}
+
+// readRemote reads an artifact from another voter without storing it, so that a voter with a full disk still serves
+// proofs. It returns failure if no voter sends the artifact.
+func (rep *Replica) readRemote(ctx context.Context, digest fsm.Digest, failure error) ([]byte, error) {
+	for _, address := range rep.suspects.last(rep.Peers.Holders(false), rep.Now()) {
+		b, err := rep.newDownload(rep.Peers.VoterAt(address)).whole(ctx, &internalv1.ChunkRequest{Digest: digest[:]})
+		if err == nil && fsm.DigestOf(b) == digest {
+			return b, nil
 		}
 	}
-	return b, nil
+	return nil, failure
 }
 
 // maxSuspects limits the addresses that suspects remembers.

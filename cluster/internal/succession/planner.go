@@ -58,11 +58,11 @@ func (p *Planner) Observe(s Sight) {
 	}
 	p.refusing = false
 	for _, f := range s.Cluster {
-		switch f.Cause {
-		case health.DiskFull, health.DiskStalled, health.DataMissing, health.CannotReplicate:
+		if preventsServing(f.Cause) {
 			p.NoteProblem(f.Subject)
-		case health.RecentRefusals:
-			p.refusing = p.refusing || fault.Code(f.Subject) == fault.CodeDiskFull
+		}
+		if f.Cause == health.RecentRefusals && fault.Code(f.Subject) == fault.CodeDiskFull {
+			p.refusing = true
 		}
 	}
 }

@@ -39,15 +39,20 @@ type Obstacle struct {
 	Unreported bool
 }
 
-// OwnObstacle returns the first of a voter's own findings that keeps it from serving, or nil. A voter that is not
-// ready is not counted out, because every voter says so during an election.
+// OwnObstacle returns the first of a voter's own findings that keeps it from serving, or nil.
 func OwnObstacle(findings []health.Finding) *Obstacle {
 	for _, f := range findings {
-		if f.Cause == health.DiskFull || f.Level == health.Unhealthy && f.Cause != health.NotReady {
+		if preventsServing(f.Cause) {
 			return &Obstacle{Cause: f.Cause, Reason: f.Reason}
 		}
 	}
 	return nil
+}
+
+// preventsServing reports whether a voter with that problem cannot store a job or lead. NotReady is not such a
+// problem, because every voter reports it during an election.
+func preventsServing(c health.Cause) bool {
+	return slices.Contains([]health.Cause{health.DiskFull, health.DiskStalled, health.DataMissing, health.CannotReplicate, health.Stopping}, c)
 }
 
 // Confirmed reports whether the voter answers, and is known to have no obstacle.

@@ -143,7 +143,7 @@ func (loc *Local) appliedNothing() (empty bool) {
 // Findings returns the node's current health problems.
 func (loc *Local) Findings() (list []health.Finding) {
 	if err := loc.Tasks.Err(); err != nil {
-		list = append(list, health.Finding{Level: health.Unhealthy, Reason: err.Error()})
+		list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.Stopping, Reason: err.Error()})
 	}
 	list = append(list, loc.Stores.Findings()...)
 	if loc.Stores.Disks.Stalled() {
@@ -177,9 +177,8 @@ func (loc *Local) Findings() (list []health.Finding) {
 
 // spaceFindings says why the node cannot store more.
 func (loc *Local) spaceFindings() []health.Finding {
-	if dir := loc.Stores.Missing(); dir != "" {
-		reason := "its data directory is gone: " + dir + " has been deleted, moved or unmounted"
-		return []health.Finding{{Level: health.Unhealthy, Cause: health.DataMissing, Reason: reason}}
+	if err := loc.Stores.CheckPresent(); err != nil {
+		return []health.Finding{{Level: health.Unhealthy, Cause: health.DataMissing, Reason: err.Error()}}
 	}
 	err := loc.Stores.Data.Admit(0)
 	if loc.Machine != nil {
@@ -191,7 +190,7 @@ func (loc *Local) spaceFindings() []health.Finding {
 	case errors.Is(err, store.ErrDiskFull):
 		return []health.Finding{{Level: health.Degraded, Cause: health.DiskFull, Reason: err.Error()}}
 	}
-	return []health.Finding{{Level: health.Unhealthy, Reason: "cannot read the free space of its disk: " + err.Error()}}
+	return []health.Finding{{Level: health.Unhealthy, Cause: health.DataMissing, Reason: "its data directory cannot be read: " + err.Error()}}
 }
 
 // RoomBytes returns the space that a voter has for new jobs, or 0 if it is not known.

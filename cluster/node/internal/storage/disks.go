@@ -49,15 +49,16 @@ func (st *Stores) Findings() (list []health.Finding) {
 	return list
 }
 
-// Missing returns the directory of a store that has disappeared while the node runs, or "".
-func (st *Stores) Missing() string {
+// CheckPresent returns an error if the directory of a store has disappeared while the node runs.
+func (st *Stores) CheckPresent() error {
+	const gone = "its data directory is gone: %s has been deleted, moved or unmounted"
 	switch {
 	case st.Data.Missing():
-		return st.Self.Dir.Data()
+		return fmt.Errorf(gone, st.Self.Dir.Data())
 	case st.raftDB != nil && st.raftDB.Missing():
-		return st.Self.Dir.Raft()
+		return fmt.Errorf(gone, st.Self.Dir.Raft())
 	}
-	return ""
+	return nil
 }
 
 // SetGauges sets the gauges of the watched stores.
