@@ -77,6 +77,7 @@ func touch(m *Metrics) {
 	m.SetMembers("alive", 9)
 	m.SetCoverage("pruning", 0.75)
 	m.SetVoters(5, 4)
+	m.SetVotersMayFail(1)
 	m.SetDisk(10, 11)
 	m.SetReserve(13, 14)
 	m.SetStore("raft", true, 2*time.Second)

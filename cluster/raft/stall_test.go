@@ -215,3 +215,26 @@ func TestElectionEndsOnSlowDisks(t *testing.T) {
 		})
 	}
 }
+
+func TestLeaderResignsInFavourOfItsPreferredSuccessor(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var preferred atomic.Value
+		c := newCluster(t, 3, func(conf *raft.Config) {
+			conf.Successors = func() []string { return []string{preferred.Load().(string)} }
+		})
+		defer c.close()
+		for i := range 4 {
+			time.Sleep(time.Second) // The followers' logs become equal.
+			old := c.leader()
+			heir := c.others(old)[i%2]
+			preferred.Store(heir.id)
+			if heir.node.Resign("it is a test") || !old.node.Resign("it is a test") {
+				t.Fatal("the leader must resign, and a follower must not")
+			}
+			time.Sleep(electionTimeout / 2)
+			if heir.node.State() != raft.Leader {
+				t.Fatalf("round %d: %s has not taken over from %s", i, heir.id, old.id)
+			}
+		}
+	})
+}
