@@ -59,6 +59,7 @@ type Cluster interface {
 	LiftQuarantine(context.Context, Caller, *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error)
 	Finalise(context.Context, Caller, *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error)
 	SetMinVersion(context.Context, Caller, *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error)
+	SetSetting(context.Context, Caller, *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error)
 	ApplySettings(context.Context, Caller, *rppv1.ApplySettingsRequest) (*rppv1.ApplySettingsResponse, error)
 	RequestIssuer(context.Context, Caller, *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error)
 	TakeIssuer(context.Context, Caller, *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error)

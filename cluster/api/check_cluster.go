@@ -153,3 +153,10 @@ func checkProfileRequest(r *rppv1.ProfileRequest) error {
 	}
 	return first(checkName("target", r.Target), checkOneOf("kind", r.Kind, profiling.CPU, profiling.Heap))
 }
+
+func checkSetSetting(r *rppv1.SetSettingRequest) error {
+	if r.ToDefault && r.Value != "" {
+		return badField("value", "must be empty if to_default is set")
+	}
+	return first(checkText("key", r.Key, nameBytesMax), checkText("value", r.Value, nameBytesMax))
+}

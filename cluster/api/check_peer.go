@@ -107,6 +107,7 @@ func checkReport(r *internalv1.ReportRequest) error {
 		checkEach("gossip_keys", r.GossipKeys, gossipKeysMax, checkDigest),
 		checkInstance(r.Instance),
 		checkCount("settings.values", len(r.Settings.GetValues()), settingsMax),
+		checkCount("settings.unproposed", len(r.Settings.GetUnproposed()), settingsMax),
 		checkEach("settings.edited", r.Settings.GetEdited(), settingsMax, checkName),
 		checkCount("status", len(r.Status), statusBytesMax),
 	)

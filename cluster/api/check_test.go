@@ -37,6 +37,8 @@ func checked(s *Server, m proto.Message) error {
 		return checkCreateToken(r)
 	case *rppv1.RevokeTokenRequest:
 		return checkRevokeToken(r)
+	case *rppv1.SetSettingRequest:
+		return checkSetSetting(r)
 	case *rppv1.DrainRequest:
 		return checkDrain(r)
 	case *rppv1.RemoveRequest:
@@ -192,6 +194,8 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"ttl_ms", fault.CodeField, &rppv1.CreateTokenRequest{Role: "voter", TtlMs: -1}},
 		{"ttl_ms", fault.CodeField, &rppv1.CreateTokenRequest{Role: "voter", TtlMs: math.MaxInt64}},
 		{"id", fault.CodeField, &rppv1.RevokeTokenRequest{}},
+		{"value", fault.CodeField, &rppv1.SetSettingRequest{Key: "limits.split_max", Value: "1\n[node]"}},
+		{"value", fault.CodeField, &rppv1.SetSettingRequest{Key: "limits.split_max", Value: "1", ToDefault: true}},
 		{"node", fault.CodeField, &rppv1.DrainRequest{}},
 		{"node", fault.CodeField, &rppv1.DrainRequest{Node: "a b"}},
 		{"node", fault.CodeField, &rppv1.RemoveRequest{Node: long}},

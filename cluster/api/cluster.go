@@ -122,6 +122,10 @@ func (c cluster) Finalise(ctx context.Context, req *connect.Request[rppv1.Finali
 	return answer(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
+func (c cluster) SetSetting(ctx context.Context, req *connect.Request[rppv1.SetSettingRequest]) (*connect.Response[rppv1.SetSettingResponse], error) {
+	return answer(ctx, c.s, req, checkSetSetting, c.s.Cluster.SetSetting)
+}
+
 func (c cluster) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
 	return answer(ctx, c.s, req, anything[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
 }

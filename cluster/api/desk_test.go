@@ -180,6 +180,10 @@ func (d *desk) TakeProfile(ctx context.Context, c Caller, r *rppv1.ProfileReques
 	return d.Profile(ctx, c, r)
 }
 
+func (d *desk) SetSetting(ctx context.Context, c Caller, r *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error) {
+	return note(ctx, d, c, r, &rppv1.SetSettingResponse{Setting: &rppv1.Setting{Key: r.Key, Value: r.Value}})
+}
+
 func (d *desk) ApplySettings(ctx context.Context, c Caller, r *rppv1.ApplySettingsRequest) (*rppv1.ApplySettingsResponse, error) {
 	return note(ctx, d, c, r, &rppv1.ApplySettingsResponse{Settings: []*rppv1.Setting{{Key: "store.keep_proofs", Value: "1h0m0s"}}})
 }

@@ -137,6 +137,7 @@ var routes = actions(map[identity.Action]route{
 	identity.ClusterListQuarantine:     short(leader, harmless),
 	identity.ClusterLiftQuarantine:     short(leader, unique),
 	identity.ClusterFinalise:           short(leader, idempotent),
+	identity.ClusterSetSetting:         short(leader, idempotent),
 	identity.ClusterApplySettings:      short(leader, idempotent),
 	identity.ClusterSetMinVersion:      short(leader, idempotent),
 	identity.ClusterRequestIssuer:      short(leader, harmless),

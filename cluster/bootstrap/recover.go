@@ -92,7 +92,7 @@ func Recover(r Recovery) (*Recovered, error) {
 		}
 	}
 	out := &Recovered{Backup: report, TakenMS: state.NowMS(), Approvers: state.DualControl().Approvers, RootChecked: len(state.Roots()) > 0}
-	cluster := settings.Stored(state)
+	cluster := settings.AppliedIn(state)
 	r.takeFixedSettings(cluster)
 	if out.ChainID, err = r.chain(state); err != nil {
 		return nil, err
@@ -214,6 +214,9 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 		KeepOperators: r.KeepOperators, Isolated: r.Drill,
 	}); failed != nil {
 		return failed
+	}
+	if err := r.storeFixedSettings(state); err != nil {
+		return err
 	}
 	if err := fsm.CheckInvariants(state); err != nil {
 		return err

@@ -9,9 +9,9 @@ import (
 type Config struct {
 	Node     Node     `toml:"node" comment:"The node's name and data directory."`
 	Listen   Listen   `toml:"listen" comment:"The addresses that this node listens on, and the addresses at which other nodes reach it."`
-	Cluster  Cluster  `toml:"cluster" comment:"Settings that are the same on all nodes. The first node sets them; other nodes receive them when they join."`
+	Cluster  Cluster  `toml:"cluster" comment:"Values with which the first node founds the cluster. Later edits of chain_id, security_floor and min_version have no effect."`
 	Devices  Devices  `toml:"devices" comment:"The processes that make proofs on this node."`
-	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs. Except for request_bytes, give every voter the same values."`
+	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs. Except for request_bytes, they apply to the whole cluster: change them with 'rpp-node cluster settings set'."`
 	Store    Store    `toml:"store" comment:"Disk and memory use of the node's store."`
 	Health   Health   `toml:"health" comment:"Thresholds above which /health reports the node as degraded."`
 	Log      Log      `toml:"log" comment:"Logging and tracing."`
@@ -36,7 +36,7 @@ type Listen struct {
 // Cluster holds the settings that are the same on all nodes.
 type Cluster struct {
 	ChainID       uint64   `toml:"chain_id" comment:"ID of the chain that proofs are bound to. Use 0 for development."`
-	SecurityFloor float64  `toml:"security_floor" comment:"Minimum proven bits of security for the built-in circuits. Jobs with fewer bits are refused. 0 allows development profiles."`
+	SecurityFloor float64  `toml:"security_floor" comment:"Minimum proven bits of security for the built-in circuits. Jobs with fewer bits are refused. 0 allows development profiles. Later, use 'rpp-node cluster settings set'."`
 	MinVersion    uint32   `toml:"min_version" comment:"Minimum circuit version with which a new cluster starts. 0 means no minimum. Later, use 'rpp-node cluster min-version'."`
 	GossipCIDRs   []string `toml:"gossip_cidrs" comment:"Networks from which gossip is accepted. Empty means all networks."`
 }
@@ -49,8 +49,8 @@ type Devices struct {
 	Count            int      `toml:"count" comment:"Number of device processes. -1 means none on a voter. On a worker, it means one for every 32 cores as far as the memory allows, or one if threads is set."`
 	Threads          int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
 	Memory           Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
-	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the cluster's value applies."`
-	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. With 0s, an attempt ends only after a time without progress, which is 20 times the predicted time of one thread, at least two minutes, and at least an hour in a second attempt. The shorter of the worker's and the cluster's value applies."`
+	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the cluster's value applies, unless 'rpp-node cluster settings set' has set it."`
+	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. With 0s, an attempt ends only after a time without progress, which is 20 times the predicted time of one thread, at least two minutes, and at least an hour in a second attempt. The shorter of the worker's and the cluster's value applies, unless 'rpp-node cluster settings set' has set it."`
 	UseGPU           bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU counts as one device for threads and memory, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
 	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the cards that 'rpp-node gpu list' shows."`
 	GPUSlots         int      `toml:"gpu_slots" comment:"Number of proofs that each GPU makes at a time, from 1 to 8. 0 means up to 4, as far as the GPU's threads and memory allow."`
@@ -79,14 +79,14 @@ type Limits struct {
 
 // Store configures the store's disk and memory use.
 type Store struct {
-	Quota         Bytes    `toml:"quota" comment:"Maximum total size of the stored artifacts. 0 means that only the disk limits it."`
+	Quota         Bytes    `toml:"quota" comment:"Maximum total size of the stored artifacts, which also bounds the default storage limit of a tenant. 0 means that only the disk limits it."`
 	MinFree       Bytes    `toml:"min_free" comment:"New jobs are refused when the free disk space is below this size."`
 	MinFreeShare  float64  `toml:"min_free_share" comment:"New jobs are refused when the free fraction of the disk is below this value, from 0 to 0.9."`
 	Ballast       Bytes    `toml:"ballast" comment:"Size of a reserve file. The node deletes it when the disk is full, so that it can finish writes and compact the store."`
 	Cache         Bytes    `toml:"cache" comment:"Size of the store's block cache in memory."`
 	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
 	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness is kept after its job has ended."`
-	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept. A shorter time applies only when every voter has it."`
+	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept, at most 366d. Change it with 'rpp-node cluster settings set'."`
 	KeepAudit     Duration `toml:"keep_audit" comment:"How long this node keeps the records of its audit log, such as 400d. 0s keeps every record."`
 }
 

@@ -26,6 +26,9 @@ func (l Dir) PeersFile() string { return filepath.Join(string(l), "peers.txt") }
 // SettingsFile returns the file in which a voter records which cluster settings were edited.
 func (l Dir) SettingsFile() string { return filepath.Join(string(l), "settings.json") }
 
+// AppliedFile returns the file with the cluster settings that a node last knew to apply.
+func (l Dir) AppliedFile() string { return filepath.Join(string(l), "applied.json") }
+
 // InheritedFile returns the file with the cluster settings that a voter received when it joined or recovered its cluster.
 func (l Dir) InheritedFile() string { return filepath.Join(string(l), "inherited.toml") }
 

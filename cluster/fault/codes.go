@@ -60,6 +60,8 @@ const (
 	CodeCircuit Code = "C210-circuit"
 	// CodeAggregateInput means that a job or a file cannot be an input of an aggregation.
 	CodeAggregateInput Code = "C211-aggregate-input"
+	// CodeUnconfirmed means that the command would delete data, and that the caller has not confirmed this.
+	CodeUnconfirmed Code = "C212-unconfirmed"
 )
 
 // Codes C3xx are about admission of jobs.
@@ -233,13 +235,14 @@ var codes = map[Code]struct {
 	CodeFamily:     {Invalid, "list the available families with 'rpp-node circuits list'"},
 	CodeWitness:    {Invalid, "check the file with 'rpp-node witness check'"},
 	CodeChain:      {Invalid, "use the cluster's chain ID, both in --chain-id and in the witness; 'rpp-node status' shows it"},
-	CodeFloor:      {Invalid, "choose the profile 'production', or use a cluster that was created with a lower --security-floor"},
+	CodeFloor:      {Invalid, "choose the profile 'production', or ask an operator to lower cluster.security_floor"},
 	CodeIdemKey:    {Conflict, "use a new idempotency key for each different job"},
 	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
 
 	CodeAggregateInput: {Rejected, "leave the input out, or replace it with a proof that an aggregate accepts"},
+	CodeUnconfirmed:    {Invalid, "to delete the data, repeat the command with --yes"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},

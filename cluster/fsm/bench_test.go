@@ -174,8 +174,8 @@ func BenchmarkDropCircuit(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		l := circuitLab()
-		l.finishJobs(b, 2, 0, maxFinishedJobs-maxForgotten)
-		l.finishJobs(b, 1, maxFinishedJobs-maxForgotten, maxFinishedJobs)
+		l.finishJobs(b, 2, 0, MaxFinishedJobs-maxForgotten)
+		l.finishJobs(b, 1, MaxFinishedJobs-maxForgotten, MaxFinishedJobs)
 		b.StartTimer()
 		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Changes) <= maxForgotten {
 			b.Fatalf("%d changes", len(r.Changes))

@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 9
+const CommandVersion = 10
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -112,6 +112,7 @@ const (
 	kindRemoveVoter       kind = 183
 	kindPutPieces         kind = 184
 	kindPutSettings       kind = 190
+	kindOverrideSetting   kind = 191
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -167,6 +168,8 @@ var later = map[kind]uint8{
 	kindPutPieces:   8,
 
 	kindPutSettings: 9,
+
+	kindOverrideSetting: 10,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -243,6 +246,7 @@ var commands = map[kind]func() Command{
 	kindRemoveVoter:       func() Command { return new(RemoveVoter) },
 	kindPutPieces:         func() Command { return new(encodedPieces) },
 	kindPutSettings:       func() Command { return new(PutSettings) },
+	kindOverrideSetting:   func() Command { return new(OverrideSetting) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -30,18 +31,54 @@ func (c *Configuration) check() *fault.Error {
 		return fault.New(fault.CodeField, "jobs per tenant: must be between 1 and %d", maxLiveJobs)
 	case !within(c.LiveJobsMax, maxLiveJobs):
 		return fault.New(fault.CodeField, "live jobs: must be between 1 and %d", maxLiveJobs)
-	case !within(c.FinishedJobsMax, maxFinishedJobs):
-		return fault.New(fault.CodeField, "finished jobs: must be between 1 and %d", maxFinishedJobs)
-	case c.RetentionMS < 1 || c.RetentionMS > maxRetention.Milliseconds():
-		return fault.New(fault.CodeField, "retention: must be between 1 ms and %s", maxRetention)
+	case !within(c.FinishedJobsMax, MaxFinishedJobs):
+		return fault.New(fault.CodeField, "finished jobs: must be between 1 and %d", MaxFinishedJobs)
+	case c.RetentionMS < 1 || c.RetentionMS > MaxRetention.Milliseconds():
+		return fault.New(fault.CodeField, "retention: must be between 1 ms and %s", MaxRetention)
 	}
 	return nil
 }
 
-// RetentionMS converts a retention to milliseconds, limited to the longest that Configure accepts.
-func RetentionMS(d time.Duration) int64 { return min(d, maxRetention).Milliseconds() }
+// The keys of the cluster settings that are fields of the Configuration.
+const (
+	RetentionKey     = "store.keep_proofs"
+	LiveJobsKey      = "limits.queue_jobs"
+	JobsPerTenantKey = "limits.tenant_jobs"
+)
 
-// Configure replaces the configuration. Jobs beyond new limits stay.
+// Setting returns the field that has a key, with a duration in nanoseconds. It returns false for any other key.
+func (c Configuration) Setting(key string) (uint64, bool) {
+	switch key {
+	case RetentionKey:
+		return uint64(time.Duration(c.RetentionMS) * time.Millisecond), true
+	case LiveJobsKey:
+		return uint64(c.LiveJobsMax), true
+	case JobsPerTenantKey:
+		return uint64(c.JobsPerTenantMax), true
+	}
+	return 0, false
+}
+
+// With returns the configuration with another value in the field that has a key, and false if no field has it.
+func (c Configuration) With(key string, value uint64) (Configuration, bool) {
+	count := uint32(min(value, math.MaxUint32))
+	switch key {
+	case RetentionKey:
+		c.RetentionMS = RetentionMS(time.Duration(value))
+	case LiveJobsKey:
+		c.LiveJobsMax = count
+	case JobsPerTenantKey:
+		c.JobsPerTenantMax = count
+	default:
+		return c, false
+	}
+	return c, true
+}
+
+// RetentionMS converts a retention to milliseconds, limited to the longest that Configure accepts.
+func RetentionMS(d time.Duration) int64 { return min(d, MaxRetention).Milliseconds() }
+
+// Configure replaces the configuration, except for the fields that are overridden. Jobs beyond new limits stay.
 type Configure struct {
 	Header
 	Configuration
@@ -55,10 +92,11 @@ func (c *Configure) apply(t *change) *fault.Error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	if t.config == c.Configuration {
+	next := t.withOverrides(c.Configuration)
+	if t.config == next {
 		return nil
 	}
-	t.config = c.Configuration
+	t.config = next
 	t.event(Event{Kind: ConfigurationChanged})
 	return nil
 }

@@ -150,7 +150,7 @@ func (t *change) finish(old, next *Job, state JobState) {
 // tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
 func (t *change) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
-	excess := min(len(t.jobs)-t.count[Accepted]-len(t.pins)-limit, maxForgotten)
+	excess := min(t.unpinnedFinished()-limit, maxForgotten)
 	if excess > 0 && t.inForce() >= TenantsVersion {
 		share := limit / len(t.space)
 		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
@@ -159,6 +159,9 @@ func (t *change) trimFinished() {
 	}
 	t.forgetOldest(excess, func(*Job) bool { return true })
 }
+
+// unpinnedFinished is the number of jobs that count against the limit on finished jobs.
+func (s *State) unpinnedFinished() int { return len(s.jobs) - s.count[Accepted] - len(s.pins) }
 
 // forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
 func (t *change) forgetOldest(count int, chosen func(*Job) bool) int {

@@ -20,9 +20,9 @@ func TestConfigure(t *testing.T) {
 		"live jobs: none":           func(c *Configuration) { c.LiveJobsMax = 0 },
 		"live jobs: too many":       func(c *Configuration) { c.LiveJobsMax = maxLiveJobs + 1 },
 		"finished jobs: none":       func(c *Configuration) { c.FinishedJobsMax = 0 },
-		"finished jobs: too many":   func(c *Configuration) { c.FinishedJobsMax = maxFinishedJobs + 1 },
+		"finished jobs: too many":   func(c *Configuration) { c.FinishedJobsMax = MaxFinishedJobs + 1 },
 		"retention: none":           func(c *Configuration) { c.RetentionMS = 0 },
-		"retention: too long":       func(c *Configuration) { c.RetentionMS = maxRetention.Milliseconds() + 1 },
+		"retention: too long":       func(c *Configuration) { c.RetentionMS = MaxRetention.Milliseconds() + 1 },
 	} {
 		rows = append(rows, row{name: name, when: with(change), want: fault.CodeField})
 	}

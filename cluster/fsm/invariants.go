@@ -101,7 +101,7 @@ func (s *State) checkJobs() error {
 	if n := s.count[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
-	if n := len(s.jobs) - s.count[Accepted]; n > maxFinishedJobs+maxPinned {
+	if n := len(s.jobs) - s.count[Accepted]; n > MaxFinishedJobs+maxPinned {
 		return fmt.Errorf("%d finished jobs", n)
 	}
 	return nil

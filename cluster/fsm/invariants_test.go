@@ -59,7 +59,7 @@ func TestInvariantsBite(t *testing.T) {
 		{"keys in use", func(s *State) { s.inUse[d(1)]++ }},
 		{"counters", func(s *State) { s.count[Failed]++ }},
 		{"live jobs", func(s *State) { s.count[Accepted] = maxLiveJobs + maxPinned + 1 }},
-		{"finished jobs", func(s *State) { s.count[Accepted] = -maxFinishedJobs - maxPinned }},
+		{"finished jobs", func(s *State) { s.count[Accepted] = -MaxFinishedJobs - maxPinned }},
 		{"1025 variants", func(s *State) {
 			for i := range maxVariants {
 				s.keys[VariantID{Family: fmt.Sprint(i)}] = nil

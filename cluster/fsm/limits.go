@@ -35,9 +35,12 @@ const (
 	MaxWorkers = 1024
 	// MaxRetired bounds the workers that one command retires.
 	MaxRetired = 256
+	// MaxFinishedJobs bounds the finished jobs, whatever the retention is.
+	MaxFinishedJobs = 200_000
+	// MaxRetention bounds how long a finished job is kept.
+	MaxRetention = 366 * 24 * time.Hour
 
 	maxLiveJobs                  = 100_000
-	maxFinishedJobs              = 200_000
 	maxSubscriptions             = 256 // of one job
 	maxTenantSubscriptions       = 16  // of one tenant to one job
 	maxEndings                   = 8   // remembered of a job that was revived
@@ -140,7 +143,6 @@ const (
 const (
 	defaultJobsPerTenant = 1000
 	defaultRetention     = 24 * time.Hour
-	maxRetention         = 366 * 24 * time.Hour
 	defaultPage          = 100
 )
 

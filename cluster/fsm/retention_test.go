@@ -37,8 +37,8 @@ func TestLongestRetentionIsAccepted(t *testing.T) {
 		t.Errorf("an hour has %d ms", got)
 	}
 	l := newLab()
-	l.configure(t, 1, RetentionMS(100*maxRetention))
-	if got := l.s.Configuration().RetentionMS; got != maxRetention.Milliseconds() {
+	l.configure(t, 1, RetentionMS(100*MaxRetention))
+	if got := l.s.Configuration().RetentionMS; got != MaxRetention.Milliseconds() {
 		t.Errorf("the longest retention is %d ms", got)
 	}
 }
@@ -273,7 +273,7 @@ func TestRestoreEndsOnlyTheQuarantinedTenantsPartOfAJob(t *testing.T) {
 // One command does a bounded amount of work, and the next command does the rest.
 func TestManyJobsAreCancelledAndForgottenInBatches(t *testing.T) {
 	l := newLab()
-	l.configure(t, maxFinishedJobs, dayMS)
+	l.configure(t, MaxFinishedJobs, dayMS)
 	for i := range maxForgotten + 3 {
 		l.must(t, submit(i, "a", fmt.Sprint(i)))
 	}

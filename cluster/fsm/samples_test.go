@@ -177,8 +177,17 @@ func settingSamples() []Command {
 	)
 }
 
+// overrideSamples has one command of each kind of version 10.
+func overrideSamples() []Command {
+	return append(announce(10, 0, 1, 2), &Finalise{Version: 10},
+		&OverrideSetting{Setting: Setting{"limits.split_max", 2}},
+		&OverrideSetting{Setting: Setting{RetentionKey, 7200e9}},
+		&OverrideSetting{Setting: Setting{"advanced.lease", 10e9}, Reset: true},
+	)
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples, settingSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples, settingSamples, overrideSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

@@ -34,14 +34,25 @@ func walkSettings(w *wire.Coder, list *[]Setting) {
 // Settings returns the stored cluster settings, sorted by key.
 func (s *State) Settings() []Setting { return slices.Clone(s.clusterSettings) }
 
+// Setting returns the value of a cluster setting, whether or not it is part of the Configuration.
+func (s *State) Setting(key string) (value uint64, stored bool) {
+	if value, ok := s.config.Setting(key); ok {
+		return value, true
+	}
+	if at, found := slices.BinarySearchFunc(s.clusterSettings, Setting{Key: key}, compareSettings); found {
+		return s.clusterSettings[at].Value, true
+	}
+	return 0, false
+}
+
 func (s *State) checkSettings() error {
-	if !ascending(s.clusterSettings, compareSettings) {
+	if !ascending(s.clusterSettings, compareSettings) || !ascending(s.overrides, compareOverrides) {
 		return errors.New("settings: records are out of order or duplicated")
 	}
 	return nil
 }
 
-// PutSettings stores the values of some cluster settings, and leaves the others unchanged.
+// PutSettings stores the values of some cluster settings. It leaves the others unchanged, and those that are overridden.
 type PutSettings struct {
 	Header
 	Settings []Setting
@@ -52,8 +63,12 @@ func (*PutSettings) kind() kind { return kindPutSettings }
 func (c *PutSettings) walk(w *wire.Coder) { walkSettings(w, &c.Settings) }
 
 func (c *PutSettings) apply(t *change) *fault.Error {
+	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.Overridden(s.Key) })...)
+}
+
+func (t *change) putSettings(list ...Setting) *fault.Error {
 	next := t.Settings()
-	for _, setting := range c.Settings {
+	for _, setting := range list {
 		if at, found := slices.BinarySearchFunc(next, setting, compareSettings); found {
 			next[at] = setting
 		} else {
@@ -70,10 +85,11 @@ func (c *PutSettings) apply(t *change) *fault.Error {
 	return nil
 }
 
-// succeedSettings keeps the present settings. The longer retention applies, so that a restore expires no proof that
-// either state would have kept.
+// succeedSettings keeps the present settings. Unless the retention is overridden, the longer one applies, so that a
+// restore expires no proof that either state would have kept.
 func (s *State) succeedSettings(present *State) {
-	retentionMS := max(s.config.RetentionMS, present.config.RetentionMS)
-	s.config, s.clusterSettings = present.config, present.clusterSettings
-	s.config.RetentionMS = retentionMS
+	next := present.config
+	next.RetentionMS = max(next.RetentionMS, s.config.RetentionMS)
+	s.config = present.withOverrides(next)
+	s.clusterSettings, s.overrides = present.clusterSettings, present.overrides
 }

@@ -59,6 +59,7 @@ type Frozen struct {
 	restores []*AuditEvent
 
 	clusterSettings []Setting
+	overrides       []Override
 
 	once sync.Once // sorts
 }
@@ -88,6 +89,7 @@ func (s *State) Freeze() *Frozen {
 		restores: s.restores,
 
 		clusterSettings: s.clusterSettings,
+		overrides:       s.overrides,
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -224,7 +226,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	})
 	f.walkMembership(c)
 	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
-	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
+	records(c, &f.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
 		j.walk(c, f.version)
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
@@ -279,6 +281,9 @@ func (f *Frozen) walk(c *wire.Coder) {
 	}
 	if f.version >= SettingsVersion {
 		walkSettings(c, &f.clusterSettings)
+	}
+	if f.version >= OverridesVersion {
+		wire.List(c, &f.overrides, maxSettings, "overrides", func(o *Override) { o.walk(c) })
 	}
 }
 

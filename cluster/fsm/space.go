@@ -135,7 +135,7 @@ func (s *State) Discarded() []Discarded {
 // discard forgets a finished job of a tenant early.
 func (t *change) discard(j *Job, tenant string) {
 	t.forget(j)
-	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= maxFinishedJobs) {
+	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
 		t.discarded = t.discarded[1:]
 	}
 	d := Discarded{AtMS: t.nowMS, tenant: tenant, endedMS: j.FinishedMS}

@@ -49,7 +49,8 @@ type State struct {
 	outcomes []*Outcome    // oldest first
 	restores []*AuditEvent // only the latest restore
 
-	clusterSettings []Setting // sorted by key; replaced, never modified
+	clusterSettings []Setting  // sorted by key; replaced, never modified
+	overrides       []Override // likewise
 
 	index
 }
@@ -61,7 +62,7 @@ func New(cluster string) *State {
 		config: Configuration{
 			JobsPerTenantMax: defaultJobsPerTenant,
 			LiveJobsMax:      maxLiveJobs,
-			FinishedJobsMax:  maxFinishedJobs,
+			FinishedJobsMax:  MaxFinishedJobs,
 			RetentionMS:      defaultRetention.Milliseconds(),
 		},
 		jobs:       map[JobID]*Job{},

@@ -39,6 +39,7 @@ func (f *Frozen) toState() (*State, error) {
 	s.outcomes = f.outcomes
 	s.restores = f.restores
 	s.clusterSettings = f.clusterSettings
+	s.overrides = f.overrides
 	for _, j := range f.jobs {
 		if s.jobs[j.ID] != nil {
 			return nil, fmt.Errorf("job %s is listed twice", j.ID)

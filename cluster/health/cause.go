@@ -26,6 +26,7 @@ const (
 	DeviceQuarantine Cause = "device-quarantined"
 	WorkerLink       Cause = "worker-link"
 	SettingsDiffer   Cause = "settings-differ"
+	RetentionLimited Cause = "retention-limited"
 	NoVote           Cause = "no-vote"
 	VoterBehind      Cause = "voter-behind"
 )
@@ -75,8 +76,9 @@ var remedies = map[Cause]string{
 	DeviceQuarantine: "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift device NAME'",
 	WorkerLink: "allow connections from NAME to the API addresses of these workers, which 'rpp-node cluster members' lists; " +
 		"the cluster tries again by itself",
-	SettingsDiffer: "give NAME the same value in the configuration of every voter, and restart the edited voters one by one; " +
-		"'rpp-node cluster settings' lists the values",
+	SettingsDiffer: "choose one value for the cluster with 'rpp-node cluster settings set NAME VALUE'; 'rpp-node cluster settings' lists the values",
+	RetentionLimited: "copy the proofs that you need for longer with 'rpp-node cluster backup --proofs', and choose a time that the cluster " +
+		"can keep with 'rpp-node cluster settings set NAME VALUE'",
 	NoVote:      "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
 	VoterBehind: "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
 

@@ -39,6 +39,7 @@ const (
 	ClusterListQuarantine     Action = "/rpp.v1.ClusterService/ListQuarantine"
 	ClusterLiftQuarantine     Action = "/rpp.v1.ClusterService/LiftQuarantine"
 	ClusterFinalise           Action = "/rpp.v1.ClusterService/Finalise"
+	ClusterSetSetting         Action = "/rpp.v1.ClusterService/SetSetting"
 	ClusterApplySettings      Action = "/rpp.v1.ClusterService/ApplySettings"
 	ClusterSetMinVersion      Action = "/rpp.v1.ClusterService/SetMinVersion"
 	ClusterRequestIssuer      Action = "/rpp.v1.ClusterService/RequestIssuer"
@@ -199,6 +200,7 @@ var rights = map[Action]map[Role]Scope{
 	ClusterRemove:             {Operator: All},
 	ClusterTransferLeadership: {Operator: All},
 	ClusterFinalise:           {Operator: All},
+	ClusterSetSetting:         {Operator: All},
 	ClusterApplySettings:      {Operator: All},
 	ClusterSetMinVersion:      {Operator: All},
 	ClusterRequestIssuer:      {Operator: All},

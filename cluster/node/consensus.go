@@ -24,7 +24,6 @@ import (
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/raft"
 	"rpp-node/cluster/transport"
-	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
 	"rpp-node/store"
 )
@@ -45,8 +44,10 @@ func (n *Node) openAudit() error {
 // openPolicy makes the keeper of the cluster settings.
 func (n *Node) openPolicy() error {
 	n.policy = &policy.Keeper{Self: n.self, Machine: n.machine, Reports: &reporting.Table{}, Commit: n.commit, Recorder: n.recorder}
+	n.policy.Own = policy.OpenOwn(n.self)
+	n.replica.Policy = n.policy.Storage
 	if n.self.Role == identity.Voter {
-		n.policy.Own = policy.OpenOwn(n.self)
+		n.stores.SetQuota(n.policy.Own.Config().Store.Quota)
 	}
 	return nil
 }
@@ -129,11 +130,11 @@ func (n *Node) openLeader() error {
 	n.census = &replica.Census{Raft: n.raft, Replica: n.replica, HasHistory: n.history.CatchUp}
 	p.reach = &fleet.Reach{}
 	p.catalog = &verify.Catalog{
-		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Floor: s.SecurityFloor, Systems: n.circuits, Replica: n.replica,
+		Machine: n.machine, Keys: n.keys, Floor: n.policy.LowestFloor, Systems: n.circuits, Replica: n.replica,
 		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 	p.verifier = &verify.Verifier{
-		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
+		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Policy: n.policy, Recorder: n.recorder, View: n.view,
 	}
 	p.signer = &replica.Signer{
 		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,

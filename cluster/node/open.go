@@ -162,7 +162,7 @@ func (n *Node) openArtifacts() error {
 	s := n.self
 	n.replica = &replica.Replica{
 		Name: s.Name, ID: s.ID, Role: s.Role, Now: s.Now, Logger: s.Log, Machine: n.machine, Data: n.stores.Data, Artifacts: n.stores.Artifacts,
-		KeepWitnesses: time.Duration(s.Config.Store.KeepWitnesses), Peers: n.peers, Observer: n.telemetry,
+		Peers: n.peers, Observer: n.telemetry,
 	}
 	n.keys = keys.New(keys.Config{
 		Index: n.stores.KeyIndex, Blobs: n.stores.Artifacts, Registry: n.view, Peers: keySource{n.replica}, Observer: n.telemetry.KeyObserver(),
@@ -198,6 +198,7 @@ func (n *Node) openDevices() error {
 	n.devices = &devices.Host{
 		Self: n.self, Tasks: n.tasks, Keys: n.keys, Circuits: n.circuits, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, View: n.view,
 		Stores: n.stores, Dialer: n.peers.Dialer, Listener: n.peers.Listener, NewDevice: n.cfg.Device, Count: n.cfg.Devices, GPUs: n.cfg.GPUs,
+		Config: n.policy.Own.Config,
 		Report: func(ctx context.Context) bool { return n.services.reporter.ReportNow(ctx) },
 	}
 	return n.devices.Open()

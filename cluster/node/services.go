@@ -74,6 +74,7 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	s.access = &access.Control{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, View: n.view,
 	}
+	n.policy.Access = s.access
 	s.audit = &auditlog.Service{
 		Recorder: n.recorder, Access: s.access, Commit: n.commit, View: n.view,
 		Reported: func(id fsm.NodeID) []*rppv1.HealthFinding { return s.reports.Fresh(n.self.Now())[id].Findings },
@@ -104,7 +105,7 @@ func (n *Node) wireJobs() {
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
 		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), CircuitSlots: verify.NewFairQueueWithSpare(max(1, runtime.GOMAXPROCS(0)/2)),
 		Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
-		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
+		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Policy: n.policy, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{
 		Machine: n.machine, Slots: s.jobs.CircuitSlots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Replica: n.replica,
@@ -134,7 +135,7 @@ func (n *Node) wireStoredData(samples *status.Samples) {
 	}
 	s.expiry = &storage.Expiry{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Retention: collector, Stores: n.stores,
-		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines,
+		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines, Config: n.policy.Own.Config,
 	}
 }
 
@@ -162,7 +163,7 @@ func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clon
 	s := n.services
 	s.reporter = &reporting.Reporter{
 		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,
-		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1),
+		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1), Capacity: n.replica.CapacityBytes,
 		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, Settings: n.policy.Own, View: n.view,
 	}
 	s.responder = &reporting.Responder{

@@ -15,6 +15,7 @@ func (n *Node) upkeep(ctx context.Context) {
 	for {
 		now := n.self.Now()
 		n.stopIfDataIsGone()
+		n.stores.SetQuota(n.policy.Own.Config().Store.Quota)
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
 			if err := n.policy.Agree(ctx); err != nil {

@@ -151,9 +151,12 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 
 // timeLimit returns the shorter of the leader's and the worker's limit on the total time of a part. 0 means none.
 func (w *Worker) timeLimit(p *part) time.Duration {
-	own := w.cfg.TimeLimit
+	var own, forCircuits time.Duration
+	if w.cfg.TimeLimits != nil {
+		own, forCircuits = w.cfg.TimeLimits()
+	}
 	if jobspec.KindOf(p.Spec).Untrusted {
-		own = w.cfg.CircuitTimeLimit
+		own = forCircuits
 	}
 	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)
 	return min(cmp.Or(granted, own), cmp.Or(own, granted))

@@ -53,7 +53,7 @@ func TestRegisteredCircuitComesUnderTheLease(t *testing.T) {
 func TestRegisteredCircuitHasItsOwnTimeLimit(t *testing.T) {
 	change := func(c *Config) {
 		c.Circuits, c.Cost = leasedCircuits{}, new(proving.Predictor).Cost
-		c.TimeLimit, c.CircuitTimeLimit = time.Minute, time.Hour
+		c.TimeLimits = func() (_, _ time.Duration) { return time.Minute, time.Hour }
 	}
 	bubbleWith(t, change, func(r *rig) {
 		g := registeredGrant(1)

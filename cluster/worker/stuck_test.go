@@ -89,7 +89,8 @@ func TestShorterTimeLimitHolds(t *testing.T) {
 		{0, time.Minute, time.Hour, time.Hour},
 		{10 * time.Minute, time.Minute, time.Hour, 10 * time.Minute},
 	} {
-		bubbleWith(t, func(cfg *Config) { cfg.TimeLimit = c.own }, func(r *rig) {
+		limits := func() (_, _ time.Duration) { return c.own, 0 }
+		bubbleWith(t, func(cfg *Config) { cfg.TimeLimits = limits }, func(r *rig) {
 			g := grant(1)
 			g.TimeLimitMs, g.TotalTimeLimitMs = c.granted.Milliseconds(), c.grantedTotal.Milliseconds()
 			r.connect().grant(g)

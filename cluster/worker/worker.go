@@ -35,9 +35,9 @@ type Config struct {
 	Relays    Relays // nil: attached traces reach it only directly
 	// Devices are closed when Run returns.
 	Devices []Device
-	// CircuitTimeLimit bounds each part of a user's circuit, and TimeLimit every other part, whatever the leader
-	// allows. 0 leaves it to the leader.
-	TimeLimit, CircuitTimeLimit time.Duration
+	// TimeLimits returns the present bounds on each part of a user's circuit and on every other part, which apply
+	// whatever the leader allows. A nil function or a 0 leaves it to the leader.
+	TimeLimits func() (builtIn, circuit time.Duration)
 
 	// Families are measured on each device before the first session, but for those of
 	// which Rates remembers a figure (cells a second, by device and family; see

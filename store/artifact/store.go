@@ -169,6 +169,13 @@ func (s *Store) Usage() Usage {
 	return u
 }
 
+// SetQuota replaces Options.QuotaBytes. Artifacts beyond a lower quota stay.
+func (s *Store) SetQuota(bytes int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.opt.QuotaBytes = bytes
+}
+
 // reserve takes room for an artifact, or says what there is none of. Proofs and keys are
 // what accepted jobs need to end: the head-room is for them too.
 func (s *Store) reserve(kind Kind, sizeBytes int64) error {

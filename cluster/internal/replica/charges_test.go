@@ -121,7 +121,7 @@ func TestFailedWriteLeavesTheChargeOfALaterWrite(t *testing.T) {
 func TestChargeForAnotherTenantsFileEndsWhenTheFileWouldExpire(t *testing.T) {
 	for keepWitnesses, lifetime := range map[time.Duration]time.Duration{0: artifact.DefaultPin, 5 * time.Hour: 5 * time.Hour} {
 		v := withCircuits(t)
-		v.KeepWitnesses = keepWitnesses
+		v.Policy = func() Policy { return Policy{KeepWitnesses: keepWitnesses} }
 		now := v.stopClock()
 		d, body := blob('b', 100)
 		v.check(v.storeFor("a", fsm.JobID{}, d, body))

@@ -81,8 +81,9 @@ func (rep *Replica) withLedger(tenant string, use func(*tenantLedger)) {
 
 // withAccount is withLedger together with the tenant's account in the replicated state.
 func (rep *Replica) withAccount(tenant string, use func(*tenantLedger, *fsm.State, *fsm.Account)) {
+	keepWitnesses := rep.Policy().KeepWitnesses
 	rep.withLedger(tenant, func(t *tenantLedger) {
-		rep.Machine.View(func(s *fsm.State) { use(t, s, s.AccountOf(tenant, rep.Now().UnixMilli(), rep.KeepWitnesses)) })
+		rep.Machine.View(func(s *fsm.State) { use(t, s, s.AccountOf(tenant, rep.Now().UnixMilli(), keepWitnesses)) })
 	})
 }
 
@@ -147,6 +148,7 @@ func (rep *Replica) ReviewCharges() error {
 	tenants := slices.Collect(maps.Keys(l.tenants))
 	l.mu.Unlock()
 	referenced := sync.OnceValue(rep.Referenced)
+	lifetime := max(artifact.DefaultPin, rep.Policy().KeepWitnesses)
 	for _, tenant := range tenants {
 		var charges []*charge
 		rep.withLedger(tenant, func(t *tenantLedger) { charges = slices.Collect(maps.Values(t.charges)) })
@@ -154,7 +156,7 @@ func (rep *Replica) ReviewCharges() error {
 			ended, unused := rep.examine(tenant, batch)
 			for _, c := range unused {
 				// A file that another tenant needs would never be deleted. Its charge ends when the file would have expired.
-				expired := rep.age(c) > max(artifact.DefaultPin, rep.KeepWitnesses)
+				expired := rep.age(c) > lifetime
 				if !rep.Has(c.Digest) || expired && referenced()[artifact.Digest(c.Digest)] != 0 {
 					ended = append(ended, c)
 				}

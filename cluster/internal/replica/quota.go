@@ -37,7 +37,7 @@ type freeSpace struct {
 // The default limit is a part of the space that the tenant has or that is still free. However much the other
 // tenants store, some space therefore remains for a tenant that has stored little.
 func (rep *Replica) Allowance(tenant string) (a Allowance) {
-	room := rep.room()
+	room := rep.sharedRoom()
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 		a = allowanceOf(tenant, s, account.Space, t.unused(account), room)
 	})
@@ -112,9 +112,10 @@ func (rep *Replica) CheckRoom() error {
 // counts for the tenant needs no space. The reservation counts until done is called, which must be after the files were
 // stored and the command that refers to them was applied, or after a failure.
 func (rep *Replica) Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error) {
-	r, room := &reservation{bytes, files}, rep.room()
+	r := &reservation{bytes, files}
+	room, shared := rep.room(), rep.sharedRoom()
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
-		a := allowanceOf(tenant, s, account.Space, t.unused(account), room)
+		a := allowanceOf(tenant, s, account.Space, t.unused(account), shared)
 		arriving, needed := t.growth(account, r)
 		if room.known && needed > room.bytes {
 			err = rep.DiskError(fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
@@ -171,7 +172,7 @@ func (a Allowance) check(tenant string, needed uint64) error {
 // only other voters have, so a voter with such files applies the tenant's limit itself. It refuses only from a current state.
 func (rep *Replica) checkSent(ctx context.Context, tenant string, files ...fsm.File) error {
 	check := func() (err error) {
-		room := rep.room()
+		room := rep.sharedRoom()
 		rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 			if a := allowanceOf(tenant, s, account.Space, t.unused(account), room); a.Unused > 0 {
 				_, needed := t.growth(account, &reservation{files: files})

@@ -29,8 +29,8 @@ type Replica struct {
 	Data      *store.DB
 	Artifacts *artifact.Store
 	Peers     Peers
-	// KeepWitnesses is how long this node keeps a witness after its job has ended.
-	KeepWitnesses time.Duration
+	// Policy returns what decides the tenants' limits. It reads the replicated state, so it must not be called in a view.
+	Policy func() Policy
 
 	Observer Observer
 	// KeysChanged asks the key cache to fetch the keys that it lacks.

@@ -31,7 +31,10 @@ func newVoter(t *testing.T, quotaBytes int64) *voter {
 	v.check(err)
 	artifacts, err := artifact.New(db, artifact.Options{QuotaBytes: quotaBytes, Now: time.Now, Rand: rand.Reader, Sealer: sealer})
 	v.check(err)
-	v.Replica = &Replica{Machine: fsm.NewMachine("cluster", v.check), Data: db, Artifacts: artifacts, Now: time.Now, KeepWitnesses: time.Hour}
+	v.Replica = &Replica{Machine: fsm.NewMachine("cluster", v.check), Data: db, Artifacts: artifacts, Now: time.Now}
+	v.Policy = func() Policy {
+		return Policy{KeepWitnesses: time.Hour, QuotaBytes: uint64(artifacts.Usage().QuotaBytes % noQuotaBytes)}
+	}
 	v.Machine.SetVoters(1, []fsm.NodeID{{1}})
 	return v
 }

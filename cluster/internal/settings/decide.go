@@ -10,38 +10,49 @@ type Proposal struct {
 	Voter string
 	// Values is empty if the voter has not reported, or runs a release that does not report its settings.
 	Values Values
+	// Unproposed has the values of the voter's file that differ from Values.
+	Unproposed Values
 	// Edited lists the keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
 	Edited []string
 	// Older says that the voter runs a release that applies its own values when it leads.
 	Older bool
 }
 
-// WithoutRetentionEdit returns the proposal of a voter whose edit of the retention is older than the latest removal of a
-// member. That member may have been the voter that held the edit back, and its removal must not delete proofs.
-func (p Proposal) WithoutRetentionEdit() Proposal {
-	p.Edited = slices.DeleteFunc(slices.Clone(p.Edited), func(key string) bool { return key == KeepProofs })
-	return p
+// InFile returns the value that the voter's file has, or false if it is unknown.
+func (p Proposal) InFile(key string) (uint64, bool) {
+	if value, ok := p.Unproposed[key]; ok {
+		return value, true
+	}
+	value, ok := p.Values[key]
+	return value, ok
 }
 
 // Decide returns the cluster's next values. present has every key. proposals has every voter, and begins with the leader.
-func Decide(present Values, proposals []Proposal) Values {
-	next := maps.Clone(present)
+func Decide(present Applied, proposals []Proposal) Values {
+	next := maps.Clone(present.Values)
 	for _, s := range All {
-		next[s.Key] = s.decide(present[s.Key], proposals)
+		if value := s.decide(next[s.Key], proposals); s.FilesMayApply(value, present) {
+			next[s.Key] = value
+		}
 	}
 	return next
 }
 
-func (s *Setting) decide(present uint64, proposals []Proposal) uint64 {
-	if s.fixed {
-		return proposals[0].Values[s.Key]
+// FilesMayApply reports whether the voters' files may give a setting a value.
+func (s *Setting) FilesMayApply(value uint64, present Applied) bool {
+	if s.Founding || present.IsOverridden(s.Key) {
+		return false
 	}
+	return !present.IsOverridden(s.partner) || s.Check(value, present.Values) == nil
+}
+
+func (s *Setting) decide(present uint64, proposals []Proposal) uint64 {
 	edited := slices.ContainsFunc(proposals, func(p Proposal) bool { return slices.Contains(p.Edited, s.Key) })
 	if value, agreed := s.Agreed(proposals); agreed && edited {
 		return value
 	}
 	for _, p := range proposals {
-		if value, known := p.Values[s.Key]; known && s.safer(value, present) {
+		if value, known := p.Values[s.Key]; known && s.Safer(value, present) {
 			present = value
 		}
 	}
@@ -57,4 +68,25 @@ func (s *Setting) Agreed(proposals []Proposal) (uint64, bool) {
 		}
 	}
 	return first, true
+}
+
+// AfterReset returns the value of a setting whose override ends: the safest value in the voters' files, or the default if
+// none is the safest.
+func (s *Setting) AfterReset(proposals []Proposal) uint64 {
+	var values []uint64
+	for _, p := range proposals {
+		value, known := p.Values[s.Key]
+		if s.Founding { // A voter proposes the value with which it joined.
+			value, known = p.InFile(s.Key)
+		}
+		if known {
+			values = append(values, value)
+		}
+	}
+	for _, safest := range values {
+		if !slices.ContainsFunc(values, func(other uint64) bool { return other != safest && !s.Safer(safest, other) }) {
+			return safest
+		}
+	}
+	return s.Default()
 }

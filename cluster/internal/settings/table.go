@@ -1,108 +1,108 @@
 package settings
 
 import (
-	"math"
-	"strconv"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/fsm"
 )
 
 // Keys that code outside the table refers to.
 const (
-	KeepProofs = "store.keep_proofs"
-	ChainID    = "cluster.chain_id"
-	queueJobs  = "limits.queue_jobs"
-	tenantJobs = "limits.tenant_jobs"
+	KeepProofs    = fsm.RetentionKey
+	KeepWitnesses = "store.keep_witnesses"
+	Quota         = "store.quota"
+	ChainID       = "cluster.chain_id"
+	SecurityFloor = "cluster.security_floor"
+	MinVersion    = "cluster.min_version"
+
+	queueJobs  = fsm.LiveJobsKey
+	tenantJobs = fsm.JobsPerTenantKey
+	lease      = "advanced.lease"
+	heartbeat  = "advanced.heartbeat"
 )
 
-// Setting describes one cluster setting. Its values are numbers: counts, nanoseconds, or the bits of a float.
+// leaseMax is the scheduler's limit.
+const leaseMax = time.Hour
+
+// Setting describes one cluster setting. Its values are numbers: counts, bytes, nanoseconds, or the bits of a float.
+// The type, the default and the valid range are those of its key in config.Config.
 type Setting struct {
-	Key string
-	field
-	// safer reports whether a is safer than b. Two different values may both be no safer than the other.
-	safer func(a, b uint64) bool
-	// fixed says that a member gets the value when it joins, so that voters cannot disagree.
-	fixed bool
+	Key   string
+	safer order
+	// Max is the largest value that a cluster supports, if a file may have a larger one. It is 0 otherwise.
+	Max uint64
+	// partner is the key of a setting that limits this one.
+	partner string
+	// PerNode says that each node also applies the value in its own file to itself, unless the setting is overridden.
+	PerNode bool
+	// Founding says that a file decides only when the cluster is founded.
+	Founding bool
+	// Guarded says that a less safe value needs approval under dual control.
+	Guarded bool
+	// Elsewhere is empty if an operator can override the setting. Otherwise it says how to get another value.
+	Elsewhere string
 }
 
-// All lists the cluster settings, the most consequential first.
+// All lists the cluster settings.
 var All = []Setting{
-	{Key: KeepProofs, safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Store.KeepProofs })},
-	{Key: queueJobs, safer: larger, field: count(func(c *config.Config) *int { return &c.Limits.QueueJobs })},
-	{Key: tenantJobs, safer: larger, field: count(func(c *config.Config) *int { return &c.Limits.TenantJobs })},
-	{Key: "limits.queue_wait", safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Limits.QueueWait })},
-	{Key: "limits.key_grace", safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Limits.KeyGrace })},
-	{Key: "limits.split_max", safer: larger, field: count(func(c *config.Config) *int { return &c.Limits.SplitMax })},
-	{Key: "limits.split_cells", safer: neither, field: count(func(c *config.Config) *int { return &c.Limits.SplitCells })},
-	{Key: "limits.split_network_mbit", safer: neither, field: count(func(c *config.Config) *int { return &c.Limits.SplitMbit })},
-	{Key: "limits.gpu_repeat_every", safer: moreOften, field: count(func(c *config.Config) *int { return &c.Limits.GPURepeat })},
-	{Key: "limits.wait_for_worker", safer: longerWait, field: duration(func(c *config.Config) *config.Duration { return &c.Limits.WaitForWorker })},
-	{Key: "limits.pool_worker_timeout", safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Limits.PoolTimeout })},
-	{Key: "devices.time_limit", safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Devices.TimeLimit })},
-	{Key: "devices.circuit_time_limit", safer: longerCircuits, field: duration(func(c *config.Config) *config.Duration { return &c.Devices.CircuitTimeLimit })},
-	{Key: "advanced.lease", safer: larger, field: duration(func(c *config.Config) *config.Duration { return &c.Advanced.Lease })},
-	{Key: "advanced.heartbeat", safer: smaller, field: duration(func(c *config.Config) *config.Duration { return &c.Advanced.Heartbeat })},
-	{Key: ChainID, fixed: true, field: chainID},
-	{Key: "cluster.security_floor", fixed: true, field: securityFloor},
+	{Key: KeepProofs, safer: longer, Max: uint64(fsm.MaxRetention), Guarded: true},
+	{Key: KeepWitnesses, safer: longer, PerNode: true},
+	{Key: Quota, safer: moreRoom, PerNode: true},
+	{Key: queueJobs, safer: larger, partner: tenantJobs},
+	{Key: tenantJobs, safer: larger, partner: queueJobs},
+	{Key: "limits.queue_wait", safer: longer},
+	{Key: "limits.key_grace", safer: longer},
+	{Key: "limits.split_max", safer: larger},
+	{Key: "limits.split_cells", safer: neither},
+	{Key: "limits.split_network_mbit", safer: neither},
+	{Key: "limits.gpu_repeat_every", safer: moreOften},
+	{Key: "limits.wait_for_worker", safer: longerWait},
+	{Key: "limits.pool_worker_timeout", safer: longer},
+	{Key: "devices.time_limit", safer: longer, PerNode: true},
+	{Key: "devices.circuit_time_limit", safer: longerCircuits, PerNode: true},
+	{Key: lease, safer: longer, Max: uint64(leaseMax), partner: heartbeat},
+	{Key: heartbeat, safer: shorter, Max: uint64(leaseMax / 3), partner: lease},
+	{Key: MinVersion, safer: larger, Founding: true, Elsewhere: "use 'rpp-node cluster min-version'"},
+	{Key: ChainID, safer: neither, Founding: true, Elsewhere: "create another cluster with 'rpp-node init --chain-id', because proofs are bound to their chain"},
+	{Key: SecurityFloor, safer: larger, Founding: true, Guarded: true},
 }
 
-func larger(a, b uint64) bool  { return a > b }
-func smaller(a, b uint64) bool { return a < b }
-func neither(_, _ uint64) bool { return false }
-
-// moreOften compares intervals between checks, where 0 means never.
-func moreOften(a, b uint64) bool { return a != 0 && (b == 0 || a < b) }
-
-// longerWait compares waits for a worker. The value 0 refuses new jobs, but never fails an accepted job, so it is
-// neither safer nor less safe than another value.
-func longerWait(a, b uint64) bool { return a > b && b != 0 }
-
-// longerCircuits compares time limits of users' circuits. The value 0 means an hour, or more for a long proof.
-func longerCircuits(a, b uint64) bool {
-	if a == 0 {
-		return b != 0 && time.Duration(b) <= config.Default().Devices.UsualCircuitTime()
+// Named returns the setting that has a key, or nil.
+func Named(key string) *Setting {
+	if at := slices.IndexFunc(All, func(s Setting) bool { return s.Key == key }); at >= 0 {
+		return &All[at]
 	}
-	return a > b && b != 0
+	return nil
 }
 
-// field gives access to a key of the configuration.
-type field struct {
-	get func(*config.Config) uint64
-	set func(*config.Config, uint64)
-	// Text formats a value as an operator would write it.
-	Text func(uint64) string
-	// quoted says that TOML needs quotation marks around the text.
-	quoted bool
+// Safer reports whether a is safer than b. Two different values may both be no safer than the other.
+func (s *Setting) Safer(a, b uint64) bool { return s.safer.than(a, b) }
+
+// order says which of two values is safer.
+type order struct {
+	text string // for the manual
+	than func(a, b uint64) bool
 }
 
-func duration(of func(*config.Config) *config.Duration) field {
-	return field{
-		get:    func(c *config.Config) uint64 { return uint64(*of(c)) },
-		set:    func(c *config.Config, v uint64) { *of(c) = config.Duration(v) },
-		Text:   func(v uint64) string { return time.Duration(v).String() },
-		quoted: true,
-	}
-}
+var (
+	larger  = order{"larger", func(a, b uint64) bool { return a > b }}
+	longer  = order{"longer", larger.than}
+	shorter = order{"shorter", func(a, b uint64) bool { return a < b }}
+	neither = order{"none", func(_, _ uint64) bool { return false }}
 
-func count(of func(*config.Config) *int) field {
-	return field{
-		get:  func(c *config.Config) uint64 { return uint64(*of(c)) },
-		set:  func(c *config.Config, v uint64) { *of(c) = int(v) },
-		Text: decimal,
-	}
-}
+	moreRoom  = order{"larger, or `0`", func(a, b uint64) bool { return b != 0 && (a == 0 || a > b) }}
+	moreOften = order{"more frequent", func(a, b uint64) bool { return a != 0 && (b == 0 || a < b) }}
 
-func decimal(v uint64) string { return strconv.FormatUint(v, 10) }
+	// A wait of 0 refuses new jobs, but never fails an accepted job, so it is neither safer nor less safe than another value.
+	longerWait = order{"longer, except from or to `0s`", func(a, b uint64) bool { return a > b && b != 0 }}
 
-var chainID = field{
-	get:  func(c *config.Config) uint64 { return c.Cluster.ChainID },
-	set:  func(c *config.Config, v uint64) { c.Cluster.ChainID = v },
-	Text: decimal,
-}
-
-var securityFloor = field{
-	get:  func(c *config.Config) uint64 { return math.Float64bits(c.Cluster.SecurityFloor) },
-	set:  func(c *config.Config, v uint64) { c.Cluster.SecurityFloor = math.Float64frombits(v) },
-	Text: func(v uint64) string { return strconv.FormatFloat(math.Float64frombits(v), 'g', -1, 64) },
-}
+	// A time limit of 0 means an hour, or more for a long proof.
+	longerCircuits = order{"longer, or `0s` in place of up to an hour", func(a, b uint64) bool {
+		if a == 0 {
+			return b != 0 && time.Duration(b) <= config.Default().Devices.UsualCircuitTime()
+		}
+		return longerWait.than(a, b)
+	}}
+)

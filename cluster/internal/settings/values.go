@@ -15,42 +15,56 @@ type Values map[string]uint64
 
 const (
 	heartbeatMin = 50 * time.Millisecond
-	leaseMax     = time.Hour // the scheduler's limit
+	day          = uint64(24 * time.Hour)
 )
 
 // Of returns the cluster settings in a configuration, limited to the values that a cluster supports.
 func Of(c config.Config) Values {
-	c.Store.KeepProofs = config.Duration(time.Duration(fsm.RetentionMS(time.Duration(c.Store.KeepProofs))) * time.Millisecond)
-	c.Advanced.Lease = min(c.Advanced.Lease, config.Duration(leaseMax))
-	c.Advanced.Heartbeat = min(c.Advanced.Heartbeat, config.Duration(leaseMax/3))
 	v := Values{}
 	for _, s := range All {
-		v[s.Key] = s.get(&c)
+		v[s.Key] = s.rounded(s.In(c))
+		if s.Exceeds(v[s.Key]) {
+			v[s.Key] = s.Max
+		}
 	}
 	return v
+}
+
+// rounded drops the digits that the replicated state does not store.
+func (s *Setting) rounded(value uint64) uint64 {
+	if s.Key == KeepProofs {
+		return value - value%uint64(time.Millisecond)
+	}
+	return value
+}
+
+// Exceeds reports whether a value is above the maximum that a cluster supports.
+func (s *Setting) Exceeds(value uint64) bool { return s.Max != 0 && value > s.Max }
+
+// MaxText formats the maximum, which is a duration.
+func (s *Setting) MaxText() string {
+	if s.Max%day == 0 {
+		return fmt.Sprintf("%dd", s.Max/day)
+	}
+	return s.Text(s.Max)
 }
 
 // Over returns a configuration in which these values replace the cluster settings.
 func (v Values) Over(c config.Config) config.Config {
 	for _, s := range All {
 		if value, ok := v[s.Key]; ok {
-			s.set(&c, value)
+			s.put(&c, value)
 		}
 	}
 	return c
 }
 
-// Valid returns the values that a configuration file could have. Values from other nodes pass through it.
+// Valid returns the values that a cluster could have. Values from other nodes pass through it. Keys that limit each
+// other are checked alone, because the cluster may take them from different voters.
 func (v Values) Valid() Values {
-	// Keys that limit each other are checked alone, because the cluster may take them from different voters.
-	lenient := config.Default()
-	lenient.Limits.TenantJobs = 1
-	lenient.Advanced.Heartbeat, lenient.Advanced.Lease = config.Duration(heartbeatMin), config.Duration(leaseMax)
 	valid := Values{}
 	for _, s := range All {
-		value, known := v[s.Key]
-		c := Values{s.Key: value}.Over(lenient)
-		if known && c.Check() == nil && Of(c)[s.Key] == value {
+		if value, known := v[s.Key]; known && s.rounded(value) == value && s.Check(value, nil) == nil {
 			valid[s.Key] = value
 		}
 	}
@@ -60,12 +74,11 @@ func (v Values) Valid() Values {
 // TOML returns the values that a new voter inherits as a configuration file. It omits the values that are defaults.
 func (v Values) TOML() []byte {
 	var text strings.Builder
-	defaults := Of(config.Default())
 	for _, s := range All {
 		value, ok := v[s.Key]
 		switch {
-		case !ok || s.fixed || value == defaults[s.Key]:
-		case s.quoted:
+		case !ok || s.Elsewhere != "" || value == s.Default():
+		case s.hasUnit():
 			fmt.Fprintf(&text, "%s = '%s'\n", s.Key, s.Text(value))
 		default:
 			fmt.Fprintf(&text, "%s = %s\n", s.Key, s.Text(value))
@@ -75,35 +88,33 @@ func (v Values) TOML() []byte {
 }
 
 // Stored returns the values in a replicated state. Every log version stores the retention and the limits on the number
-// of jobs. The other values are absent before fsm.SettingsVersion.
-func Stored(s *fsm.State) Values {
+// of jobs. Most other values are absent before fsm.SettingsVersion.
+func Stored(state *fsm.State) Values {
 	v := Values{}
-	for _, setting := range s.Settings() {
+	for _, setting := range state.Settings() {
 		v[setting.Key] = setting.Value
 	}
 	v = v.Valid()
-	c := s.Configuration()
-	v[KeepProofs] = uint64(time.Duration(c.RetentionMS) * time.Millisecond)
-	v[queueJobs] = uint64(c.LiveJobsMax)
-	v[tenantJobs] = uint64(c.JobsPerTenantMax)
+	for _, s := range All {
+		if value, isField := state.Configuration().Setting(s.Key); isField {
+			v[s.Key] = value
+		}
+	}
+	v[MinVersion] = 0 // as in a file without a minimum
+	if minimum := state.MinCircuitVersion(); minimum > 1 {
+		v[MinVersion] = uint64(minimum)
+	}
 	return v
 }
 
-// Command returns the command that stores a value in a replicated state, or nil if the state's log version cannot
-// store that setting.
+// Command returns the command that stores a value from the voters' files in a replicated state, or nil if the state's
+// log version cannot store that setting.
 func Command(s *fsm.State, key string, value uint64) fsm.Command {
-	c := s.Configuration()
-	switch {
-	case key == KeepProofs:
-		c.RetentionMS = fsm.RetentionMS(time.Duration(value))
-	case key == queueJobs:
-		c.LiveJobsMax = uint32(value)
-	case key == tenantJobs:
-		c.JobsPerTenantMax = uint32(value)
-	case s.CommandVersion() >= fsm.SettingsVersion:
-		return &fsm.PutSettings{Settings: []fsm.Setting{{Key: key, Value: value}}}
-	default:
-		return nil
+	if c, isField := s.Configuration().With(key, value); isField {
+		return &fsm.Configure{Configuration: c}
 	}
-	return &fsm.Configure{Configuration: c}
+	if s.CommandVersion() >= fsm.SettingsVersion {
+		return &fsm.PutSettings{Settings: []fsm.Setting{{Key: key, Value: value}}}
+	}
+	return nil
 }

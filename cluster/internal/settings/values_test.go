@@ -84,10 +84,10 @@ func TestEachSettingHasItsSafeDirection(t *testing.T) {
 		for i, present := range ascending {
 			for j, proposed := range ascending {
 				want := present
-				if s.fixed || ordered && j > i {
+				if !s.Founding && ordered && j > i {
 					want = proposed
 				}
-				if got := Decide(Values{s.Key: present}, []Proposal{{Values: Values{s.Key: proposed}}, {}})[s.Key]; got != want {
+				if got := Decide(Applied{Values: Values{s.Key: present}}, []Proposal{{Values: Values{s.Key: proposed}}, {}})[s.Key]; got != want {
 					t.Errorf("%s: one voter with %d changes %d to %d, want %d", s.Key, proposed, present, got, want)
 				}
 			}
@@ -98,22 +98,7 @@ func TestEachSettingHasItsSafeDirection(t *testing.T) {
 func TestSilentVoterAgreesToNoValue(t *testing.T) {
 	const key = "limits.gpu_repeat_every"
 	proposals := []Proposal{{Values: Values{key: 0}, Edited: []string{key}}, {}}
-	if got := Decide(Values{key: 10}, proposals)[key]; got != 10 {
+	if got := Decide(Applied{Values: Values{key: 10}}, proposals)[key]; got != 10 {
 		t.Errorf("the value is %d", got)
-	}
-}
-
-func TestOnlyTheEditOfTheRetentionHasATimeAndCanBeDropped(t *testing.T) {
-	c := config.Default()
-	first := FirstRecord(Of(c))
-	c.Store.KeepProofs = config.Duration(time.Hour)
-	second := first.Restarted(Of(c), 7)
-	c.Limits.TenantJobs, c.Limits.GPURepeat, c.Cluster.ChainID = 5, 0, c.Cluster.ChainID+1
-	r := second.Restarted(Of(c), 8).Settled(Values{})
-	if want := []string{KeepProofs, tenantJobs, "limits.gpu_repeat_every"}; !slices.Equal(r.Edited, want) || r.RetentionEditedMS != 7 {
-		t.Fatalf("the edited keys are %v, and the retention was edited at %d", r.Edited, r.RetentionEditedMS)
-	}
-	if got := (Proposal{Edited: r.Edited}).WithoutRetentionEdit().Edited; !slices.Equal(got, r.Edited[1:]) || r.Edited[0] != KeepProofs {
-		t.Errorf("the edits %v remain of %v", got, r.Edited)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
@@ -42,6 +43,8 @@ type Host struct {
 	NewDevice func(ctx context.Context, index int) (worker.Device, error)
 	Count     int
 	GPUs      health.GPU
+	// Config returns the configuration that this node applies to itself now.
+	Config func() config.Config
 	// Report sends a report to the leader immediately. The response lists the registered keys.
 	Report func(context.Context) bool
 

@@ -85,9 +85,8 @@ func (dh *Host) start(ctx context.Context, chance func() float64) (err error) {
 	s.worker, err = worker.New(worker.Config{
 		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, AggregateSet: set[:],
 		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
-		Relays: dh.offers(), Devices: s.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
-		CircuitTimeLimit: time.Duration(dh.Self.Config.Devices.CircuitTimeLimit),
-		Families:         quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: chance,
+		Relays: dh.offers(), Devices: s.devices, TimeLimits: dh.timeLimits,
+		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: chance,
 	})
 	if err != nil {
 		return err
@@ -118,4 +117,9 @@ func (dh *Host) Run(ctx context.Context) {
 	if err := s.worker.Run(ctx); err != nil && ctx.Err() == nil {
 		dh.Tasks.Fail(err)
 	}
+}
+
+func (dh *Host) timeLimits() (builtIn, circuit time.Duration) {
+	d := dh.Config().Devices
+	return time.Duration(d.TimeLimit), time.Duration(d.CircuitTimeLimit)
 }

@@ -79,9 +79,10 @@ func (svc *Aggregations) checkOffered(ctx context.Context) error {
 	if svc.Machine.View(func(s *fsm.State) { refusal = s.AggregatesEnabled() }); refusal != nil {
 		return refusal
 	}
-	if bits := aggregate.SetOf(svc.Self.ChainID).Bits(); bits < svc.Self.SecurityFloor {
-		refusal = fault.New(fault.CodeFloor, "an aggregate has %.2f proven bits of security, but the cluster's security floor is %g bits", bits, svc.Self.SecurityFloor)
-		refusal.Remedy = "use a bundle instead, or a cluster that was created with a lower --security-floor"
+	floor := svc.Jobs.Policy.SecurityFloor()
+	if bits := aggregate.SetOf(svc.Self.ChainID).Bits(); bits < floor {
+		refusal = fault.New(fault.CodeFloor, "an aggregate has %.2f proven bits of security, but the cluster's security floor is %g bits", bits, floor)
+		refusal.Remedy = "use a bundle instead, or ask an operator to lower cluster.security_floor"
 		return refusal
 	}
 	return nil

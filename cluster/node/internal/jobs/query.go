@@ -42,6 +42,7 @@ type Service struct {
 	Fetches      Fetches
 	KeyService   KeyService
 	Peers        *peers.Pool
+	Policy       self.Policy
 	Replica      Replica
 	Timelines    *Timelines
 	Verifier     Verifier

@@ -214,14 +214,14 @@ func (js *Service) checkFloor(v *circuit.Variant, id fsm.VariantID) error {
 		c, err := js.predictor.Cost(&spec.Spec{Family: v.Family, Variant: v.Name, Profile: profile, Hash: id.Hash}, 1)
 		return c.Bits, err
 	}
-	floor := js.Self.SecurityFloor
+	floor := js.Policy.SecurityFloor()
 	bits, err := provenBits(id.Profile)
 	if err != nil || bits >= floor {
 		return nil
 	}
 	refusal := fault.New(fault.CodeFloor, "profile %s: the job has %s proven bits of security, but the cluster's security floor is %g bits",
 		id.Profile, soundness.FormatBits(bits), floor)
-	refusal.Remedy = "no profile reaches that floor for this circuit; use a cluster that was created with a lower --security-floor"
+	refusal.Remedy = "no profile reaches that floor for this circuit; ask an operator to lower cluster.security_floor"
 	for _, other := range soundness.Profiles() {
 		if bits, err := provenBits(other.Name); err == nil && bits >= floor {
 			refusal.Remedy = "choose the profile '" + other.Name + "'"

@@ -36,7 +36,7 @@ type Leadership interface {
 type Policy interface {
 	self.Policy
 	Agree(ctx context.Context) error
-	Values() settings.Values
+	Applied() settings.Applied
 }
 
 // Discovery is the part of peers.Finder that this package uses.

@@ -153,7 +153,7 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 	}
 	resp := &internalv1.JoinResponse{
 		Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(adm.Keeper.Current().Roots()),
-		Cluster: adm.Self.Cluster, ChainId: adm.Self.ChainID, SecurityFloor: adm.Self.SecurityFloor, Voters: view.Seeds(adm.View.VoterAddresses()),
+		Cluster: adm.Self.Cluster, ChainId: adm.Self.ChainID, SecurityFloor: adm.Policy.SecurityFloor(), Voters: view.Seeds(adm.View.VoterAddresses()),
 	}
 	if !role.Node() {
 		return resp, nil
@@ -168,7 +168,7 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 	if role != identity.Voter {
 		return resp, nil
 	}
-	resp.Settings = adm.Policy.Values()
+	resp.Settings = adm.Policy.Applied().Inheritable()
 	if req.TakesIssuerKey && adm.View.LogVersion() >= fsm.IssuerVersion {
 		resp.IssuerChain = identity.EncodeChain(issuer.IssuerChain())
 		resp.IssuerKey = issuer.Seed()

@@ -108,6 +108,8 @@ func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _
 func (c *cluster) RecordAs(_, _, _ string, _ ...string) { c.audited++ }
 func (c *cluster) Linearize(context.Context) error      { return nil }
 
+func (c *cluster) RequireApproval(context.Context, api.Caller, string, ...any) error { return nil }
+
 func (c *cluster) Configure(_ context.Context, s scheduler.Config, _ time.Duration) error {
 	c.lease = s.Lease
 	return nil
@@ -127,7 +129,7 @@ func (c *cluster) join(configured config.Config) {
 		Name: name, ID: c.addMember(name, fsm.RoleVoter), Disk: memoryDisk{}, Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return c.now }, ChainID: configured.Cluster.ChainID, SecurityFloor: configured.Cluster.SecurityFloor,
 	}
-	c.voters = append(c.voters, &Keeper{Self: node, Machine: c.machine, Reports: &c.reports, Commit: c, Leader: c, Recorder: c})
+	c.voters = append(c.voters, &Keeper{Self: node, Machine: c.machine, Reports: &c.reports, Access: c, Commit: c, Leader: c, Recorder: c})
 	c.restart(configured, len(c.voters)-1)
 }
 
@@ -159,7 +161,7 @@ func (c *cluster) agree(silent ...int) {
 	}
 	c.check(c.voters[0].Agree(c.t.Context()))
 	for _, k := range followers {
-		k.Own.Learn(c.voters[0].Values())
+		k.Own.Learn(c.voters[0].Applied())
 	}
 }
 
@@ -296,13 +298,13 @@ func TestChangeIsCommittedAuditedAndApplied(t *testing.T) {
 		c.agree()
 		c.restart(keeping(7*day), 0)
 		c.agree()
-		if c.lease != time.Hour || leader.Values()[leaseKey] != uint64(time.Hour) || c.audited == before {
+		if c.lease != time.Hour || leader.Applied().Values[leaseKey] != uint64(time.Hour) || c.audited == before {
 			t.Errorf("version %d: the scheduler has a lease of %v after %d audited changes", version, c.lease, c.audited-before)
 		}
 		var stored settings.Values
 		c.machine.View(func(s *fsm.State) { stored = settings.Stored(s) })
-		if version >= fsm.SettingsVersion && !maps.Equal(stored, leader.Values()) {
-			t.Errorf("the state has %v, but %v applies", stored, leader.Values())
+		if version >= fsm.SettingsVersion && !maps.Equal(stored, leader.Applied().Values) {
+			t.Errorf("the state has %v, but %v applies", stored, leader.Applied().Values)
 		}
 	}
 }
@@ -318,7 +320,6 @@ func TestEditSurvivesAFailedCommit(t *testing.T) {
 		t.Errorf("the operator's call gives %v", err)
 	}
 	c.refusal = nil
-	c.restart(keeping(day), 0)
 	c.agree()
 	c.wantRetention("the next decision", day)
 }
@@ -329,11 +330,11 @@ func TestFirstStartEditsEverythingButTheRetention(t *testing.T) {
 	configured := keeping(day)
 	configured.Limits.TenantJobs = 5
 	configured.Cluster.ChainID = 98
-	c.voters[0].Self.Disk, c.voters[0].Self.ChainID = memoryDisk{}, 99
+	c.voters[0].Self.Disk = memoryDisk{}
 	c.restart(configured, 0)
 	c.agree()
 	c.wantRetention("after the first start", 7*day)
-	if got := c.voters[0].Config(); got.Limits.TenantJobs != 5 || got.Cluster.ChainID != 99 {
+	if got := c.voters[0].Config(); got.Limits.TenantJobs != 5 || got.Cluster.ChainID != 0 {
 		t.Errorf("the cluster has %d jobs for each tenant, and the chain %d", got.Limits.TenantJobs, got.Cluster.ChainID)
 	}
 }
@@ -384,16 +385,16 @@ func TestVoterRemembersWhatTheLogCannotStore(t *testing.T) {
 	_, err := leader.ApplySettings(t.Context(), api.Caller{}, nil)
 	c.check(err)
 	c.agree()
-	leader.Own.Learn(nil) // from a leader of an older release
-	if got := leader.Values()[leaseKey]; got != uint64(time.Hour) {
+	leader.Own.Learn(settings.Applied{}) // from a leader of an older release
+	if got := leader.Applied().Values[leaseKey]; got != uint64(time.Hour) {
 		t.Errorf("the lease is %v", time.Duration(got))
 	}
 	edited.Advanced.Lease = config.Duration(time.Minute)
 	c.restart(edited, 0, 1)
-	leader.Own.Learn(settings.Values{leaseKey: uint64(time.Hour)})
+	leader.Own.Learn(settings.Applied{Values: settings.Values{leaseKey: uint64(time.Hour)}})
 	_, err = leader.ApplySettings(t.Context(), api.Caller{}, nil)
 	c.check(err)
-	if got := leader.Values()[leaseKey]; got != uint64(time.Minute) {
+	if got := leader.Applied().Values[leaseKey]; got != uint64(time.Minute) {
 		t.Errorf("after the operator's call, the lease is %v", time.Duration(got))
 	}
 }

@@ -38,8 +38,8 @@ type Members interface {
 
 // Settings is the part of policy.Own that this package uses.
 type Settings interface {
-	Applied() settings.Values
-	Learn(applied settings.Values)
+	Applied() settings.Applied
+	Learn(applied settings.Applied)
 	Proposal() *internalv1.SettingsProposal
 }
 

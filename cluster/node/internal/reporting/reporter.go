@@ -48,8 +48,10 @@ type Reporter struct {
 	Manager   Members
 	Peers     *peers.Pool
 	Recorder  *auditlog.Recorder
-	Settings  Settings // used only on a voter
-	View      *view.View
+	Settings  Settings
+	// Capacity returns the bytes of artifacts that this voter's disk can hold, or 0.
+	Capacity func() uint64
+	View     *view.View
 
 	// Turn has one place. ReportNow holds it, so that the responses are applied in order.
 	Turn chan struct{}
@@ -155,6 +157,7 @@ func (rp *Reporter) send(ctx context.Context) bool {
 		req.Operator = rp.Self.Operator()
 		req.RoomBytes = rp.Local.RoomBytes()
 		req.Settings = rp.Settings.Proposal()
+		req.CapacityBytes = rp.Capacity()
 	} else {
 		record.Describe(req)
 	}
@@ -180,9 +183,8 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	if rp.Self.Role == identity.Worker {
 		rp.View.AdoptTrust(record, record.Answered(resp.Msg))
 		rp.learn(resp.Msg)
-	} else {
-		rp.Settings.Learn(settings.Values(resp.Msg.Settings).Valid())
 	}
+	rp.Settings.Learn(settings.Applied{Values: settings.Values(resp.Msg.Settings).Valid(), Overridden: resp.Msg.OverriddenSettings})
 	anchor := &audit.Head{} // The node may have no anchor yet.
 	if len(resp.Msg.AuditHead) == 32 {
 		anchor = &audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)}

@@ -37,7 +37,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	}
 	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status,
-		Devices: req.Devices, Operator: req.Operator, RoomBytes: req.RoomBytes}
+		Devices: req.Devices, Operator: req.Operator, RoomBytes: req.RoomBytes, CapacityBytes: req.CapacityBytes}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))
@@ -45,7 +45,10 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		rep.Held[fsm.Digest(k)] = true
 	}
 	if p := req.Settings; p != nil {
-		rep.Settings = &internalv1.SettingsProposal{Values: settings.Values(p.Values).Valid(), Edited: p.Edited, RetentionEditedMs: p.RetentionEditedMs}
+		rep.Settings = &internalv1.SettingsProposal{
+			Values: settings.Values(p.Values).Valid(), Unproposed: p.Unproposed, Edited: p.Edited,
+RetentionEdited: p.RetentionEdited, RetentionEditedMs: p.RetentionEditedMs,
+		}
 	}
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
@@ -64,9 +67,9 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
 		rs.View.OwnTrust().Answer(req, resp)
-	} else {
-		resp.Settings = rs.Settings.Applied()
 	}
+	applied := rs.Settings.Applied()
+	resp.Settings, resp.OverriddenSettings = applied.Values, applied.Overridden
 	rs.Machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			resp.AuditSequence, resp.AuditHead = m.AuditSequence, auditlog.AnchorBytes(m)

@@ -39,6 +39,7 @@ type Report struct {
 	GossipAddress string
 	RoomBytes     uint64 // a voter's space for new jobs; 0 if it is not known
 	Operator      []byte // see self.Self.Operator
+	CapacityBytes uint64 // see replica.Replica.CapacityBytes
 
 	HasHealth bool // false for older releases, which do not report their health
 	Findings  []*rppv1.HealthFinding
@@ -126,4 +127,14 @@ func MergeDescription(m *rppv1.Member, payload []byte) {
 	if len(m.Devices) == 0 {
 		m.Devices = said.Devices
 	}
+}
+
+// FreshOf returns the report of one node, or the zero Report if it has expired.
+func (r *Table) FreshOf(id fsm.NodeID, now time.Time) Report {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if rep := r.all[id]; now.Sub(rep.At) <= MaxAge {
+		return rep
+	}
+	return Report{}
 }

@@ -36,6 +36,7 @@ type Recorder interface {
 // Policy gives the cluster settings. policy.Keeper implements it.
 type Policy interface {
 	Config() config.Config
+	SecurityFloor() float64
 }
 
 // Approver enforces dual control. access.Control implements it.

@@ -36,6 +36,8 @@ type Self struct {
 	Disk    identity.FS
 	Stores  store.FS // nil for the operating system's file system
 	Dial    func(ctx context.Context, address string) (net.Conn, error)
+	// ConfigSource says which file Config was read from.
+	ConfigSource config.Source
 	// Peers are addresses of voters from the command line. Load adds a worker's stored peers.
 	Peers []string
 
@@ -45,7 +47,7 @@ type Self struct {
 	Name          string
 	Cluster       string
 	ChainID       uint64
-	SecurityFloor float64
+	SecurityFloor float64 // when the node joined; Policy has the present floor
 	Role          identity.Role
 
 	// These fields are set when the identity is loaded and when the listeners are open.

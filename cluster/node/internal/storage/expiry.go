@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
@@ -19,14 +20,13 @@ type Expiry struct {
 	Commit    Committer
 	Load      Expirer
 	Timelines Expirer
+	// Config returns the configuration that this node applies to itself now.
+	Config func() config.Config
 }
 
 // Run deletes expired data. It has its own goroutine, so that a long round does not delay
 // the leader's housekeeping.
 func (ex *Expiry) Run(ctx context.Context) {
-	if keep := time.Duration(ex.Self.Config.Store.KeepProofs); fsm.RetentionMS(keep) < keep.Milliseconds() {
-		ex.Self.Log.Warn("store.keep_proofs exceeds the maximum retention period; using the maximum", "longest", time.Duration(fsm.RetentionMS(keep))*time.Millisecond)
-	}
 	for last := ex.Self.Now(); ; {
 		select {
 		case <-ctx.Done():
@@ -66,7 +66,7 @@ func (ex *Expiry) Collect(ctx context.Context, now time.Time) error {
 		return err
 	}
 	done, err := ex.Retention.Collect(ctx, Round{
-		Store: ex.Stores.Artifacts, View: ex.Machine.View, Cached: cached, KeepWitnesses: time.Duration(ex.Self.Config.Store.KeepWitnesses), Now: now,
+		Store: ex.Stores.Artifacts, View: ex.Machine.View, Cached: cached, KeepWitnesses: time.Duration(ex.Config().Store.KeepWitnesses), Now: now,
 	})
 	if done.DeletedCount > 0 {
 		ex.Self.Log.Info("artifacts collected", "count", done.DeletedCount, "bytes", done.DeletedBytes)

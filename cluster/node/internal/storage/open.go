@@ -43,10 +43,7 @@ func (st *Stores) OpenData() (err error) {
 	if err != nil {
 		return err
 	}
-	quota := int64(st.Self.Config.Store.Quota)
-	if quota == 0 {
-		quota = 1 << 60 // only the minimum free space limits the store
-	}
+	quota := quotaBytes(st.Self.Config.Store.Quota)
 	st.Artifacts, err = artifact.New(st.Data, artifact.Options{QuotaBytes: quota, Now: st.Self.Now, Rand: st.Self.Rand, Sealer: seal})
 	if err != nil {
 		return err

@@ -19,7 +19,7 @@ func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, fil
 		return nil, err
 	}
 	began := ver.Self.Now()
-	resp, v := judgeAggregate(file, ver.Self.ChainID, ver.Self.SecurityFloor)
+	resp, v := judgeAggregate(file, ver.Self.ChainID, ver.Policy.SecurityFloor())
 	took := ver.Self.Now().Sub(began)
 	done()
 	resp.VerifyMs = took.Seconds() * 1000

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
@@ -17,8 +18,7 @@ import (
 type Catalog struct {
 	Machine *fsm.Machine // nil on a worker
 	Keys    *keys.Cache
-	Proofs  *proving.Verifier
-	Floor   float64 // the fewest proven bits that an aggregate may have
+	Floor   func() float64 // the fewest proven bits that a job of a built-in family or an aggregate may have
 	Systems Systems
 	Replica Replica
 	// Slots limits the concurrent verifications of built-in families and of aggregates. RegisteredSlots is a
@@ -30,6 +30,23 @@ type Catalog struct {
 
 	security sync.Map // from the fsm.VariantID of a built-in family to func() Security
 	flaws    flawCache
+	verifier atomic.Pointer[floorVerifier]
+}
+
+// floorVerifier is kept until the floor changes, because it caches the analysis of each key.
+type floorVerifier struct {
+	*proving.Verifier
+	floor float64
+}
+
+// proofs returns the verifier of the built-in families.
+func (c *Catalog) proofs() *proving.Verifier {
+	floor, v := c.Floor(), c.verifier.Load()
+	if v == nil || v.floor != floor {
+		v = &floorVerifier{proving.NewVerifier(floor), floor}
+		c.verifier.Store(v)
+	}
+	return v.Verifier
 }
 
 // Security is the security of a proof in bits. It is zero if it is unknown.

@@ -40,7 +40,7 @@ func (b builtIn) Verifier(ctx context.Context, s *spec.Spec) (func([]byte) error
 		return nil, nil, err
 	}
 	done, err := b.catalog.Slots.Acquire(ctx, "")
-	return func(file []byte) error { return b.catalog.Proofs.Judge(vk, s, file) }, done, err
+	return func(file []byte) error { return b.catalog.proofs().Judge(vk, s, file) }, done, err
 }
 
 // verifyingKey derives the key again if it belongs to an earlier epoch and is no longer kept, or if the other nodes

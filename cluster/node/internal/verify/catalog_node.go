@@ -37,7 +37,7 @@ func (n aggregateNode) Verifier(ctx context.Context, s *spec.Spec) (func([]byte)
 		if err != nil {
 			return err
 		}
-		return v.CheckFloor(n.catalog.Floor)
+		return v.CheckFloor(n.catalog.Floor())
 	}, done, err
 }
 

@@ -82,7 +82,7 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 		return resp, nil
 	}
 	began := ver.Self.Now()
-	report, err := checkFile(vk, f, ver.Self.ChainID, ver.Self.SecurityFloor)
+	report, err := checkFile(vk, f, ver.Self.ChainID, ver.Policy.SecurityFloor())
 	took := ver.Self.Now().Sub(began)
 	done()
 	resp.VerifyMs, resp.ProvenBits = took.Seconds()*1000, report

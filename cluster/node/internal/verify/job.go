@@ -24,6 +24,7 @@ type Verifier struct {
 	Catalog   *Catalog
 	Telemetry *telemetry.Telemetry
 	Peers     Peers
+	Policy    self.Policy
 	Recorder  self.Recorder
 	View      *view.View
 

@@ -29,7 +29,7 @@ type ClusterCmd struct {
 	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
 	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
 	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
-	Settings   clusterSettingsCmd   `cmd:"" help:"Show the settings that apply to the whole cluster, and the voters that have other values."`
+	Settings   settingsCmd          `cmd:"" help:"List, set and reset the settings that apply to the whole cluster."`
 	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
 	Backup     backups.BackupCmd    `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"io"
 	"maps"
 	"slices"
@@ -13,23 +14,39 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// clusterSettingsCmd shows the cluster settings.
-type clusterSettingsCmd struct {
+// settingsCmd is 'rpp-node cluster settings'.
+type settingsCmd struct {
+	List  settingsListCmd  `cmd:"" default:"withargs" help:"List the settings with their defaults and origins, and the voters whose files have other values."`
+	Set   settingsSetCmd   `cmd:"" help:"Change a setting on the running cluster. The value outranks all configuration files."`
+	Reset settingsResetCmd `cmd:"" help:"Withdraw a value that was set, so that the voters' files or the default apply again."`
+}
+
+func (c *settingsCmd) Help() string {
+	return "A change applies at once, without a restart. docs/configuration.md describes every key.\n\nExamples:\n" +
+		"  rpp-node cluster settings --data a\n  rpp-node cluster settings set store.keep_proofs 90d --data a\n" +
+		"  rpp-node cluster settings reset store.keep_proofs --data a"
+}
+
+type settingsListCmd struct {
 	remote.Flags
-	Apply bool `help:"First apply every value that all voters have, even if no voter was edited. A shorter store.keep_proofs deletes older proofs at once."`
+	Apply bool `help:"First apply every value that all voters have in their files, and that waits for a confirmation."`
+	Yes   bool `help:"With --apply: confirm a change that deletes proofs."`
 }
 
-func (c *clusterSettingsCmd) Help() string {
-	return "To change a setting, edit the configuration of every voter, and restart the voters one by one. A value that deletes or refuses " +
-		"less applies after the first restart, and any other value after the last restart. See docs/configuration.md.\n\n" +
-		"Examples:\n  rpp-node cluster settings --data a\n  rpp-node cluster settings --apply --data a --json"
+func (c *settingsListCmd) Help() string {
+	return "The origin is 'command' if an operator has set the value, 'file' if it has come from a configuration file, and " +
+		"otherwise 'default'.\n\nExamples:\n  rpp-node cluster settings --data a\n  rpp-node cluster settings --apply --data a --json"
 }
 
-func (c *clusterSettingsCmd) Run(e *cli.Env) error {
+func (c *settingsListCmd) Run(e *cli.Env) error {
+	if c.Yes && !c.Apply {
+		return exit.UsageError(errors.New("--yes needs --apply"))
+	}
 	if !c.Apply {
 		c.ReadOnly()
 	}
@@ -45,9 +62,9 @@ func (c *clusterSettingsCmd) Run(e *cli.Env) error {
 	})
 }
 
-func (c *clusterSettingsCmd) settings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
+func (c *settingsListCmd) settings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
 	if c.Apply {
-		resp, err := to.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{}))
+		resp, err := to.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: c.Yes}))
 		if err != nil {
 			return nil, err
 		}
@@ -65,20 +82,35 @@ func (c *clusterSettingsCmd) settings(ctx context.Context, to *caller.Caller) ([
 	return resp.Msg.Settings, nil
 }
 
+// otherPolicies names the decisions for the whole cluster that have their own commands.
+const otherPolicies = "other policies: 'rpp-node tenants list' (limits of tenants), 'rpp-node circuits registered' (users' circuits and their " +
+	"security floor), 'rpp-node cluster dual-control show' (approvers)"
+
 func printSettings(w io.Writer, list []*rppv1.Setting) error {
-	t := output.NewTable(w, "KEY", "VALUE", "OTHER VALUES")
+	t := output.NewTable(w, "KEY", "VALUE", "DEFAULT", "ORIGIN", "OTHER VALUES")
+	var notes []string
 	for _, s := range list {
-		var others []string
-		for _, voter := range slices.Sorted(maps.Keys(s.Differing)) {
-			others = append(others, voter+": "+s.Differing[voter])
+		t.Row(s.Key, s.Value, s.DefaultValue, s.Origin, strings.Join(append(byVoter(s.Differing), byVoter(s.Excessive)...), ", "))
+		if s.Maximum != "" {
+			notes = append(notes, s.Key+": a cluster supports at most "+s.Maximum)
 		}
-		t.Row(s.Key, s.Value, strings.Join(others, ", "))
-	}
-	if err := t.Flush(); err != nil {
-		return err
+		if s.Shortfall != "" {
+			notes = append(notes, s.Key+": "+s.Shortfall)
+		}
 	}
 	if len(list) > 0 && len(list[0].Unreported) > 0 {
-		return output.Line(w, 0, "no values are known from %s, so only safer values can apply", strings.Join(list[0].Unreported, ", "))
+		notes = append(notes, "the values in the files of these voters are unknown: "+strings.Join(list[0].Unreported, ", "))
 	}
-	return nil
+	err := t.Flush()
+	for _, note := range append(notes, otherPolicies) {
+		err = errors.Join(err, output.Line(w, 0, "%s", note))
+	}
+	return err
+}
+
+func byVoter(values map[string]string) (list []string) {
+	for _, voter := range slices.Sorted(maps.Keys(values)) {
+		list = append(list, voter+": "+values[voter])
+	}
+	return list
 }

@@ -88,6 +88,7 @@ func (c *PreflightCmd) Run(e *cli.Env) error {
 	for _, warning := range sizeWarnings(k.Store) {
 		checks = append(checks, check{"size", checkWarn, warning})
 	}
+	checks = append(checks, c.checkSettings(k)...)
 	if c.JSON {
 		err = output.WriteJSON(e.Out, checks)
 	} else {

@@ -136,7 +136,7 @@ func (f *runFlags) prepare(ctx context.Context, e *cli.Env, start *supervisor, r
 	if lacks := f.lacks(k); lacks != "" {
 		fmt.Fprintln(e.Err, "warning:", lacks)
 	}
-	for _, warning := range sizeWarnings(k.Store) {
+	for _, warning := range append(sizeWarnings(k.Store), f.unapplied(k)...) {
 		fmt.Fprintln(e.Err, "warning:", warning)
 	}
 	return k, nil
@@ -224,7 +224,7 @@ func runNode(e *cli.Env, k config.Config, f *runFlags, signals *signals, start *
 	var n *node.Node
 	start.begin("reading the data directory", stallTimeout)
 	err = start.run(func(ctx context.Context) (err error) {
-		n, err = openNode(ctx, e, start, k, peers)
+		n, err = openNode(ctx, e, start, k, f.source(), peers)
 		return err
 	})
 	if err != nil {
@@ -264,7 +264,7 @@ func closeNode(stop *supervisor, n *node.Node, election time.Duration) error {
 const raftStopFactor = 5
 
 // openNode starts a node.
-func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, peers []string) (*node.Node, error) {
+func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, source config.Source, peers []string) (*node.Node, error) {
 	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
@@ -285,7 +285,7 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Starting: func(step string) { start.begin(step, stallTimeout) },
-		Listen:   hosts.Listen, Dial: transport.TCP,
+		Listen:   hosts.Listen, Dial: transport.TCP, ConfigSource: source,
 		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
 		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
 		MemoryBytes: host.TotalMemory(),

@@ -2497,7 +2497,9 @@ type ReportRequest struct {
 	// The space that a voter has for new jobs. It is 0 from releases up to 0.7.0.
 	RoomBytes uint64 `protobuf:"varint,27,opt,name=room_bytes,json=roomBytes,proto3" json:"room_bytes,omitempty"`
 	// Absent from a worker, and from an older voter.
-	Settings      *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
+	Settings *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
+	// For a voter: the bytes of artifacts that its disk can hold, including the stored ones. 0 if that is unknown.
+	CapacityBytes uint64 `protobuf:"varint,41,opt,name=capacity_bytes,json=capacityBytes,proto3" json:"capacity_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2686,6 +2688,13 @@ func (x *ReportRequest) GetSettings() *SettingsProposal {
 	return nil
 }
 
+func (x *ReportRequest) GetCapacityBytes() uint64 {
+	if x != nil {
+		return x.CapacityBytes
+	}
+	return 0
+}
+
 // SettingsProposal has the cluster settings in a voter's configuration.
 type SettingsProposal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2693,10 +2702,15 @@ type SettingsProposal struct {
 	Values map[string]uint64 `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
 	Edited []string `protobuf:"bytes,2,rep,name=edited,proto3" json:"edited,omitempty"`
-	// When the voter first ran with its present store.keep_proofs after an edit; 0 if there was no edit.
+	// When the voter first ran with its present store.keep_proofs, if that was an edit.
 	RetentionEditedMs int64 `protobuf:"varint,3,opt,name=retention_edited_ms,json=retentionEditedMs,proto3" json:"retention_edited_ms,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// An operator has changed store.keep_proofs. That key is not in edited, because a leader of release 0.7.0 would
+	// then delete proofs without a confirmation.
+	RetentionEdited bool `protobuf:"varint,4,opt,name=retention_edited,json=retentionEdited,proto3" json:"retention_edited,omitempty"`
+	// The values in the voter's file that it does not propose, such as a value above the maximum.
+	Unproposed    map[string]uint64 `protobuf:"bytes,5,rep,name=unproposed,proto3" json:"unproposed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SettingsProposal) Reset() {
@@ -2748,6 +2762,20 @@ func (x *SettingsProposal) GetRetentionEditedMs() int64 {
 		return x.RetentionEditedMs
 	}
 	return 0
+}
+
+func (x *SettingsProposal) GetRetentionEdited() bool {
+	if x != nil {
+		return x.RetentionEdited
+	}
+	return false
+}
+
+func (x *SettingsProposal) GetUnproposed() map[string]uint64 {
+	if x != nil {
+		return x.Unproposed
+	}
+	return nil
 }
 
 // DevicesReport describes the devices of a node.
@@ -2904,10 +2932,12 @@ type ReportResponse struct {
 	Users [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
 	// For a worker that named the digest of its trust record. The lists of workers, users and removed members are then empty.
 	Trust *ReadTrustResponse `protobuf:"bytes,28,opt,name=trust,proto3" json:"trust,omitempty"`
-	// For a voter: the cluster settings that apply, as in SettingsProposal. Empty from an older leader.
-	Settings      map[string]uint64 `protobuf:"bytes,40,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// The cluster settings that apply, as in SettingsProposal. Release 0.7.0 sends them only to voters.
+	Settings map[string]uint64 `protobuf:"bytes,40,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The keys of the settings that an operator has set with a command.
+	OverriddenSettings []string `protobuf:"bytes,41,rep,name=overridden_settings,json=overriddenSettings,proto3" json:"overridden_settings,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *ReportResponse) Reset() {
@@ -3069,6 +3099,13 @@ func (x *ReportResponse) GetTrust() *ReadTrustResponse {
 func (x *ReportResponse) GetSettings() map[string]uint64 {
 	if x != nil {
 		return x.Settings
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetOverriddenSettings() []string {
+	if x != nil {
+		return x.OverriddenSettings
 	}
 	return nil
 }
@@ -6257,7 +6294,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\x91\x06\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xb8\x06\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -6285,12 +6322,20 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\boperator\x18\x1a \x01(\fR\boperator\x12\x1d\n" +
 	"\n" +
 	"room_bytes\x18\x1b \x01(\x04R\troomBytes\x12=\n" +
-	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\"\xdc\x01\n" +
+	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\x12%\n" +
+	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\"\x99\x03\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12\x16\n" +
 	"\x06edited\x18\x02 \x03(\tR\x06edited\x12.\n" +
-	"\x13retention_edited_ms\x18\x03 \x01(\x03R\x11retentionEditedMs\x1a9\n" +
+	"\x13retention_edited_ms\x18\x03 \x01(\x03R\x11retentionEditedMs\x12)\n" +
+	"\x10retention_edited\x18\x04 \x01(\bR\x0fretentionEdited\x12Q\n" +
+	"\n" +
+	"unproposed\x18\x05 \x03(\v21.rpp.internal.v1.SettingsProposal.UnproposedEntryR\n" +
+	"unproposed\x1a9\n" +
 	"\vValuesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1a=\n" +
+	"\x0fUnproposedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\x93\x01\n" +
 	"\rDevicesReport\x12!\n" +
@@ -6299,7 +6344,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xf1\a\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xa2\b\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -6324,7 +6369,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\fusers_digest\x18\x1a \x01(\fR\vusersDigest\x12\x14\n" +
 	"\x05users\x18\x1b \x03(\fR\x05users\x128\n" +
 	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x12I\n" +
-	"\bsettings\x18( \x03(\v2-.rpp.internal.v1.ReportResponse.SettingsEntryR\bsettings\x1aF\n" +
+	"\bsettings\x18( \x03(\v2-.rpp.internal.v1.ReportResponse.SettingsEntryR\bsettings\x12/\n" +
+	"\x13overridden_settings\x18) \x03(\tR\x12overriddenSettings\x1aF\n" +
 	"\x18PreloadedFamiliesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a;\n" +
@@ -6665,7 +6711,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 81)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6745,17 +6791,18 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*Taken)(nil),                 // 75: rpp.internal.v1.Taken
 	nil,                           // 76: rpp.internal.v1.JoinResponse.SettingsEntry
 	nil,                           // 77: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 78: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 79: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 80: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 81: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 82: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 83: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 84: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 85: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 86: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 87: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 88: rpp.v1.ProfileResponse
+	nil,                           // 78: rpp.internal.v1.SettingsProposal.UnproposedEntry
+	nil,                           // 79: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 80: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 81: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 82: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 83: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 84: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 85: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 86: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 87: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 88: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 89: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
@@ -6765,121 +6812,122 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	76, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
 	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
 	49, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	83, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	84, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
 	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
 	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
 	77, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
-	43, // 11: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	84, // 12: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	85, // 13: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	47, // 14: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	48, // 15: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	46, // 16: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	78, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	79, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	83, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	53, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	56, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	62, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	65, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	51, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	54, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	55, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	55, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	80, // 31: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	81, // 32: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	49, // 33: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	70, // 34: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	59, // 35: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	57, // 36: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
-	49, // 37: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
-	58, // 38: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
-	58, // 39: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
-	49, // 40: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	49, // 41: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	49, // 42: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	61, // 43: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	61, // 44: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
-	60, // 45: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
-	49, // 46: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
-	49, // 47: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 48: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	82, // 49: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	63, // 50: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	86, // 51: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	64, // 52: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	49, // 53: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	67, // 54: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	69, // 55: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	73, // 56: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	74, // 57: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	75, // 58: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	51, // 59: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 60: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	71, // 61: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	68, // 62: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	49, // 63: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 64: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	49, // 65: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	49, // 66: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	70, // 67: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	72, // 68: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	49, // 69: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	72, // 70: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	49, // 71: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	49, // 72: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	49, // 73: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	49, // 74: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 75: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 76: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 77: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 78: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 79: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 80: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 81: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 82: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 83: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 84: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 85: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 86: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 87: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 88: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 89: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 90: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 91: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 92: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	87, // 93: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	50, // 94: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 95: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 96: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 97: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 98: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 99: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 100: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 101: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 102: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 103: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 104: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 105: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 106: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 107: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 108: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 109: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 110: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 111: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44, // 112: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 113: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	88, // 114: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	66, // 115: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 116: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	96, // [96:117] is the sub-list for method output_type
-	75, // [75:96] is the sub-list for method input_type
-	75, // [75:75] is the sub-list for extension type_name
-	75, // [75:75] is the sub-list for extension extendee
-	0,  // [0:75] is the sub-list for field type_name
+	78, // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
+	43, // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	85, // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	86, // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	47, // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	48, // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	46, // 17: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	45, // 18: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	79, // 19: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	19, // 20: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	80, // 21: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	84, // 22: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	53, // 23: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	56, // 24: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	62, // 25: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	65, // 26: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	51, // 27: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 28: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	54, // 29: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	55, // 30: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	55, // 31: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	81, // 32: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	82, // 33: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	49, // 34: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	70, // 35: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	59, // 36: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	57, // 37: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
+	49, // 38: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
+	58, // 39: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
+	58, // 40: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
+	49, // 41: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	49, // 42: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	49, // 43: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	61, // 44: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	61, // 45: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
+	60, // 46: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
+	49, // 47: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
+	49, // 48: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 49: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	83, // 50: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	63, // 51: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	87, // 52: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	64, // 53: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49, // 54: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	67, // 55: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	69, // 56: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	73, // 57: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	74, // 58: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	75, // 59: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51, // 60: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 61: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	71, // 62: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	68, // 63: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49, // 64: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 65: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49, // 66: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49, // 67: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	70, // 68: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	72, // 69: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49, // 70: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	72, // 71: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49, // 72: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49, // 73: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49, // 74: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49, // 75: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 76: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 77: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 78: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 79: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 80: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 81: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 82: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 83: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 84: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 85: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 86: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 87: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 88: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 89: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 90: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 91: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 92: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 93: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	88, // 94: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50, // 95: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 96: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 97: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 98: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 99: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 100: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 101: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 102: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 103: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 104: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 105: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 106: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 107: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 108: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 109: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 110: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 111: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 112: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44, // 113: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 114: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	89, // 115: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	66, // 116: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 117: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	97, // [97:118] is the sub-list for method output_type
+	76, // [76:97] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6911,7 +6959,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   80,
+			NumMessages:   81,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -360,9 +360,25 @@ type Setting struct {
 	// Set if every voter has this value, but the cluster keeps another value until ApplySettings is called.
 	Proposed string `protobuf:"bytes,5,opt,name=proposed,proto3" json:"proposed,omitempty"`
 	// The unreported voters that run an older version. Such a voter applies its own value when it leads.
-	Older         []string `protobuf:"bytes,6,rep,name=older,proto3" json:"older,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Older []string `protobuf:"bytes,6,rep,name=older,proto3" json:"older,omitempty"`
+	// The following fields are empty in the response of an older leader.
+	DefaultValue string `protobuf:"bytes,7,opt,name=default_value,json=defaultValue,proto3" json:"default_value,omitempty"`
+	// "command" if an operator has set the value with a command. Otherwise "default" if the value is the default, and
+	// "file" if it has come from a configuration file.
+	Origin string `protobuf:"bytes,8,opt,name=origin,proto3" json:"origin,omitempty"`
+	// The operator who has set the value with SetSetting, and the time.
+	SetBy string `protobuf:"bytes,9,opt,name=set_by,json=setBy,proto3" json:"set_by,omitempty"`
+	SetMs int64  `protobuf:"varint,10,opt,name=set_ms,json=setMs,proto3" json:"set_ms,omitempty"`
+	// The voters whose configuration has a value above the maximum, by name, each with that value.
+	Excessive map[string]string `protobuf:"bytes,11,rep,name=excessive,proto3" json:"excessive,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The largest value that a cluster supports. It is set only together with excessive.
+	Maximum string `protobuf:"bytes,12,opt,name=maximum,proto3" json:"maximum,omitempty"`
+	// Why the cluster may not be able to keep the value, such as a retention that the limit on finished jobs cuts short.
+	Shortfall string `protobuf:"bytes,13,opt,name=shortfall,proto3" json:"shortfall,omitempty"`
+	// The proofs that the proposed value would delete at once or within an hour.
+	ProposedDeletedProofs uint32 `protobuf:"varint,14,opt,name=proposed_deleted_proofs,json=proposedDeletedProofs,proto3" json:"proposed_deleted_proofs,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Setting) Reset() {
@@ -437,15 +453,225 @@ func (x *Setting) GetOlder() []string {
 	return nil
 }
 
+func (x *Setting) GetDefaultValue() string {
+	if x != nil {
+		return x.DefaultValue
+	}
+	return ""
+}
+
+func (x *Setting) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
+func (x *Setting) GetSetBy() string {
+	if x != nil {
+		return x.SetBy
+	}
+	return ""
+}
+
+func (x *Setting) GetSetMs() int64 {
+	if x != nil {
+		return x.SetMs
+	}
+	return 0
+}
+
+func (x *Setting) GetExcessive() map[string]string {
+	if x != nil {
+		return x.Excessive
+	}
+	return nil
+}
+
+func (x *Setting) GetMaximum() string {
+	if x != nil {
+		return x.Maximum
+	}
+	return ""
+}
+
+func (x *Setting) GetShortfall() string {
+	if x != nil {
+		return x.Shortfall
+	}
+	return ""
+}
+
+func (x *Setting) GetProposedDeletedProofs() uint32 {
+	if x != nil {
+		return x.ProposedDeletedProofs
+	}
+	return 0
+}
+
+type SetSettingRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For example, store.keep_proofs.
+	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// As in the configuration file, such as 90d. It must be empty with to_default.
+	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	// Withdraw the value that was set. The voters' files then decide again, and without them the default.
+	ToDefault bool `protobuf:"varint,3,opt,name=to_default,json=toDefault,proto3" json:"to_default,omitempty"`
+	// Allow a change that deletes proofs at once or within an hour. Otherwise it fails with C212-unconfirmed.
+	Confirm bool `protobuf:"varint,4,opt,name=confirm,proto3" json:"confirm,omitempty"`
+	// Check the change and describe its effect, but change nothing.
+	DryRun        bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetSettingRequest) Reset() {
+	*x = SetSettingRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetSettingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetSettingRequest) ProtoMessage() {}
+
+func (x *SetSettingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetSettingRequest.ProtoReflect.Descriptor instead.
+func (*SetSettingRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *SetSettingRequest) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *SetSettingRequest) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+func (x *SetSettingRequest) GetToDefault() bool {
+	if x != nil {
+		return x.ToDefault
+	}
+	return false
+}
+
+func (x *SetSettingRequest) GetConfirm() bool {
+	if x != nil {
+		return x.Confirm
+	}
+	return false
+}
+
+func (x *SetSettingRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type SetSettingResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The setting after the change.
+	Setting *Setting `protobuf:"bytes,1,opt,name=setting,proto3" json:"setting,omitempty"`
+	Former  string   `protobuf:"bytes,2,opt,name=former,proto3" json:"former,omitempty"`
+	// The proofs that the change deletes at once or within an hour.
+	DeletedProofs uint32 `protobuf:"varint,3,opt,name=deleted_proofs,json=deletedProofs,proto3" json:"deleted_proofs,omitempty"`
+	// The finished jobs that it deletes in that time, with or without a proof.
+	DeletedJobs   uint32 `protobuf:"varint,4,opt,name=deleted_jobs,json=deletedJobs,proto3" json:"deleted_jobs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetSettingResponse) Reset() {
+	*x = SetSettingResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetSettingResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetSettingResponse) ProtoMessage() {}
+
+func (x *SetSettingResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetSettingResponse.ProtoReflect.Descriptor instead.
+func (*SetSettingResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *SetSettingResponse) GetSetting() *Setting {
+	if x != nil {
+		return x.Setting
+	}
+	return nil
+}
+
+func (x *SetSettingResponse) GetFormer() string {
+	if x != nil {
+		return x.Former
+	}
+	return ""
+}
+
+func (x *SetSettingResponse) GetDeletedProofs() uint32 {
+	if x != nil {
+		return x.DeletedProofs
+	}
+	return 0
+}
+
+func (x *SetSettingResponse) GetDeletedJobs() uint32 {
+	if x != nil {
+		return x.DeletedJobs
+	}
+	return 0
+}
+
 type ApplySettingsRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in SetSettingRequest.
+	Confirm       bool `protobuf:"varint,1,opt,name=confirm,proto3" json:"confirm,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ApplySettingsRequest) Reset() {
 	*x = ApplySettingsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -457,7 +683,7 @@ func (x *ApplySettingsRequest) String() string {
 func (*ApplySettingsRequest) ProtoMessage() {}
 
 func (x *ApplySettingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -470,7 +696,14 @@ func (x *ApplySettingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplySettingsRequest.ProtoReflect.Descriptor instead.
 func (*ApplySettingsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ApplySettingsRequest) GetConfirm() bool {
+	if x != nil {
+		return x.Confirm
+	}
+	return false
 }
 
 type ApplySettingsResponse struct {
@@ -482,7 +715,7 @@ type ApplySettingsResponse struct {
 
 func (x *ApplySettingsResponse) Reset() {
 	*x = ApplySettingsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -494,7 +727,7 @@ func (x *ApplySettingsResponse) String() string {
 func (*ApplySettingsResponse) ProtoMessage() {}
 
 func (x *ApplySettingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -507,7 +740,7 @@ func (x *ApplySettingsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplySettingsResponse.ProtoReflect.Descriptor instead.
 func (*ApplySettingsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ApplySettingsResponse) GetSettings() []*Setting {
@@ -534,7 +767,7 @@ type Quorum struct {
 
 func (x *Quorum) Reset() {
 	*x = Quorum{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -546,7 +779,7 @@ func (x *Quorum) String() string {
 func (*Quorum) ProtoMessage() {}
 
 func (x *Quorum) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -559,7 +792,7 @@ func (x *Quorum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quorum.ProtoReflect.Descriptor instead.
 func (*Quorum) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Quorum) GetVoters() uint32 {
@@ -609,7 +842,7 @@ type HealthFinding struct {
 
 func (x *HealthFinding) Reset() {
 	*x = HealthFinding{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -621,7 +854,7 @@ func (x *HealthFinding) String() string {
 func (*HealthFinding) ProtoMessage() {}
 
 func (x *HealthFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -634,7 +867,7 @@ func (x *HealthFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthFinding.ProtoReflect.Descriptor instead.
 func (*HealthFinding) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *HealthFinding) GetLevel() string {
@@ -694,7 +927,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -706,7 +939,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -719,7 +952,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Admission) GetFamilies() []string {
@@ -759,7 +992,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -771,7 +1004,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -784,7 +1017,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Refusal) GetCode() string {
@@ -830,7 +1063,7 @@ type RequestIssuerRequest struct {
 
 func (x *RequestIssuerRequest) Reset() {
 	*x = RequestIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -842,7 +1075,7 @@ func (x *RequestIssuerRequest) String() string {
 func (*RequestIssuerRequest) ProtoMessage() {}
 
 func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -855,7 +1088,7 @@ func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerRequest.ProtoReflect.Descriptor instead.
 func (*RequestIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 type RequestIssuerResponse struct {
@@ -871,7 +1104,7 @@ type RequestIssuerResponse struct {
 
 func (x *RequestIssuerResponse) Reset() {
 	*x = RequestIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -883,7 +1116,7 @@ func (x *RequestIssuerResponse) String() string {
 func (*RequestIssuerResponse) ProtoMessage() {}
 
 func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -896,7 +1129,7 @@ func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerResponse.ProtoReflect.Descriptor instead.
 func (*RequestIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RequestIssuerResponse) GetNode() string {
@@ -932,7 +1165,7 @@ type TakeIssuerRequest struct {
 
 func (x *TakeIssuerRequest) Reset() {
 	*x = TakeIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -944,7 +1177,7 @@ func (x *TakeIssuerRequest) String() string {
 func (*TakeIssuerRequest) ProtoMessage() {}
 
 func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -957,7 +1190,7 @@ func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerRequest.ProtoReflect.Descriptor instead.
 func (*TakeIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *TakeIssuerRequest) GetChain() [][]byte {
@@ -989,7 +1222,7 @@ type TakeIssuerResponse struct {
 
 func (x *TakeIssuerResponse) Reset() {
 	*x = TakeIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1001,7 +1234,7 @@ func (x *TakeIssuerResponse) String() string {
 func (*TakeIssuerResponse) ProtoMessage() {}
 
 func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1014,7 +1247,7 @@ func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerResponse.ProtoReflect.Descriptor instead.
 func (*TakeIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *TakeIssuerResponse) GetNode() string {
@@ -1055,7 +1288,7 @@ type SetMinVersionRequest struct {
 
 func (x *SetMinVersionRequest) Reset() {
 	*x = SetMinVersionRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1067,7 +1300,7 @@ func (x *SetMinVersionRequest) String() string {
 func (*SetMinVersionRequest) ProtoMessage() {}
 
 func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1080,7 +1313,7 @@ func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionRequest.ProtoReflect.Descriptor instead.
 func (*SetMinVersionRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SetMinVersionRequest) GetVersion() uint32 {
@@ -1100,7 +1333,7 @@ type SetMinVersionResponse struct {
 
 func (x *SetMinVersionResponse) Reset() {
 	*x = SetMinVersionResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1112,7 +1345,7 @@ func (x *SetMinVersionResponse) String() string {
 func (*SetMinVersionResponse) ProtoMessage() {}
 
 func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1125,7 +1358,7 @@ func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionResponse.ProtoReflect.Descriptor instead.
 func (*SetMinVersionResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetMinVersionResponse) GetVersion() uint32 {
@@ -1153,7 +1386,7 @@ type FinaliseRequest struct {
 
 func (x *FinaliseRequest) Reset() {
 	*x = FinaliseRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1165,7 +1398,7 @@ func (x *FinaliseRequest) String() string {
 func (*FinaliseRequest) ProtoMessage() {}
 
 func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1178,7 +1411,7 @@ func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseRequest.ProtoReflect.Descriptor instead.
 func (*FinaliseRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *FinaliseRequest) GetForce() bool {
@@ -1199,7 +1432,7 @@ type FinaliseResponse struct {
 
 func (x *FinaliseResponse) Reset() {
 	*x = FinaliseResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1211,7 +1444,7 @@ func (x *FinaliseResponse) String() string {
 func (*FinaliseResponse) ProtoMessage() {}
 
 func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1224,7 +1457,7 @@ func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseResponse.ProtoReflect.Descriptor instead.
 func (*FinaliseResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *FinaliseResponse) GetLogVersion() uint32 {
@@ -1268,7 +1501,7 @@ type Queue struct {
 
 func (x *Queue) Reset() {
 	*x = Queue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1280,7 +1513,7 @@ func (x *Queue) String() string {
 func (*Queue) ProtoMessage() {}
 
 func (x *Queue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1293,7 +1526,7 @@ func (x *Queue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queue.ProtoReflect.Descriptor instead.
 func (*Queue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Queue) GetWaiting() uint32 {
@@ -1400,7 +1633,7 @@ type ClassQueue struct {
 
 func (x *ClassQueue) Reset() {
 	*x = ClassQueue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1412,7 +1645,7 @@ func (x *ClassQueue) String() string {
 func (*ClassQueue) ProtoMessage() {}
 
 func (x *ClassQueue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1425,7 +1658,7 @@ func (x *ClassQueue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassQueue.ProtoReflect.Descriptor instead.
 func (*ClassQueue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ClassQueue) GetClass() string {
@@ -1480,7 +1713,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1492,7 +1725,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1505,7 +1738,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Decision) GetAtMs() int64 {
@@ -1618,7 +1851,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1630,7 +1863,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1643,7 +1876,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Member) GetId() string {
@@ -1886,7 +2119,7 @@ type ProverReport struct {
 
 func (x *ProverReport) Reset() {
 	*x = ProverReport{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1898,7 +2131,7 @@ func (x *ProverReport) String() string {
 func (*ProverReport) ProtoMessage() {}
 
 func (x *ProverReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1911,7 +2144,7 @@ func (x *ProverReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProverReport.ProtoReflect.Descriptor instead.
 func (*ProverReport) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ProverReport) GetAtMs() int64 {
@@ -2027,7 +2260,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2039,7 +2272,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2052,7 +2285,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Device) GetName() string {
@@ -2154,7 +2387,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2166,7 +2399,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2179,7 +2412,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 type MembersResponse struct {
@@ -2193,7 +2426,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2205,7 +2438,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2218,7 +2451,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *MembersResponse) GetMembers() []*Member {
@@ -2254,7 +2487,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2266,7 +2499,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2279,7 +2512,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CreateTokenRequest) GetRole() string {
@@ -2331,7 +2564,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2343,7 +2576,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2356,7 +2589,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -2395,7 +2628,7 @@ type ListTokensRequest struct {
 
 func (x *ListTokensRequest) Reset() {
 	*x = ListTokensRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2407,7 +2640,7 @@ func (x *ListTokensRequest) String() string {
 func (*ListTokensRequest) ProtoMessage() {}
 
 func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2420,7 +2653,7 @@ func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensRequest.ProtoReflect.Descriptor instead.
 func (*ListTokensRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 type ListTokensResponse struct {
@@ -2432,7 +2665,7 @@ type ListTokensResponse struct {
 
 func (x *ListTokensResponse) Reset() {
 	*x = ListTokensResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2444,7 +2677,7 @@ func (x *ListTokensResponse) String() string {
 func (*ListTokensResponse) ProtoMessage() {}
 
 func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2457,7 +2690,7 @@ func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensResponse.ProtoReflect.Descriptor instead.
 func (*ListTokensResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ListTokensResponse) GetTokens() []*Token {
@@ -2485,7 +2718,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2497,7 +2730,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2510,7 +2743,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Token) GetId() string {
@@ -2585,7 +2818,7 @@ type RevokeTokenRequest struct {
 
 func (x *RevokeTokenRequest) Reset() {
 	*x = RevokeTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2597,7 +2830,7 @@ func (x *RevokeTokenRequest) String() string {
 func (*RevokeTokenRequest) ProtoMessage() {}
 
 func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2610,7 +2843,7 @@ func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenRequest.ProtoReflect.Descriptor instead.
 func (*RevokeTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RevokeTokenRequest) GetId() string {
@@ -2628,7 +2861,7 @@ type RevokeTokenResponse struct {
 
 func (x *RevokeTokenResponse) Reset() {
 	*x = RevokeTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2640,7 +2873,7 @@ func (x *RevokeTokenResponse) String() string {
 func (*RevokeTokenResponse) ProtoMessage() {}
 
 func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2653,7 +2886,7 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 type DrainRequest struct {
@@ -2666,7 +2899,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2678,7 +2911,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2691,7 +2924,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2720,7 +2953,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2732,7 +2965,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2745,7 +2978,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DrainResponse) GetRunning() uint32 {
@@ -2785,7 +3018,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2797,7 +3030,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2810,7 +3043,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RemoveRequest) GetNode() string {
@@ -2857,7 +3090,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2869,7 +3102,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2882,7 +3115,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RemoveResponse) GetRevokedTokens() []string {
@@ -2925,7 +3158,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2937,7 +3170,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2950,7 +3183,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TransferLeadershipRequest) GetNode() string {
@@ -2976,7 +3209,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2988,7 +3221,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3001,7 +3234,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TransferLeadershipResponse) GetLeader() string {
@@ -3019,7 +3252,7 @@ type SnapshotRequest struct {
 
 func (x *SnapshotRequest) Reset() {
 	*x = SnapshotRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3031,7 +3264,7 @@ func (x *SnapshotRequest) String() string {
 func (*SnapshotRequest) ProtoMessage() {}
 
 func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3044,7 +3277,7 @@ func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotRequest.ProtoReflect.Descriptor instead.
 func (*SnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 type SnapshotResponse struct {
@@ -3058,7 +3291,7 @@ type SnapshotResponse struct {
 
 func (x *SnapshotResponse) Reset() {
 	*x = SnapshotResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3070,7 +3303,7 @@ func (x *SnapshotResponse) String() string {
 func (*SnapshotResponse) ProtoMessage() {}
 
 func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3083,7 +3316,7 @@ func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResponse.ProtoReflect.Descriptor instead.
 func (*SnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SnapshotResponse) GetNode() string {
@@ -3123,7 +3356,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3135,7 +3368,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3148,7 +3381,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *BackupRequest) GetCircuitBlob() []byte {
@@ -3185,7 +3418,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3197,7 +3430,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3210,7 +3443,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *BackupResponse) GetData() []byte {
@@ -3248,7 +3481,7 @@ type BackupVoterRequest struct {
 
 func (x *BackupVoterRequest) Reset() {
 	*x = BackupVoterRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3260,7 +3493,7 @@ func (x *BackupVoterRequest) String() string {
 func (*BackupVoterRequest) ProtoMessage() {}
 
 func (x *BackupVoterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3273,7 +3506,7 @@ func (x *BackupVoterRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupVoterRequest.ProtoReflect.Descriptor instead.
 func (*BackupVoterRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *BackupVoterRequest) GetVoter() string {
@@ -3310,7 +3543,7 @@ type BackupVoterResponse struct {
 
 func (x *BackupVoterResponse) Reset() {
 	*x = BackupVoterResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3322,7 +3555,7 @@ func (x *BackupVoterResponse) String() string {
 func (*BackupVoterResponse) ProtoMessage() {}
 
 func (x *BackupVoterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3335,7 +3568,7 @@ func (x *BackupVoterResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupVoterResponse.ProtoReflect.Descriptor instead.
 func (*BackupVoterResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *BackupVoterResponse) GetData() []byte {
@@ -3371,7 +3604,7 @@ type RecordBackupRequest struct {
 
 func (x *RecordBackupRequest) Reset() {
 	*x = RecordBackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3383,7 +3616,7 @@ func (x *RecordBackupRequest) String() string {
 func (*RecordBackupRequest) ProtoMessage() {}
 
 func (x *RecordBackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3396,7 +3629,7 @@ func (x *RecordBackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackupRequest.ProtoReflect.Descriptor instead.
 func (*RecordBackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RecordBackupRequest) GetTakenMs() int64 {
@@ -3421,7 +3654,7 @@ type RecordBackupResponse struct {
 
 func (x *RecordBackupResponse) Reset() {
 	*x = RecordBackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3666,7 @@ func (x *RecordBackupResponse) String() string {
 func (*RecordBackupResponse) ProtoMessage() {}
 
 func (x *RecordBackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3679,7 @@ func (x *RecordBackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackupResponse.ProtoReflect.Descriptor instead.
 func (*RecordBackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 type RestoreRequest struct {
@@ -3463,7 +3696,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3475,7 +3708,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3488,7 +3721,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -3531,7 +3764,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3543,7 +3776,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3556,7 +3789,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -3594,7 +3827,7 @@ type RestoreProofRequest struct {
 
 func (x *RestoreProofRequest) Reset() {
 	*x = RestoreProofRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3606,7 +3839,7 @@ func (x *RestoreProofRequest) String() string {
 func (*RestoreProofRequest) ProtoMessage() {}
 
 func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3619,7 +3852,7 @@ func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
 func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RestoreProofRequest) GetDigest() []byte {
@@ -3652,7 +3885,7 @@ type RestoreProofResponse struct {
 
 func (x *RestoreProofResponse) Reset() {
 	*x = RestoreProofResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3664,7 +3897,7 @@ func (x *RestoreProofResponse) String() string {
 func (*RestoreProofResponse) ProtoMessage() {}
 
 func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3677,7 +3910,7 @@ func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
 func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RestoreProofResponse) GetStored() bool {
@@ -3695,7 +3928,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3707,7 +3940,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3720,7 +3953,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 type RotateGossipKeyResponse struct {
@@ -3733,7 +3966,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3745,7 +3978,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3758,7 +3991,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -3783,7 +4016,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3795,7 +4028,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3808,7 +4041,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 type ListQuarantineResponse struct {
@@ -3820,7 +4053,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3832,7 +4065,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3845,7 +4078,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -3871,7 +4104,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3883,7 +4116,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3896,7 +4129,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -3959,7 +4192,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3971,7 +4204,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3984,7 +4217,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -4016,7 +4249,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4028,7 +4261,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4041,7 +4274,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 type PreloadRequest struct {
@@ -4056,7 +4289,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4068,7 +4301,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4081,7 +4314,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -4111,7 +4344,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4123,7 +4356,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4136,7 +4369,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -4175,7 +4408,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4187,7 +4420,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4200,7 +4433,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 type CoverageResponse struct {
@@ -4215,7 +4448,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4227,7 +4460,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4240,7 +4473,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -4277,7 +4510,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4289,7 +4522,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4302,7 +4535,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -4352,7 +4585,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4364,7 +4597,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4377,7 +4610,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -4487,7 +4720,7 @@ type KeyLoad struct {
 
 func (x *KeyLoad) Reset() {
 	*x = KeyLoad{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4499,7 +4732,7 @@ func (x *KeyLoad) String() string {
 func (*KeyLoad) ProtoMessage() {}
 
 func (x *KeyLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4512,7 +4745,7 @@ func (x *KeyLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLoad.ProtoReflect.Descriptor instead.
 func (*KeyLoad) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *KeyLoad) GetNode() string {
@@ -4557,7 +4790,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4569,7 +4802,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4582,7 +4815,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -4617,7 +4850,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4629,7 +4862,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4642,7 +4875,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -4684,7 +4917,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4696,7 +4929,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4709,7 +4942,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -4757,7 +4990,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4769,7 +5002,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4782,7 +5015,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -4809,7 +5042,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4821,7 +5054,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4834,7 +5067,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -4859,7 +5092,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4871,7 +5104,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4884,7 +5117,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{71}
 }
 
 type ListValidatorsRequest struct {
@@ -4897,7 +5130,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4909,7 +5142,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4922,7 +5155,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -4941,7 +5174,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4953,7 +5186,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4966,7 +5199,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{71}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -4995,7 +5228,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5007,7 +5240,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5020,7 +5253,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{72}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -5100,7 +5333,7 @@ type ProfileRequest struct {
 
 func (x *ProfileRequest) Reset() {
 	*x = ProfileRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5112,7 +5345,7 @@ func (x *ProfileRequest) String() string {
 func (*ProfileRequest) ProtoMessage() {}
 
 func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5125,7 +5358,7 @@ func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileRequest.ProtoReflect.Descriptor instead.
 func (*ProfileRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{73}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ProfileRequest) GetTarget() string {
@@ -5159,7 +5392,7 @@ type ProfileResponse struct {
 
 func (x *ProfileResponse) Reset() {
 	*x = ProfileResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5171,7 +5404,7 @@ func (x *ProfileResponse) String() string {
 func (*ProfileResponse) ProtoMessage() {}
 
 func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5184,7 +5417,7 @@ func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileResponse.ProtoReflect.Descriptor instead.
 func (*ProfileResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{74}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ProfileResponse) GetProfile() []byte {
@@ -5241,7 +5474,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a:\n" +
 	"\fUnknownEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xff\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd6\x04\n" +
 	"\aSetting\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12<\n" +
@@ -5250,11 +5483,36 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"unreported\x18\x04 \x03(\tR\n" +
 	"unreported\x12\x1a\n" +
 	"\bproposed\x18\x05 \x01(\tR\bproposed\x12\x14\n" +
-	"\x05older\x18\x06 \x03(\tR\x05older\x1a<\n" +
+	"\x05older\x18\x06 \x03(\tR\x05older\x12#\n" +
+	"\rdefault_value\x18\a \x01(\tR\fdefaultValue\x12\x16\n" +
+	"\x06origin\x18\b \x01(\tR\x06origin\x12\x15\n" +
+	"\x06set_by\x18\t \x01(\tR\x05setBy\x12\x15\n" +
+	"\x06set_ms\x18\n" +
+	" \x01(\x03R\x05setMs\x12<\n" +
+	"\texcessive\x18\v \x03(\v2\x1e.rpp.v1.Setting.ExcessiveEntryR\texcessive\x12\x18\n" +
+	"\amaximum\x18\f \x01(\tR\amaximum\x12\x1c\n" +
+	"\tshortfall\x18\r \x01(\tR\tshortfall\x126\n" +
+	"\x17proposed_deleted_proofs\x18\x0e \x01(\rR\x15proposedDeletedProofs\x1a<\n" +
 	"\x0eDifferingEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x16\n" +
-	"\x14ApplySettingsRequest\"D\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
+	"\x0eExcessiveEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8d\x01\n" +
+	"\x11SetSettingRequest\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\x12\x1d\n" +
+	"\n" +
+	"to_default\x18\x03 \x01(\bR\ttoDefault\x12\x18\n" +
+	"\aconfirm\x18\x04 \x01(\bR\aconfirm\x12\x17\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"\xa1\x01\n" +
+	"\x12SetSettingResponse\x12)\n" +
+	"\asetting\x18\x01 \x01(\v2\x0f.rpp.v1.SettingR\asetting\x12\x16\n" +
+	"\x06former\x18\x02 \x01(\tR\x06former\x12%\n" +
+	"\x0edeleted_proofs\x18\x03 \x01(\rR\rdeletedProofs\x12!\n" +
+	"\fdeleted_jobs\x18\x04 \x01(\rR\vdeletedJobs\"0\n" +
+	"\x14ApplySettingsRequest\x12\x18\n" +
+	"\aconfirm\x18\x01 \x01(\bR\aconfirm\"D\n" +
 	"\x15ApplySettingsResponse\x12+\n" +
 	"\bsettings\x18\x01 \x03(\v2\x0f.rpp.v1.SettingR\bsettings\"\x8d\x01\n" +
 	"\x06Quorum\x12\x16\n" +
@@ -5629,7 +5887,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vduration_ms\x18\x03 \x01(\x03R\n" +
 	"durationMs\"+\n" +
 	"\x0fProfileResponse\x12\x18\n" +
-	"\aprofile\x18\x01 \x01(\fR\aprofile2\xf7\f\n" +
+	"\aprofile\x18\x01 \x01(\fR\aprofile2\xbc\r\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
 	"\aMembers\x12\x16.rpp.v1.MembersRequest\x1a\x17.rpp.v1.MembersResponse\"\x03\x90\x02\x01\x12F\n" +
@@ -5650,7 +5908,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0eListQuarantine\x12\x1d.rpp.v1.ListQuarantineRequest\x1a\x1e.rpp.v1.ListQuarantineResponse\"\x03\x90\x02\x01\x12O\n" +
 	"\x0eLiftQuarantine\x12\x1d.rpp.v1.LiftQuarantineRequest\x1a\x1e.rpp.v1.LiftQuarantineResponse\x12=\n" +
 	"\bFinalise\x12\x17.rpp.v1.FinaliseRequest\x1a\x18.rpp.v1.FinaliseResponse\x12L\n" +
-	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12L\n" +
+	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12C\n" +
+	"\n" +
+	"SetSetting\x12\x19.rpp.v1.SetSettingRequest\x1a\x1a.rpp.v1.SetSettingResponse\x12L\n" +
 	"\rApplySettings\x12\x1c.rpp.v1.ApplySettingsRequest\x1a\x1d.rpp.v1.ApplySettingsResponse\x12Q\n" +
 	"\rRequestIssuer\x12\x1c.rpp.v1.RequestIssuerRequest\x1a\x1d.rpp.v1.RequestIssuerResponse\"\x03\x90\x02\x01\x12C\n" +
 	"\n" +
@@ -5677,196 +5937,203 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 83)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 86)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
 	(*Setting)(nil),                    // 2: rpp.v1.Setting
-	(*ApplySettingsRequest)(nil),       // 3: rpp.v1.ApplySettingsRequest
-	(*ApplySettingsResponse)(nil),      // 4: rpp.v1.ApplySettingsResponse
-	(*Quorum)(nil),                     // 5: rpp.v1.Quorum
-	(*HealthFinding)(nil),              // 6: rpp.v1.HealthFinding
-	(*Admission)(nil),                  // 7: rpp.v1.Admission
-	(*Refusal)(nil),                    // 8: rpp.v1.Refusal
-	(*RequestIssuerRequest)(nil),       // 9: rpp.v1.RequestIssuerRequest
-	(*RequestIssuerResponse)(nil),      // 10: rpp.v1.RequestIssuerResponse
-	(*TakeIssuerRequest)(nil),          // 11: rpp.v1.TakeIssuerRequest
-	(*TakeIssuerResponse)(nil),         // 12: rpp.v1.TakeIssuerResponse
-	(*SetMinVersionRequest)(nil),       // 13: rpp.v1.SetMinVersionRequest
-	(*SetMinVersionResponse)(nil),      // 14: rpp.v1.SetMinVersionResponse
-	(*FinaliseRequest)(nil),            // 15: rpp.v1.FinaliseRequest
-	(*FinaliseResponse)(nil),           // 16: rpp.v1.FinaliseResponse
-	(*Queue)(nil),                      // 17: rpp.v1.Queue
-	(*ClassQueue)(nil),                 // 18: rpp.v1.ClassQueue
-	(*Decision)(nil),                   // 19: rpp.v1.Decision
-	(*Member)(nil),                     // 20: rpp.v1.Member
-	(*ProverReport)(nil),               // 21: rpp.v1.ProverReport
-	(*Device)(nil),                     // 22: rpp.v1.Device
-	(*MembersRequest)(nil),             // 23: rpp.v1.MembersRequest
-	(*MembersResponse)(nil),            // 24: rpp.v1.MembersResponse
-	(*CreateTokenRequest)(nil),         // 25: rpp.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 26: rpp.v1.CreateTokenResponse
-	(*ListTokensRequest)(nil),          // 27: rpp.v1.ListTokensRequest
-	(*ListTokensResponse)(nil),         // 28: rpp.v1.ListTokensResponse
-	(*Token)(nil),                      // 29: rpp.v1.Token
-	(*RevokeTokenRequest)(nil),         // 30: rpp.v1.RevokeTokenRequest
-	(*RevokeTokenResponse)(nil),        // 31: rpp.v1.RevokeTokenResponse
-	(*DrainRequest)(nil),               // 32: rpp.v1.DrainRequest
-	(*DrainResponse)(nil),              // 33: rpp.v1.DrainResponse
-	(*RemoveRequest)(nil),              // 34: rpp.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 35: rpp.v1.RemoveResponse
-	(*TransferLeadershipRequest)(nil),  // 36: rpp.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 37: rpp.v1.TransferLeadershipResponse
-	(*SnapshotRequest)(nil),            // 38: rpp.v1.SnapshotRequest
-	(*SnapshotResponse)(nil),           // 39: rpp.v1.SnapshotResponse
-	(*BackupRequest)(nil),              // 40: rpp.v1.BackupRequest
-	(*BackupResponse)(nil),             // 41: rpp.v1.BackupResponse
-	(*BackupVoterRequest)(nil),         // 42: rpp.v1.BackupVoterRequest
-	(*BackupVoterResponse)(nil),        // 43: rpp.v1.BackupVoterResponse
-	(*RecordBackupRequest)(nil),        // 44: rpp.v1.RecordBackupRequest
-	(*RecordBackupResponse)(nil),       // 45: rpp.v1.RecordBackupResponse
-	(*RestoreRequest)(nil),             // 46: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 47: rpp.v1.RestoreResponse
-	(*RestoreProofRequest)(nil),        // 48: rpp.v1.RestoreProofRequest
-	(*RestoreProofResponse)(nil),       // 49: rpp.v1.RestoreProofResponse
-	(*RotateGossipKeyRequest)(nil),     // 50: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 51: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 52: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 53: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 54: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 55: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 56: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 57: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 58: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 59: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 60: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 61: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 62: rpp.v1.KeyCoverage
-	(*KeyLoad)(nil),                    // 63: rpp.v1.KeyLoad
-	(*RotateRequest)(nil),              // 64: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 65: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 66: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 67: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 68: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 69: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 70: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 71: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 72: rpp.v1.ValidatorKeys
-	(*ProfileRequest)(nil),             // 73: rpp.v1.ProfileRequest
-	(*ProfileResponse)(nil),            // 74: rpp.v1.ProfileResponse
-	nil,                                // 75: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 76: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	nil,                                // 77: rpp.v1.StatusResponse.UnknownEntry
-	nil,                                // 78: rpp.v1.Setting.DifferingEntry
-	nil,                                // 79: rpp.v1.Device.RatesEntry
-	nil,                                // 80: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 81: rpp.v1.CoverageResponse.PreloadedMsEntry
-	nil,                                // 82: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 83: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 84: rpp.v1.Capacity
-	(*History)(nil),                    // 85: rpp.v1.History
-	(*Machine)(nil),                    // 86: rpp.v1.Machine
+	(*SetSettingRequest)(nil),          // 3: rpp.v1.SetSettingRequest
+	(*SetSettingResponse)(nil),         // 4: rpp.v1.SetSettingResponse
+	(*ApplySettingsRequest)(nil),       // 5: rpp.v1.ApplySettingsRequest
+	(*ApplySettingsResponse)(nil),      // 6: rpp.v1.ApplySettingsResponse
+	(*Quorum)(nil),                     // 7: rpp.v1.Quorum
+	(*HealthFinding)(nil),              // 8: rpp.v1.HealthFinding
+	(*Admission)(nil),                  // 9: rpp.v1.Admission
+	(*Refusal)(nil),                    // 10: rpp.v1.Refusal
+	(*RequestIssuerRequest)(nil),       // 11: rpp.v1.RequestIssuerRequest
+	(*RequestIssuerResponse)(nil),      // 12: rpp.v1.RequestIssuerResponse
+	(*TakeIssuerRequest)(nil),          // 13: rpp.v1.TakeIssuerRequest
+	(*TakeIssuerResponse)(nil),         // 14: rpp.v1.TakeIssuerResponse
+	(*SetMinVersionRequest)(nil),       // 15: rpp.v1.SetMinVersionRequest
+	(*SetMinVersionResponse)(nil),      // 16: rpp.v1.SetMinVersionResponse
+	(*FinaliseRequest)(nil),            // 17: rpp.v1.FinaliseRequest
+	(*FinaliseResponse)(nil),           // 18: rpp.v1.FinaliseResponse
+	(*Queue)(nil),                      // 19: rpp.v1.Queue
+	(*ClassQueue)(nil),                 // 20: rpp.v1.ClassQueue
+	(*Decision)(nil),                   // 21: rpp.v1.Decision
+	(*Member)(nil),                     // 22: rpp.v1.Member
+	(*ProverReport)(nil),               // 23: rpp.v1.ProverReport
+	(*Device)(nil),                     // 24: rpp.v1.Device
+	(*MembersRequest)(nil),             // 25: rpp.v1.MembersRequest
+	(*MembersResponse)(nil),            // 26: rpp.v1.MembersResponse
+	(*CreateTokenRequest)(nil),         // 27: rpp.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 28: rpp.v1.CreateTokenResponse
+	(*ListTokensRequest)(nil),          // 29: rpp.v1.ListTokensRequest
+	(*ListTokensResponse)(nil),         // 30: rpp.v1.ListTokensResponse
+	(*Token)(nil),                      // 31: rpp.v1.Token
+	(*RevokeTokenRequest)(nil),         // 32: rpp.v1.RevokeTokenRequest
+	(*RevokeTokenResponse)(nil),        // 33: rpp.v1.RevokeTokenResponse
+	(*DrainRequest)(nil),               // 34: rpp.v1.DrainRequest
+	(*DrainResponse)(nil),              // 35: rpp.v1.DrainResponse
+	(*RemoveRequest)(nil),              // 36: rpp.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 37: rpp.v1.RemoveResponse
+	(*TransferLeadershipRequest)(nil),  // 38: rpp.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 39: rpp.v1.TransferLeadershipResponse
+	(*SnapshotRequest)(nil),            // 40: rpp.v1.SnapshotRequest
+	(*SnapshotResponse)(nil),           // 41: rpp.v1.SnapshotResponse
+	(*BackupRequest)(nil),              // 42: rpp.v1.BackupRequest
+	(*BackupResponse)(nil),             // 43: rpp.v1.BackupResponse
+	(*BackupVoterRequest)(nil),         // 44: rpp.v1.BackupVoterRequest
+	(*BackupVoterResponse)(nil),        // 45: rpp.v1.BackupVoterResponse
+	(*RecordBackupRequest)(nil),        // 46: rpp.v1.RecordBackupRequest
+	(*RecordBackupResponse)(nil),       // 47: rpp.v1.RecordBackupResponse
+	(*RestoreRequest)(nil),             // 48: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 49: rpp.v1.RestoreResponse
+	(*RestoreProofRequest)(nil),        // 50: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 51: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 52: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 53: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 54: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 55: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 56: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 57: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 58: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 59: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 60: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 61: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 62: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 63: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 64: rpp.v1.KeyCoverage
+	(*KeyLoad)(nil),                    // 65: rpp.v1.KeyLoad
+	(*RotateRequest)(nil),              // 66: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 67: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 68: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 69: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 70: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 71: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 72: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 73: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 74: rpp.v1.ValidatorKeys
+	(*ProfileRequest)(nil),             // 75: rpp.v1.ProfileRequest
+	(*ProfileResponse)(nil),            // 76: rpp.v1.ProfileResponse
+	nil,                                // 77: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 78: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	nil,                                // 79: rpp.v1.StatusResponse.UnknownEntry
+	nil,                                // 80: rpp.v1.Setting.DifferingEntry
+	nil,                                // 81: rpp.v1.Setting.ExcessiveEntry
+	nil,                                // 82: rpp.v1.Device.RatesEntry
+	nil,                                // 83: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 84: rpp.v1.CoverageResponse.PreloadedMsEntry
+	nil,                                // 85: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 86: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 87: rpp.v1.Capacity
+	(*History)(nil),                    // 88: rpp.v1.History
+	(*Machine)(nil),                    // 89: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	83, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
-	20, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	17, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	19, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	62, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	84, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
-	6,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	75, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
-	7,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	85, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
-	76, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	77, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
-	5,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
+	86, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	22, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	19, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	21, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	64, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	87, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	8,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
+	77, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	9,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
+	88, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	78, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	79, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
+	7,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
 	2,  // 13: rpp.v1.StatusResponse.settings:type_name -> rpp.v1.Setting
-	78, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
-	2,  // 15: rpp.v1.ApplySettingsResponse.settings:type_name -> rpp.v1.Setting
-	8,  // 16: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
-	8,  // 17: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	18, // 18: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	22, // 19: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	86, // 20: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	6,  // 21: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	21, // 22: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
-	79, // 23: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	80, // 24: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	20, // 25: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	29, // 26: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	54, // 27: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	62, // 28: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	62, // 29: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	61, // 30: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	81, // 31: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
-	82, // 32: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	63, // 33: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
-	72, // 34: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	72, // 35: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 36: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	23, // 37: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	25, // 38: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	27, // 39: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	30, // 40: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	32, // 41: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	34, // 42: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	36, // 43: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	38, // 44: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	40, // 45: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	42, // 46: rpp.v1.ClusterService.BackupVoter:input_type -> rpp.v1.BackupVoterRequest
-	44, // 47: rpp.v1.ClusterService.RecordBackup:input_type -> rpp.v1.RecordBackupRequest
-	46, // 48: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	48, // 49: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
-	50, // 50: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	52, // 51: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	55, // 52: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	15, // 53: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	13, // 54: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	3,  // 55: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
-	9,  // 56: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	11, // 57: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	73, // 58: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
-	57, // 59: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	59, // 60: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	64, // 61: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	66, // 62: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	68, // 63: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	70, // 64: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 65: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	24, // 66: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	26, // 67: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	28, // 68: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	31, // 69: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	33, // 70: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	35, // 71: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	37, // 72: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	39, // 73: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	41, // 74: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	43, // 75: rpp.v1.ClusterService.BackupVoter:output_type -> rpp.v1.BackupVoterResponse
-	45, // 76: rpp.v1.ClusterService.RecordBackup:output_type -> rpp.v1.RecordBackupResponse
-	47, // 77: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	49, // 78: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
-	51, // 79: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	53, // 80: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	56, // 81: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	16, // 82: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	14, // 83: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	4,  // 84: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
-	10, // 85: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	12, // 86: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	74, // 87: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
-	58, // 88: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	60, // 89: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	65, // 90: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	67, // 91: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	69, // 92: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	71, // 93: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	65, // [65:94] is the sub-list for method output_type
-	36, // [36:65] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	80, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
+	81, // 15: rpp.v1.Setting.excessive:type_name -> rpp.v1.Setting.ExcessiveEntry
+	2,  // 16: rpp.v1.SetSettingResponse.setting:type_name -> rpp.v1.Setting
+	2,  // 17: rpp.v1.ApplySettingsResponse.settings:type_name -> rpp.v1.Setting
+	10, // 18: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	10, // 19: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	20, // 20: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	24, // 21: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	89, // 22: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	8,  // 23: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	23, // 24: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
+	82, // 25: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	83, // 26: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	22, // 27: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	31, // 28: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	56, // 29: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	64, // 30: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	64, // 31: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	63, // 32: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	84, // 33: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
+	85, // 34: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	65, // 35: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
+	74, // 36: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	74, // 37: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 38: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	25, // 39: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	27, // 40: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	29, // 41: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	32, // 42: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	34, // 43: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	36, // 44: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	38, // 45: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	40, // 46: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	42, // 47: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	44, // 48: rpp.v1.ClusterService.BackupVoter:input_type -> rpp.v1.BackupVoterRequest
+	46, // 49: rpp.v1.ClusterService.RecordBackup:input_type -> rpp.v1.RecordBackupRequest
+	48, // 50: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	50, // 51: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	52, // 52: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	54, // 53: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	57, // 54: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	17, // 55: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	15, // 56: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	3,  // 57: rpp.v1.ClusterService.SetSetting:input_type -> rpp.v1.SetSettingRequest
+	5,  // 58: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
+	11, // 59: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	13, // 60: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	75, // 61: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
+	59, // 62: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	61, // 63: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	66, // 64: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	68, // 65: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	70, // 66: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	72, // 67: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 68: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	26, // 69: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	28, // 70: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	30, // 71: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	33, // 72: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	35, // 73: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	37, // 74: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	39, // 75: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	41, // 76: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	43, // 77: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	45, // 78: rpp.v1.ClusterService.BackupVoter:output_type -> rpp.v1.BackupVoterResponse
+	47, // 79: rpp.v1.ClusterService.RecordBackup:output_type -> rpp.v1.RecordBackupResponse
+	49, // 80: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	51, // 81: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	53, // 82: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	55, // 83: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	58, // 84: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	18, // 85: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	16, // 86: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	4,  // 87: rpp.v1.ClusterService.SetSetting:output_type -> rpp.v1.SetSettingResponse
+	6,  // 88: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
+	12, // 89: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	14, // 90: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	76, // 91: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
+	60, // 92: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	62, // 93: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	67, // 94: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	69, // 95: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	71, // 96: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	73, // 97: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	68, // [68:98] is the sub-list for method output_type
+	38, // [38:68] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -5875,15 +6142,15 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[5].OneofWrappers = []any{}
-	file_rpp_v1_cluster_proto_msgTypes[64].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[7].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[66].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   83,
+			NumMessages:   86,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

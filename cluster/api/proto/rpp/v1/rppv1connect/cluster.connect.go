@@ -84,6 +84,9 @@ const (
 	// ClusterServiceSetMinVersionProcedure is the fully-qualified name of the ClusterService's
 	// SetMinVersion RPC.
 	ClusterServiceSetMinVersionProcedure = "/rpp.v1.ClusterService/SetMinVersion"
+	// ClusterServiceSetSettingProcedure is the fully-qualified name of the ClusterService's SetSetting
+	// RPC.
+	ClusterServiceSetSettingProcedure = "/rpp.v1.ClusterService/SetSetting"
 	// ClusterServiceApplySettingsProcedure is the fully-qualified name of the ClusterService's
 	// ApplySettings RPC.
 	ClusterServiceApplySettingsProcedure = "/rpp.v1.ClusterService/ApplySettings"
@@ -144,8 +147,9 @@ type ClusterServiceClient interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// ApplySettings applies each cluster setting for which every voter has the same value. This is needed only for a
-	// value that no operator has edited, such as the retention with which the voters joined.
+	// SetSetting changes one cluster setting at once. The value outranks the configuration files until it is reset.
+	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
+	// ApplySettings applies each value that every voter has in its configuration file, and that Setting.proposed shows.
 	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
@@ -285,6 +289,12 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
 			connect.WithClientOptions(opts...),
 		),
+		setSetting: connect.NewClient[v1.SetSettingRequest, v1.SetSettingResponse](
+			httpClient,
+			baseURL+ClusterServiceSetSettingProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
+			connect.WithClientOptions(opts...),
+		),
 		applySettings: connect.NewClient[v1.ApplySettingsRequest, v1.ApplySettingsResponse](
 			httpClient,
 			baseURL+ClusterServiceApplySettingsProcedure,
@@ -334,6 +344,7 @@ type clusterServiceClient struct {
 	liftQuarantine     *connect.Client[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse]
 	finalise           *connect.Client[v1.FinaliseRequest, v1.FinaliseResponse]
 	setMinVersion      *connect.Client[v1.SetMinVersionRequest, v1.SetMinVersionResponse]
+	setSetting         *connect.Client[v1.SetSettingRequest, v1.SetSettingResponse]
 	applySettings      *connect.Client[v1.ApplySettingsRequest, v1.ApplySettingsResponse]
 	requestIssuer      *connect.Client[v1.RequestIssuerRequest, v1.RequestIssuerResponse]
 	takeIssuer         *connect.Client[v1.TakeIssuerRequest, v1.TakeIssuerResponse]
@@ -435,6 +446,11 @@ func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *connect.R
 	return c.setMinVersion.CallUnary(ctx, req)
 }
 
+// SetSetting calls rpp.v1.ClusterService.SetSetting.
+func (c *clusterServiceClient) SetSetting(ctx context.Context, req *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error) {
+	return c.setSetting.CallUnary(ctx, req)
+}
+
 // ApplySettings calls rpp.v1.ClusterService.ApplySettings.
 func (c *clusterServiceClient) ApplySettings(ctx context.Context, req *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {
 	return c.applySettings.CallUnary(ctx, req)
@@ -488,8 +504,9 @@ type ClusterServiceHandler interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// ApplySettings applies each cluster setting for which every voter has the same value. This is needed only for a
-	// value that no operator has edited, such as the retention with which the voters joined.
+	// SetSetting changes one cluster setting at once. The value outranks the configuration files until it is reset.
+	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
+	// ApplySettings applies each value that every voter has in its configuration file, and that Setting.proposed shows.
 	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
@@ -625,6 +642,12 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterServiceSetSettingHandler := connect.NewUnaryHandler(
+		ClusterServiceSetSettingProcedure,
+		svc.SetSetting,
+		connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterServiceApplySettingsHandler := connect.NewUnaryHandler(
 		ClusterServiceApplySettingsProcedure,
 		svc.ApplySettings,
@@ -690,6 +713,8 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceFinaliseHandler.ServeHTTP(w, r)
 		case ClusterServiceSetMinVersionProcedure:
 			clusterServiceSetMinVersionHandler.ServeHTTP(w, r)
+		case ClusterServiceSetSettingProcedure:
+			clusterServiceSetSettingHandler.ServeHTTP(w, r)
 		case ClusterServiceApplySettingsProcedure:
 			clusterServiceApplySettingsHandler.ServeHTTP(w, r)
 		case ClusterServiceRequestIssuerProcedure:
@@ -781,6 +806,10 @@ func (UnimplementedClusterServiceHandler) Finalise(context.Context, *connect.Req
 
 func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetMinVersion is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetSetting is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {

@@ -1,0 +1,51 @@
+package fsm
+
+import "time"
+
+// Expiring counts the finished jobs that would be gone at a time under a retention, and the proofs among them.
+func (s *State) Expiring(retention time.Duration, atMS int64) (jobs, proofs int) {
+	lastMS := atMS - retention.Milliseconds()
+	ending := New(s.cluster)           // has the pins that expire with their aggregations
+	for _, a := range s.aggregations { // a sum: any order
+		if !a.Live() && a.FinishedMS <= lastMS {
+			a.pinJobs(ending, 1)
+		}
+	}
+	for j := range s.ended.jobs() {
+		if j.FinishedMS > lastMS || s.pins[j.ID] > ending.pins[j.ID] {
+			continue
+		}
+		jobs++
+		if j.State == Released {
+			proofs++
+		}
+	}
+	return jobs, proofs
+}
+
+// Outlook says how the limit on finished jobs affects the retention.
+type Outlook struct {
+	Finished, Limit int
+	// Sustained is the longest retention that the limit allows at the average rate of jobs, and at most MaxRetention.
+	Sustained time.Duration
+}
+
+// NearLimit reports whether a burst of jobs could reach the limit, whatever the average rate is.
+func (o Outlook) NearLimit() bool { return o.Finished >= o.Limit-o.Limit/5 }
+
+// Outlook predicts for how long finished jobs can be kept. It draws no conclusion from less than a tenth of the limit.
+func (s *State) Outlook(nowMS int64) Outlook {
+	o := Outlook{Finished: s.unpinnedFinished(), Limit: int(s.config.FinishedJobsMax), Sustained: MaxRetention}
+	if o.Finished <= o.Limit/10 {
+		return o
+	}
+	maxMS := MaxRetention.Milliseconds()
+	for oldest := range s.ended.jobs() {
+		if !s.pinned(oldest.ID) {
+			spanMS := min(max(nowMS-oldest.FinishedMS, 0), maxMS)
+			o.Sustained = time.Duration(min(spanMS*int64(o.Limit)/int64(o.Finished), maxMS)) * time.Millisecond
+			break
+		}
+	}
+	return o
+}

@@ -1,0 +1,123 @@
+package policy
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/settings"
+)
+
+// listing has the facts from which the settings are described.
+type listing struct {
+	applied   settings.Applied
+	overrides []fsm.Override
+	proposals []settings.Proposal
+	outlook   fsm.Outlook
+}
+
+func (k *Keeper) listing() listing {
+	l := listing{applied: k.Applied(), proposals: k.proposals()}
+	k.Machine.View(func(s *fsm.State) {
+		l.overrides = s.Overrides()
+		l.outlook = s.Outlook(k.Self.Now().UnixMilli())
+	})
+	return l
+}
+
+// Describe lists the cluster settings for the leader's status.
+func (k *Keeper) Describe() (list []*rppv1.Setting) {
+	l := k.listing()
+	for _, s := range settings.All {
+		d := l.describe(&s)
+		if value, ok := proposed(&s, l.applied, l.proposals); ok {
+			d.Proposed = s.Text(value)
+			d.ProposedDeletedProofs = uint32(k.plan(&s, l.applied.Values[s.Key], value).proofs)
+		}
+		list = append(list, d)
+	}
+	return list
+}
+
+// after returns the listing that a command would lead to.
+func (l listing) after(c *fsm.OverrideSetting) listing {
+	l.overrides = slices.DeleteFunc(slices.Clone(l.overrides), func(o fsm.Override) bool { return o.Key == c.Key })
+	if !c.Reset {
+		l.overrides = append(l.overrides, fsm.Override{Key: c.Key, By: c.Actor, AtMS: c.NowMS})
+	}
+	l.applied.Values = maps.Clone(l.applied.Values)
+	l.applied.Values[c.Key] = c.Value
+	l.applied.Overridden = nil
+	for _, o := range l.overrides {
+		l.applied.Overridden = append(l.applied.Overridden, o.Key)
+	}
+	return l
+}
+
+func (l listing) describe(s *settings.Setting) *rppv1.Setting {
+	value := l.applied.Values[s.Key]
+	d := &rppv1.Setting{Key: s.Key, Value: s.Text(value), DefaultValue: s.Text(s.Default()), Origin: l.origin(s)}
+	if at := slices.IndexFunc(l.overrides, func(o fsm.Override) bool { return o.Key == s.Key }); at >= 0 {
+		d.SetBy, d.SetMs = l.overrides[at].By, l.overrides[at].AtMS
+	}
+	l.describeFiles(s, d)
+	if s.Key == settings.KeepProofs {
+		d.Shortfall = shortfall(l.outlook, time.Duration(value))
+	}
+	return d
+}
+
+func (l listing) origin(s *settings.Setting) string {
+	value := l.applied.Values[s.Key]
+	inAFile := slices.ContainsFunc(l.proposals, func(p settings.Proposal) bool { return p.Values[s.Key] == value })
+	switch {
+	case l.applied.IsOverridden(s.Key):
+		return settings.FromCommand
+	case value == s.Default():
+		return settings.FromDefault
+	case s.Key == settings.MinVersion && !inAFile: // It has its own command.
+		return settings.FromCommand
+	}
+	return settings.FromFile
+}
+
+// describeFiles adds the voters whose files have another value than the cluster, or an unknown value.
+func (l listing) describeFiles(s *settings.Setting, d *rppv1.Setting) {
+	d.Differing, d.Excessive = map[string]string{}, map[string]string{}
+	for _, p := range l.proposals {
+		if p.Older {
+			d.Older = append(d.Older, p.Voter)
+		}
+		switch inFile, known := p.InFile(s.Key); {
+		case !known:
+			d.Unreported = append(d.Unreported, p.Voter)
+		case s.Exceeds(inFile):
+			d.Excessive[p.Voter], d.Maximum = s.Text(inFile), s.MaxText()
+		case s.Contradicts(inFile, l.applied.Values[s.Key]):
+			d.Differing[p.Voter] = s.Text(inFile)
+		}
+	}
+}
+
+// shortfall says why the limit on finished jobs may cut a retention short, or nothing.
+func shortfall(o fsm.Outlook, retention time.Duration) string {
+	stock := fmt.Sprintf("the cluster keeps at most %d finished jobs, and has %d", o.Limit, o.Finished)
+	switch {
+	case o.Sustained < retention:
+		return fmt.Sprintf("%s; at the present rate, it deletes proofs after about %s", stock, roughly(o.Sustained))
+	case o.NearLimit():
+		return stock + "; at that limit, it deletes the oldest proofs early"
+	}
+	return ""
+}
+
+func roughly(d time.Duration) string {
+	const day = 24 * time.Hour
+	if d >= 2*day {
+		return fmt.Sprintf("%d days", d/day)
+	}
+	return d.Round(time.Minute).String()
+}

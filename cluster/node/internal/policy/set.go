@@ -1,0 +1,109 @@
+package policy
+
+import (
+	"context"
+	"strconv"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/settings"
+)
+
+// SetSetting overrides a setting, or ends its override.
+func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error) {
+	s, err := settings.Settable(req.Key)
+	if err != nil {
+		return nil, err
+	}
+	if err := k.awaitOverrides(ctx); err != nil {
+		return nil, err
+	}
+	k.deciding.Lock()
+	defer k.deciding.Unlock()
+	if err := k.agree(ctx); err != nil { // A new cluster first takes its founder's values.
+		return nil, err
+	}
+	l := k.listing()
+	former, wasOverridden := l.applied.Values[s.Key], l.applied.IsOverridden(s.Key)
+	unchanged := &rppv1.SetSettingResponse{Setting: l.describe(s), Former: s.Text(former)}
+	if req.ToDefault && !wasOverridden {
+		return unchanged, nil
+	}
+	value, err := l.requested(s, req)
+	if err != nil {
+		return nil, err
+	}
+	if !req.ToDefault && wasOverridden && value == former {
+		return unchanged, nil
+	}
+
+	p := k.plan(s, former, value)
+	command := &fsm.OverrideSetting{Setting: fsm.Setting{Key: s.Key, Value: value}, Reset: req.ToDefault}
+	command.Header = fsm.Header{NowMS: k.Self.Now().UnixMilli(), Actor: commit.Actor(caller)}
+	resp := &rppv1.SetSettingResponse{
+		Setting: l.after(command).describe(s), Former: s.Text(former), DeletedProofs: uint32(p.proofs), DeletedJobs: uint32(p.jobs),
+	}
+	if req.DryRun {
+		return resp, nil
+	}
+	if err := k.permit(ctx, caller, p, req.Confirm); err != nil {
+		return nil, err
+	}
+	if err := k.override(ctx, caller, command, resp); err != nil {
+		return nil, err
+	}
+	return resp, nil
+}
+
+// awaitOverrides waits until the state is current, and returns an error if its log version has no overrides.
+func (k *Keeper) awaitOverrides(ctx context.Context) error {
+	if err := k.Commit.Founded(ctx); err != nil {
+		return err
+	}
+	if err := k.Commit.Linearize(ctx); err != nil {
+		return err
+	}
+	var refusal *fault.Error
+	k.Machine.View(func(s *fsm.State) { refusal = s.Allows(&fsm.OverrideSetting{}) })
+	if refusal != nil {
+		return refusal
+	}
+	return nil
+}
+
+// requested returns the value that a request asks for, if it is valid.
+func (l listing) requested(s *settings.Setting, req *rppv1.SetSettingRequest) (value uint64, err error) {
+	if req.ToDefault {
+		value = s.AfterReset(l.proposals)
+	} else if value, err = s.Parse(req.Value); err != nil {
+		return 0, err
+	}
+	return value, s.Check(value, l.applied.Values)
+}
+
+// override commits and audits an operator's change, and applies it on this leader.
+func (k *Keeper) override(ctx context.Context, caller api.Caller, c *fsm.OverrideSetting, resp *rppv1.SetSettingResponse) error {
+	if c.Key == settings.SecurityFloor {
+		var remember fsm.Command
+		floor := k.SecurityFloor()
+		k.Machine.View(func(s *fsm.State) { remember = settings.RememberFloor(s, floor) })
+		if _, err := k.Commit.ProposeAs(ctx, k.Self.Name, remember); err != nil {
+			return err
+		}
+	}
+	note := fsm.NewNote(changeAction, c.Key, "value", resp.Setting.Value, "former", resp.Former, "origin", resp.Setting.Origin)
+	if resp.DeletedProofs > 0 {
+		note = note.With("proofs", strconv.Itoa(int(resp.DeletedProofs)))
+	}
+	if _, err := k.Commit.Finish(ctx, caller, c, note, resp); err != nil {
+		return err
+	}
+	k.logChange(c.Key, resp.Setting.Value, resp.Former)
+	if err := k.agree(ctx); err != nil {
+		k.Self.Log.Debug("the leader will apply the setting later", "error", err)
+	}
+	return nil
+}
