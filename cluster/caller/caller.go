@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -40,6 +41,8 @@ type Caller struct {
 
 	keys     derive.Keeper // the keys of the proofs that were fetched
 	verifier *proving.Verifier
+	// namedProfiles has the profiles that a submission has named. The cluster may have lowered its floor for them.
+	namedProfiles sync.Map
 }
 
 // Options configures a Caller.

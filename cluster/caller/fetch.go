@@ -3,6 +3,7 @@ package caller
 import (
 	"bytes"
 	"context"
+	"errors"
 
 	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
@@ -11,6 +12,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/key"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -70,7 +72,22 @@ func (c *Caller) checkProof(job *rppv1.Job, file []byte) error {
 	if id := asked.ID(); !bytes.Equal(id[:], job.Id) {
 		return fault.New(fault.CodeCorrupt, "job %x: the cluster returned the spec of job %s", job.Id, id)
 	}
-	if err := c.verifier.Judge(vk, asked, file); err != nil {
+	return c.judge(job, vk, asked, file)
+}
+
+// judge applies the security floor that the cluster had when this identity joined. A cluster cannot lower that floor
+// for its client, but the client's user can, by naming a profile.
+func (c *Caller) judge(job *rppv1.Job, vk *key.Verifying, asked *spec.Spec, file []byte) error {
+	err := c.verifier.Judge(vk, asked, file)
+	if rejection := (*proving.Rejection)(nil); errors.As(err, &rejection) && rejection.Code == proving.CodeFloor {
+		if _, named := c.namedProfiles.Load(asked.Profile); !named {
+			refusal := fault.New(fault.CodeFloor, "the proof of job %x is below the security floor that the cluster had when this identity joined: %w", job.Id, err)
+			refusal.Remedy = "submit the job again with --profile " + asked.Profile + ", or use an identity that has joined under a lower floor"
+			return refusal
+		}
+		err = proving.NewVerifier(0).Judge(vk, asked, file)
+	}
+	if err != nil {
 		return fault.New(fault.CodeProofRejected, "job %x was released with a file that is not a valid proof of the job: %w", job.Id, err)
 	}
 	return nil

@@ -28,6 +28,9 @@ func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 	if err := c.checkJob(ctx, req, resp.Job); err != nil {
 		return nil, err
 	}
+	if req.Profile != "" {
+		c.namedProfiles.Store(req.Profile, true)
+	}
 	return resp, nil
 }
 

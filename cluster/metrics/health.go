@@ -78,6 +78,8 @@ func (m *Metrics) ForgetState() {
 	m.assessment.frozen.Reset()
 	m.members.quarantined.Reset()
 	m.aggregations.retained.Reset()
+	m.retention.seconds.Reset()
+	m.retention.finished.Reset()
 	m.tenants.unfinished.Reset()
 	m.tenants.stored.Reset()
 	m.tenants.limit.Reset()

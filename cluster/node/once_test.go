@@ -142,6 +142,8 @@ func (s *losses) membership() {
 	lost(s, c.Drain, &rppv1.DrainRequest{Node: "voter-3"}, "node.drain")
 	lost(s, c.Finalise, &rppv1.FinaliseRequest{})
 	lost(s, c.ApplySettings, &rppv1.ApplySettingsRequest{})
+	s.want("the former value", lost(s, c.SetSetting, &rppv1.SetSettingRequest{Key: "limits.split_max", Value: "3"}, "settings.change").Former, "16")
+	s.want("the former value", lost(s, c.SetSetting, &rppv1.SetSettingRequest{Key: "limits.split_max", ToDefault: true}, "settings.change").Former, "3")
 	s.want("the gossip key", lost(s, c.RotateGossipKey, &rppv1.RotateGossipKeyRequest{}, "gossip.rotate").Version, 1)
 
 	asked, err := c.RequestIssuer(s.ctx, connect.NewRequest(&rppv1.RequestIssuerRequest{}))

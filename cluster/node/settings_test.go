@@ -77,7 +77,7 @@ func (w *world) keptProof(ctx context.Context) (kept func() bool) {
 	}
 }
 
-func TestRetentionShortensOnlyWhenEveryVoterIsEdited(t *testing.T) {
+func TestEditedRetentionDeletesProofsOnlyAfterAConfirmation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var f files
 		ctx, w := start(t, 3, 1, f.read)
@@ -97,6 +97,14 @@ func TestRetentionShortensOnlyWhenEveryVoterIsEdited(t *testing.T) {
 		w.wantFinding(health.SettingsDiffer, health.Degraded, "voter-1 is unknown")
 
 		f.edit(w, keepProofs(time.Minute), "voter-1")
+		w.wantFinding(health.SettingsDiffer, health.Degraded, "would delete 1 of its proofs", "settings set store.keep_proofs 1m0s")
+		_, err := w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{}))
+		wantCode(t, "a call without a confirmation", err, fault.CodeUnconfirmed)
+		if !kept() {
+			t.Fatal("an edit has deleted a proof")
+		}
+		_, err = w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: true}))
+		check(t, err)
 		if kept() || w.finding(health.SettingsDiffer) != nil {
 			t.Errorf("the edited retention does not apply: %v", w.status().Settings[0])
 		}
@@ -104,6 +112,19 @@ func TestRetentionShortensOnlyWhenEveryVoterIsEdited(t *testing.T) {
 			if count := w.audited(w.node(name), "settings.change"); count != 1 {
 				t.Errorf("%s has audited %d changes, want 1", name, count)
 			}
+		}
+	})
+}
+
+func TestEditedRetentionAppliesIfItDeletesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var f files
+		ctx, w := start(t, 1, 1, f.read)
+		kept := w.keptProof(ctx)
+		f.edit(w, keepProofs(48*time.Hour), "voter-1")
+		w.wantSetting(settings.KeepProofs, "48h0m0s", settings.FromFile)
+		if !kept() {
+			t.Error("the proof is gone")
 		}
 	})
 }
@@ -123,8 +144,8 @@ func TestRemovalOfAVoterShortensNothing(t *testing.T) {
 		if !kept() {
 			t.Fatal("the removal of the voter with the longest retention has deleted a proof")
 		}
-		w.wantFinding(health.SettingsDiffer, health.Healthy, "cluster settings --apply")
-		_, err = w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{}))
+		w.wantFinding(health.SettingsDiffer, health.Healthy, "cluster settings set store.keep_proofs 1m0s")
+		_, err = w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: true}))
 		check(t, err)
 		if kept() {
 			t.Error("the applied retention deletes nothing")

@@ -2,7 +2,6 @@ package settings
 
 import (
 	"maps"
-	"slices"
 	"testing"
 	"time"
 

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -81,6 +80,10 @@ func upgrade(t *testing.T, release, today string) {
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.replacesFounder = former >= replacementsSince
 	r.found(old)
+	wantSettings := func(string) {}
+	if former >= fsm.SettingsVersion {
+		wantSettings = r.editSettings(old)
+	}
 	ctx, stop := context.WithCancel(t.Context())
 	var load sync.WaitGroup
 	for i, program := range []string{old, today} { // old clients and new ones
@@ -111,6 +114,7 @@ func upgrade(t *testing.T, release, today string) {
 			r.stop(name)
 			r.start(program, name)
 			r.whole(program)
+			wantSettings(program)
 			moved++
 			if round == 0 { // the leader may run either program
 				r.refused(today, code, remedy, register)
@@ -121,6 +125,10 @@ func upgrade(t *testing.T, release, today string) {
 		}
 	}
 	r.wantRetentionKept(today)
+	set := []string{"cluster", "settings", "set", "limits.tenant_jobs", "77", "--data", "a"}
+	if former < fsm.OverridesVersion {
+		r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", set)
+	}
 	var s struct {
 		Version uint32 `json:"log_version"`
 		Former  uint32 `json:"former"`
@@ -150,6 +158,8 @@ func upgrade(t *testing.T, release, today string) {
 	if s.Former != former || s.Version != fsm.CommandVersion {
 		t.Errorf("finalised from %d to %d", s.Former, s.Version)
 	}
+	wantSettings(today)
+	r.run(today, set...)
 	r.refused(today, "C515-circuits-off", "circuits enable", register)
 	r.run(today, enable...)
 	r.run(today, append(submit, "--retry", "--timeout", "2m", "-o", "mine.proof")...)
@@ -265,25 +275,10 @@ func (r *roll) token(program, role string, more ...string) string {
 	return strings.TrimSpace(string(r.run(program, append([]string{"cluster", "token", "create", role, "--data", "a"}, more...)...)))
 }
 
-var electionSetting = regexp.MustCompile(`(?m)^(# *)?raft_election_timeout = .*$`)
-
-// slowElections edits a node's configuration, so that a busy machine causes no unplanned election.
-func (r *roll) slowElections(name string) {
-	r.t.Helper()
-	file := filepath.Join(r.dir, name, "config.toml")
-	text, err := os.ReadFile(file)
-	if !electionSetting.Match(text) {
-		r.t.Fatalf("%s has no election timeout: %v", file, err)
-	}
-	if err := os.WriteFile(file, electionSetting.ReplaceAll(text, []byte("raft_election_timeout = '1s'")), 0o600); err != nil {
-		r.t.Fatal(err)
-	}
-}
-
 // start starts a node and waits until it serves.
 func (r *roll) start(program, name string) {
 	r.t.Helper()
-	r.slowElections(name)
+	r.editKey(name, "raft_election_timeout", "'1s'") // A busy machine must cause no unplanned election.
 	verb := "start"
 	args := []string{"--data", name, "--name", name, "--listen", hostOf(name) + ":7400"}
 	if name >= "w" {

@@ -59,18 +59,11 @@ func (r *roll) wantOneIssuerAndHistory(program string, raised bool) {
 
 // wantRetentionKept lets a voter with a retention of a minute lead, which must not shorten the cluster's retention.
 func (r *roll) wantRetentionKept(program string) {
-	file := filepath.Join(r.dir, "b", "config.toml")
-	text, err := os.ReadFile(file)
-	if err == nil {
-		err = os.WriteFile(file, regexp.MustCompile(`(?m)^keep_proofs = .*$`).ReplaceAll(text, []byte("keep_proofs = '1m'")), 0o600)
-	}
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	r.editKey("b", "keep_proofs", "'1m'")
 	r.stop("b")
 	r.start(program, "b")
 	r.whole(program)
-	kept := regexp.MustCompile(`(?m)^store.keep_proofs +720h0m0s +b: 1m0s`)
+	kept := regexp.MustCompile(`(?m)^store.keep_proofs +720h0m0s .* b: 1m0s`)
 	poll.Until(r.t.Context(), r.t, "the new leader keeps the retention", poll.DefaultLimit, func() error {
 		if b, err := r.command(program, "cluster", "transfer", "b", "--data", "a").CombinedOutput(); err != nil {
 			return fmt.Errorf("%w: %s", err, b)

@@ -17,7 +17,7 @@ import (
 type Own struct {
 	self       *self.Self
 	unproposed settings.Values
-	openedMS int64
+	openedMS   int64
 
 	mu     sync.Mutex      // guards the following fields, and is held while a file is written
 	record settings.Record // only a voter stores it
@@ -39,7 +39,6 @@ func OpenOwn(s *self.Self) *Own {
 	own.findUnproposed()
 
 	own.saved, _ = settings.LoadApplied(s.Disk, s.Dir) // The leader's next answer replaces a missing or damaged file.
-	own.applied = settings.Applied{Values: own.record.Configured}
 	if s.Role == identity.Worker || len(own.saved.Overridden) > 0 { // Otherwise an older release may have run in between.
 		own.applied = own.saved
 	}
@@ -98,7 +97,7 @@ func (own *Own) Proposal() *internalv1.SettingsProposal {
 	}
 }
 
-// Applied returns the values that this node last knew to apply. The caller must not modify them.
+// Applied returns the values that this node last knew to apply, which may be none. The caller must not modify them.
 func (own *Own) Applied() settings.Applied {
 	own.mu.Lock()
 	defer own.mu.Unlock()

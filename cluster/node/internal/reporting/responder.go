@@ -47,7 +47,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if p := req.Settings; p != nil {
 		rep.Settings = &internalv1.SettingsProposal{
 			Values: settings.Values(p.Values).Valid(), Unproposed: p.Unproposed, Edited: p.Edited,
-RetentionEdited: p.RetentionEdited, RetentionEditedMs: p.RetentionEditedMs,
+			RetentionEdited: p.RetentionEdited, RetentionEditedMs: p.RetentionEditedMs,
 		}
 	}
 	if len(req.AuditHead) == 32 {

@@ -59,6 +59,7 @@ func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
 		m.SetFrozen(family, frozen[family])
 	}
 	m.SetTenants(cl.tenantUses())
+	cl.setRetentionGauges(m)
 	m.SetQuarantined(quarantined[fsm.QuarantinedDevice], quarantined[fsm.QuarantinedNode])
 	for state, count := range aggregations {
 		m.SetAggregations(state.String(), count)
@@ -69,6 +70,18 @@ func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
 	} {
 		m.Jobs(state, total)
 	}
+}
+
+func (cl *Cluster) setRetentionGauges(m *metrics.Metrics) {
+	wanted := time.Duration(cl.Self.Config.Store.KeepProofs)
+	cl.Machine.View(func(s *fsm.State) {
+		applied := time.Duration(s.Configuration().RetentionMS) * time.Millisecond
+		if s.Overridden(fsm.RetentionKey) {
+			wanted = applied
+		}
+		o := s.Outlook(cl.Self.Now().UnixMilli())
+		m.SetRetention(wanted, applied, min(applied, o.Sustained), float64(o.Finished)/float64(o.Limit))
+	})
 }
 
 // processCPU returns the CPU time that this process has used.
