@@ -42,6 +42,7 @@ type Metrics struct {
 
 	assessment   assessment
 	aggregations aggregations
+	retention    retention
 	tenants      *tenants
 
 	certificates *prometheus.GaugeVec
@@ -63,6 +64,7 @@ func New(o Options) *Metrics {
 	m.request = m.newRequest()
 	m.assessment = m.newAssessment(o.Causes)
 	m.aggregations = m.newAggregations()
+	m.retention = m.newRetention()
 	m.tenants = m.newTenants()
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
 		"Expiry time of a certificate that this node needs, in Unix seconds. The label value issuer means the intermediate CA.", "certificate")

@@ -139,12 +139,12 @@ func TestLowerFloorAdmitsTheProfileThatAnEarlierUserNames(t *testing.T) {
 func TestDangerousSettingsNeedApproval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
-		w.validator("acme")
-		w.validator("zeta")
+		token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "auditor"})
+		check(t, join(ctx, w.joining(token, "auditor")))
 		var approvers []fsm.NodeID
 		w.leader().machine.View(func(s *fsm.State) {
 			for _, m := range s.Members() {
-				if m.Role == fsm.RoleValidator {
+				if m.Role != fsm.RoleVoter {
 					approvers = append(approvers, m.ID)
 				}
 			}

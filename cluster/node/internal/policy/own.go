@@ -38,7 +38,7 @@ func OpenOwn(s *self.Self) *Own {
 	}
 	own.findUnproposed()
 
-	own.saved, _ = settings.LoadApplied(s.Disk, s.Dir) // The leader's next answer replaces a missing or damaged file.
+	own.saved, _ = settings.LoadApplied(s.Disk, s.Dir)              // The leader's next answer replaces a missing or damaged file.
 	if s.Role == identity.Worker || len(own.saved.Overridden) > 0 { // Otherwise an older release may have run in between.
 		own.applied = own.saved
 	}
