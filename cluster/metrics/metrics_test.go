@@ -85,6 +85,7 @@ func touch(m *Metrics) {
 	m.Requested("/a/B", "ok", time.Second)
 	m.SetBodies(12)
 	m.SetAggregations("accepted", 2)
+	m.SetRetention(3*time.Hour, 2*time.Hour, time.Hour, 0.5)
 	m.VerifiersDisagreed()
 	m.SetTenants([]TenantUse{{Name: "acme", Jobs: 1}})
 	m.SetNodeHealth(1)

@@ -114,6 +114,9 @@ func (rep *Replica) CheckRoom() error {
 func (rep *Replica) Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error) {
 	r := &reservation{bytes, files}
 	room, shared := rep.room(), rep.sharedRoom()
+	if shared.bytes < room.bytes { // A majority of the voters must store the files too.
+		room = shared
+	}
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 		a := allowanceOf(tenant, s, account.Space, t.unused(account), shared)
 		arriving, needed := t.growth(account, r)
