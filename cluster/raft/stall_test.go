@@ -224,8 +224,8 @@ func TestLeaderResignsInFavourOfItsPreferredSuccessor(t *testing.T) {
 		})
 		defer c.close()
 		for i := range 4 {
-			time.Sleep(time.Second) // The followers' logs become equal.
 			old := c.leader()
+			time.Sleep(time.Second) // The followers' logs become equal.
 			heir := c.others(old)[i%2]
 			preferred.Store(heir.id)
 			if heir.node.Resign("it is a test") || !old.node.Resign("it is a test") {

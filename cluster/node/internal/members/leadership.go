@@ -64,13 +64,12 @@ func (mgr *Manager) chooseSuccessor(ctx context.Context, id string, force bool) 
 			return id, nil
 		}
 		v := ranked[i]
-		if force || v.Confirmed() || ctx.Err() != nil && v.Obstacle == nil {
+		switch expired := ctx.Err() != nil; {
+		case force, v.Confirmed(), expired && v.Obstacle == nil:
 			return v.ID, nil
-		}
-		if ctx.Err() != nil && id == "" {
+		case expired && id == "":
 			return "", fault.New(fault.CodeCannotLead, "no other voter could accept jobs as the leader; %s: %s", v.Name, v.Obstacle.Reason)
-		}
-		if ctx.Err() != nil {
+		case expired:
 			return "", fault.New(fault.CodeCannotLead, "%s could not accept jobs as the leader: %s", v.Name, v.Obstacle.Reason)
 		}
 		select {
