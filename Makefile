@@ -218,7 +218,7 @@ gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicte
 		worker-memory ./cluster/worker/child TestWideKeyMemoryGate
 
 gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, voters must agree, few seeds may waste time, and bursts must not undo a long proof
-	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group)Seeds' \
+	@.ci/gate $@ sim ./cluster/test/sim 'Test(|Attached|Aggregate|Mixed|Group|Hiding)Seeds' \
 		bursts ./cluster/test/sim TestBurstsGate
 
 gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time

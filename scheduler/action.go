@@ -129,6 +129,15 @@ type QuarantineSpec struct {
 	Reason string
 }
 
+// RecordSuspects asks to replicate the suspects of a job, unless a later revision is already stored. Report, unless it is
+// zero, is the fence of the report that has caused the change. Its worker should keep that report until the change is committed.
+type RecordSuspects struct {
+	Job      JobID
+	Suspects Suspects
+	Report   Fence
+	Reason   string
+}
+
 // CloseIntake: propose that nothing is accepted of the tenant until then.
 type CloseIntake struct {
 	Tenant string
@@ -180,6 +189,7 @@ func (Assembled) action()        {}
 func (Discard) action()          {}
 func (Fail) action()             {}
 func (QuarantineSpec) action()   {}
+func (RecordSuspects) action()   {}
 func (CloseIntake) action()      {}
 func (QuarantineDevice) action() {}
 func (QuarantineNode) action()   {}

@@ -32,6 +32,7 @@
 //   - groups splits proofs, holds devices for them, and lets idle devices join them. price.go says what a helper is worth.
 //   - checks compares proofs, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
+//   - suspicion keeps a hiding job from the workers that may have caused a failed check of its split.
 //   - quarantine keeps work away from quarantined devices, workers and specs.
 //   - fairness applies the tenants' limits and weights.
 //   - attachments follows the callers and feeds of attached jobs.
@@ -52,6 +53,7 @@
 //   - Answer every Assembled with JobFinished, ProofRejected or ProofLost. Answer every
 //     RunReference with ReferenceResult. Answer every Fail and QuarantineSpec with JobFinished,
 //     once it is committed in Raft.
+//   - Replicate every RecordSuspects, and pass the latest revision in each later JobAccepted of that job.
 //   - Keep each reported proof, by digest, until the job is assembled with another proof or ends. A
 //     repeated proof is compared before it is assembled.
 //   - Follow each admission with JobAccepted, which carries the reservation, or with Release.

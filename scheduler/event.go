@@ -38,6 +38,8 @@ type Job struct {
 	AttachedBytes uint64
 	// Hides says that the proof has zero knowledge.
 	Hides bool
+	// Suspects is the latest RecordSuspects of the job, also from an earlier term or before a revival. It is nil if there was none.
+	Suspects *Suspects
 	// KeptBytes is how much more memory the job needs on a worker with WorkerJoined.KeepsWitness.
 	KeptBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
@@ -106,6 +108,8 @@ type Resident struct {
 	Fed bool
 	// Preempts is as in the part's Grant.
 	Preempts bool
+	// Spoiled is as in the Report of a finished part.
+	Spoiled bool
 }
 
 // DeviceState is a device's line in a heartbeat.

@@ -115,6 +115,11 @@ func deviceRules() []rule {
 func jobRules() []rule {
 	hasFailed := func(j *job) bool { return len(j.blame.avoided) > 0 }
 	return []rule{{
+		name:     "no failed check",
+		concerns: func(j *job) bool { return j.Suspects != nil },
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.Suspects.has(d.worker.id) },
+		reason:   says("belongs to a worker that may have caused a failed check of this hiding proof"),
+	}, {
 		name:     "tenant's limit",
 		waived:   outlooks | inGroup, // The limit bounds the size of a group instead.
 		concerns: func(j *job) bool { return j.owner.limits.Devices > 0 },

@@ -130,6 +130,7 @@ func (b *bytesOf) event(now time.Time) Event {
 			ID: id, Tenant: b.tenant(), Spec: b.id(), RateKey: string(rune('j' + b.next()%3)), Class: Class(b.next() % 6),
 			Cells: b.number(), MemoryBytes: b.number(), Accepted: now.Add(-b.duration()), Revived: uint32(b.next() % 3),
 			AttachedBytes: uint64(id[0]%2) * max(b.number(), 1), Shape: b.shape(), DevicesMax: int(b.next() % 5),
+			Hides: id[0]%3 == 0,
 		}}
 	case 3:
 		return JobCancelled{b.id()}

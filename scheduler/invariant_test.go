@@ -39,6 +39,11 @@ func checkAll(s *Scheduler) {
 			}
 		}
 		must(len(j.group.helpers) < SeatsMax && len(j.group.heirs) < SeatsMax, "job %s has %d helpers", id, len(j.group.helpers))
+		for _, l := range slices.Concat(j.leases, j.group.helpers) {
+			must(l.over() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
+		}
+		tracked := slices.ContainsFunc(s.suspicion.cases, func(c *inquiry) bool { return c.job == j })
+		must(tracked == (j.Suspects != nil && j.state != JobEnded), "job %s is %s, and its suspects are tracked: %v", id, j.state, tracked)
 		if j.parked {
 			parked++
 			must(j.state == JobQueued && !j.stranded.IsZero(), "job %s is parked and %s", id, j.state)

@@ -173,6 +173,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 	}
 	s.jobs[spec.ID], s.arrived = j, s.now
 	s.fairness.own(j)
+	s.suspicion.track(j)
 	s.counters.Accepted++
 	if _, bad := s.quarantine.specs[specKey{spec.Tenant, spec.Spec}]; bad {
 		s.fail(j, CodeQuarantined, "its spec is quarantined for this tenant")

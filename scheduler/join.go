@@ -146,6 +146,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	if why != "" {
 		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
+		s.suspicion.suspect(s.suspicion.inResident(w, r))
 		return false
 	}
 	if !r.Helps && len(j.leases) > 0 && j.leases[0].unfed() { // This comes first, so that a coordinator keeps its helpers.
@@ -225,6 +226,8 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the worker does not offer the device"
 	case d.quarantined || d.drained:
 		return "the device may not receive work"
+	case j.Suspects.has(w.id):
+		return "the worker may have caused a failed check of this hiding proof"
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
 	case r.grouped() && !r.validSeat():

@@ -122,6 +122,7 @@ const (
 	CodeBadFeed        = "bad-feed"
 	CodeFeedStalled    = "feed-stalled"
 	CodeTimeLimit      = "time-limit"
+	CodeSuspectWorkers = "suspect-workers"
 
 	CodeQueueFull    = "queue-full"
 	CodeTenantQuota  = "tenant-quota"

@@ -71,6 +71,9 @@ func (p *groups) need(j *Job) Need {
 	if n.strands() && len(allowed) < len(present) {
 		n.Obstacles |= OtherRule
 		n.Reason = n.describeRejected(lasting, present)
+		if p.s.suspicion.blocks(j) {
+			n.Reason = j.Suspects.describe()
+		}
 	}
 	return n
 }

@@ -14,8 +14,9 @@ import (
 var owners = map[string][]string{
 	"groups": {"groups"}, "group": {"groups", "jobGroup"}, "hold": {"groups"}, "excludedUntil": {"groups"}, "link": {"groups"},
 	"joinsAt": {"groups"}, "freeSince": {"groups"}, "roster": {"groups"}, "seats": {"groups", "roster"},
-	"checks":     {"checks", "jobChecks"},
-	"blame":      {"blame", "jobBlame"},
+	"checks":    {"checks", "jobChecks"},
+	"blame":     {"blame", "jobBlame"},
+	"suspicion": {"suspicion"}, "Suspects": {"suspicion"},
 	"quarantine": {"quarantine"}, "quarantined": {"quarantine"},
 	"fairness": {"fairness"}, "limits": {"fairness"}, "tag": {"fairness"}, "consensusTag": {"fairness"}, "consensusPaid": {"fairness"},
 	"prepaid": {"fairness"}, "consensusPrepaid": {"fairness"}, "used": {"fairness"}, "promoted": {"fairness"},

@@ -33,6 +33,7 @@ type Scheduler struct {
 	groups      groups
 	checks      checks
 	blame       blame
+	suspicion   suspicion
 	quarantine  quarantine
 	fairness    fairness
 	attachments attachments
@@ -94,6 +95,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 	s.groups = groups{s: s}
 	s.checks = checks{s: s, disputes: map[JobID]*dispute{}}
 	s.blame = blame{s: s}
+	s.suspicion = suspicion{s: s}
 	s.quarantine = newQuarantine(s)
 	s.fairness = newFairness(s)
 	s.attachments = newAttachments(s)
@@ -158,9 +160,13 @@ func (s *Scheduler) handle(e Event) {
 	case Dropped:
 		s.dropped(e)
 	case Report:
+		failed := s.suspicion.inReport(e)
 		s.report(e)
+		s.suspicion.suspect(failed)
 	case ProofRejected:
+		failed := s.suspicion.inRejection(e)
 		s.checks.rejected(e)
+		s.suspicion.suspect(failed)
 	case ProofLost:
 		s.checks.lost(e)
 	case ReferenceResult:
@@ -183,6 +189,7 @@ func (s *Scheduler) handle(e Event) {
 		s.drain(e)
 	case Audited:
 		s.groups.audited(e)
+		s.suspicion.audited(e)
 	case Configured:
 		s.config, s.surveyAt = e.Config, s.now
 	case Resumed:
@@ -213,6 +220,7 @@ func (s *Scheduler) end(j *job, reason string) {
 	s.cancelAll(j, reason)
 	s.groups.disband(j, reason)
 	s.attachments.forget(j)
+	s.suspicion.untrack(j)
 	s.setState(j, JobEnded)
 	j.decision = decided(reason)
 }

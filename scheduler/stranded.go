@@ -41,11 +41,19 @@ func (s *Scheduler) findStranded(e Event) {
 		}
 		s.enqueue(j, explanation{wait: WaitWorker, detail: lack})
 		j.stranded = cmp.Or(j.stranded, s.now)
-		if wait := s.config.DeviceWait; wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
+		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
 			failed++
-			s.fail(j, CodeNoDevice, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
+			s.fail(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
 		}
 	}
+}
+
+// strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails.
+func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
+	if s.suspicion.blocks(&j.Job) {
+		return suspectsWait, CodeSuspectWorkers
+	}
+	return s.config.DeviceWait, CodeNoDevice
 }
 
 // demand is what decides whether a device or a group holds a job.
@@ -60,10 +68,11 @@ type demand struct {
 	saving     uint64 // Job.AllBlocksSaving
 	devicesMax int
 	tenant     string // whose limit on devices applies, and which any rule may look at
+	suspects   *Suspects
 }
 
 func (s *Scheduler) demand(j *job) demand {
-	return demand{j.MemoryBytes, j.Savings, j.GPU, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant}
+	return demand{j.MemoryBytes, j.Savings, j.GPU, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant, j.Suspects}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says

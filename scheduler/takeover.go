@@ -170,6 +170,7 @@ func roomOfAll(j *job, devices []*device) (blocks int) {
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	last := j.group.last
 	r, shares := &roster{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
+	r.predecessors = last.contributors()
 	if g := p.redivide(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
 	}

@@ -24,7 +24,7 @@ func (s *Scheduler) wake() {
 		sooner(s.holdUntil, "grants begin")
 		sooner(s.orphanDue, "a job stops waiting for its earlier worker")
 	}
-	if (waiting || s.parked > 0) && s.config.DeviceWait > 0 {
+	if (waiting || s.parked > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.cases) > 0) {
 		sooner(s.surveyAt, "jobs may lack a device")
 	}
 	idle := !s.now.Before(s.holdUntil) && s.anyIdle()

@@ -143,6 +143,8 @@ const (
 	CodeDeadline Code = "C425-deadline"
 	// CodeFileLost means that no voter has a proof, a witness or a circuit that the cluster still lists.
 	CodeFileLost Code = "C426-file-lost"
+	// CodeSuspectWorkers means that a split of a hiding job has failed a check, and that only workers which may have caused the fault could prove the job.
+	CodeSuspectWorkers Code = "C427-suspect-workers"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -275,6 +277,7 @@ var codes = map[Code]struct {
 	CodeFeedStalled:    {Conflict, "check the network between the caller and the cluster, then submit the job again"},
 	CodeDeadline:       {Conflict, "if the proof is still useful, submit the job again with a later deadline or a higher priority"},
 	CodeTimeLimit:      {Conflict, "use fewer rows or grinding bits, or ask an operator for a faster worker or a higher devices.circuit_time_limit"},
+	CodeSuspectWorkers: {Conflict, "ask an operator to test or replace the workers that the reason names, then submit the job again; a new seed makes a new job, which those workers may get"},
 
 	CodeNoAggregation:     {NotFound, "check the ID; a finished aggregation is deleted after the retention period"},
 	CodeNoHistory:         {NotFound, "check the name; the first aggregation that names a history creates it"},

@@ -47,6 +47,7 @@ const (
 	kindCancelJob         kind = 2
 	kindReleaseJob        kind = 3
 	kindFailJob           kind = 4
+	kindSuspectWorkers    kind = 5
 	kindQuarantineSpec    kind = 10
 	kindQuarantineDevice  kind = 11
 	kindQuarantineNode    kind = 12
@@ -170,6 +171,7 @@ var later = map[kind]uint8{
 	kindPutSettings: 9,
 
 	kindOverrideSetting: 10,
+	kindSuspectWorkers:  10,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -181,6 +183,7 @@ var commands = map[kind]func() Command{
 	kindCancelJob:         func() Command { return new(CancelJob) },
 	kindReleaseJob:        func() Command { return new(ReleaseJob) },
 	kindFailJob:           func() Command { return new(FailJob) },
+	kindSuspectWorkers:    func() Command { return new(SuspectWorkers) },
 	kindQuarantineSpec:    func() Command { return new(QuarantineSpec) },
 	kindQuarantineDevice:  func() Command { return new(QuarantineDevice) },
 	kindQuarantineNode:    func() Command { return new(QuarantineNode) },

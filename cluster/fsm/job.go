@@ -138,6 +138,7 @@ type Job struct {
 	// Families lists the families of the leaves of a node or an import, sorted. AggregateFamily stands for
 	// the unknown leaves of an import, which may be of any built-in family.
 	Families []string
+	Suspects Suspects
 
 	seat *seat // in the state that the record belongs to; copies for others have none
 }
@@ -204,6 +205,7 @@ func (j *Job) clone() *Job {
 	c.seat = nil
 	c.Spec = slices.Clone(j.Spec)
 	c.Families = slices.Clone(j.Families)
+	c.Suspects = j.Suspects.clone()
 	c.Endings = slices.Clone(j.Endings)
 	c.Subscriptions = slices.Clone(j.Subscriptions)
 	if j.Release != nil {
@@ -221,6 +223,9 @@ func (j *Job) walk(w *wire.Coder, version uint32) {
 		w.U64(&j.ProofBytesMax, "proof bytes")
 		j.Shape.walk(w)
 		walkViolation(w, &j.Violation)
+	}
+	if version >= suspectsVersion {
+		j.Suspects.walk(w)
 	}
 	j.Statement.walk(w)
 	j.Demand.walk(w)

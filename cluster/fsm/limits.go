@@ -79,6 +79,8 @@ const (
 	CircuitLifetime = 7 * 24 * time.Hour
 	// VerdictLifetime is how long a job that has ended without a proof protects its circuit from eviction.
 	VerdictLifetime = 10 * time.Minute
+	// maxSuspectWorkers bounds the suspects of one job.
+	maxSuspectWorkers = 1024
 	// MaxFetched bounds the jobs of one NoteFetched.
 	MaxFetched = 1024
 

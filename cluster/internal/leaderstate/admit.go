@@ -116,6 +116,7 @@ var failureCodes = map[string]fault.Code{
 	scheduler.CodeBadFeed:        fault.CodeBadFeed,
 	scheduler.CodeFeedStalled:    fault.CodeFeedStalled,
 	scheduler.CodeTimeLimit:      fault.CodeTimeLimit,
+	scheduler.CodeSuspectWorkers: fault.CodeSuspectWorkers,
 }
 
 func failureCode(code string) fault.Code {

@@ -127,7 +127,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Crew: seatsOf(r.Crew), Position: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(),
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts,
+			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, Spoiled: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
 		})
 	}
@@ -232,6 +232,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	}
 	job.Shape, job.Needs = t.shapeOf(j)
 	job.Hides = job.Needs&uint64(capability.Hiding) != 0
+	job.Suspects = suspectsOf(j)
 	job.Level = t.levelOf(j)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:

@@ -14,14 +14,15 @@ import (
 
 // part is a lease that the worker may hold.
 type part struct {
-	job      fsm.JobID
-	worker   scheduler.WorkerID
-	device   scheduler.DeviceID
-	epoch    uint64 // of the job's keys; 0 if that is not known
-	reported bool   // its report waits for the job's end
-	since    time.Time
-	crew     *internalv1.Crew // nil for a whole proof
-	span     *rppv1.Span      // in its job's timeline
+	job          fsm.JobID
+	worker       scheduler.WorkerID
+	device       scheduler.DeviceID
+	epoch        uint64 // of the job's keys; 0 if that is not known
+	reported     bool   // its report waits for the job's end
+	awaitsCommit bool   // its report waits until the job's suspects are recorded
+	since        time.Time
+	crew         *internalv1.Crew // nil for a whole proof
+	span         *rppv1.Span      // in its job's timeline
 }
 
 func (t *Term) grant(a scheduler.Grant) {

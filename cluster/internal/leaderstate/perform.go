@@ -92,6 +92,8 @@ func (t *Term) performProposal(a scheduler.Action) {
 		t.failJob(a)
 	case scheduler.QuarantineSpec:
 		t.propose(&fsm.QuarantineSpec{Tenant: a.Tenant, Spec: a.Spec, Reason: a.Reason})
+	case scheduler.RecordSuspects:
+		t.recordSuspects(a)
 	case scheduler.CloseIntake:
 		t.propose(&fsm.CloseIntake{Tenant: a.Tenant, UntilMS: a.Until.UnixMilli(), Reason: a.Reason})
 	case scheduler.QuarantineDevice:

@@ -35,6 +35,7 @@ func (t *Term) Proposed(p Propose, err error) {
 		t.do(p)
 		return
 	}
+	t.releaseReport(p.Command)
 	if _, ok := p.Command.(*fsm.RecordUsage); ok {
 		t.usage.open = false
 	}

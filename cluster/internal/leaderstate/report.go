@@ -85,7 +85,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	if t.step(e); r.Journal != nil {
 		t.compareJournals(id)
 	}
-	if !proved {
+	if !proved && !p.awaitsCommit {
 		t.taken(e.Fence)
 	}
 }

@@ -25,6 +25,7 @@ var variant = fsm.VariantID{Family: "pruning", Variant: "v", Profile: "productio
 // rig is a term with the real scheduler and state machine, and a clock that the test moves. The
 // cluster has three voters, and the workers a, b and c.
 type rig struct {
+	hides bool // the scheduler takes every job for a hiding job
 	*Term
 	t             *testing.T
 	state         *fsm.State
@@ -98,6 +99,10 @@ type spy struct {
 }
 
 func (s spy) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	if accepted, ok := e.(scheduler.JobAccepted); ok && s.r.hides {
+		accepted.Job.Hides = true
+		e = accepted
+	}
 	s.r.steps = append(s.r.steps, e)
 	return s.Scheduler.Step(now, e)
 }

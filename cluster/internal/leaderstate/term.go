@@ -43,26 +43,27 @@ type Term struct {
 	doubted time.Time // when a worker first brought a part of a later term
 	effects []Effect
 
-	scheduler  Scheduler
-	events     []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
-	wake       time.Time          // when the scheduler wants a tick, zero if it does not
-	awake      time.Time          // of the latest step
-	asking     time.Time          // when a voter is to be asked again, zero if none is
-	counted    scheduler.Counters // as the observer knows them
-	attempts   recent[int]
-	violations recent[*fsm.Violation]
-	threads    threadModels
-	known      map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
-	sessions   map[scheduler.WorkerID]*Session
-	tracked    map[scheduler.Fence]*part // granted or adopted, and not yet taken
-	parts      map[scheduler.Fence]*part // of those, granted in this term and still leased: they open a witness
-	assemblies map[fsm.JobID]*assembly
-	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
-	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
-	stream     *timeline.Stream
-	audits     map[fsm.JobID]*audit
-	callers    map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
-	auditing   int                        // of which the reference has not answered
+	scheduler   Scheduler
+	events      []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
+	wake        time.Time          // when the scheduler wants a tick, zero if it does not
+	awake       time.Time          // of the latest step
+	asking      time.Time          // when a voter is to be asked again, zero if none is
+	counted     scheduler.Counters // as the observer knows them
+	attempts    recent[int]
+	violations  recent[*fsm.Violation]
+	threads     threadModels
+	known       map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
+	sessions    map[scheduler.WorkerID]*Session
+	keptReports map[fsm.Command]scheduler.Fence // by the command whose commit they await
+	tracked     map[scheduler.Fence]*part       // granted or adopted, and not yet taken
+	parts       map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
+	assemblies  map[fsm.JobID]*assembly
+	arrivals    map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
+	timelines   map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	stream      *timeline.Stream
+	audits      map[fsm.JobID]*audit
+	callers     map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
+	auditing    int                        // of which the reference has not answered
 
 	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
 	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
@@ -91,7 +92,8 @@ func New(cfg Config, number uint64) *Term {
 		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
-		stream: timeline.NewStream(cfg.Now()), threads: threadModels{awaited: map[fsm.JobID][]fsm.JobID{}},
+		keptReports: map[fsm.Command]scheduler.Fence{},
+		stream:      timeline.NewStream(cfg.Now()), threads: threadModels{awaited: map[fsm.JobID][]fsm.JobID{}},
 	}
 	t.begin()
 	t.veterans = t.members

@@ -303,6 +303,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 	c.dismissed = e.err == nil
 	if c.dismissed && c.spoiled {
 		w.w.hit(faultFalseRow)
+		c.job.noteSpoiler(m.slot.name, p.Seats()[c.liar].Device)
 		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Crew, c.liar)}}}
 	}
 	if c.dismissed {

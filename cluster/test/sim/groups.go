@@ -57,6 +57,9 @@ func (w *world) drawGroups() *mix {
 // sizeGroupWorkers gives the workers their memory, a second device for some, and liars.
 func (w *world) sizeGroupWorkers() {
 	liars := pick(w, []float64{0, 0.1, 0.2})
+	if w.seams.Hiding {
+		liars += 0.2
+	}
 	for _, o := range w.workers {
 		o.slots, o.pauses = nil, w.chance(0.6)
 		for k := range pick(w, []int{1, 1, 1, 1, 2}) {

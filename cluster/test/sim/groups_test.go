@@ -15,7 +15,7 @@ import (
 func TestGroupSeeds(t *testing.T) {
 	required := seenOversizedTakeOver
 	if testenv.InGate() {
-		required = hitsCount
+		required = seenFailedCheck
 	}
 	runMode(t, modeSeeds(t, 20), Seams{Groups: true}, "-sim.groups", seenLargeGroup, required)
 }

@@ -134,6 +134,10 @@ const (
 	seenLostTraces
 	seenGPUGrant
 	seenFrugal
+
+	// Only runs with Seams.Hiding meet the following.
+	seenFailedCheck
+	seenSuspectsInherited
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -189,6 +193,7 @@ var hitNames = [hitsCount]string{
 	seenShardHedged: "shards of late helpers computed again", seenJoin: "seats added to running proofs", seenShardMoved: "shards moved to newcomers",
 	seenLongLastStep: "long steps that a takeover waits for", seenLostTraces: "helpers killed with their traces",
 	seenGPUGrant: "parts granted to GPUs", seenFrugal: "frugal proofs",
+	seenFailedCheck: "failed checks of hiding splits", seenSuspectsInherited: "suspects read from the replicated state",
 }
 
 func (h hit) String() string { return hitNames[h] }

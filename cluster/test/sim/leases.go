@@ -33,10 +33,13 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	}
 	if accepted, ok := e.(scheduler.JobAccepted); ok { // A simulated circuit has no definition that the leader could model.
 		accepted.Job.Frugal = o.w.spec(fsm.JobID(accepted.Job.ID)).frugalMode()
+		accepted.Job.Hides = o.w.hides(o.w.spec(fsm.JobID(accepted.Job.ID)))
 		e = accepted
 	}
+	s.learnSuspects(e, lives)
 	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
 	o.stepped(s.t, e, lives, actions)
+	s.checkSuspects(e, actions)
 	if o.w.checksGroups() {
 		s.checkGroupStep(e, actions)
 	}

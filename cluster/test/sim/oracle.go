@@ -59,7 +59,8 @@ type watch struct {
 	last    scheduler.Fence
 	latest  map[place]scheduler.Fence
 	grants  map[scheduler.JobID]*burst
-	proved  map[scheduler.JobID]scheduler.DeviceID // whose proof was assembled
+	barred  map[scheduler.JobID][]scheduler.WorkerID // the workers that are known to have spoiled a hiding job
+	proved  map[scheduler.JobID]scheduler.DeviceID   // whose proof was assembled
 	repeat  map[scheduler.JobID]rejected
 	callers map[scheduler.JobID]*presence // of attached jobs
 
@@ -239,6 +240,7 @@ func (o *oracle) began(t *term, s leaderstate.Scheduler) *watch {
 		Scheduler: s, t: t, lives: map[scheduler.JobID]uint64{}, latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{},
 		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
 		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{}, callers: map[scheduler.JobID]*presence{},
+		barred: map[scheduler.JobID][]scheduler.WorkerID{},
 		builds: map[scheduler.WorkerID]string{}, troubled: map[scheduler.DeviceID]time.Duration{}, seats: map[scheduler.JobID][]scheduler.DeviceID{},
 	}
 	for _, m := range t.v.state.Members() {

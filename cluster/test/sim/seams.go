@@ -45,6 +45,8 @@ type Seams struct {
 	Mixed bool
 	// Groups replaces them by a run of 5 to 20 workers with jobs that have a shape. Some are attached, and many fit no device.
 	Groups bool
+	// Hiding, with Groups, makes the jobs of registered circuits hiding jobs, and more devices faulty.
+	Hiding bool
 
 	// mixed is such a run that is not drawn from the seed.
 	mixed *mix

@@ -30,6 +30,7 @@ var (
 	aggregatesFlag = flag.Bool("sim.aggregates", false, "TestSeed runs with aggregations and histories")
 	mixedFlag      = flag.Bool("sim.mixed", false, "TestSeed runs greedy tenants with long and short jobs")
 	groupsFlag     = flag.Bool("sim.groups", false, "TestSeed runs large proving groups")
+	hidingFlag     = flag.Bool("sim.hiding", false, "TestSeed runs large proving groups with hiding jobs")
 	fromFlag       = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
 	countFlag      = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
@@ -40,7 +41,10 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag, Mixed: *mixedFlag, Groups: *groupsFlag}, trace)
+	o := Run(*seedFlag, Seams{
+		Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag, Mixed: *mixedFlag,
+		Groups: *groupsFlag || *hidingFlag, Hiding: *hidingFlag,
+	}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)

@@ -4011,7 +4011,9 @@ type Resident struct {
 	// The part is attached, and its traces have arrived and match their digest.
 	Fed bool `protobuf:"varint,8,opt,name=fed,proto3" json:"fed,omitempty"`
 	// As in the part's grant.
-	Preempts      bool `protobuf:"varint,9,opt,name=preempts,proto3" json:"preempts,omitempty"`
+	Preempts bool `protobuf:"varint,9,opt,name=preempts,proto3" json:"preempts,omitempty"`
+	// The part has finished, and its journal says that the split has failed a check.
+	Spoiled       bool `protobuf:"varint,10,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4105,6 +4107,13 @@ func (x *Resident) GetFed() bool {
 func (x *Resident) GetPreempts() bool {
 	if x != nil {
 		return x.Preempts
+	}
+	return false
+}
+
+func (x *Resident) GetSpoiled() bool {
+	if x != nil {
+		return x.Spoiled
 	}
 	return false
 }
@@ -6455,7 +6464,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1a?\n" +
 	"\x11VariantRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x87\x02\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xa1\x02\n" +
 	"\bResident\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -6465,7 +6474,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
 	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x12\x10\n" +
 	"\x03fed\x18\b \x01(\bR\x03fed\x12\x1a\n" +
-	"\bpreempts\x18\t \x01(\bR\bpreempts\"\xcc\x01\n" +
+	"\bpreempts\x18\t \x01(\bR\bpreempts\x12\x18\n" +
+	"\aspoiled\x18\n" +
+	" \x01(\bR\aspoiled\"\xcc\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +

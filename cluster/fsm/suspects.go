@@ -1,0 +1,55 @@
+package fsm
+
+import (
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// suspectsVersion is the first version in which a job has suspects.
+const suspectsVersion = 10
+
+// Suspects are the workers that may have caused a failed check in a split of a hiding job, and so must not prove that job.
+// They stay with the job when it is revived.
+type Suspects struct {
+	Revision uint32   // 0 if no check has failed
+	Workers  []string // names
+}
+
+func (s *Suspects) walk(w *wire.Coder) {
+	w.U32(&s.Revision, "revision of the suspects")
+	wire.List(w, &s.Workers, maxSuspectWorkers, "suspects", func(name *string) { w.Text(name, maxNameBytes, "suspect") })
+}
+
+func (s Suspects) clone() Suspects { return Suspects{s.Revision, slices.Clone(s.Workers)} }
+
+// SuspectWorkers replaces the suspects of a job, unless the job has that revision or a later revision. The job may have ended,
+// because a submission can revive it.
+type SuspectWorkers struct {
+	Header
+	Job JobID
+	Suspects
+}
+
+func (*SuspectWorkers) kind() kind { return kindSuspectWorkers }
+
+func (c *SuspectWorkers) walk(w *wire.Coder) {
+	w.Fixed(c.Job[:], "job")
+	c.Suspects.walk(w)
+}
+
+func (c *SuspectWorkers) apply(t *change) *fault.Error {
+	j := t.jobs[c.Job]
+	if j == nil {
+		return fault.New(fault.CodeNoJob, "job %s does not exist", c.Job)
+	}
+	if c.Revision <= j.Suspects.Revision {
+		return nil
+	}
+	next := *j
+	next.Suspects = c.Suspects.clone()
+	t.replace(j, &next)
+	t.event(Event{Kind: JobChanged, Job: j.ID, State: j.State})
+	return nil
+}

@@ -1,0 +1,188 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// suspectsWait is how long a job waits if only its suspects could prove it. An audit may clear some of them meanwhile,
+// and other workers may reconnect.
+const suspectsWait = time.Minute
+
+// Suspects are the workers that may have caused a failed check in a split of a hiding job. A value is never changed.
+type Suspects struct {
+	Revision uint32     // grows with each change
+	Workers  []WorkerID // sorted
+}
+
+// has reports whether the worker is listed. A nil list is empty.
+func (s *Suspects) has(w WorkerID) bool { return s != nil && slices.Contains(s.Workers, w) }
+
+// suspicion is the policy that keeps a hiding job away from its suspects. Nothing checks the masks of a whole proof on
+// a CPU, so the faulty worker could otherwise repeat its fault in a valid proof that reveals the witness.
+//
+// It owns Job.Suspects. These invariants hold after each step:
+//
+//   - No suspect of a job has a live lease of it, except for a dismissed helper, whose journal is awaited.
+//   - cases has an entry for each job that has Job.Suspects and has not ended.
+type suspicion struct {
+	s     *Scheduler
+	cases []*inquiry
+}
+
+// inquiry is a job's state in the policy suspicion.
+type inquiry struct {
+	job *job
+	// latest has the suspects of the latest failed check of this term. An audit can clear only those.
+	latest []WorkerID
+}
+
+// failedCheck names the workers that may have spoiled an attempt. It is empty if no check of a hiding split has failed.
+type failedCheck struct {
+	job     *job
+	workers []WorkerID
+	report  Fence // of the report that says so, if any
+}
+
+// inReport reads a report, which must not have been handled yet. The report counts even if its lease is over.
+func (p *suspicion) inReport(r Report) failedCheck {
+	j := p.s.jobs[r.Job]
+	if !r.Spoiled || j == nil {
+		return failedCheck{}
+	}
+	group := j.group.last
+	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
+		group = l.roster
+	}
+	if group == nil || group.seats[0].Device != r.Device || group.seats[0].Worker != r.Worker {
+		return failedCheck{}
+	}
+	return failedCheck{job: j, workers: group.contributors(), report: r.Fence}
+}
+
+// inRejection reads a rejection, which must not have been handled yet. A coordinator verifies its proof, so that worker is
+// at fault if the voters reject the proof.
+func (p *suspicion) inRejection(e ProofRejected) failedCheck {
+	j := p.s.jobs[e.Job]
+	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest || !j.checks.assembled.split {
+		return failedCheck{}
+	}
+	return failedCheck{job: j, workers: []WorkerID{j.checks.assembled.worker}}
+}
+
+// inResident reads a part that a reconnecting worker must drop, so that its report never arrives.
+func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
+	j, d := p.s.jobs[r.Job], p.s.byID[r.Device]
+	if !r.Spoiled || r.Helps || !r.validSeat() || j == nil || d == nil || d.worker != w {
+		return failedCheck{}
+	}
+	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.greeted[w.id]) {
+		return failedCheck{}
+	}
+	check := failedCheck{job: j}
+	for _, seat := range r.Crew {
+		check.workers = append(check.workers, seat.Worker)
+	}
+	return check
+}
+
+// suspect adds the workers of a failed check to the job's suspects, and takes the job away from them.
+func (p *suspicion) suspect(c failedCheck) {
+	j := c.job
+	if j == nil || !j.Hides {
+		return
+	}
+	added := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(c.workers))), j.Suspects.has)
+	if len(added) == 0 {
+		return
+	}
+	all := added
+	if j.Suspects != nil {
+		all = slices.Sorted(slices.Values(slices.Concat(j.Suspects.Workers, added)))
+	}
+	reason := fmt.Sprintf("a split has failed a check, so the job is kept from %s", namesOf(added))
+	p.revise(j, all, c.report, reason)
+	if j.state == JobEnded {
+		return
+	}
+	p.untrack(j)
+	p.cases = append(p.cases, &inquiry{job: j, latest: added})
+	j.group.disinheritAll()
+	for _, l := range slices.Concat(j.leases, j.group.helpers) {
+		if !l.dismissed && j.Suspects.has(l.device.worker.id) {
+			p.s.cancel(l, reason)
+			p.s.again(j, reason)
+		}
+	}
+}
+
+// audited clears the other participants of a failed check once the faulty participant is known.
+func (p *suspicion) audited(e Audited) {
+	among := func(devices []DeviceID) func(WorkerID) bool {
+		return func(w WorkerID) bool {
+			return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
+		}
+	}
+	faulty, audited := among(e.False), among(e.Crew)
+	for _, c := range p.cases {
+		if !slices.ContainsFunc(c.latest, faulty) {
+			continue
+		}
+		cleared := slices.DeleteFunc(slices.Clone(c.latest), func(w WorkerID) bool { return faulty(w) || !audited(w) })
+		if len(cleared) == 0 {
+			continue
+		}
+		isCleared := func(w WorkerID) bool { return slices.Contains(cleared, w) }
+		c.latest = slices.DeleteFunc(slices.Clone(c.latest), isCleared)
+		left := slices.DeleteFunc(slices.Clone(c.job.Suspects.Workers), isCleared)
+		p.revise(c.job, left, Fence{}, fmt.Sprintf("the faulty participant is known, so %s may prove the job again", namesOf(cleared)))
+	}
+}
+
+// revise replaces the job's suspects, and has the change recorded.
+func (p *suspicion) revise(j *job, workers []WorkerID, report Fence, reason string) {
+	next := &Suspects{Revision: 1, Workers: workers}
+	if j.Suspects != nil {
+		next.Revision += j.Suspects.Revision
+	}
+	j.Suspects = next
+	p.s.surveyAt = p.s.now
+	p.s.note(Decision{Kind: "suspect", Job: j.ID, Reason: reason})
+	p.s.do(RecordSuspects{Job: j.ID, Suspects: *next, Report: report, Reason: reason})
+}
+
+// track takes over the suspects with which a job is accepted.
+func (p *suspicion) track(j *job) {
+	if j.Suspects != nil {
+		p.cases = append(p.cases, &inquiry{job: j})
+	}
+}
+
+func (p *suspicion) untrack(j *job) {
+	p.cases = slices.DeleteFunc(p.cases, func(c *inquiry) bool { return c.job == j })
+}
+
+// blocks reports whether a job that the other workers cannot prove could be proved with its suspects.
+func (p *suspicion) blocks(j *Job) bool {
+	if j.Suspects == nil {
+		return false
+	}
+	unsuspected := *j
+	unsuspected.Suspects = nil
+	return !p.s.groups.need(&unsuspected).strands()
+}
+
+// describe says why a job that its suspects block cannot run.
+func (s *Suspects) describe() string {
+	return fmt.Sprintf("a split of this hiding proof has failed a check, so %s may be faulty and could reveal the witness, "+
+		"and the other workers cannot prove the job: add a worker", namesOf(s.Workers))
+}
+
+func namesOf(workers []WorkerID) string {
+	names := make([]string, len(workers))
+	for i, w := range workers {
+		names[i] = string(w)
+	}
+	return abridged(names)
+}
