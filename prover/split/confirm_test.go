@@ -192,6 +192,25 @@ func TestSubtreeThatItsMakerHasOpenedIsNotBuiltAgain(t *testing.T) {
 	}
 }
 
+// The maker has lost its shards before FRI. The owner is then late with the queries, so the maker hedges them.
+func TestSubtreeIsBuiltAgainIfItsMakerHedgesTheQueries(t *testing.T) {
+	j := twoShards(t)
+	for _, folded := range []bool{false, true} {
+		g := newConfirmation(j, nil)
+		g.parts[1].wrong = true
+		g.record(1, 1, 1)
+		g.owners[1] = g.all[1]
+		gather := &step{kind: shard.Gather, by: []*member{g.all[0], g.all[2]}}
+		if folded {
+			gather.by[1] = g.all[1]
+		}
+		g.steps = append(g.steps, gather)
+		if err := g.confirmTrees(); folded != (err == nil) {
+			t.Errorf("FRI has folded the maker's rows: %t, and the result is %v", folded, err)
+		}
+	}
+}
+
 func TestOneWrongSubtreeAmongSeveralFailsTheProof(t *testing.T) {
 	j := twoShards(t)
 	for variant := range 8 {

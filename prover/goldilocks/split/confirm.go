@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/stark"
 )
 
@@ -32,7 +33,23 @@ func (c *Coordinator) confirmTrees() error {
 // ownerConfirms reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
 // FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
 func (c *Coordinator) ownerConfirms(commit *step, shard int) bool {
-	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && !slices.Contains(c.owners, commit.by[shard])
+	maker := commit.by[shard]
+	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, maker) || c.escapesFRI(maker))
+}
+
+// escapesFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
+// that member's rows, even if a hedge has given the member a shard since.
+func (c *Coordinator) escapesFRI(m *member) bool {
+	return slices.ContainsFunc(c.steps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.by, m) })
+}
+
+// needsRebuilding reports whether nothing has checked a subtree so far.
+func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
+	maker := commit.by[shard]
+	if query.by[shard] == maker { // A GPU checks its own masks before it answers.
+		return commit.checksums[shard] != Digest{} && c.escapesFRI(maker)
+	}
+	return !hasChecksums(commit, query, shard)
 }
 
 // hasChecksums reports whether both the maker of a subtree and the member that has answered its queries have used a CPU.
@@ -40,12 +57,12 @@ func hasChecksums(commit, query *step, shard int) bool {
 	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
 }
 
-// rebuildTrees has another member build those inherited subtrees again for which a checksum is missing. A GPU gives
-// no checksum, and if it has left early, it has not checked its masks either.
+// rebuildTrees has another member build those subtrees again for which a second checksum is missing. A GPU gives no
+// checksum, and if it has left early, it has not checked its masks either. A CPU may have hedged the queries for its own subtree.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	unconfirmed := func(m *member) (shards []int) {
 		for i, maker := range commit.by {
-			if query.by[i] != maker && !hasChecksums(commit, query, i) && c.confirmer(i, maker, query.by[i]) == m {
+			if c.needsRebuilding(commit, query, i) && c.confirmer(i, maker, query.by[i]) == m {
 				shards = append(shards, i)
 			}
 		}
