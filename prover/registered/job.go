@@ -3,12 +3,11 @@
 package registered
 
 import (
-	"github.com/zeebo/blake3"
-
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/internal/blake3sum"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -83,13 +82,7 @@ func (m ThreadModel) Savings(demand int64) []int64 {
 }
 
 // Digest returns the digest of a witness that is given as pieces.
-func Digest(pieces [][]byte) [32]byte {
-	h := blake3.New()
-	for _, piece := range pieces {
-		_, _ = h.Write(piece) // a hash never fails
-	}
-	return [32]byte(h.Sum(nil))
-}
+func Digest(pieces [][]byte) [32]byte { return DigestOn(parallel.On(1), pieces) }
 
 // DigestOn is Digest with a loop that calls body over ranges that cover [0, n), perhaps concurrently.
 func DigestOn(each func(n int, body func(from, to int)), pieces [][]byte) [32]byte {
