@@ -45,6 +45,11 @@ func TestReaderGivesTheRowsOfItsStream(t *testing.T) {
 			t.Errorf("rows %v differ from the stream", rows)
 		}
 	}
+	for _, row := range []int{2999, 1030, 1024, 1031, 0} {
+		if !slices.Equal(r.Row(row), all.Row(skipped+row)) {
+			t.Errorf("row %d differs from the stream", row)
+		}
+	}
 }
 
 func TestEveryInputChangesTheMasks(t *testing.T) {

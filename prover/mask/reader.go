@@ -3,6 +3,7 @@ package mask
 import (
 	"slices"
 
+	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )
 
@@ -30,13 +31,22 @@ type Reader struct {
 
 // Rows returns rows [from, to). They are valid until the next call.
 func (r *Reader) Rows(from, to int) matrix.Matrix {
+	return r.read(from, to, r.Height)
+}
+
+// Row returns one row, which is valid until the next call. It derives no later row, so it is fastest for scattered rows
+// in descending order.
+func (r *Reader) Row(row int) []field.Elem { return r.read(row, row+1, row+1).Values }
+
+// read is Rows, and derives no row from end on.
+func (r *Reader) read(from, to, end int) matrix.Matrix {
 	if from == to {
 		return matrix.Matrix{Width: r.Width}
 	}
 	if from < r.at || to > r.at+r.window.Height() {
 		low := windowRows(r.Width) - 1
 		r.at = from &^ low
-		n := r.Width * (min((to+low)&^low, r.Height) - r.at)
+		n := r.Width * (min((to+low)&^low, end) - r.at)
 		r.window = matrix.Matrix{Width: r.Width, Values: slices.Grow(r.window.Values[:0], n)[:n]}
 		r.Generator.Fill(r.window.Values, r.Stream, (r.First+r.at)*r.Width)
 	}

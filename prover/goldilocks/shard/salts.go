@@ -14,8 +14,14 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// saltRows is a matrix of salts, or a mask.Reader that derives them.
+type saltRows interface {
+	tree.SaltReader
+	Row(int) []field.Elem
+}
+
 // saltReader reads the salts of one matrix of a tree, for so many rows from the given row on.
-func (j *Job) saltReader(id TreeID, mat, first, height int) tree.SaltReader {
+func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 	r := &mask.Reader{Generator: j.Masks, Stream: stream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
 	switch {
 	case id.Folding:
@@ -94,10 +100,7 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 		reader := j.saltReader(id, mat, 0, 1<<log)
 		for _, q := range descending {
 			row := leaves[q] >> (logLeaves - log)
-			if derived, ok := reader.(*mask.Reader); ok {
-				derived.Height = row + 1
-			}
-			salts[q] = append(salts[q], slices.Clone(reader.Rows(row, row+1).Values))
+			salts[q] = append(salts[q], slices.Clone(reader.Row(row)))
 		}
 	}
 	return salts
