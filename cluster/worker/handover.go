@@ -65,7 +65,7 @@ func (s *witnessSender) passRecovered(ctx context.Context, c Custody, size int64
 func (s *witnessSender) passPanel(ctx context.Context, c Custody, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
-			ctx, cancel := untilStalled(ctx, &s.part.pulses, s.part.peerTimeout)
+			ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
 			defer cancel()
 			return c.Recover(ctx, s.panelOffset)
 		}, func() {})

@@ -20,7 +20,6 @@ type part struct {
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
 	peerTimeout time.Duration // how long another worker of its group, or its own device, may be silent
-	pulses      atomic.Uint64 // grows while its device shows that it runs
 
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
 
@@ -98,11 +97,10 @@ func (in *inputs) lend(use func(*Task)) {
 
 // notePulse records that the device of a group's part runs. Only the parts of an open group report that to the leader.
 func (w *Worker) notePulse(p *part, m device.Progress) {
-	p.pulses.Add(1)
+	p.Pulses.Add(1)
 	if !p.Crew.Open {
 		return
 	}
-	p.Pulses.Add(1)
 	p.Awaited.Store(uint32(m.Awaited))
 	p.SetSteps(m.Steps, w.cfg.Now())
 	p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())

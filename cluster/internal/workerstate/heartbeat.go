@@ -86,7 +86,9 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		if d.running != nil {
 			m.Running = d.running.Message()
 			m.RunningMs = d.ran(now).Milliseconds()
-			m.Pulses = d.part.Pulses.Load()
+			if d.part.Crew.GetOpen() {
+				m.Pulses = d.part.Pulses.Load()
+			}
 			m.Awaited = d.part.Awaited.Load()
 			m.Unreached = d.unreached
 			d.part.describeStep(m, d.runTime, now)

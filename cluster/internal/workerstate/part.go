@@ -30,7 +30,7 @@ type Part struct {
 
 	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.
 	LinkRate float64
-	// Pulses is for the heartbeats of a group's part. Whoever runs the part writes it, at any time.
+	// Pulses grows while the device of a group's part shows that it runs. Whoever runs the part writes it, at any time.
 	Pulses atomic.Uint64
 	// Awaited is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
 	Awaited atomic.Uint32

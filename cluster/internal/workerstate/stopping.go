@@ -49,8 +49,9 @@ func (d *Device) Displaced() bool {
 }
 
 // MayEndStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
-// part's pulses from the beginning of that time. A takeover must be waiting, and the process must run or be paused.
+// part's pulses from the beginning of that time. A takeover must be waiting, and the process must be paused, or run for an open group.
 func (p *Part) MayEndStep(pulses uint64) bool {
 	d := p.Device
-	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (p.Pulses.Load() != pulses || d.guest != nil)
+	runs := p.Crew.GetOpen() && p.Pulses.Load() != pulses
+	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (runs || d.guest != nil)
 }
