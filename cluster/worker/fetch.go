@@ -44,14 +44,9 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	}
 	w.lendWitness(p, in.task)
 	links, lost := calls()
-	if err = cmp.Or(err, lost); err == nil {
-		in.task.Role, in.task.Links = roleOf(p.Crew, links)
-		if in.task.Cut = CutOf(p.Crew); relay != nil && in.task.Role != device.Whole {
-			in.task.Links, in.task.Cut.Relayed = append(in.task.Links, relay), true
-		}
-		if in.task.Joins, in.task.Displaced = p.joins, p.displaced; p.Crew != nil {
-			in.task.Progress = func(m device.Progress) { w.notePulse(p, m) }
-		}
+	err = cmp.Or(err, lost)
+	if err == nil {
+		w.assignRole(p, in.task, links, relay)
 	}
 	in.err = err
 	w.update(func() {
@@ -62,6 +57,21 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 		p.inputs = in
 		w.books.Fetched(p.Part)
 	})
+}
+
+// assignRole gives a task its role and its links in the part's group, if it has one.
+func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
+	t.Role, t.Links = roleOf(p.Crew, links)
+	t.Cut = CutOf(p.Crew)
+	if relay != nil && t.Role != device.Whole {
+		t.Links = append(t.Links, relay)
+		t.Cut.Relayed = true
+	}
+	t.Joins = p.joins
+	t.Displaced = p.displaced
+	if p.Crew != nil {
+		t.Progress = func(m device.Progress) { w.notePulse(p, m) }
+	}
 }
 
 // lendWitness names a part's memory file in its task, or the device's own copy, if the part has either. They remain the part's.
@@ -140,7 +150,8 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 		copy(t.ValuesDigest[:], g.CircuitValuesDigest)
 		return nil
 	}
-	if t.Key, err = w.cfg.Keys.Proving(p.ctx, p.Spec.Fingerprint); err != nil {
+	t.Key, err = w.cfg.Keys.Proving(p.ctx, p.Spec.Fingerprint)
+	if err != nil {
 		return fmt.Errorf("key: %w", err)
 	}
 	if len(t.Key) > device.MaxKeyBytes {

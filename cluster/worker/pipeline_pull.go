@@ -63,7 +63,8 @@ func (c *cargoPull) resume(headStart time.Duration) bool {
 		return false
 	}
 	defer hangUp()
-	if s.err = c.read(s); s.err != nil {
+	s.err = c.read(s)
+	if s.err != nil {
 		c.drop(s)
 	}
 	return s.err == nil

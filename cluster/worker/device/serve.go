@@ -47,7 +47,9 @@ type Options struct {
 
 // SetDetail selects the frames that a worker reads, from the value that the worker has given DetailVariable.
 func (o *Options) SetDetail(value string) {
-	o.NoDetail, o.Steps, o.Keys = value == "", value == detailSteps || value == DetailAll, value == DetailAll
+	o.NoDetail = value == ""
+	o.Steps = value == detailSteps || value == DetailAll
+	o.Keys = value == DetailAll
 }
 
 // DefaultPulse is the Options.Pulse of a worker's device. It is well below the shortest useful lease period.
