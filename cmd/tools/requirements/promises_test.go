@@ -194,6 +194,12 @@ var promises = map[string][]string{
 		"cluster/internal/leaderstate.TestJournalsOutvoteTheLiar",
 		"cluster/internal/workerstate.TestOnlyItsConductorFindsASeat",
 	},
+	"A faulty participant in a hiding proof": {
+		"prover/driver.TestHelperConfirmsEveryStreamOfTheCrown",
+		"prover/driver.TestCrownIsConfirmedInEveryKindOfGroup",
+		"scheduler.TestJobFailsIfOnlySuspectsCouldProveIt",
+		"cluster/internal/leaderstate.TestSuspectsOutlastAnElectionAndARevival",
+	},
 	"A participant that leaves a hiding proof": {
 		"prover/driver.TestHidingProofChecksAParticipantThatHasLeft",
 		"prover/driver.TestOnlyTheSubtreeOfALostGPUIsBuiltAgain",
