@@ -45,9 +45,16 @@ func (s *watch) learnSuspects(e scheduler.Event, lives bool) {
 	}
 }
 
-// checkSuspects looks for a part on a worker that has spoiled its job, and for a record that omits such a worker.
-func (s *watch) checkSuspects(e scheduler.Event, actions []scheduler.Action) {
+// checkSuspects looks for a part on a worker that has spoiled its job, and for a record that is missing or omits such a worker.
+func (s *watch) checkSuspects(e scheduler.Event, lives bool, actions []scheduler.Action) {
 	w := s.t.w
+	isRecord := func(a scheduler.Action) bool {
+		_, is := a.(scheduler.RecordSuspects)
+		return is
+	}
+	if r, ok := e.(scheduler.Report); ok && r.Spoiled && lives && len(s.barred[r.Job]) > 0 && !slices.ContainsFunc(actions, isRecord) {
+		w.violate("%s: a worker has spoiled a split of the hiding job %x, but no suspects are recorded", s.t.v.name, r.Job[:4])
+	}
 	checkPart := func(job scheduler.JobID, worker scheduler.WorkerID) {
 		if slices.Contains(s.barred[job], worker) {
 			w.violate("%s: %s has spoiled a split of the hiding job %x, and gets that job again", s.t.v.name, worker, job[:4])

@@ -39,7 +39,7 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	s.learnSuspects(e, lives)
 	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
 	o.stepped(s.t, e, lives, actions)
-	s.checkSuspects(e, actions)
+	s.checkSuspects(e, lives, actions)
 	if o.w.checksGroups() {
 		s.checkGroupStep(e, actions)
 	}
