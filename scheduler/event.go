@@ -305,7 +305,11 @@ type ReferenceResult struct {
 
 // Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own
 // journals are contradicted by the reference, or by two other workers.
-type Audited struct{ Crew, False []DeviceID }
+type Audited struct {
+	Crew, False []DeviceID
+	// Job is the job whose other suspects are cleared. If it is zero, the verdict holds for every job of that crew.
+	Job JobID
+}
 
 // DeviceQuarantined: Raft holds the quarantine, ours or an operator's. Device is the name of a device or of a
 // card (see DeviceView.Card). The quarantine covers every slot of the same GPU.

@@ -126,7 +126,8 @@ func (p *suspicion) audited(e Audited) {
 	}
 	faulty, audited := among(e.False), among(e.Crew)
 	for _, c := range p.cases {
-		if !slices.ContainsFunc(c.latest, faulty) {
+		sameJob := e.Job == c.job.ID || e.Job == JobID{}
+		if !sameJob || !slices.ContainsFunc(c.latest, faulty) {
 			continue
 		}
 		cleared := slices.DeleteFunc(slices.Clone(c.latest), func(w WorkerID) bool { return faulty(w) || !audited(w) })

@@ -71,8 +71,9 @@ func TestAuditClearsTheOtherSuspects(t *testing.T) {
 	l.failCheck(l.step(hiding(cuttable(1, State, 40e6))))
 	l.step(Audited{Crew: []DeviceID{"a/0", "b/0"}})
 	l.step(Audited{Crew: []DeviceID{"a/0", "b/0", "x/0"}, False: []DeviceID{"x/0"}})
+	l.step(Audited{Job: JobID{2}, Crew: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
 	l.wantSuspects("a", "b")
-	grants := l.step(Audited{Crew: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
+	grants := l.step(Audited{Job: JobID{1}, Crew: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
 	if l.wantSuspects("b"); len(grants) != 1 || grants[0].Worker != "a" {
 		t.Errorf("the grants are %+v", grants)
 	}

@@ -22,6 +22,7 @@ import (
 
 // audit is the journals of a job's participants.
 type audit struct {
+	job      fsm.JobID
 	journals map[scheduler.DeviceID]*account
 	crew     *internalv1.Crew // that has spoiled the proof; nil until then
 	asked    bool             // the reference was called
@@ -50,7 +51,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 	build := t.sessions[p.worker].hello.Build
 	a := t.audits[p.job]
 	if a == nil {
-		a = &audit{journals: map[scheduler.DeviceID]*account{}}
+		a = &audit{job: p.job, journals: map[scheduler.DeviceID]*account{}}
 		t.audits[p.job] = a
 	}
 	a.journals[p.device] = &account{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.crew)}
@@ -124,7 +125,7 @@ func (j *account) own() iter.Seq[*internalv1.JournalEntry] {
 
 // verdict names the wrong participants that have not been named before.
 func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
-	e := scheduler.Audited{Crew: slices.Sorted(maps.Keys(a.journals))}
+	e := scheduler.Audited{Job: scheduler.JobID(a.job), Crew: slices.Sorted(maps.Keys(a.journals))}
 	for _, d := range e.Crew {
 		if j := a.journals[d]; !j.accused && wrong(j) {
 			j.accused, e.False = true, append(e.False, d)

@@ -208,6 +208,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	case p.Helps() && o.mayRecall(x.members[p], cmp.Or(o.recalls[scheduler.Fence(p.Fence())], reason)):
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
+	case len(sp.exposed) > 0 && strings.Contains(reason, "has failed a check"): // A suspect must give the job up.
 	case w.mixed != nil && w.attempts(sp) >= 2 && !p.Helps(): // The scheduler adopts no third attempt.
 	case !p.Helps() && (w.attempts(sp) == 1 || w.now < sp.seemsAliveUntil) && !x.continuesAlone(p):
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
