@@ -183,6 +183,7 @@ func overrideSamples() []Command {
 		&OverrideSetting{Setting: Setting{"limits.split_max", 2}},
 		&OverrideSetting{Setting: Setting{RetentionKey, 7200e9}},
 		&OverrideSetting{Setting: Setting{"advanced.lease", 10e9}, Reset: true},
+		&SuspectWorkers{Job: JobIDOf(submitCircuit(20, "zeta", 1).Spec), Suspects: Suspects{Revision: 1, Workers: []string{"a", "b"}}},
 	)
 }
 
