@@ -54,8 +54,10 @@ type Plan struct {
 	// Root and ClusterRoot identify the newest root of the backup and of the cluster. Root is empty for an old backup.
 	Root, ClusterRoot string
 	Loss              Loss
-	// Extension has the returning proofs that would expire at once. Only Client.Plan sets it.
-	Extension fsm.Extension
+
+	// Only Client.Plan sets the following fields.
+	Extension fsm.Extension // of the returning proofs that would expire at once
+	Absent    int           // the backup's released jobs whose proof is neither in the file nor in the cluster
 }
 
 // NewPlan compares the state of a backup with a cluster's present state and root keys.
@@ -104,4 +106,35 @@ func Returning(present *fsm.State) func(fsm.JobID) bool {
 		r, ok := present.JobReference(id)
 		return !ok || r.Kind != fsm.ProofArtifact
 	}
+}
+
+// predict adds what the leader does with the proofs that the present state lacks.
+func (p *Plan) predict(r *Report, present *fsm.State) error {
+	next, err := decodeState(r.file.State) // Succeed changes the state.
+	if err != nil {
+		return err
+	}
+	if err := p.Succeed(next, present); err != nil {
+		return err
+	}
+	intact, returning := r.IntactProofs(), Returning(present)
+	next.JobReferences(func(id fsm.JobID, file fsm.Reference) {
+		if file.Kind == fsm.ProofArtifact && intact[id] == nil && returning(id) {
+			p.Absent++
+		}
+	})
+	p.Extension = next.ExtendExpired(func(id fsm.JobID) bool { return intact[id] != nil && returning(id) })
+	return nil
+}
+
+// withoutExtension adapts the plan to a leader of 0.7.0 or earlier, under which the expired proofs go at once. It
+// refuses a restore that would discard jobs and leave no proof.
+func (p *Plan) withoutExtension(r *Report, nowMS int64) error {
+	p.Extension.UntilMS = nowMS
+	if due := len(p.Extension.Jobs); due == 0 || p.Loss.Jobs == 0 || due < len(r.IntactProofs())+r.LeftOut {
+		return nil
+	}
+	refusal := fault.New(fault.CodeBackup, "every proof in the backup is past its retention, and the leader's release would delete them again at once")
+	refusal.Remedy = "get the proofs with 'rpp-node cluster extract-backup', or upgrade the voters before the restore"
+	return refusal
 }

@@ -1,5 +1,10 @@
 package fsm
 
+import (
+	"slices"
+	"time"
+)
+
 // The times of the last backups are stored like settings, because every release since SettingsVersion keeps keys
 // that it does not know. A restore keeps the present values.
 const (
@@ -16,16 +21,20 @@ func NewRecordBackup(takenMS int64, allProofs bool) Command {
 	return c
 }
 
-// LastBackup returns the times of the last complete backup, and of the last one with all proofs. A time is 0 if no
-// such backup is recorded.
-func (s *State) LastBackup() (anyMS, withProofsMS int64) {
-	for _, setting := range s.clusterSettings {
-		switch setting.Key {
-		case lastBackupKey:
-			anyMS = int64(setting.Value)
-		case lastProofsBackupKey:
-			withProofsMS = int64(setting.Value)
-		}
+// BackupAges returns the age of the last complete backup, and of the last one with all proofs.
+func (s *State) BackupAges(nowMS int64) (last, withProofs time.Duration) {
+	return s.backupAge(lastBackupKey, nowMS), s.backupAge(lastProofsBackupKey, nowMS)
+}
+
+// backupAge counts from the oldest member's admission if no backup is recorded, so that a new cluster has time for its first.
+func (s *State) backupAge(key string, nowMS int64) time.Duration {
+	if at, found := slices.BinarySearchFunc(s.clusterSettings, Setting{Key: key}, compareSettings); found {
+		// A backup that is dated far in the future must not count as recent until that date.
+		return (time.Duration(nowMS-int64(s.clusterSettings[at].Value)) * time.Millisecond).Abs()
 	}
-	return anyMS, withProofsMS
+	sinceMS := nowMS
+	for _, m := range s.members { // a minimum: any order
+		sinceMS = min(sinceMS, m.JoinedMS)
+	}
+	return time.Duration(nowMS-sinceMS) * time.Millisecond
 }

@@ -83,4 +83,5 @@ func (m *Metrics) ForgetState() {
 	m.tenants.unfinished.Reset()
 	m.tenants.stored.Reset()
 	m.tenants.limit.Reset()
+	m.backupAge.Reset()
 }

@@ -46,6 +46,7 @@ type Metrics struct {
 	tenants      *tenants
 
 	certificates *prometheus.GaugeVec
+	backupAge    *prometheus.GaugeVec
 }
 
 // New makes the metrics, with everything at zero that must be seen before it happens.
@@ -66,6 +67,7 @@ func New(o Options) *Metrics {
 	m.aggregations = m.newAggregations()
 	m.retention = m.newRetention()
 	m.tenants = m.newTenants()
+	m.backupAge = m.newBackupAge()
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
 		"Expiry time of a certificate that this node needs, in Unix seconds. The label value issuer means the intermediate CA.", "certificate")
 	m.gauges("rpp_build_info", "Always 1. The labels identify the running build.", "version", "revision", "kernels").

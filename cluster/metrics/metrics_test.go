@@ -82,6 +82,7 @@ func touch(m *Metrics) {
 	m.SetReserve(13, 14)
 	m.SetStore("raft", true, 2*time.Second)
 	m.SetCertificateEnd("node", at)
+	m.SetBackupAge(time.Hour, 2*time.Hour)
 	m.Requested("/a/B", "ok", time.Second)
 	m.SetBodies(12)
 	m.SetAggregations("accepted", 2)

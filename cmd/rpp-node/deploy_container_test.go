@@ -68,6 +68,12 @@ token auditor
 POD=prometheus RPP_DATA=auditor RPP_TOKEN=$(cat token) "$entry" join-auditor
 rpp-node cluster members --as auditor
 
+token operator
+mkdir backups
+POD=backup RPP_DATA=backup RPP_TOKEN=$(cat token) "$entry" backup backups
+POD=another RPP_DATA=backup "$entry" backup backups
+rpp-node cluster verify-backup --proofs "$(ls backups/day-?.backup | head -n 1)"
+
 pod a empty $worker_port voter
 await 'grep -q "waiting for a token" empty.log'
 test ! -e empty/member.json

@@ -75,6 +75,9 @@ func TestManifestsSurviveOperation(t *testing.T) {
 		{"autoscaling.yaml", metric + "target.type", "AverageValue"},
 		{"kustomization.yaml", "images.rpp-node.newTag", buildinfo.Version},
 		{"monitoring/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
+		{"backup/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
+		{"backup/kustomization.yaml", "namespace", namespace},
+		{"backup/backup.yaml", "spec.concurrencyPolicy", "Forbid"},
 		{"monitoring/prometheus.yml", "scrape_configs.0.tls_config.server_name", cluster + ".rpp.internal"},
 	} {
 		if got := deployed(t, "kubernetes/"+c.file, c.path); got != c.want {

@@ -41,7 +41,7 @@ func TestDeployedCommandsParse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"rpp-node.service", "rpp-worker.service", "rpp-container", "voters.yaml", "workers.yaml"} {
+	for _, name := range []string{"rpp-node.service", "rpp-worker.service", "rpp-backup.service", "rpp-container", "voters.yaml", "workers.yaml"} {
 		if calls[name] == 0 {
 			t.Errorf("%s: no command found", name)
 		}

@@ -98,7 +98,7 @@ func proofAlerts(p Pace) []Alert {
 	}
 }
 
-// clusterAlerts are those of nodes, keys and certificates.
+// clusterAlerts are those of nodes, keys, certificates and backups.
 func clusterAlerts() []Alert {
 	return []Alert{
 		{
@@ -156,6 +156,13 @@ func clusterAlerts() []Alert {
 				`rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"} - time() < 60 * 86400`,
 			Summary:     "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon",
 			Description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed.",
+		},
+		{
+			// The daily timer may start an hour late, and a large backup takes time.
+			Name: "RppBackupOverdue", Severity: Warning, For: 5 * time.Minute, Section: "a-backup-is-overdue",
+			Expr:        `min(rpp_cluster_backup_age_seconds{contents="any"}) > 30 * 3600`,
+			Summary:     "the daily backup is overdue",
+			Description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}.",
 		},
 	}
 }

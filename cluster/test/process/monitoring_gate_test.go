@@ -42,6 +42,7 @@ var causes = []struct {
 	{"two workers find faults", (*watched).twoWorkersFindFaults},
 	{"an invalid proof is released", (*watched).invalidProofIsReleased},
 	{"a proof is lost", (*watched).proofIsLost},
+	{"a backup is overdue", (*watched).backupIsOverdue},
 	{"a machine is in bad shape", (*watched).machineIsInBadShape},
 	{"voters are gone", (*watched).votersAreGone},
 }

@@ -384,6 +384,31 @@ tests:
       - eval_time: 4h12m
         alertname: RppCertificateEnding
         exp_alerts: []
+  # A backup that comes late. One voter has not learned of it yet, and backups without proofs count.
+  - interval: 1m
+    input_series:
+      - series: 'rpp_cluster_backup_age_seconds{contents="any",instance="a"}'
+        values: '107400+60x29 0+60x30'
+      - series: 'rpp_cluster_backup_age_seconds{contents="any",instance="b"}'
+        values: '107400+60x60'
+      - series: 'rpp_cluster_backup_age_seconds{contents="proofs",instance="a"}'
+        values: '900000+60x60'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: RppBackupOverdue
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: RppBackupOverdue
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "the daily backup is overdue"
+              description: "The cluster has had no complete backup for 1d 6h 10m 0s."
+              runbook_url: docs/runbook.md#a-backup-is-overdue
+      - eval_time: 31m
+        alertname: RppBackupOverdue
+        exp_alerts: []
   # An issuer that has less than sixty days.
   - interval: 15s
     input_series:

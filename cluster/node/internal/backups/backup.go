@@ -90,6 +90,7 @@ func (bs *Service) RecordBackup(ctx context.Context, caller api.Caller, req *rpp
 	if _, err := bs.Commit.ProposeAs(ctx, commit.Actor(caller), fsm.NewRecordBackup(takenMS, req.AllProofs)); err != nil {
 		return nil, err
 	}
+	bs.Self.Log.Info("a backup is complete", "all_proofs", req.AllProofs)
 	return &rppv1.RecordBackupResponse{}, nil
 }
 

@@ -51,6 +51,7 @@ func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
 			frozen[f.Name] = f.Frozen
 		}
 		jobs = s.Counters().Totals
+		m.SetBackupAge(s.BackupAges(cl.Self.Now().UnixMilli()))
 		for _, a := range s.Aggregations("") {
 			aggregations[a.State]++
 		}

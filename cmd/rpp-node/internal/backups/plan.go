@@ -22,6 +22,7 @@ type planResult struct {
 	Proofs     int `json:"proofs_discarded"`
 	Unfetched  int `json:"unfetched_proofs_discarded"`
 	Circuits   int `json:"circuits_discarded"`
+	Absent     int `json:"proofs_absent"` // in the backup's state, but neither in its file nor in the cluster
 	Extension
 }
 
@@ -29,7 +30,7 @@ func planResultOf(p *backup.Plan, r *backup.Report) *planResult {
 	return &planResult{
 		Taken: time.UnixMilli(r.State.NowMS()).UTC(), Root: p.Root, ClusterRoot: p.ClusterRoot, OtherCluster: p.Foreign,
 		Jobs: p.Loss.Jobs, Unfinished: p.Loss.Unfinished, Proofs: p.Loss.Proofs, Unfetched: p.Loss.Unfetched, Circuits: p.Loss.Circuits,
-		Extension: ExtensionOf(p.Extension),
+		Absent: p.Absent, Extension: ExtensionOf(p.Extension),
 	}
 }
 
@@ -42,5 +43,8 @@ func (p *planResult) print(w io.Writer) {
 	fmt.Fprintf(w, "its root key is %s, and %s\n", cmp.Or(p.Root, "not recorded"), origin)
 	fmt.Fprintf(w, "the restore discards %s (%d unfinished), %s (%d not known to be fetched) and %s\n",
 		output.Count(p.Jobs, "job"), p.Unfinished, output.Count(p.Proofs, "proof"), p.Unfetched, output.Count(p.Circuits, "registered circuit"))
+	if p.Absent > 0 {
+		fmt.Fprintf(w, "it cannot bring back %s that neither the file nor the cluster has\n", output.Count(p.Absent, "proof"))
+	}
 	p.Extension.Print(w)
 }
