@@ -63,7 +63,7 @@ func TestAnotherClustersBackupNeedsAFlag(t *testing.T) {
 			t.Fatalf("the restore gives %+v and %d members, want 3 jobs and %d members: %v", restored, l.memberCount(), members, err)
 		}
 
-		for range 3 {
+		for range 2 { // The callers, which do not renew here, survive two replacements.
 			check(t, l.replaceRoot())
 			time.Sleep(time.Minute)
 		}

@@ -139,6 +139,16 @@ groups:
           summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon"
           description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed."
           runbook_url: docs/runbook.md#a-certificate-ends
+      - alert: RppBackupOverdue
+        expr: |
+          min(rpp_cluster_backup_age_seconds{contents="any"}) > 30 * 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the daily backup is overdue"
+          description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}."
+          runbook_url: docs/runbook.md#a-backup-is-overdue
       - alert: RppClusterUnhealthy
         expr: |
           max by (cause) (rpp_cluster_problem == 2 and on (instance) rpp_cluster_raft_leader == 1)
