@@ -14,7 +14,7 @@ import (
 )
 
 // ErrInUse means that another process has opened the store for writing.
-var ErrInUse = errors.New("store: in use by another process")
+var ErrInUse = errors.New("another process has opened it")
 
 // OpenReadOnly opens an existing store without changing any of its files, so it also works on a full or read-only
 // disk. The writes of a crashed process are replayed in memory. Every write fails, and no other process can open the

@@ -22,7 +22,15 @@ type Salvage struct {
 }
 
 func (by *Salvage) stored(kind ArtifactKind, d Digest) bool {
-	has := map[ArtifactKind]func(Digest) bool{ProofArtifact: by.HasProof, CircuitArtifact: by.HasCircuit, WitnessArtifact: by.HasWitness}[kind]
+	var has func(Digest) bool
+	switch kind {
+	case ProofArtifact:
+		has = by.HasProof
+	case CircuitArtifact:
+		has = by.HasCircuit
+	case WitnessArtifact:
+		has = by.HasWitness
+	}
 	return has != nil && has(d)
 }
 

@@ -38,6 +38,7 @@ exec rpp-node circuits sample mine
 exec rpp-node submit mine --as me --retry
 exec rpp-node witness sample --family pruning --variant block-16 --seed 1 -o block.bin
 exec rpp-node submit block.bin --aggregate --history main --wait --as me --retry
+exec rpp-node cluster backup --proofs -o first.backup
 exec rpp-node evidence collect -o evidence.tar.gz
 exec rpp-node incident contain --family uptime --since 1h
 `
@@ -71,6 +72,7 @@ var printedIDs = []struct {
 		{"jobs show $ID", 0, "released"},
 		{"jobs watch $ID", 0, "released"},
 		{"jobs fetch $ID -o block.proof", 0, "block.proof"},
+		{"cluster extract-backup first.backup --job $ID", 0, "intact"},
 		{"jobs cancel $ID --as me", 4, "C403"},
 		{"validator proofs aggregate $ID --as me", 0, "aggregation"},
 		{"validator proofs aggregate --loose $ID --history main --expect-head none --as me", 4, "C424"},
@@ -124,6 +126,7 @@ var printedIDs = []struct {
 	}},
 	{"cluster backup -o state.backup", `digest ([0-9a-f]{64})`, []use{
 		{"cluster verify-backup state.backup --digest $ID", 0, "undamaged"},
+		{"cluster extract-backup state.backup --digest $ID", 0, "JOB"},
 		{"recover --backup state.backup --digest $ID --root a/root.sealed --passphrase-file pass --data n --name n --listen 127.0.0.1:$N", 0, "."},
 		{"cluster restore state.backup --digest $ID --yes", 0, "restored"},
 	}},

@@ -17,7 +17,7 @@ func (w *watched) backupIsOverdue() {
 	began := time.Now()
 	w.prometheus.raises(func() {
 		old := &rppv1.RecordBackupRequest{TakenMs: began.Add(-age).UnixMilli(), AllProofs: true}
-		_, err := w.op.Cluster.RecordBackup(w.ctx, connect.NewRequest(old))
+		_, err := w.operator.Cluster.RecordBackup(w.ctx, connect.NewRequest(old))
 		w.must(err)
 	}, "RppBackupOverdue")
 	w.operate("cluster", "backup", "-o", filepath.Join(w.dir, "cluster.backup"))

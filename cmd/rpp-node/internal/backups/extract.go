@@ -72,8 +72,9 @@ func (c *ExtractCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r := extractResult{File: c.File, Damage: FindingsOf(report).Damage}
-	(&Findings{Damage: r.Damage}).Warn(e.Err)
+	findings := Findings{Damage: FindingsOf(report).Damage} // The list shows which of the selected proofs are missing.
+	findings.Warn(e.Err)
+	r := extractResult{File: c.File, Damage: findings.Damage}
 	if r.Proofs, err = c.selectProofs(report); err != nil {
 		return err
 	}
@@ -98,7 +99,8 @@ func (c *ExtractCmd) selectProofs(report *backup.Report) ([]listedProof, error) 
 	var ids [][]byte
 	for j := range report.State.AllJobs() {
 		if j.State == fsm.Released && c.matches(j) {
-			jobs, ids = append(jobs, j), append(ids, j.ID[:])
+			jobs = append(jobs, j)
+			ids = append(ids, j.ID[:])
 		}
 	}
 	named := map[fsm.JobID]bool{}

@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,11 +74,10 @@ func (c *RestoreCmd) confirm(ctx context.Context, e *cli.Env, client backup.Clie
 		refusal = errUnconfirmed
 	}
 	r.Plan = planResultOf(plan, report)
-	switch {
-	case !c.JSON:
+	if !c.JSON {
 		r.Plan.print(e.Out)
-	case refusal != nil:
-		return cmp.Or(refusal, output.WriteJSON(e.Out, r))
+	} else if refusal != nil {
+		return errors.Join(refusal, output.WriteJSON(e.Out, r))
 	}
 	return refusal
 }
