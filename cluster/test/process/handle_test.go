@@ -64,7 +64,15 @@ func (h *handleFleet) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-func (h *handleFleet) handleFile() string { return filepath.Join(h.dir, "handle") }
+// A form is the flag of shape-h that selects how the set-up is kept.
+type form string
+
+const (
+	asKey    form = "--key"
+	asHandle form = "--handle"
+)
+
+func (h *handleFleet) file(f form) string { return filepath.Join(h.dir, "saved"+string(f)) }
 
 func (h *handleFleet) setUp(args ...string) callerRun {
 	cmd := h.command(append(args, "--preprocessed", preprocessedColumns, "--proofs", "0")...)
@@ -75,14 +83,19 @@ func (h *handleFleet) setUp(args ...string) callerRun {
 	return h.callerRunOf(cmd, string(output))
 }
 
-// lightSetUp writes a new handle, whose key must equal that of Plonky3's set-up.
-func (h *handleFleet) lightSetUp(plonky3 callerRun) callerRun {
-	h.must(os.RemoveAll(h.handleFile()))
-	light := h.setUp("--handle", h.handleFile())
-	if light.key == "" || light.key != plonky3.key {
-		h.t.Fatalf("the light set-up gives %q, but Plonky3 gives %q", light.key, plonky3.key)
+// save writes a new key or handle.
+func (h *handleFleet) save(f form) callerRun {
+	h.must(os.RemoveAll(h.file(f)))
+	return h.setUp(string(f), h.file(f))
+}
+
+// saveLike is like save, but requires the commitment of another set-up.
+func (h *handleFleet) saveLike(f form, other callerRun) callerRun {
+	run := h.save(f)
+	if run.key == "" || run.key != other.key {
+		h.t.Fatalf("%s gives %q instead of %q", f, run.key, other.key)
 	}
-	return light
+	return run
 }
 
 func (h *handleFleet) call(args ...string) callerRun {
@@ -91,51 +104,79 @@ func (h *handleFleet) call(args ...string) callerRun {
 	return h.callerRunOf(cmd, h.prove(nil).output)
 }
 
-func (h *handleFleet) callWithHandle() callerRun {
-	return h.call("--preprocessed", preprocessedColumns, "--handle", h.handleFile())
+func (h *handleFleet) callWith(f form) callerRun {
+	return h.call("--preprocessed", preprocessedColumns, string(f), h.file(f))
 }
 
-// TestHandleGate compares the key and the memory of the light set-up with those of Plonky3's set-up, and has two later
-// processes prove with its handle on two workers.
+// sample records the memory of a run, and returns its time.
+func (h *handleFleet) sample(name, side string, run callerRun) paired.Times {
+	paired.Record(h.t, side+"-peak", float64(run.peakMiB<<20))
+	return paired.Times{name: run.cpu}
+}
+
+// TestHandleGate compares the commitment and the memory of a key with those of a handle and of Plonky3's set-up, and has
+// later processes prove with the key and the handle on two workers.
 func TestHandleGate(t *testing.T) {
 	testenv.Gate(t, "gate-shards")
-	const mostMemory = 0.25
+	const (
+		mostMemory = 0.25
+		// The peaks of equal runs differ by the timing of the engine's garbage collector.
+		noise = 1.1
+	)
 	h := newHandleFleet(t)
 	plonky3 := h.setUp()
-	light := h.lightSetUp(plonky3)
+	key, light := h.saveLike(asKey, plonky3), h.saveLike(asHandle, plonky3)
 	h.addWorkers(2, 4<<30)
-	first := h.callWithHandle()
-	later := h.callWithHandle()
+	first, later, withHandle := h.callWith(asKey), h.callWith(asKey), h.callWith(asHandle)
 
 	// Plonky3's set-up alone needs less memory than a program that goes on to prove.
-	memory := float64(max(light.peakMiB, first.peakMiB, later.peakMiB)) / float64(plonky3.peakMiB)
-	fmt.Printf("handle memory=%.2f plonky3_mib=%d light_mib=%d first_mib=%d later_mib=%d\n", memory, plonky3.peakMiB, light.peakMiB, first.peakMiB, later.peakMiB)
-	if testenv.FullSize(t) && memory > mostMemory {
+	memory := float64(max(key.peakMiB, light.peakMiB, first.peakMiB, later.peakMiB, withHandle.peakMiB)) / float64(plonky3.peakMiB)
+	fmt.Printf("handle memory=%.2f plonky3_mib=%d key_mib=%d light_mib=%d first_mib=%d later_mib=%d later_handle_mib=%d\n",
+		memory, plonky3.peakMiB, key.peakMiB, light.peakMiB, first.peakMiB, later.peakMiB, withHandle.peakMiB)
+	if !testenv.FullSize(t) {
+		return
+	}
+	if memory > mostMemory {
 		t.Errorf("the limit is %v of Plonky3's memory", mostMemory)
+	}
+	if float64(key.peakMiB) > noise*float64(light.peakMiB) || float64(later.peakMiB) > noise*float64(withHandle.peakMiB) {
+		t.Error("the key needs more memory than the handle")
 	}
 }
 
-// TestMeasureHandle compares the CPU time of the light set-up with that of Plonky3's set-up, and the CPU time of a later
+// TestMeasureHandle compares the CPU time of a key's set-up with that of Plonky3's set-up, and the CPU time of a later
 // process with that of the same call without preprocessed columns.
 func TestMeasureHandle(t *testing.T) {
 	paired.Only(t)
 	h := newHandleFleet(t)
-	sample := func(name, side string, run callerRun) paired.Times {
-		paired.Record(t, side+"-peak", float64(run.peakMiB<<20))
-		return paired.Times{name: run.cpu}
-	}
 	plonky3 := h.setUp()
 	paired.Run(t,
-		func() paired.Times { return sample("set-up", "light", h.lightSetUp(plonky3)) },
-		func() paired.Times { return sample("set-up", "plonky3", h.setUp()) })
+		func() paired.Times { return h.sample("set-up", "light", h.saveLike(asKey, plonky3)) },
+		func() paired.Times { return h.sample("set-up", "plonky3", h.setUp()) })
 
 	h.addWorkers(2, 4<<30)
-	first := h.callWithHandle()
+	first := h.callWith(asKey)
 	paired.Record(t, "first", first.cpu.Seconds())
 	paired.Record(t, "first-peak", float64(first.peakMiB<<20))
 	plain := func() callerRun { return h.call("--preprocessed", "0") }
 	plain() // The first call registers the circuit.
 	paired.Run(t,
-		func() paired.Times { return sample("call", "later", h.callWithHandle()) },
-		func() paired.Times { return sample("call", "plain", plain()) })
+		func() paired.Times { return h.sample("call", "later", h.callWith(asKey)) },
+		func() paired.Times { return h.sample("call", "plain", plain()) })
+}
+
+// TestMeasureKey compares a key with a handle: their set-ups, and later processes that load them and prove on a cluster.
+func TestMeasureKey(t *testing.T) {
+	paired.Only(t)
+	h := newHandleFleet(t)
+	first := h.save(asHandle)
+	paired.Run(t,
+		func() paired.Times { return h.sample("set-up", "key", h.saveLike(asKey, first)) },
+		func() paired.Times { return h.sample("set-up", "handle", h.saveLike(asHandle, first)) })
+
+	h.addWorkers(2, 4<<30)
+	h.callWith(asKey) // The first call registers the circuit.
+	paired.Run(t,
+		func() paired.Times { return h.sample("call", "key-call", h.callWith(asKey)) },
+		func() paired.Times { return h.sample("call", "handle-call", h.callWith(asHandle)) })
 }

@@ -18,9 +18,14 @@
 //!
 //! Features such as `v08-sha256` and `v08-blake3` add Plonky3's SHA-256 or BLAKE3 to one module.
 //!
-//! Each module has `prove`, `prove_with_preprocessed`, `prove_batch` and `Prover`. They add no
-//! bound on the configuration, and one on the AIR: upstream's verifier must be able to evaluate it.
-//! The README links to the environment variables and the supported configurations.
+//! There are two ways to prove:
+//!
+//! - **Change the import** of `prove`, `prove_with_preprocessed` or `prove_batch`. These functions add no bound on
+//!   the configuration, and one on the AIR: upstream's verifier must be able to evaluate it. They can
+//!   [fall back](#fallback) to upstream's prover.
+//! - **Set up a [key](#keys)** for a service, a secret witness or many proofs of one circuit.
+//!
+//! The README links to the environment variables, the supported configurations and the list of all other names.
 //!
 //! # Example
 //!
@@ -78,7 +83,58 @@
 //! let trace = RowMajorMatrix::new_col((0..256).map(F::from_u32).collect());
 //! let proof = prove(&config, &Counter, trace, &[]).unwrap();
 //! verify(&config, &Counter, &proof, &[]).unwrap();
+//!
+//! // A key makes the same proof.
+//! let key = rpp_p3::v08::Prover::local().unwrap().setup_uni(config, Counter, 8).unwrap();
+//! let trace = RowMajorMatrix::new_col((0..256).map(F::from_u32).collect());
+//! key.verify(&key.prove(&trace, &[]).unwrap(), &[]).unwrap();
 //! # }
+//! ```
+//!
+//! # Keys
+//!
+//! ```
+//! # #[cfg(feature = "v08")] mod example {
+//! # use p3_air_08::{Air, symbolic::SymbolicExpressionExt};
+//! # use p3_batch_stark_08::folder::VerifierConstraintFolderWithLookups;
+//! # use p3_challenger_08::GrindingChallenger;
+//! # use p3_matrix_08::dense::RowMajorMatrix;
+//! # use p3_uni_stark_08::{StarkGenericConfig, Val};
+//! use rpp_p3::Error;
+//! use rpp_p3::v08::Prover;
+//!
+//! # fn run<SC, A>(config: SC, airs: Vec<A>, traces: Vec<RowMajorMatrix<Val<SC>>>, public_values: Vec<Vec<Val<SC>>>) -> Result<(), Error>
+//! # where
+//! #     SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+//! #     SymbolicExpressionExt<Val<SC>, SC::Challenge>: p3_field_08::Algebra<SC::Challenge>,
+//! #     A: Air<p3_lookup_08::InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+//! #     A: for<'a> Air<VerifierConstraintFolderWithLookups<'a, SC>>,
+//! # {
+//! let prover = Prover::from_env()?;                // or local(), or cluster(directory)
+//! let key = prover.setup(config, airs, &[16, 10])?; // The traces have 2^16 and 2^10 rows.
+//! match key.prove(&traces, &public_values) {
+//!     Ok(proof) => key.verify(&proof, &public_values)?,
+//!     Err(Error::Unsatisfied { row: Some(row), .. }) => println!("row {row} is wrong"),
+//!     Err(error) => println!("{}: {error}. {}", error.code(), error.remedy()),
+//! }
+//! # Ok(()) } }
+//! ```
+//!
+//! `setup` returns a `Key` for batch-stark, and `setup_uni` a `UniKey` for uni-stark. A key owns its configuration and
+//! its AIRs, is cheap to clone, and serves any number of threads. It exports the AIRs once, and does not hold the extension
+//! of the preprocessed columns. `to_bytes` saves it, and `Prover::load` restores it in another process.
+//!
+//! A key never calls upstream's prover, never draws from the configuration's generators, and reports every
+//! failure as an [`Error`].
+//!
+//! # Verifying
+//!
+//! `key.common()` and `key.verifier_key()` are upstream's verifying data. **Loading trusts the saved commitment**, so
+//! a verifier must not take its key from a prover. It *derives* the key from the circuit, or *pins* bytes that it trusts:
+//!
+//! ```text
+//! let key = Prover::without_engine().setup(config, airs, &log_rows)?;
+//! let key = Prover::without_engine().load(config, airs, include_bytes!("circuit.key"))?;
 //! ```
 //!
 //! # Fallback
@@ -109,14 +165,14 @@
 //! cluster's voters store traces of up to 64 MiB. Larger traces, and those of a hiding proof, are
 //! *attached*: they go straight to the worker, so the job needs this program until it has ended.
 //!
-//! `Prover::cluster` selects a cluster in the program. Its `submit` methods return a [`Pending`]
-//! proof, so that one thread can keep many workers busy.
+//! A key from `Prover::from_env` follows `RPP_AS` too, and `Prover::cluster` selects a cluster in the program. If that
+//! cluster makes no proof, the key returns an error. Its `submit` method returns a [`Job`], so that one thread can keep many workers busy.
 //!
 //! # Hiding
 //!
 //! Every module supports `HidingFriPcs`. Each call draws 32 bytes from the operating
 //! system, from which the engine derives all masks and salts. The engine does not use the
-//! configuration's generators, so a fixed seed does not give a fixed proof. Upstream still uses
+//! configuration's generators, so a fixed seed does not give a fixed proof. Without a key, upstream still uses
 //! them for the salts of preprocessed columns, and for every proof that is small or falls back, so
 //! seed them from the operating system. The crate warns when such a proof uses them.
 //!
@@ -133,7 +189,7 @@
 //! A configuration with your own hash, challenger, DFT or generator type is not recognised, even if
 //! that type only forwards to a supported one. A *stand-in* is a supported configuration that has the
 //! same proofs, and from which the crate reads the parameters. `set_stand_in` names it for the free
-//! functions, and `Prover::like` for one prover.
+//! functions and for all new keys, and `Prover::like` for the keys of one prover.
 //!
 //! ```text
 //! set_stand_in(&my_config, &standard_config);
@@ -141,7 +197,7 @@
 //! ```
 //!
 //! A stand-in also works on a cluster, and for a PCS that wraps upstream's. It declares what your types
-//! conceal: the random codewords, and the salts of the committed rows and of FRI's trees. Each hiding call
+//! conceal: the random codewords, and the salts of the committed rows and of FRI's trees. The crate
 //! compares that declaration with your PCS before the traces leave the program.
 //!
 //! # Preprocessed columns
@@ -157,16 +213,6 @@
 //! The result equals upstream's, so it also serves upstream's prover and verifier. Upstream still makes
 //! the set-up if it is faster, if the configuration hides or is not supported, or if the engine fails.
 //!
-//! # Many proofs of one circuit
-//!
-//! Each call evaluates the AIR symbolically, which is a large part of the time for short, wide
-//! tables. `Prover::prepare` and `Prover::prepare_batch` return a circuit that does this only once.
-//!
-//! ```text
-//! let circuit = Prover::local()?.prepare(&config, &air, None);
-//! let proof = circuit.prove(&trace, &public_values)?;
-//! ```
-//!
 //! # Checking a circuit
 //!
 //! `check` looks for mistakes that let a prover prove a false statement, such as an assertion that
@@ -174,53 +220,6 @@
 //!
 //! ```text
 //! rpp_p3::v08::check(&config, &[air], &[]).unwrap();
-//! ```
-//!
-//! # Heavy circuits
-//!
-//! Upstream's prover data holds the whole extension of the preprocessed columns. A *light set-up* holds none of it:
-//! this machine's engine commits one coset at a time, also with hiding, and the crate checks the rows as they arrive.
-//! The result has upstream's verifying data, and is a *handle* that proves and that a later process can load.
-//!
-//! ```text
-//! let set_up = LightSetUp::new().with_salts(|| StdRng::seed_from_u64(PUBLIC_SEED));
-//! let batch = set_up.batch(&config, &airs, &degree_bits)?;   // or circuit(&config, &air, degree_bits)
-//! std::fs::write(path, batch.to_bytes())?;
-//!
-//! let batch = set_up.load_batch(&config, &airs, &std::fs::read(path)?)?;
-//! let proof = batch.prove(&traces, &public_values)?;
-//! verify_batch(&config, &airs, &proof, &public_values, batch.common())?;
-//! ```
-//!
-//! A call computes and sends the preprocessed values only if the engine or the cluster lacks them. A call that falls
-//! back needs upstream's data after all, so it takes the time and the memory of upstream's set-up in addition to
-//! those of upstream's proof. It frees that data afterwards.
-//!
-//! # Typed errors
-//!
-//! The methods of `Prover` never fall back, and return an [`Error`] instead.
-//!
-//! ```
-//! # #[cfg(feature = "v08")] mod example {
-//! # use p3_air_08::{Air, DebugConstraintBuilder};
-//! # use p3_challenger_08::GrindingChallenger;
-//! # use p3_matrix_08::dense::RowMajorMatrix;
-//! # use p3_uni_stark_08::{QuotientAir, StarkGenericConfig, Val, VerifierConstraintFolder};
-//! use rpp_p3::Error;
-//! use rpp_p3::v08::Prover;
-//!
-//! # fn run<SC, A>(config: SC, air: A, trace: RowMajorMatrix<Val<SC>>) -> Result<(), Error>
-//! # where
-//! #     SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
-//! #     A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
-//! #     A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
-//! # {
-//! match Prover::local()?.prove(&config, &air, trace, &[]) {
-//!     Ok(proof) => println!("proved 2^{} rows", proof.degree_bits),
-//!     Err(Error::Unsatisfied { row: Some(row), .. }) => println!("row {row} is wrong"),
-//!     Err(error) => println!("{}: {error}. {}", error.code(), error.remedy()),
-//! }
-//! # Ok(()) } }
 //! ```
 //!
 //! # Ending a call early
@@ -236,6 +235,7 @@
 //! # Ok::<(), rpp_p3::Error>(())
 //! ```
 //!
+//! The keys of this prover have its limits, and `key.with_prover(&prover)` gives them to a clone of another key.
 //! A call notices both while it waits for the engine or the cluster, but not while it evaluates your
 //! AIR, copies the traces or verifies. The engine abandons that proof and continues the others. A job
 //! that a cluster has accepted keeps running, unless `Prover::with_deadline` ends it. [`stop_engine`]
@@ -252,49 +252,20 @@
     allow(unused)
 )]
 
-mod api;
-mod call;
-mod check;
-mod deadlock;
-mod debug_text;
-mod driver;
-mod dump;
-#[cfg_attr(
-    not(all(
-        any(target_os = "linux", target_os = "macos"),
-        target_endian = "little"
-    )),
-    path = "engine/absent.rs"
-)]
-mod engine;
-mod erased;
-mod error;
-mod fallback;
+// A layer imports only the layers that precede it in this list. The test `layers` checks that.
+mod base;
+
 mod format;
-mod handle;
-mod kernels;
-mod light;
-mod limits;
-mod list_lengths;
-mod masking;
-mod one_thread;
-mod optional;
-mod parts;
-mod pending;
-mod prepared;
-mod prover;
-mod reading;
-mod rejections;
-mod replay;
+
+mod estimate;
+
+mod export;
+
+mod transport;
+
 mod set_up;
-mod settings;
-mod stand_in;
-mod statistics;
-mod threshold;
-mod type_names;
-mod unsupported;
-mod warning;
-mod weakness;
+
+mod calls;
 
 #[cfg(feature = "v06")]
 pub mod v06;
@@ -305,8 +276,11 @@ pub mod v08;
 #[cfg(feature = "v09")]
 pub mod v09;
 
-pub use check::CheckError;
-pub use error::Error;
-pub use limits::{Cancellation, stop_engine};
-pub use pending::{Pending, Ticket};
-pub use statistics::{Statistics, statistics};
+pub use base::error::Error;
+pub use base::limits::Cancellation;
+pub use base::statistics::{Statistics, statistics};
+pub use calls::check::CheckError;
+pub use calls::job::Job;
+pub use calls::pending::{Pending, Ticket};
+pub use calls::stop::stop_engine;
+pub use set_up::DEFAULT_SALT_SEED;

@@ -6,25 +6,20 @@
 //! A proof of 0.6 has the values of a proof of 0.7 in another encoding. The engine or the cluster
 //! makes the proof of 0.7, and this machine's engine converts it.
 
-crate::optional::declare_hashes!("v06-sha256": p3_sha256_06, "v06-blake3": p3_blake3_06);
+crate::export::optional::declare_hashes!("v06-sha256": p3_sha256_06, "v06-blake3": p3_blake3_06);
 
-#[path = "release/api_07.rs"]
-mod api;
 #[path = "release/mod.rs"]
 mod body;
-#[path = "release/data_07.rs"]
+#[path = "release/export/data_07.rs"]
 mod data;
+#[path = "release/facts_07.rs"]
+mod facts;
 #[path = "release/p3_06.rs"]
 mod p3;
 #[path = "release/symbolic_06.rs"]
 mod symbolic;
 
-pub use api::set_up::{ProverData, setup_preprocessed};
-pub use api::{
-    BatchHandle, CircuitHandle, LightSetUp, PreparedBatch, PreparedCircuit, Prover, prove,
-    prove_batch, prove_with_preprocessed, set_stand_in,
-};
-pub use body::check::check;
+pub use body::calls::public::*;
 pub use symbolic::QuotientAir;
 
 /// Whether the hiding PCS holds a lock across parallel work.

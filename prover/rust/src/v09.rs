@@ -3,25 +3,20 @@
 //! They are used as the [crate's example](crate#example) shows. The module works with 0.9.0-rc.1
 //! and 0.9.0-rc.2, whose proofs have the format of 0.8.
 
-crate::optional::declare_hashes!("v09-sha256": p3_sha256_09, "v09-blake3": p3_blake3_09);
+crate::export::optional::declare_hashes!("v09-sha256": p3_sha256_09, "v09-blake3": p3_blake3_09);
 
-#[path = "release/api_08.rs"]
-mod api;
 #[path = "release/mod.rs"]
 mod body;
-#[path = "release/data_08.rs"]
+#[path = "release/export/data_08.rs"]
 mod data;
+#[path = "release/facts_08.rs"]
+mod facts;
 #[path = "release/p3_09.rs"]
 mod p3;
 #[path = "release/symbolic_07.rs"]
 mod symbolic;
 
-pub use api::set_up::{ProverData, setup_preprocessed};
-pub use api::{
-    BatchHandle, CircuitHandle, LightSetUp, PreparedBatch, PreparedCircuit, Prover, prove,
-    prove_batch, prove_with_preprocessed, set_stand_in,
-};
-pub use body::check::check;
+pub use body::calls::public::*;
 
 /// Whether the hiding PCS holds a lock across parallel work.
 const CAN_DEADLOCK: bool = false;

@@ -60,7 +60,7 @@ func TestClassesOfAClustersErrors(t *testing.T) {
 // The crate recognises damaged values by words of the remedy, and then sends the right values.
 func TestDamagedValuesHaveTheRemedyThatTheCrateExpects(t *testing.T) {
 	const words = "damaged copy of the values"
-	if !strings.Contains(string(must(os.ReadFile("../../../../prover/rust/src/engine/cluster.rs"))), words) {
+	if !strings.Contains(string(must(os.ReadFile("../../../../prover/rust/src/transport/engine/cluster.rs"))), words) {
 		t.Errorf("the crate does not look for %q", words)
 	}
 	for reason, damaged := range map[string]bool{

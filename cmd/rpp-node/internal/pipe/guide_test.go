@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-func TestHeavyGuideShowsTheCratesExample(t *testing.T) {
+func TestKeyGuideShowsTheCratesExample(t *testing.T) {
 	const root = "../../../../"
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	example := words(string(must(os.ReadFile(root + "prover/rust/examples/handle.rs"))))
+	example := words(string(must(os.ReadFile(root + "prover/rust/examples/key.rs"))))
 	steps, _, _ := strings.Cut(string(must(os.ReadFile(root+"docs/use/heavy-circuit.md"))), "## When the circuit changes")
 	blocks := regexp.MustCompile("(?s)```rust\n(.*?)```").FindAllStringSubmatch(steps, -1)
 	if len(blocks) == 0 {

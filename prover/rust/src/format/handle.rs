@@ -1,4 +1,4 @@
-//! The saved form of a handle, as `docs/formats/handle.md` of rpp-node specifies it.
+//! The saved form of a key or a handle, as `docs/formats/handle.md` of rpp-node specifies it.
 
 use std::hash::Hasher;
 
@@ -9,7 +9,7 @@ const MAGIC: &[u8] = b"RPPHNDL";
 const VERSION: u8 = 1;
 
 /// What a light set-up keeps. The last four fields are checksums of its inputs.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Record {
     /// 6, 7 or 8, for the encoding of the commitment. Plonky3 0.9 has that of 0.8.
     pub release: u32,
@@ -48,14 +48,14 @@ impl Record {
     pub(crate) fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let refusal = |reason: &str| Error::Invalid {
             reason: reason.into(),
-            remedy: "Make the light set-up again, and save its handle unchanged.".into(),
+            remedy: "Make the set-up again, and save its bytes unchanged.".into(),
         };
         match bytes.strip_prefix(MAGIC) {
-            None => Err(refusal("these bytes are not a saved handle")),
+            None => Err(refusal("these bytes are not a saved key")),
             Some([version, ..]) if *version != VERSION => Err(refusal(&format!(
-                "the saved handle has version {version}, but this crate reads version {VERSION}"
+                "the saved key has version {version}, but this crate reads version {VERSION}"
             ))),
-            Some(_) => Self::read(bytes).ok_or_else(|| refusal("the saved handle is damaged")),
+            Some(_) => Self::read(bytes).ok_or_else(|| refusal("the saved key is damaged")),
         }
     }
 
@@ -94,7 +94,7 @@ mod tests {
             changed[place] ^= 2;
             let reason = Record::decode(&changed).unwrap_err().to_string();
             let cause = match place {
-                0..7 => "not a saved handle",
+                0..7 => "not a saved key",
                 7 => "has version 3",
                 _ => "damaged",
             };

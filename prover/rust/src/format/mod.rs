@@ -4,6 +4,7 @@
 pub(crate) mod definition;
 pub(crate) mod graph;
 pub(crate) mod handle;
+pub(crate) mod parts;
 pub(crate) mod prime;
 pub(crate) mod scheme;
 pub(crate) mod traces;

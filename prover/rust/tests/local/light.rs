@@ -1,56 +1,23 @@
 //! A light set-up gives upstream's key, and its handle serves the engine and upstream's prover.
 
-use rand::SeedableRng;
-use rand_chacha::ChaCha20Rng;
-
-use super::circuits::{Challenge, Challenger, Done, F, PREPROCESSED, ROWS};
+use super::circuits::{Done, PREPROCESSED, ROWS};
 use super::goldilocks::{self, bytes};
-use super::p3::batch_stark::{CommonData, ProverData, verify_batch};
-use super::p3::commit::ExtensionMmcs;
-use super::p3::dft::Radix2Bowers;
+use super::p3::batch_stark::{ProverData, verify_batch};
 use super::p3::field::PrimeCharacteristicRing;
-use super::p3::fri::{FriParameters, HidingFriPcs};
 use super::p3::goldilocks::Goldilocks;
-use super::p3::keccak::Keccak256Hash;
-use super::p3::merkle_tree::MerkleTreeHidingMmcs;
-use super::p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
-use super::p3::uni_stark::{self, Proof, StarkConfig};
+use super::p3::uni_stark::{self, Proof};
 use super::power::{COMPUTED, Power, power};
 use super::rpp::LightSetUp;
+use super::salted::{Config, PUBLIC_SEED, config, describe, fixed, rng};
 use crate::isolation::{Isolated, children};
-
-type Leaves = SerializingHasher<Keccak256Hash>;
-type Nodes = CompressionFunctionFromHasher<Keccak256Hash, 2, 32>;
-type Trees = MerkleTreeHidingMmcs<F, u8, Leaves, Nodes, ChaCha20Rng, 2, 32, 4>;
-type Pcs = HidingFriPcs<F, Radix2Bowers, Trees, ExtensionMmcs<F, Challenge, Trees>, ChaCha20Rng>;
-type Config = StarkConfig<Pcs, Challenge, Challenger>;
-
-const PUBLIC_SEED: u64 = 7;
-
-fn config(cap_height: usize, seed: u64) -> Config {
-    let trees = |cap_height, seed| {
-        let (leaves, nodes) = (Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash));
-        Trees::new(leaves, nodes, cap_height, ChaCha20Rng::seed_from_u64(seed))
-    };
-    let fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0, 1)), 0);
-    let pcs = Pcs::new(Radix2Bowers, trees(cap_height, seed), fri, 4, ChaCha20Rng::seed_from_u64(2));
-    Config::new(pcs, Challenger::from_hasher(Vec::new(), Keccak256Hash))
-}
-
-fn describe(common: &CommonData<Config>) -> Vec<u8> {
-    let global = common.preprocessed.as_ref().unwrap();
-    let tables = global.instances.iter().map(|meta| meta.as_ref().map(|m| (m.matrix_index, m.width, m.degree_bits)));
-    bytes((&global.commitment, Vec::from_iter(tables), &global.matrix_to_instance, format!("{:?}", common.lookups)))
-}
 
 /// Sets up a hiding batch and proves it twice with a loaded handle. Returns how often each proof has computed a table's columns.
 fn prove_hiding_batch(cap_height: usize) -> [usize; 2] {
-    let fixed = |rows, first| Power::<true> { preprocessed: true, message_width: 1, first, ..power(rows) };
     let (airs, bits) = ([fixed(32, 0), power(32), fixed(64, 1), fixed(32, 2), fixed(64, 3)], [6, 6, 7, 6, 7]);
     let theirs: ProverData<Config> = ProverData::from_airs_and_degrees(&config(cap_height, PUBLIC_SEED), &airs, &bits).done();
     // The configuration's own generator does not make the key.
     let config = config(cap_height, 99);
-    let set_up = LightSetUp::new().with_salts(|| ChaCha20Rng::seed_from_u64(PUBLIC_SEED));
+    let set_up = LightSetUp::new().with_salts(|| rng(PUBLIC_SEED));
     let made = set_up.batch(&config, &airs, &bits).unwrap();
     let loaded = set_up.load_batch(&config, &airs, &made.to_bytes()).unwrap();
     assert!(describe(made.common()) == describe(&theirs.common));

@@ -20,6 +20,8 @@ mod goldilocks_calls;
 mod handles;
 mod hiding;
 mod isolation;
+mod key_errors;
+mod key_example;
 mod lifetime;
 mod limits;
 mod memory;
@@ -34,6 +36,7 @@ mod tables;
 mod urgency;
 mod variables;
 mod weak_hash;
+mod wrong_leaf;
 
 /// Declares the test circuits for one release of Plonky3.
 macro_rules! release {
@@ -47,6 +50,8 @@ macro_rules! release {
             mod consistency;
             pub mod goldilocks;
             #[cfg(feature = "rand_chacha")]
+            mod key;
+            #[cfg(feature = "rand_chacha")]
             mod light;
             $(#[cfg(feature = "rand_chacha")] mod $masks;)?
             #[allow(unused_imports)]
@@ -54,6 +59,10 @@ macro_rules! release {
             mod p3;
             pub mod power;
             mod proofs;
+            #[cfg(feature = "rand_chacha")]
+            mod safe_handles;
+            #[cfg(feature = "rand_chacha")]
+            mod salted;
             mod set_up;
             #[allow(unused)]
             #[path = $symbolic]

@@ -15,17 +15,17 @@ use std::time::Instant;
 
 use circuit::{Config, PREPROCESSED, SboxAir};
 use p3::batch_stark::{BatchProof, CommonData, StarkInstance, verify_batch};
-use rpp_p3::v08::{BatchHandle, LightSetUp, ProverData, prove_batch};
+use rpp_p3::v08::{BatchHandle, Key, LightSetUp, Prover, ProverData, prove_batch};
 use rpp_p3_conformance::flags::Flags;
 
 const USAGE: &str = "\
-usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--handle FILE]
+usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--key FILE | --handle FILE]
 
 Sets up shape H with 2^N rows, proves it, and has Plonky3 verify each proof. N is from 9 to 27, and
-the full shape has 19. The preprocessed columns are 0, or at least 70. With --handle, the set-up is
-light: it loads FILE if that exists, and otherwise saves its handle there. The crate's variables
-choose the prover: RPP_AS selects a cluster, RPP_FALLBACK=off forbids any other prover, and
-RPP_ENGINE=off selects Plonky3.";
+the full shape has 19. The preprocessed columns are 0, or at least 70. With --key, a key proves, and with
+--handle, a handle does. Both are loaded from FILE if that exists, and are otherwise saved there. The
+crate's variables choose the prover: RPP_AS selects a cluster, RPP_FALLBACK=off forbids any other
+prover, and RPP_ENGINE=off selects Plonky3.";
 
 fn run(arguments: &[String]) -> Result<(), String> {
     let mut flags = Flags::parse(arguments).map_err(|error| format!("{error}\n{USAGE}"))?;
@@ -36,7 +36,9 @@ fn run(arguments: &[String]) -> Result<(), String> {
         .filter(|n| !(1..PREPROCESSED).contains(n))
         .ok_or(USAGE)?;
     let proofs = flags.take("--proofs")?.unwrap_or(1usize);
-    let config = circuit::config(flags.take("--pow-bits")?.unwrap_or(16));
+    let pow_bits = flags.take("--pow-bits")?.unwrap_or(16);
+    let config = circuit::config(pow_bits);
+    let key = flags.take::<PathBuf>("--key")?;
     let handle = flags.take::<PathBuf>("--handle")?;
     flags.finish()?;
 
@@ -74,7 +76,14 @@ fn run(arguments: &[String]) -> Result<(), String> {
         }
         Ok(())
     };
-    if let Some(path) = handle {
+    if let Some(path) = key {
+        let key = open_key(circuit::config(pow_bits), airs, &path)
+            .map_err(|error| format!("The set-up failed: {error}"))?;
+        prove_all(key.common(), &|| {
+            key.prove(&traces, &publics)
+                .map_err(|error| error.to_string())
+        })
+    } else if let Some(path) = handle {
         let batch = open_handle(&config, &airs, &path)
             .map_err(|error| format!("The set-up failed: {error}"))?;
         prove_all(batch.common(), &|| {
@@ -90,6 +99,23 @@ fn run(arguments: &[String]) -> Result<(), String> {
             prove_batch(&config, &instances, &data).map_err(|error| format!("{error:?}"))
         })
     }
+}
+
+fn open_key(
+    config: Config,
+    airs: [SboxAir; 1],
+    path: &Path,
+) -> Result<Key<Config, SboxAir>, Box<dyn std::error::Error>> {
+    let (prover, log_rows) = (
+        Prover::from_env()?.with_salts(circuit::key_salts),
+        airs[0].log_rows,
+    );
+    if path.exists() {
+        return Ok(prover.load(config, airs, &fs::read(path)?)?);
+    }
+    let key = prover.setup(config, airs, &[log_rows])?;
+    fs::write(path, key.to_bytes())?;
+    Ok(key)
 }
 
 fn open_handle<'a>(

@@ -1,0 +1,203 @@
+//! The reasons for which the engine makes no proof.
+
+use std::fmt;
+
+/// The reason for which the engine made no proof.
+///
+/// The text of an error is its cause. [`code`](Self::code) identifies the kind of error for
+/// programs, and [`remedy`](Self::remedy) says what to do. No error contains the value of a cell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Error {
+    /// The engine does not support this configuration or AIR.
+    #[non_exhaustive]
+    Unsupported {
+        /// The part that is not supported.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The arguments do not fit together, so upstream could not make a valid proof either.
+    #[non_exhaustive]
+    Invalid {
+        /// The mismatch.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The traces break a constraint or leave a bus unbalanced.
+    #[non_exhaustive]
+    Unsatisfied {
+        /// The position of the table in the batch.
+        table: Option<usize>,
+        /// The first failing row.
+        row: Option<usize>,
+        /// The position of the failing constraint among those that the AIR asserts.
+        constraint: Option<usize>,
+        /// The name of the unbalanced bus. A local lookup has the name of its table.
+        bus: Option<String>,
+        /// The same facts as a sentence.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The proof exceeds a limit of the engine or the memory of the machine.
+    #[non_exhaustive]
+    TooLarge {
+        /// What is needed, and the limit.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The engine cannot be started or does not speak this crate's protocol, or the cluster is down
+    /// or full.
+    #[non_exhaustive]
+    Unavailable {
+        /// Why the engine or the cluster is not available.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The cluster does not prove this job, for example because of its security floor or a limit.
+    #[non_exhaustive]
+    Refused {
+        /// The cause, with the cluster's error code.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The engine failed or ended during the call.
+    #[non_exhaustive]
+    Engine {
+        /// What happened.
+        reason: String,
+    },
+    /// Upstream's verifier refused the engine's proof.
+    #[non_exhaustive]
+    Rejected {
+        /// The verifier's complaint.
+        reason: String,
+    },
+    /// The call exceeded the limit of `Prover::with_time_limit` or `Prover::with_deadline`.
+    #[non_exhaustive]
+    TimedOut {
+        /// A sentence that names the limit.
+        reason: String,
+    },
+    /// A [`Cancellation`](crate::Cancellation) or [`stop_engine`](crate::stop_engine) ended the call.
+    #[non_exhaustive]
+    Cancelled {
+        /// How the call was ended.
+        reason: String,
+    },
+}
+
+impl Error {
+    /// Returns a code for the kind of error, which stays the same in all versions of the crate.
+    ///
+    /// The codes are `unsupported`, `invalid`, `unsatisfied`, `too-large`, `unavailable`,
+    /// `refused`, `engine`, `rejected`, `timed-out` and `cancelled`.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::Unsupported { .. } => "unsupported",
+            Self::Invalid { .. } => "invalid",
+            Self::Unsatisfied { .. } => "unsatisfied",
+            Self::TooLarge { .. } => "too-large",
+            Self::Unavailable { .. } => "unavailable",
+            Self::Refused { .. } => "refused",
+            Self::Engine { .. } => "engine",
+            Self::Rejected { .. } => "rejected",
+            Self::TimedOut { .. } => "timed-out",
+            Self::Cancelled { .. } => "cancelled",
+        }
+    }
+
+    /// Returns a sentence that says what the user can do.
+    pub fn remedy(&self) -> &str {
+        match self {
+            Self::Unsupported { remedy, .. }
+            | Self::Invalid { remedy, .. }
+            | Self::Unsatisfied { remedy, .. }
+            | Self::TooLarge { remedy, .. }
+            | Self::Unavailable { remedy, .. }
+            | Self::Refused { remedy, .. } => remedy,
+            Self::TimedOut { .. } => "Raise the time limit, or prove a smaller circuit.",
+            Self::Cancelled { .. } => "Repeat the call if you still need the proof.",
+            Self::Engine { .. } => {
+                "Check that the machine has enough memory. If the failure repeats, report it \
+                 with the files that RPP_DUMP=DIR writes, which contain the witness."
+            }
+            Self::Rejected { .. } => {
+                "A stand-in must have the same proofs as your configuration, and a git revision of \
+                 Plonky3 the same proofs as its release. If neither is the cause, report this with \
+                 the files that RPP_DUMP=DIR writes, which contain the witness."
+            }
+        }
+    }
+
+    /// Reports whether the prover has found that the preprocessed values do not give their commitment.
+    pub(crate) fn blames_commitment(&self) -> bool {
+        self.to_string().contains("E236-preprocessed-values")
+    }
+
+    pub(crate) fn unsupported(reason: impl Into<String>) -> Self {
+        Self::Unsupported {
+            reason: reason.into(),
+            remedy: "Use a configuration that rpp-node's docs/use/rust.md lists, or give \
+                     one to set_stand_in or Prover::like as a stand-in for your own types, \
+                     or call Plonky3's prover directly."
+                .into(),
+        }
+    }
+
+    pub(crate) fn invalid(reason: impl Into<String>) -> Self {
+        Self::Invalid {
+            reason: reason.into(),
+            remedy: "Correct the arguments of the call.".into(),
+        }
+    }
+
+    pub(crate) fn too_large(reason: impl Into<String>) -> Self {
+        Self::TooLarge {
+            reason: reason.into(),
+            remedy: "Prove a smaller circuit, or give the process more memory.".into(),
+        }
+    }
+
+    pub(crate) fn unavailable(reason: impl Into<String>) -> Self {
+        Self::Unavailable {
+            reason: reason.into(),
+            remedy: "Install the rpp-node that was released with this crate, \
+                     and put it on PATH or name it in RPP_NODE."
+                .into(),
+        }
+    }
+
+    pub(crate) fn engine(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Engine { reason }
+    }
+
+    pub(crate) fn rejected(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Rejected { reason }
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Self::Unsupported { reason, .. }
+        | Self::Invalid { reason, .. }
+        | Self::Unsatisfied { reason, .. }
+        | Self::TooLarge { reason, .. }
+        | Self::Unavailable { reason, .. }
+        | Self::Refused { reason, .. }
+        | Self::Engine { reason }
+        | Self::Rejected { reason }
+        | Self::TimedOut { reason }
+        | Self::Cancelled { reason }) = self;
+        f.write_str(reason)
+    }
+}
+
+impl std::error::Error for Error {}

@@ -1,0 +1,23 @@
+//! The lowest layer: errors, settings, warnings, limits and the operating system. It knows no circuit.
+
+pub(crate) mod checksum;
+pub(crate) mod debug_text;
+pub(crate) mod erased;
+pub(crate) mod error;
+pub(crate) mod freeing;
+#[cfg_attr(
+    not(all(
+        any(target_os = "linux", target_os = "macos"),
+        target_endian = "little"
+    )),
+    path = "host_absent.rs"
+)]
+pub(crate) mod host;
+pub(crate) mod limits;
+pub(crate) mod list_lengths;
+pub(crate) mod one_thread;
+pub(crate) mod panics;
+pub(crate) mod settings;
+pub(crate) mod statistics;
+pub(crate) mod type_names;
+pub(crate) mod warning;

@@ -1,0 +1,50 @@
+//! Remembers the circuits for which upstream's verifier has refused the engine's proof.
+//!
+//! The cause is a wrong stand-in, or a revision of Plonky3 with other proofs, so it lasts. Without this
+//! record, every call of such a circuit would pay for both provers.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use crate::Error;
+use crate::base::checksum::checksum;
+use crate::export::call::{Call, export};
+use crate::export::reading::Accuracy;
+
+const MAX_ENTRIES: usize = 1024;
+
+fn entries() -> MutexGuard<'static, BTreeMap<u64, Error>> {
+    static ENTRIES: Mutex<BTreeMap<u64, Error>> = Mutex::new(BTreeMap::new());
+    ENTRIES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Identifies the circuit of a call and its heights. `types` names the call's types.
+fn key(call: &dyn Call, types: &str) -> Option<u64> {
+    call.reading().require(Accuracy::Exact);
+    let outline = call.outline().ok()?;
+    let heights = Vec::from_iter(outline.shapes.iter().map(|shape| shape.log_height));
+    // Only a stand-in can have the wrong start of the transcript.
+    let stand_in = call.reading().stand_in.iter().flatten().next();
+    let start = stand_in.map(|stand_in| &stand_in.hashing.start);
+    let body = export(call, &outline).ok()?.body;
+    Some(checksum(&(types, body, heights, start)))
+}
+
+/// Returns the error of an earlier call of the same circuit, if its proof was refused.
+pub(crate) fn recall(call: &dyn Call, types: &str) -> Option<Error> {
+    if entries().is_empty() {
+        return None;
+    }
+    let key = key(call, types)?;
+    entries().get(&key).cloned()
+}
+
+pub(crate) fn remember(call: &dyn Call, types: &str, error: &Error) {
+    if let Some(key) = key(call, types) {
+        let mut entries = entries();
+        if entries.len() == MAX_ENTRIES {
+            entries.pop_first();
+        }
+        entries.insert(key, error.clone());
+    }
+}

@@ -1,0 +1,208 @@
+//! Leads a call through the engine or a cluster, without a fallback.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+
+use super::pending::{Source, Ticket};
+use crate::Error;
+use crate::base::limits::{Deadline, Limits};
+use crate::base::panics::guarded;
+use crate::base::settings;
+use crate::base::statistics::{Outcome, record};
+use crate::export::call::{Call, preprocessed_rows};
+use crate::export::dump::Dump;
+use crate::export::reading::Accuracy;
+use crate::export::{handle, masking, weakness};
+use crate::format::definition::{Encoded, Outline};
+use crate::transport::engine;
+use crate::transport::replay::Replay;
+use crate::transport::verdict::{Verifier, accept};
+
+/// Where proofs are made.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Place {
+    Local,
+    /// The cluster of this identity.
+    Cluster(PathBuf),
+    /// The program only verifies.
+    Nowhere,
+}
+
+impl Place {
+    /// Returns the place that `RPP_AS` selects.
+    pub(crate) fn from_env() -> Self {
+        settings::identity().map_or(Self::Local, Self::Cluster)
+    }
+}
+
+/// The place and the limits of a prover's calls.
+#[derive(Clone, Debug)]
+pub(crate) struct Route {
+    pub place: Place,
+    pub limits: Limits,
+    pub replay: Option<Arc<Replay>>,
+}
+
+impl Route {
+    /// Returns a route without limits.
+    pub(crate) fn to(place: Place) -> Self {
+        Self {
+            place,
+            limits: Limits::default(),
+            replay: None,
+        }
+    }
+
+    /// Returns the identity of the cluster, if there is one.
+    pub(crate) fn identity(&self) -> Option<&Path> {
+        match &self.place {
+            Place::Cluster(identity) => Some(identity),
+            Place::Local | Place::Nowhere => None,
+        }
+    }
+
+    /// Has the engine or the cluster make the proof, whatever its size.
+    pub(crate) fn prove<P: DeserializeOwned>(
+        &self,
+        call: &dyn Call,
+        verify: &Verifier<'_, P>,
+    ) -> Result<P, Error> {
+        weakness::warn(call);
+        self.attempt(call, &mut Dump::write(call), verify)
+    }
+
+    /// Hands a call to the cluster. Without a cluster, the engine proves it at once.
+    pub(crate) fn submit<P>(&self, call: &dyn Call) -> Result<Ticket<P>, Error> {
+        let _span = tracing::info_span!("submit to rpp-node").entered();
+        self.check_destination(call)?;
+        let deadline = &self.limits.begin();
+        // The proof is verified too late for a second attempt.
+        call.reading().require(Accuracy::Exact);
+        weakness::warn(call);
+        let dump = Dump::write(call);
+        let (outline, threads) = (checked_outline(call)?, engine_threads(call));
+        let submitted = match self.identity() {
+            Some(identity) => {
+                engine::submit(identity, call, &outline, threads, deadline).map(|(id, encoded)| {
+                    let identity = identity.to_owned();
+                    (Source::Job { identity, id }, encoded)
+                })
+            }
+            None => engine::prove(call, &outline, threads, None, deadline)
+                .map(|(proof, encoded)| (Source::Proof(proof), encoded)),
+        };
+        let (source, encoded) = submitted.map_err(|error| self.explain(call, error))?;
+        let conversion = call.converts().then_some(encoded);
+        Ok(Ticket::new(source, conversion, dump, self.limits.clone()))
+    }
+
+    /// Is `prove` for a call whose warnings and dump have been written.
+    pub(super) fn attempt<P: DeserializeOwned>(
+        &self,
+        call: &dyn Call,
+        dump: &mut Option<Dump>,
+        verify: &Verifier<'_, P>,
+    ) -> Result<P, Error> {
+        let _span = tracing::info_span!("prove with rpp-node").entered();
+        let (cluster, deadline) = (self.identity(), &self.limits.begin());
+        self.check_destination(call)?;
+        if cluster.is_some() {
+            // A stale reading would register a circuit that the caller does not have.
+            call.reading().require(Accuracy::Exact);
+        }
+        let proof = retry_if_stale(call, &mut || {
+            let (mut bytes, encoded) =
+                unverified_proof(call, cluster, self.replay.as_deref(), deadline)?;
+            if let Some(dump) = dump.take() {
+                dump.add_proof(&bytes);
+            }
+            if call.converts() {
+                bytes = engine::convert(cluster, &encoded, &bytes, deadline)?;
+            }
+            accept(&bytes, verify)
+        })
+        .map_err(|error| self.explain(call, error))?;
+        record(cluster.map_or(Outcome::Engine, |_| Outcome::Cluster));
+        Ok(proof)
+    }
+
+    /// Refuses a call that has no prover, or whose traces must stay on this machine.
+    fn check_destination(&self, call: &dyn Call) -> Result<(), Error> {
+        match (&self.place, &call.reading().not_for_cluster) {
+            (Place::Nowhere, _) => Err(Error::Unavailable {
+                reason: "a prover without an engine makes no proofs".into(),
+                remedy: "Use Prover::from_env, Prover::local or Prover::cluster.".into(),
+            }),
+            (Place::Cluster(_), Some(refusal)) => Err(refusal.clone()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the error of a call, unless a stale handle explains it.
+    fn explain(&self, call: &dyn Call, error: Error) -> Error {
+        let Some(handle) = call.reading().handle() else {
+            return error;
+        };
+        // This machine's engine has the handle's own values. A cluster may have a damaged copy instead.
+        if self.place == Place::Local && error.blames_commitment() {
+            return handle::another_commitment();
+        }
+        if !matches!(error, Error::Unsatisfied { .. }) {
+            return error;
+        }
+        // A prover that has the old values finds a correct trace of the new circuit invalid.
+        let values = || preprocessed_rows(call, &call.outline()?);
+        match guarded(|| handle.check_values(handle::words_checksum(&values()?))) {
+            Ok(Err(cause)) if handle::is_stale(&cause) => cause,
+            _ => error,
+        }
+    }
+}
+
+/// Runs an attempt that ends with upstream's verifier. If the attempt fails and has used a stale
+/// reading of the PCS, it is repeated once.
+fn retry_if_stale<P>(
+    call: &dyn Call,
+    attempt: &mut dyn FnMut() -> Result<P, Error>,
+) -> Result<P, Error> {
+    let read = |accuracy| {
+        call.reading().require(accuracy);
+        // The attempt reports any error.
+        let _ = call.outline();
+        call.reading().latest()
+    };
+    let used = read(Accuracy::Verifiable);
+    match attempt() {
+        Err(
+            error @ (Error::Unavailable { .. } | Error::Cancelled { .. } | Error::TimedOut { .. }),
+        ) => Err(error),
+        Err(_) if read(Accuracy::Exact) != used => attempt(),
+        result => result,
+    }
+}
+
+fn unverified_proof(
+    call: &dyn Call,
+    cluster: Option<&Path>,
+    replay: Option<&Replay>,
+    deadline: &Deadline,
+) -> Result<(Vec<u8>, Encoded), Error> {
+    let (outline, threads) = (checked_outline(call)?, engine_threads(call));
+    match cluster {
+        Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline),
+        None => engine::prove(call, &outline, threads, replay, deadline),
+    }
+}
+
+/// Returns the outline of a call that keeps the rules of hiding.
+pub(super) fn checked_outline(call: &dyn Call) -> Result<Outline<'_>, Error> {
+    let outline = call.outline()?;
+    masking::check(call, &outline)?;
+    Ok(outline)
+}
+
+pub(super) fn engine_threads(call: &dyn Call) -> usize {
+    call.pool_size().unwrap_or_else(settings::default_threads)
+}

@@ -1,0 +1,97 @@
+//! Calls a function of Plonky3 that only `check` needs, whatever its signature has become.
+//!
+//! The compiler checks all of the crate for every user, so a changed signature would also break the
+//! programs that never call `check`. Method resolution therefore selects among the known signatures,
+//! and an unknown one becomes an error at run time. The impl for the most references is tried first.
+
+use std::fmt::Debug;
+use std::marker::PhantomData;
+
+use crate::Error;
+
+/// A function, its argument, and the type that it should return.
+pub(crate) struct Attempt<'a, G, A, T>(pub G, pub &'a A, pub PhantomData<T>);
+
+/// The function returns the value.
+pub(crate) trait Infallible<T> {
+    fn run(&self) -> Result<T, Error>;
+}
+
+impl<'a, G: Fn(&'a A) -> T, A, T> Infallible<T> for &&Attempt<'a, G, A, T> {
+    fn run(&self) -> Result<T, Error> {
+        Ok(self.0(self.1))
+    }
+}
+
+/// The function returns a `Result`.
+#[allow(dead_code, reason = "the release of Plonky3 selects one trait")]
+pub(crate) trait Fallible<T> {
+    fn run(&self) -> Result<T, Error>;
+}
+
+impl<'a, G: Fn(&'a A) -> Result<T, E>, A, T, E: Debug> Fallible<T> for &Attempt<'a, G, A, T> {
+    fn run(&self) -> Result<T, Error> {
+        self.0(self.1)
+            .map_err(|error| Error::invalid(format!("Plonky3 refuses the AIR: {error:?}")))
+    }
+}
+
+/// The function has another signature.
+#[allow(dead_code, reason = "the release of Plonky3 selects one trait")]
+pub(crate) trait Unknown<T> {
+    fn run(&self) -> Result<T, Error>;
+}
+
+impl<G, A, T> Unknown<T> for Attempt<'_, G, A, T> {
+    fn run(&self) -> Result<T, Error> {
+        Err(Error::Unsupported {
+            reason: "this release of Plonky3 has changed a function that the check needs".into(),
+            remedy: "Update rpp-p3, or run `rpp-node circuits inspect --check` on the files of RPP_DUMP.".into(),
+        })
+    }
+}
+
+/// Calls a function with one reference, and returns a `Result` with a value of the given type.
+macro_rules! call_tolerantly {
+    ($function:expr, $argument:expr => $output:ty) => {{
+        #[allow(unused_imports, reason = "the signature selects one trait")]
+        use $crate::calls::tolerant::{Attempt, Fallible, Infallible, Unknown};
+        (&&&Attempt($function, $argument, std::marker::PhantomData::<$output>)).run()
+    }};
+}
+pub(crate) use call_tolerantly;
+
+#[cfg(test)]
+mod tests {
+    type Text = Box<str>;
+
+    fn plain(text: &Text) -> usize {
+        text.len()
+    }
+
+    fn fallible(text: &Text) -> Result<usize, std::num::ParseIntError> {
+        text.parse()
+    }
+
+    fn with_more_arguments(_: &Text, number: usize) -> usize {
+        number
+    }
+
+    fn with_another_output(text: &Text) -> (usize, bool) {
+        (text.len(), true)
+    }
+
+    #[test]
+    fn every_signature_compiles() {
+        let (number, word) = (&Text::from("42"), &Text::from("word"));
+        assert_eq!(call_tolerantly!(plain, word => usize), Ok(4));
+        assert_eq!(call_tolerantly!(fallible, number => usize), Ok(42));
+        let errors = [
+            call_tolerantly!(fallible, word => usize),
+            call_tolerantly!(with_more_arguments, word => usize),
+            call_tolerantly!(with_another_output, word => usize),
+        ];
+        let codes = errors.map(|result| result.unwrap_err().code());
+        assert_eq!(codes, ["invalid", "unsupported", "unsupported"]);
+    }
+}

@@ -1,0 +1,115 @@
+//! What a key has instead of upstream's prover data. The public handles have the same state.
+//!
+//! Loading compares the preprocessed values with the handle, and the AIRs cannot change afterwards. A call therefore trusts the
+//! handle, and computes the values only for a prover that lacks them. It compares them again before they are used.
+
+use std::fmt::Display;
+use std::sync::OnceLock;
+
+use crate::Error;
+use crate::format::as_bytes;
+use crate::format::handle::{Record, lasting_checksum};
+use crate::format::scheme::{Hashing, Parameters};
+
+const STALE: &str = "the handle is stale: ";
+
+/// The generator of a key's salts. Each call starts it again.
+pub(crate) trait Salts: Send + Sync {
+    /// Returns the words of so many elements for each matrix.
+    fn draw(&self, counts: &[usize]) -> Vec<Vec<u32>>;
+
+    /// Returns the first elements of generators whose seeds are among this generator's first bytes.
+    fn draw_derived(&self) -> Vec<Vec<u32>>;
+}
+
+/// The width and the height of a table's preprocessed values.
+#[derive(Clone, Copy)]
+pub(crate) struct Size {
+    pub width: usize,
+    pub rows: usize,
+}
+
+/// The parameters and the matrices of a commitment, without their values.
+pub(crate) struct KeySpec {
+    pub parameters: Parameters,
+    pub hashing: Hashing,
+    pub sizes: Vec<Size>,
+    /// This is `None` unless the commitment has salts.
+    pub salts: Option<Box<dyn Salts>>,
+}
+
+impl KeySpec {
+    /// Returns the salts of each matrix, or no list if the commitment has no salts.
+    pub(crate) fn draw_salts(&self) -> Vec<Vec<u32>> {
+        let parameters = &self.parameters;
+        let per_row = (parameters.salt() as usize) << parameters.log_cosets();
+        let counts = Vec::from_iter(self.sizes.iter().map(|size| size.rows * per_row));
+        self.salts
+            .as_ref()
+            .map_or(Vec::new(), |salts| salts.draw(&counts))
+    }
+
+    /// Identifies the generator of the salts by its first elements.
+    pub(crate) fn salts_checksum(&self) -> u64 {
+        const ELEMENTS: usize = 16;
+        (self.salts.as_ref()).map_or(0, |salts| words_checksum(&salts.draw(&[ELEMENTS])))
+    }
+}
+
+/// The result of a light set-up.
+pub(crate) struct Handle {
+    pub key: KeySpec,
+    pub record: Record,
+    /// Why no call may fall back. A later trial could miss the cause, because each trial advances the generators.
+    pub shared_seed: OnceLock<Error>,
+}
+
+impl Handle {
+    pub(crate) fn new(key: KeySpec, record: Record) -> Self {
+        let shared_seed = OnceLock::new();
+        Self {
+            key,
+            record,
+            shared_seed,
+        }
+    }
+
+    /// Refuses preprocessed values that differ from those of the set-up.
+    pub(crate) fn check_values(&self, checksum: u64) -> Result<(), Error> {
+        if checksum != self.record.values {
+            return Err(stale("the preprocessed values have changed"));
+        }
+        Ok(())
+    }
+}
+
+pub(crate) fn words_checksum(lists: &[Vec<u32>]) -> u64 {
+    lasting_checksum(lists.iter().map(|words| as_bytes(words)))
+}
+
+/// Says that a handle belongs to another circuit.
+pub(crate) fn stale(difference: impl Display) -> Error {
+    Error::Invalid {
+        reason: format!("{STALE}{difference}"),
+        remedy: "Make the set-up again, and give verifiers its key.".into(),
+    }
+}
+
+pub(crate) fn is_stale(error: &Error) -> bool {
+    matches!(error, Error::Invalid { reason, .. } if reason.starts_with(STALE))
+}
+
+/// Words an error about a stale handle for the owner of a key.
+pub(crate) fn about_key(mut error: Error) -> Error {
+    if let Error::Invalid { reason, .. } = &mut error
+        && let Some(difference) = reason.strip_prefix(STALE)
+    {
+        *reason = format!("the key is stale: {difference}");
+    }
+    error
+}
+
+/// Says that the commitment of a handle is not the commitment to its values and salts.
+pub(crate) fn another_commitment() -> Error {
+    stale("the configuration gives another commitment to the preprocessed values")
+}

@@ -1,0 +1,242 @@
+//! The key of a batch-stark circuit.
+
+use std::borrow::Borrow;
+use std::fmt;
+use std::sync::Arc;
+
+use p3::air::Air;
+use p3::air::symbolic::SymbolicExpressionExt;
+use p3::batch_stark::{BatchProof, CommonData, verify_batch};
+use p3::challenger::GrindingChallenger;
+use p3::field::{Algebra, PrimeField64};
+use p3::lookup::InteractionSymbolicBuilder;
+use p3::matrix::dense::RowMajorMatrix;
+use p3::uni_stark::{StarkGenericConfig, Val};
+
+use super::export::batch::{self, Batch};
+use super::facts::VerifierConstraintFolderWithLookups;
+use super::owned::{Owned, heights, reporting, verdict};
+use super::p3;
+use super::prover::Prover;
+use super::set_up::light::{self, Origin};
+use crate::calls::route::Route;
+use crate::export::call::Call;
+use crate::{Error, Job};
+
+/// The [key](crate#keys) of a batch-stark circuit, which [`Prover::setup`] or [`Prover::load`] returns.
+///
+/// The key owns its configuration and its AIRs, and its clones share them. It is `Send` and `Sync` if they
+/// are. It never calls upstream's prover, and never draws from the configuration's generators.
+pub struct Key<SC: StarkGenericConfig, A> {
+    owned: Arc<Owned<SC, A, CommonData<SC>>>,
+    route: Route,
+}
+
+impl Prover {
+    /// Returns the key of a batch in which the trace of table `i` has `2^log_rows[i]` rows, with or without hiding.
+    ///
+    /// The engine on this machine commits to the preprocessed columns, and the crate checks its work.
+    /// The AIRs must return the same constraints and values for as long as the key lives.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the arguments do not fit together, if the configuration or an AIR is not
+    /// supported, or if the engine makes no correct commitment.
+    pub fn setup<SC, A>(
+        &self,
+        config: SC,
+        airs: impl Into<Vec<A>>,
+        log_rows: &[usize],
+    ) -> Result<Key<SC, A>, Error>
+    where
+        SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+        SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+        A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+    {
+        let origin = heights(&config, log_rows)?;
+        self.open(config, airs.into(), &origin)
+    }
+
+    /// Restores a key from the result of [`Key::to_bytes`], without committing again.
+    ///
+    /// It computes the preprocessed values once, to compare them with the key. **It trusts the saved
+    /// commitment**, so a [verifier](crate#verifying) must derive or pin its key.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if the bytes are damaged, or if the key is stale: the configuration, an
+    /// AIR, the salts or the preprocessed values have changed.
+    pub fn load<SC, A>(
+        &self,
+        config: SC,
+        airs: impl Into<Vec<A>>,
+        bytes: &[u8],
+    ) -> Result<Key<SC, A>, Error>
+    where
+        SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+        SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+        A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+    {
+        self.open(config, airs.into(), &Origin::saved(bytes)?)
+    }
+
+    fn open<SC, A>(&self, config: SC, airs: Vec<A>, origin: &Origin) -> Result<Key<SC, A>, Error>
+    where
+        SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+        SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+        A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+    {
+        let owned = Owned::open(self, config, airs, |config, airs, request| {
+            let (exports, data) = light::batch(config, airs, origin, request)?;
+            Ok((exports, data.common))
+        })?;
+        let route = self.route.clone();
+        Ok(Key { owned, route })
+    }
+}
+
+impl<SC, A> Key<SC, A>
+where
+    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+    Val<SC>: PrimeField64,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>
+        + for<'a> Air<VerifierConstraintFolderWithLookups<'a, SC>>,
+{
+    /// Proves one trace for each AIR. The traces are matrices, or references to matrices.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if there is no proof that upstream's verifier accepts. An invalid trace gives
+    /// [`Error::Unsatisfied`], and a trace of another size gives [`Error::Invalid`].
+    pub fn prove(
+        &self,
+        traces: &[impl Borrow<RowMajorMatrix<Val<SC>>>],
+        public_values: &[Vec<Val<SC>>],
+    ) -> Result<BatchProof<SC>, Error> {
+        let verify = |proof: &_| self.run_verifier(proof, public_values);
+        self.with_call(traces, public_values, |call| {
+            self.route.prove(call, &verify)
+        })
+    }
+
+    /// Requests a proof, and returns as soon as the cluster has accepted the job.
+    ///
+    /// A local key makes the proof before it returns.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+    pub fn submit(
+        &self,
+        traces: &[impl Borrow<RowMajorMatrix<Val<SC>>>],
+        public_values: &[Vec<Val<SC>>],
+    ) -> Result<Job<BatchProof<SC>>, Error>
+    where
+        Self: Send + Sync + 'static,
+    {
+        let ticket = self.with_call(traces, public_values, |call| self.route.submit(call))?;
+        let (key, public_values) = (self.clone(), public_values.to_vec());
+        let verify = move |proof: &_| key.run_verifier(proof, &public_values);
+        Ok(Job::new(ticket, Box::new(verify)))
+    }
+
+    /// Runs upstream's verifier with this key, in this process.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if the verifier refuses the proof.
+    pub fn verify(
+        &self,
+        proof: &BatchProof<SC>,
+        public_values: &[Vec<Val<SC>>],
+    ) -> Result<(), Error> {
+        verdict(|| self.run_verifier(proof, public_values))
+    }
+
+    fn run_verifier(
+        &self,
+        proof: &BatchProof<SC>,
+        public_values: &[Vec<Val<SC>>],
+    ) -> Result<(), String> {
+        verify_batch(
+            self.config(),
+            self.airs(),
+            proof,
+            public_values,
+            self.common(),
+        )
+        .map_err(|error| format!("{error:?}"))
+    }
+
+    fn with_call<T>(
+        &self,
+        traces: &[impl Borrow<RowMajorMatrix<Val<SC>>>],
+        public_values: &[Vec<Val<SC>>],
+        send: impl FnOnce(&dyn Call) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        reporting(|| {
+            let traces = Vec::from_iter(traces.iter().map(Borrow::borrow));
+            send(&Batch {
+                config: self.config(),
+                instances: &batch::instances(self.airs(), &traces, public_values)?,
+                common: self.common(),
+                tree: None,
+                reading: self.owned.begin(&self.route, &traces)?,
+            })
+        })
+    }
+}
+
+impl<SC: StarkGenericConfig, A> Key<SC, A> {
+    /// Returns the data for upstream's `verify_batch`.
+    pub fn common(&self) -> &CommonData<SC> {
+        &self.owned.verifying
+    }
+
+    /// Returns the AIRs.
+    pub fn airs(&self) -> &[A] {
+        &self.owned.airs
+    }
+
+    /// Returns the base-2 logarithm of each trace's height.
+    pub fn log_rows(&self) -> &[usize] {
+        &self.owned.log_rows
+    }
+
+    /// Returns the configuration.
+    pub fn config(&self) -> &SC {
+        &self.owned.config
+    }
+
+    /// Returns the bytes that [`Prover::load`] takes. They contain the verifier's key and no secret.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        self.owned.to_bytes()
+    }
+
+    /// Returns a clone that proves at the place and with the limits of another prover.
+    ///
+    /// The key keeps its salts and its stand-in.
+    #[must_use]
+    pub fn with_prover(&self, prover: &Prover) -> Self {
+        Self {
+            owned: self.owned.clone(),
+            route: prover.route.clone(),
+        }
+    }
+}
+
+impl<SC: StarkGenericConfig, A> Clone for Key<SC, A> {
+    fn clone(&self) -> Self {
+        Self {
+            owned: self.owned.clone(),
+            route: self.route.clone(),
+        }
+    }
+}
+
+impl<SC: StarkGenericConfig, A> fmt::Debug for Key<SC, A> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.owned.describe("Key", &self.route, f)
+    }
+}

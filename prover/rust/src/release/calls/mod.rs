@@ -1,0 +1,20 @@
+//! The public functions and types of one release.
+
+// The documentation lists the methods of `Prover` in the order of these modules.
+mod prover;
+
+mod key;
+mod uni_key;
+
+mod check;
+mod direct;
+mod free;
+mod handles;
+mod light_set_up;
+mod owned;
+mod prepared;
+mod prover_data;
+pub(crate) mod public;
+mod upstream;
+
+use super::{CAN_DEADLOCK, export, facts, p3, set_up, symbolic};

@@ -1,0 +1,116 @@
+//! Keeps the symbolic constraints of a table during its export, and shows them to upstream's rules for the degree.
+
+use std::borrow::Cow;
+use std::collections::HashSet;
+
+use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
+use p3::air::{Air, BaseAir, ExtensionBuilder};
+use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
+
+use super::p3;
+use super::symbolic::Periodic;
+use crate::base::freeing::drop_elsewhere;
+use crate::format::graph::{Node, NodeId, degree_classes, depth};
+
+/// What an AIR asserted on a symbolic builder.
+pub(crate) struct Constraints<F, EF> {
+    pub base: Vec<SymbolicExpression<F>>,
+    pub extension: Vec<SymbolicExpressionExt<F, EF>>,
+    pub order: ConstraintLayout,
+}
+
+impl<F: Field, EF: ExtensionField<F>> Constraints<F, EF> {
+    /// Returns some constraints over the base field, among which is one of the highest degree. `ids` has the node of
+    /// every constraint.
+    ///
+    /// With periodic columns, upstream walks all expressions to find their degree. The constraints of a wide table
+    /// repeat a few patterns, so one constraint for each pattern saves most of that walk.
+    pub(crate) fn representatives(
+        &self,
+        ids: &[NodeId],
+        nodes: &[Node],
+        periodic: &[Vec<F>],
+    ) -> Cow<'_, [SymbolicExpression<F>]> {
+        if periodic.is_empty() {
+            return Cow::Borrowed(&self.base);
+        }
+        let classes = degree_classes(nodes, &Vec::from_iter(periodic.iter().map(Vec::len)));
+        let mut seen = HashSet::new();
+        (self.base.iter().zip(&self.order.base_indices))
+            .filter(|&(_, &position)| seen.insert(classes[ids[position] as usize]))
+            .map(|(constraint, _)| constraint.clone())
+            .collect()
+    }
+
+    /// Frees the expressions, which have these nodes. The call need not wait for those of a wide table.
+    pub(crate) fn release(self, nodes: &[Node]) {
+        const MANY_NODES: usize = 1 << 14;
+        /// Upstream's destructor is recursive, and only the caller's thread is known to have the stack for more.
+        const MOST_DEPTH: u32 = 256;
+        if nodes.len() >= MANY_NODES && depth(nodes) <= MOST_DEPTH {
+            drop_elsewhere(self);
+        }
+    }
+}
+
+/// An AIR that asserts the sum of recorded constraints, which has the highest degree among them.
+///
+/// Upstream derives the size of the quotient from an AIR, by rules that differ between releases.
+/// Giving it this one applies those rules without building every expression a second time. With
+/// periodic columns, upstream walks each constraint, so one sum also visits shared expressions only once.
+pub(crate) struct Replay<'a, F, EF> {
+    pub layout: AirLayout,
+    pub degree_hint: Option<usize>,
+    pub periodic: &'a [Vec<F>],
+    pub base: &'a [SymbolicExpression<F>],
+    pub extension: &'a [SymbolicExpressionExt<F, EF>],
+}
+
+impl<F: Field, EF: ExtensionField<F>> BaseAir<F> for Replay<'_, F, EF> {
+    fn width(&self) -> usize {
+        self.layout.main_width
+    }
+
+    fn preprocessed_width(&self) -> usize {
+        self.layout.preprocessed_width
+    }
+
+    fn num_public_values(&self) -> usize {
+        self.layout.num_public_values
+    }
+
+    fn num_periodic_columns(&self) -> usize {
+        self.layout.num_periodic_columns
+    }
+
+    fn periodic_columns(&self) -> Periodic<'_, F> {
+        self.periodic.into()
+    }
+
+    fn max_constraint_degree(&self) -> Option<usize> {
+        self.degree_hint
+    }
+}
+
+impl<F: Field, EF: ExtensionField<F>, AB> Air<AB> for Replay<'_, F, EF>
+where
+    SymbolicExpressionExt<F, EF>: PrimeCharacteristicRing,
+    AB: ExtensionBuilder<F = F, Expr = SymbolicExpression<F>, ExprEF = SymbolicExpressionExt<F, EF>>,
+{
+    fn eval(&self, builder: &mut AB) {
+        builder.assert_zero(balanced_sum(self.base));
+        builder.assert_zero_ext(balanced_sum(self.extension));
+    }
+}
+
+/// Adds expressions as a balanced tree, because upstream walks and drops them recursively.
+fn balanced_sum<E: PrimeCharacteristicRing>(terms: &[E]) -> E {
+    match terms {
+        [] => E::ZERO,
+        [term] => term.clone(),
+        _ => {
+            let (left, right) = terms.split_at(terms.len() / 2);
+            balanced_sum(left) + balanced_sum(right)
+        }
+    }
+}

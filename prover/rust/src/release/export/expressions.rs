@@ -1,0 +1,228 @@
+//! Turns upstream's symbolic expressions into the nodes of a graph, without recursion.
+
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use p3::air::symbolic::{
+    BaseEntry, BaseLeaf, ExtLeaf, SymbolicExpr, SymbolicExpression, SymbolicExpressionExt,
+};
+use p3::field::{ExtensionField, Field};
+use p3::lookup::{Kind, Lookup};
+
+use super::fields::element;
+use super::{p3, symbolic};
+use crate::Error;
+use crate::format::definition::{LookupColumn, LookupKind, Message};
+use crate::format::graph::{Graph, Node, NodeId, Operation, QuickMap};
+use crate::format::saturate;
+
+/// Builds the graph of one table.
+#[derive(Default)]
+pub(crate) struct Walker<'a> {
+    graph: Graph,
+    /// The nodes of shared expressions, by address. Walking them as trees takes exponential time.
+    shared: QuickMap<*const (), NodeId>,
+    /// The expressions outlive the walker, so no address is used twice.
+    expressions: PhantomData<fn(&'a ()) -> &'a ()>,
+}
+
+enum Step<'a, L> {
+    /// Pushes the node of an expression onto the stack of results.
+    Visit(&'a SymbolicExpr<L>),
+    /// Does the same for an operand, which other expressions may share.
+    Operand(&'a Arc<SymbolicExpr<L>>),
+    /// Replaces the operands on the stack of results by their node.
+    Apply(Operation),
+    /// Remembers the last result as the node of this address.
+    Remember(*const ()),
+}
+
+impl<'a> Walker<'a> {
+    pub(crate) fn into_nodes(self) -> Vec<Node> {
+        self.graph.into_nodes()
+    }
+
+    /// Adds an expression over the base field.
+    pub(crate) fn base<F: Field>(
+        &mut self,
+        root: &'a SymbolicExpression<F>,
+    ) -> Result<NodeId, Error> {
+        self.walk(root, |walker, leaf| Ok(walker.graph.add(leaf_node(leaf)?)))
+    }
+
+    /// Adds an expression over the extension field whose leaves all lie in the base field.
+    pub(crate) fn lifted<F: Field, EF: ExtensionField<F>>(
+        &mut self,
+        root: &'a SymbolicExpressionExt<F, EF>,
+    ) -> Result<NodeId, Error> {
+        self.walk(root, |walker, leaf| {
+            let constant = match leaf {
+                ExtLeaf::Base(expression) => return walker.base(expression),
+                ExtLeaf::ExtConstant(value) => value.as_base(),
+                ExtLeaf::ExtVariable(_) => None,
+            };
+            let constant = constant.ok_or_else(|| {
+                Error::unsupported(
+                    "an AIR's own constraints with constants, challenges or columns \
+                 in the extension field are not supported",
+                )
+            })?;
+            Ok(walker.graph.add(leaf_node(&BaseLeaf::Constant(constant))?))
+        })
+    }
+
+    /// Adds the expressions of one column of the permutation trace.
+    pub(crate) fn lookup<F: Field>(
+        &mut self,
+        lookup: &'a Lookup<F>,
+    ) -> Result<LookupColumn, Error> {
+        let flags = symbolic::flags(lookup);
+        let (kind, bus) = match (&lookup.kind, flags) {
+            (Kind::Local, None) => (LookupKind::Local, ""),
+            (Kind::Global(bus), None) => (LookupKind::Global, bus.as_str()),
+            (Kind::Global(bus), Some(_)) => (LookupKind::Exclusive, bus.as_str()),
+            (Kind::Local, Some(_)) => {
+                return Err(Error::unsupported(
+                    "an exclusive lookup without a bus is not supported",
+                ));
+            }
+        };
+        let len = lookup.elements.len();
+        if lookup.multiplicities.len() != len || flags.is_some_and(|flags| flags.len() != len) {
+            return Err(Error::invalid(
+                "a lookup has unequal numbers of tuples, counts and flags",
+            ));
+        }
+        let mut messages = Vec::with_capacity(len);
+        for (i, tuple) in lookup.elements.iter().enumerate() {
+            messages.push(Message {
+                flag: flags.map_or(Ok(0), |flags| self.base(&flags[i]))?,
+                count: self.base(&lookup.multiplicities[i])?,
+                fields: tuple
+                    .iter()
+                    .map(|field| self.base(field))
+                    .collect::<Result<_, _>>()?,
+            });
+        }
+        Ok(LookupColumn {
+            kind,
+            bus: bus.to_owned(),
+            weight: lookup.count_weight,
+            messages,
+        })
+    }
+
+    fn walk<L>(
+        &mut self,
+        root: &'a SymbolicExpr<L>,
+        add_leaf: impl Fn(&mut Self, &'a L) -> Result<NodeId, Error>,
+    ) -> Result<NodeId, Error> {
+        let mut steps = Vec::with_capacity(32);
+        let mut results: Vec<NodeId> = Vec::with_capacity(16);
+        let pop = |results: &mut Vec<NodeId>| results.pop().expect("each visit leaves a result");
+        let binary = |operation, x, y| [Step::Apply(operation), Step::Operand(y), Step::Operand(x)];
+
+        steps.push(Step::Visit(root));
+        while let Some(step) = steps.pop() {
+            match step {
+                Step::Visit(expression) => match expression {
+                    SymbolicExpr::Leaf(leaf) => results.push(add_leaf(self, leaf)?),
+                    SymbolicExpr::Add { x, y, .. } => steps.extend(binary(Operation::Sum, x, y)),
+                    SymbolicExpr::Sub { x, y, .. } => {
+                        steps.extend(binary(Operation::Difference, x, y))
+                    }
+                    SymbolicExpr::Mul { x, y, .. } => {
+                        steps.extend(binary(Operation::Product, x, y))
+                    }
+                    SymbolicExpr::Neg { x, .. } => {
+                        steps.extend([Step::Apply(Operation::Negation), Step::Operand(x)])
+                    }
+                },
+                // An operand with one owner is reached only once, and a leaf is cheap to repeat.
+                Step::Operand(x)
+                    if Arc::strong_count(x) == 1 || matches!(**x, SymbolicExpr::Leaf(_)) =>
+                {
+                    steps.push(Step::Visit(x));
+                }
+                Step::Operand(x) => {
+                    let address = Arc::as_ptr(x).cast();
+                    match self.shared.get(&address) {
+                        Some(&id) => results.push(id),
+                        None => steps.extend([Step::Remember(address), Step::Visit(x)]),
+                    }
+                }
+                Step::Apply(operation) => {
+                    let b = if operation == Operation::Negation {
+                        0
+                    } else {
+                        pop(&mut results)
+                    };
+                    let a = pop(&mut results);
+                    results.push(self.graph.add((operation, a, b)));
+                }
+                Step::Remember(address) => {
+                    self.shared.insert(address, results[results.len() - 1]);
+                }
+            }
+        }
+        Ok(pop(&mut results))
+    }
+}
+
+fn leaf_node<F>(leaf: &BaseLeaf<F>) -> Result<Node, Error> {
+    Ok(match leaf {
+        BaseLeaf::Constant(value) => {
+            let [low, high] = element(value)?;
+            (Operation::Constant, low, high)
+        }
+        BaseLeaf::IsFirstRow => (Operation::FirstRow, 0, 0),
+        BaseLeaf::IsLastRow => (Operation::LastRow, 0, 0),
+        BaseLeaf::IsTransition => (Operation::Transition, 0, 0),
+        BaseLeaf::Variable(variable) => {
+            let index = saturate(variable.index);
+            match variable.entry {
+                BaseEntry::Main { offset } => (Operation::Main, saturate(offset), index),
+                BaseEntry::Preprocessed { offset } => {
+                    (Operation::Preprocessed, saturate(offset), index)
+                }
+                BaseEntry::Periodic => (Operation::Periodic, index, 0),
+                BaseEntry::Public => (Operation::Public, index, 0),
+            }
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use p3::air::symbolic::SymbolicVariable;
+    use p3::koala_bear::KoalaBear;
+
+    use super::*;
+
+    fn column(index: usize) -> SymbolicExpression<KoalaBear> {
+        SymbolicVariable::<KoalaBear>::new(BaseEntry::Main { offset: 0 }, index).into()
+    }
+
+    #[test]
+    fn equal_expressions_share_a_node_and_operands_keep_their_order() {
+        let expression = -((column(3) - column(4)) * (column(3) - column(4)));
+        let mut walker = Walker::default();
+        assert_eq!(walker.base(&expression), Ok(4));
+        let expected = [
+            (Operation::Main, 0, 3),
+            (Operation::Main, 0, 4),
+            (Operation::Difference, 0, 1),
+            (Operation::Product, 2, 2),
+            (Operation::Negation, 3, 0),
+        ];
+        assert_eq!(walker.into_nodes(), expected);
+    }
+
+    #[test]
+    fn a_deep_chain_of_shared_expressions_takes_linear_time_and_no_stack() {
+        let chain = (0..100_000).fold(column(0), |x, _| x.clone() + x);
+        assert_eq!(Walker::default().base(&chain), Ok(100_000));
+        // Upstream's destructor is recursive.
+        std::mem::forget(chain);
+    }
+}

@@ -1,0 +1,24 @@
+//! Reads the configuration and exports the AIRs of one release.
+
+pub(crate) mod batch;
+pub(crate) mod bowers;
+pub(crate) mod config;
+mod constants;
+mod constraints;
+pub(crate) mod copier;
+pub(crate) mod copies;
+mod expressions;
+pub(crate) mod fields;
+mod hiding;
+mod known;
+mod lengths;
+pub(crate) mod like;
+mod pcs;
+pub(crate) mod pcs_types;
+mod preprocessed;
+mod printable;
+mod scheme;
+pub(crate) mod table;
+pub(crate) mod uni;
+
+use super::{DISABLED_HASHES, data, facts, p3, symbolic};

@@ -1,0 +1,39 @@
+//! Families of PCS types, and access to the text of their members.
+
+use std::fmt::Debug;
+use std::marker::PhantomData;
+
+use p3::commit::ExtensionMmcs;
+use p3::field::Field;
+use p3::fri::TwoAdicFriPcs;
+
+use super::p3;
+use crate::base::erased::{Erased, same_size};
+
+/// The types of PCS that differ only in their DFT.
+pub(crate) trait Scheme {
+    type Pcs<D: 'static>: 'static;
+    /// The same type as `Pcs`, or its twin if the trees lack `Debug`.
+    type Printable<D: Debug + 'static>: Debug + 'static;
+}
+
+/// FRI without hiding over the field `F`, the extension `E` and the trees `T`, which are printed as `P`.
+pub(crate) struct Plain<F, E, T, P>(PhantomData<(F, E, T, P)>);
+
+impl<F: Field, E: Field, T: 'static, P: Debug + 'static> Scheme for Plain<F, E, T, P> {
+    type Pcs<D: 'static> = TwoAdicFriPcs<F, D, T, ExtensionMmcs<F, E, T>>;
+    type Printable<D: Debug + 'static> = TwoAdicFriPcs<F, D, P, ExtensionMmcs<F, E, P>>;
+}
+
+/// The `Show` function of the scheme `S` with the DFT `D`.
+pub(crate) fn show<'a, S: Scheme, D: Debug + 'static>(pcs: &Erased<'a>) -> Option<&'a dyn Debug> {
+    // `map` or `?` would compile more generic functions for each of many types.
+    match pcs.downcast::<S::Pcs<D>>() {
+        Some(pcs) if const { same_size::<S::Pcs<D>, S::Printable<D>>() } => {
+            // SAFETY: The types are equal, or they differ only in transparent wrappers. The
+            // documentation of `bowers` states the remaining assumption.
+            Some(unsafe { &*(pcs as *const S::Pcs<D> as *const S::Printable<D>) })
+        }
+        _ => None,
+    }
+}

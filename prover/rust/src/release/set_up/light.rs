@@ -1,0 +1,273 @@
+//! Makes and loads the state of a key: its commitment and its export, without the extension of the preprocessed columns.
+
+use std::sync::Arc;
+
+use p3::air::symbolic::{SymbolicAirBuilder, SymbolicExpressionExt};
+use p3::air::{Air, BaseAir};
+use p3::batch_stark::ProverData;
+use p3::field::Algebra;
+use p3::lookup::{InteractionSymbolicBuilder, Lookup};
+use p3::uni_stark::{StarkGenericConfig, Val};
+
+use super::circuit::{Bare, Export, SetUp, global};
+use super::export::pcs_types::commitment;
+use super::export::{batch, fields, uni};
+use super::facts::{FORMAT, committed};
+use super::light_commit::{Committer, another_scheme, commit, values_checksum};
+use super::p3;
+use super::salts::{FieldSalts, Generator};
+use super::symbolic::{IS_06, since_07};
+use crate::Error;
+use crate::base::erased::Type;
+use crate::base::panics::guarded;
+use crate::export::call::return_freed_columns;
+use crate::export::exports::Exports;
+use crate::export::handle::{Handle, KeySpec, Salts, Size, stale};
+use crate::export::reading::Reading;
+use crate::export::stand_in::StandIn;
+use crate::format::definition::{Circuit, Outline, encode};
+use crate::format::handle::{Record, lasting_checksum};
+use crate::format::scheme::Kind;
+
+const RELEASE: u32 = if IS_06 { 6 } else { FORMAT };
+
+/// The last two arguments of upstream's `from_airs_and_degrees_with_lookup_budgets`.
+pub(crate) type LookupBudgets = (Vec<usize>, usize);
+
+/// The settings of a set-up.
+pub(crate) struct Request {
+    pub generator: Option<Generator>,
+    #[allow(dead_code, reason = "Plonky3 0.6 has no budgets")]
+    pub lookup_budgets: Option<LookupBudgets>,
+    pub stand_in: Option<Result<Arc<StandIn>, Error>>,
+    pub committer: Committer,
+}
+
+/// What a set-up starts from.
+pub(crate) enum Origin {
+    /// The logarithm of each table's height, including the doubling by a hiding configuration.
+    DegreeBits(Vec<usize>),
+    /// A saved key, which is compared with the circuit instead of committing again.
+    Saved(Record),
+}
+
+impl Origin {
+    pub(crate) fn saved(bytes: &[u8]) -> Result<Self, Error> {
+        Record::decode(bytes).map(Self::Saved)
+    }
+
+    fn degree_bits(&self) -> &[usize] {
+        match self {
+            Self::DegreeBits(bits) => bits,
+            Self::Saved(record) => &record.degree_bits,
+        }
+    }
+}
+
+/// Returns the exports of one AIR, which have its handle.
+pub(crate) fn uni<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>>(
+    config: &SC,
+    air: &A,
+    origin: &Origin,
+    request: &Request,
+) -> Result<Arc<Exports>, Error> {
+    let set_up = begin(
+        config,
+        std::slice::from_ref(air),
+        Kind::Uni,
+        origin,
+        request,
+    )?;
+    let export: &Export<'_, _, _> = &|table| uni::export::<SC, A>(table, config.is_zk());
+    open(&set_up, &[&[]], export, origin, request)
+}
+
+/// Returns the exports of a batch, and upstream's data without its tree.
+pub(crate) fn batch<SC, A>(
+    config: &SC,
+    airs: &[A],
+    origin: &Origin,
+    request: &Request,
+) -> Result<(Arc<Exports>, ProverData<SC>), Error>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let set_up = begin(config, airs, Kind::Batch, origin, request)?;
+    let (bare, bits) = (&Vec::from_iter(airs.iter().map(Bare)), set_up.degree_bits);
+    let derive_lookups = || {
+        since_07! {
+            if let Some((budgets, log_blowup)) = &request.lookup_budgets {
+                let upstream = ProverData::from_airs_and_degrees_with_lookup_budgets;
+                return committed(upstream(config, bare, bits, budgets, *log_blowup));
+            }
+        }
+        committed(ProverData::from_airs_and_degrees(config, bare, bits))
+    };
+    let refusal = |cause: String| {
+        Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {cause}"))
+    };
+    let data = guarded(derive_lookups).map_err(refusal)?;
+    let mut data = data.ok_or_else(|| refusal("its set-up has failed".into()))?;
+    let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
+    let export: &Export<'_, _, _> = &|table| batch::export::<SC, A>(table, config.is_zk());
+    let exports = open(&set_up, &lookups, export, origin, request)?;
+    let commitment = exports.handle().and_then(commitment::<SC>);
+    data.common.preprocessed = commitment.map(|commitment| global::<SC, A>(airs, bits, commitment));
+    Ok((exports, data))
+}
+
+/// Checks the number of tables, and reads the configuration or its stand-in.
+fn begin<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
+    config: &'a SC,
+    airs: &'a [A],
+    kind: Kind,
+    origin: &'a Origin,
+    request: &Request,
+) -> Result<SetUp<'a, SC, A>, Error> {
+    if let Origin::Saved(saved) = origin {
+        if saved.release != RELEASE {
+            return Err(stale("it was made for another release of Plonky3"));
+        }
+        if saved.degree_bits.len() != airs.len() {
+            return Err(stale("the number of tables has changed"));
+        }
+    }
+    let reading = (request.stand_in.clone()).map_or_else(Reading::default, Reading::like);
+    SetUp::new(config, airs, origin.degree_bits(), kind, reading)
+}
+
+/// Exports the circuit, and then commits to its columns or compares it with the saved handle.
+fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
+    set_up: &SetUp<'_, SC, A>,
+    lookups: &[&[Lookup<Val<SC>>]],
+    export: &Export<'_, Val<SC>, A>,
+    origin: &Origin,
+    request: &Request,
+) -> Result<Arc<Exports>, Error> {
+    let _span = tracing::info_span!("set up with rpp-node").entered();
+    let (outline, (circuit, tables)) = (set_up.outline()?, set_up.export(lookups, export)?);
+    let key = key::<SC>(
+        set_up.config,
+        &outline,
+        &circuit,
+        request.generator.as_ref(),
+    )?;
+    let encoded = encode(&outline, &circuit, &tables, 0);
+    let no_tables = Outline {
+        parameters: outline.parameters.clone(),
+        shapes: Vec::new(),
+    };
+    let mut record = Record {
+        release: RELEASE,
+        degree_bits: set_up.degree_bits.to_vec(),
+        commitment: Vec::new(),
+        scheme: lasting_checksum([encode(&no_tables, &circuit, &[], 0).body]),
+        circuit: lasting_checksum([&encoded.body]),
+        salts: key.salts_checksum(),
+        values: 0,
+    };
+    let handle = if let Origin::Saved(saved) = origin {
+        compare(saved, &record)?;
+        let handle = Handle::new(key, saved.clone());
+        let values = set_up.values().map_err(stale)?;
+        handle.check_values(values_checksum(&values, outline.parameters.prime)?)?;
+        handle
+    } else {
+        (record.commitment, record.values) = match key.sizes[..] {
+            [] => (
+                Vec::new(),
+                values_checksum(&set_up.values()?, outline.parameters.prime)?,
+            ),
+            _ => commit(set_up, &key, &encoded, &request.committer)?,
+        };
+        Handle::new(key, record)
+    };
+    return_freed_columns(&outline);
+    if !handle.key.sizes.is_empty() && commitment::<SC>(&handle).is_none() {
+        return Err(match origin {
+            Origin::Saved(_) => stale("its commitment cannot be decoded"),
+            Origin::DegreeBits(_) => Error::unsupported(
+                "the configuration has another type of commitment than a Merkle cap",
+            ),
+        });
+    }
+    Ok(Arc::new(Exports::of(handle, &outline, tables)))
+}
+
+/// Names the first difference between a saved handle and the present circuit, apart from its values.
+fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
+    let differences = [
+        (
+            saved.scheme != present.scheme,
+            "the configuration has changed",
+        ),
+        (
+            saved.circuit != present.circuit,
+            "the columns, the constraints or the lookups have changed",
+        ),
+        (
+            saved.salts != present.salts,
+            "the generator of the salts has changed",
+        ),
+    ];
+    match differences.into_iter().find(|(differs, _)| *differs) {
+        Some((_, difference)) => Err(stale(difference)),
+        None => Ok(()),
+    }
+}
+
+fn key<SC: StarkGenericConfig>(
+    config: &SC,
+    outline: &Outline<'_>,
+    circuit: &Circuit,
+    generator: Option<&Generator>,
+) -> Result<KeySpec, Error> {
+    let parameters = outline.parameters.clone();
+    let prime = fields::prime(Type::of::<Val<SC>>())?;
+    if prime != parameters.prime || config.is_zk() != parameters.log_masking() as usize {
+        return Err(another_scheme());
+    }
+    let (mut sizes, log_cosets) = (Vec::new(), parameters.log_cosets());
+    for (table, shape) in outline.preprocessed_shapes() {
+        if shape.log_height.saturating_add(log_cosets) > prime.two_adicity() {
+            return Err(Error::too_large(format!(
+                "the field has no domain for the extension of table {table}"
+            )));
+        }
+        let (width, rows) = (shape.preprocessed_width, 1 << shape.log_height);
+        sizes.push(Size { width, rows });
+    }
+    let about_salts = |reason: &str| Error::Invalid {
+        reason: reason.into(),
+        remedy: "Give with_salts a function that seeds a new generator, always with the same seed."
+            .into(),
+    };
+    let salts = match generator {
+        _ if parameters.salt() == 0 || sizes.is_empty() => None,
+        Some(generator) => {
+            let generator = generator.clone();
+            Some(Box::new(FieldSalts { generator, prime }) as Box<dyn Salts>)
+        }
+        None => {
+            return Err(about_salts(
+                "the Merkle trees have salts, but the light set-up has no generator for them",
+            ));
+        }
+    };
+    let hashing = circuit.hashing.clone();
+    let key = KeySpec {
+        parameters,
+        hashing,
+        sizes,
+        salts,
+    };
+    let [first, second] = [(); 2].map(|()| key.salts_checksum());
+    if first != second {
+        return Err(about_salts(
+            "the generator of the salts does not repeat its output",
+        ));
+    }
+    Ok(key)
+}

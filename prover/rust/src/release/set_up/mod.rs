@@ -1,0 +1,18 @@
+//! Commits to preprocessed columns for one release, and checks the engine's commitments.
+
+mod audit;
+pub(crate) mod circuit;
+mod commitment;
+mod commitments;
+pub(crate) mod generators;
+pub(crate) mod light;
+pub(crate) mod light_commit;
+mod nodes;
+mod rebuilt;
+pub(crate) mod repeat;
+pub(crate) mod salts;
+mod tree;
+pub(crate) mod trial;
+pub(crate) mod whole;
+
+use super::{data, export, facts, p3, symbolic};

@@ -1,0 +1,143 @@
+//! Checks the hiding stand-in of a key without drawing from the configuration's generators.
+//!
+//! Every commitment by the caller's PCS would draw from them, but its verifier does not. This machine's engine
+//! therefore proves a table of zeros as the stand-in would, and the caller's verifier must accept that proof.
+
+use std::sync::Arc;
+
+use p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
+use p3::challenger::GrindingChallenger;
+use p3::commit::{Pcs, PolynomialSpace};
+use p3::field::PrimeCharacteristicRing;
+use p3::matrix::Matrix;
+use p3::matrix::dense::RowMajorMatrix;
+use p3::uni_stark::{Proof, StarkGenericConfig, Val, verify};
+
+use super::export::like;
+use super::export::uni::Uni;
+use super::facts::{FORMAT, StarkPcs, hides};
+use super::p3;
+use super::repeat::whole_data;
+use super::salts::{FieldSalts, default_generator};
+use crate::Error;
+use crate::base::limits::Deadline;
+use crate::base::panics::guarded;
+use crate::export::call::Call;
+use crate::export::handle::{KeySpec, Salts, Size};
+use crate::export::reading::Reading;
+use crate::export::stand_in::{StandIn, mismatch};
+use crate::format::saturate;
+use crate::format::scheme::Hiding;
+use crate::transport::engine;
+use crate::transport::verdict::accept;
+
+/// Such a row exceeds the rate of every supported hash.
+const WIDTH: usize = 37;
+
+/// Has the square of its first column in its second column.
+struct Square;
+
+impl<F> BaseAir<F> for Square {
+    fn width(&self) -> usize {
+        WIDTH
+    }
+
+    fn main_next_row_columns(&self) -> Vec<usize> {
+        Vec::new()
+    }
+}
+
+impl<AB: AirBuilder> Air<AB> for Square {
+    fn eval(&self, builder: &mut AB) {
+        let main = builder.main();
+        let row = main.current_slice();
+        builder.assert_eq(row[0] * row[0], row[1]);
+    }
+}
+
+/// Refuses a stand-in that hides differently than the configuration. Their types must have been compared.
+pub(crate) fn admit<SC>(
+    config: &SC,
+    stand_in: &Arc<StandIn>,
+    deadline: &Deadline,
+) -> Result<(), Error>
+where
+    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+{
+    // The trial is compiled only for a configuration that hides.
+    type Admit<SC> = fn(&SC, &Arc<StandIn>, &Deadline) -> Result<(), Error>;
+    let admit: Admit<SC> = const {
+        if hides::<SC>() {
+            admit_hiding::<SC>
+        } else {
+            |_, _, _| Ok(())
+        }
+    };
+    admit(config, stand_in, deadline)
+}
+
+fn admit_hiding<SC>(config: &SC, stand_in: &Arc<StandIn>, deadline: &Deadline) -> Result<(), Error>
+where
+    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+{
+    let Some(theirs) = stand_in.parameters.hiding else {
+        return Ok(());
+    };
+    let mut own = theirs;
+    // Verifiers before Plonky3 0.8 do not count the random codewords.
+    if FORMAT == 7 {
+        let counted = guarded(|| count_codewords(config, stand_in, theirs))
+            .ok()
+            .flatten();
+        own.random_codewords =
+            counted.ok_or_else(|| mismatch("their random codewords or their blow-ups differ"))?;
+    }
+    like::compare_counts::<SC>(own, theirs)?;
+
+    let rows = like::least_folding_rows(&stand_in.parameters);
+    let call = Uni {
+        config,
+        air: &Square,
+        trace: &RowMajorMatrix::new(Val::<SC>::zero_vec(rows * WIDTH), WIDTH),
+        public_values: &[],
+        preprocessed: None,
+        reading: Reading::like(Ok(stand_in.clone())),
+    };
+    let threads = call.pool_size().unwrap_or(1);
+    let (mut bytes, encoded) = engine::prove(&call, &call.outline()?, threads, None, deadline)?;
+    if call.converts() {
+        bytes = engine::convert(None, &encoded, &bytes, deadline)?;
+    }
+    let verify = |proof: &Proof<SC>| {
+        verify(config, &Square, proof, &[]).map_err(|error| format!("{error:?}"))
+    };
+    accept(&bytes, &verify)
+        .map(drop)
+        .map_err(|error| mismatch(format!("in a trial, {error}")))
+}
+
+/// Returns the number of columns that the caller's PCS takes for random codewords, and omits from a committed matrix.
+fn count_codewords<SC: StarkGenericConfig>(
+    config: &SC,
+    stand_in: &StandIn,
+    theirs: Hiding,
+) -> Option<u32> {
+    const ROWS: usize = 2;
+    let width = theirs.random_codewords as usize + WIDTH;
+    let (generator, prime) = (default_generator(), stand_in.parameters.prime);
+    let salts: Box<dyn Salts> = Box::new(FieldSalts { generator, prime });
+    let key = KeySpec {
+        parameters: stand_in.parameters.clone(),
+        hashing: stand_in.hashing.clone(),
+        sizes: vec![Size { width, rows: ROWS }],
+        salts: (theirs.salt > 0).then_some(salts),
+    };
+    let zeros = RowMajorMatrix::new(Val::<SC>::zero_vec(ROWS * width), width);
+    let (_, data) = whole_data(config, &key, vec![zeros])?;
+    let pcs = config.pcs();
+    let coset = pcs
+        .natural_domain_for_degree(ROWS)
+        .create_disjoint_domain(ROWS);
+    let kept = StarkPcs::get_evaluations_on_domain(pcs, &data, 0, coset).width();
+    Some(saturate(width.checked_sub(kept)?))
+}

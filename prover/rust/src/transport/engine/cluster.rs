@@ -1,0 +1,224 @@
+//! Has a cluster make proofs, through an engine that was started with an identity.
+
+use std::os::fd::OwnedFd;
+use std::path::Path;
+
+use super::exchange::{self, Action, Failure, Request};
+use super::seed::fresh_seed;
+use super::supervisor::running;
+use super::transfer::{Memory, Transfer};
+use crate::Error;
+use crate::base::limits::Deadline;
+use crate::export::call::{Call, check_committed, export, preprocessed_values};
+use crate::export::exports::Exports;
+use crate::format::definition::{Encoded, Outline};
+use crate::format::prime::Prime;
+use crate::format::traces::Traces;
+use crate::transport::JobId;
+
+/// The code of the cluster's error for a circuit that is not registered.
+const NO_CIRCUIT: &str = "C412-no-such-circuit";
+
+/// The words in the engine's remedy for every kind of damage to the cluster's preprocessed values.
+const DAMAGED_VALUES: &str = "damaged copy of the values";
+
+/// Returns the cluster's proof, which is not yet verified, and the export of the call.
+pub(crate) fn prove_in_cluster(
+    identity: &Path,
+    call: &dyn Call,
+    outline: &Outline<'_>,
+    threads: usize,
+    deadline: &Deadline,
+) -> Result<(Vec<u8>, Encoded), Error> {
+    let prepared = call.reading().prepared.as_deref();
+    let trusted = prepared.filter(|prepared| prepared.is_registered());
+    let (job, encoded) = submit(identity, call, outline, threads, deadline)?;
+    let mut answer = collect(identity, &job, deadline);
+    if let (Some(prepared), Err(Error::Unsatisfied { remedy, .. })) = (trusted, &answer)
+        && remedy.contains(DAMAGED_VALUES)
+    {
+        // Someone has registered the circuit with damaged values. A request with the right values replaces them.
+        prepared.set_registered(false);
+        let (job, _) = submit(identity, call, outline, threads, deadline)?;
+        answer = collect(identity, &job, deadline);
+    }
+    if let Err(Error::Unsatisfied { remedy, .. }) = &mut answer
+        && remedy.contains(DAMAGED_VALUES)
+        && call.reading().handle().is_some()
+    {
+        // The cluster cannot tell damaged values from a wrong commitment.
+        remedy.push_str(
+            " If that does not help, the key has a wrong commitment, so make the set-up again.",
+        );
+    }
+    match answer {
+        // The cluster names a table, but several tables can have the same name.
+        Err(vague @ Error::Unsatisfied { table: None, .. }) => {
+            match ask_about(None, Action::Check, call, outline, threads, deadline) {
+                Err(precise @ Error::Unsatisfied { .. }) => Err(precise),
+                _ => Err(vague),
+            }
+        }
+        answer => Ok((answer?, encoded)),
+    }
+}
+
+/// Returns the ID of the job once the cluster has accepted it, and the export of the call.
+pub(crate) fn submit(
+    identity: &Path,
+    call: &dyn Call,
+    outline: &Outline<'_>,
+    threads: usize,
+    deadline: &Deadline,
+) -> Result<(JobId, Encoded), Error> {
+    let (id, encoded) = ask_about(
+        Some(identity),
+        Action::Submit,
+        call,
+        outline,
+        threads,
+        deadline,
+    )?;
+    Ok((id.try_into().map_err(|_| exchange::malformed())?, encoded))
+}
+
+/// Waits for a job, and returns its proof, which is not yet verified.
+pub(crate) fn collect(identity: &Path, job: &JobId, deadline: &Deadline) -> Result<Vec<u8>, Error> {
+    let nothing = Encoded {
+        body: Vec::new(),
+        statement: Vec::new(),
+        values_checksum: 0,
+    };
+    let request = Request {
+        action: Action::Collect,
+        threads: 1,
+        encoded: &nothing,
+        seed: None,
+        job: Some(job),
+        proof: &[],
+        pieces: None,
+        answer: None,
+        nodes: None,
+        deadline,
+    };
+    ask_without_traces(Some(identity), &request, &|| Ok(Vec::new()))
+}
+
+/// Returns a proof in the encoding of Plonky3 0.6. The engine of an identity does that on this machine too.
+pub(crate) fn convert(
+    identity: Option<&Path>,
+    encoded: &Encoded,
+    proof: &[u8],
+    deadline: &Deadline,
+) -> Result<Vec<u8>, Error> {
+    let _span = tracing::info_span!("convert").entered();
+    exchange::check_conversion(&*running(identity, deadline)?, true)?;
+    let request = Request {
+        action: Action::Convert,
+        threads: 1,
+        encoded,
+        seed: None,
+        job: None,
+        proof,
+        pieces: None,
+        answer: None,
+        nodes: None,
+        deadline,
+    };
+    ask_without_traces(identity, &request, &|| Ok(Vec::new()))
+}
+
+pub(super) fn ask_without_traces(
+    identity: Option<&Path>,
+    request: &Request<'_>,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+) -> Result<Vec<u8>, Error> {
+    let traces = Traces::new(Prime::KoalaBear, &[]);
+    let memory = Transfer::new(&traces, 1)?.copy()?;
+    ask(identity, request, memory, values)
+}
+
+/// Makes a request that carries the circuit and the traces of a call.
+fn ask_about(
+    identity: Option<&Path>,
+    action: Action,
+    call: &dyn Call,
+    outline: &Outline<'_>,
+    threads: usize,
+    deadline: &Deadline,
+) -> Result<(Vec<u8>, Encoded), Error> {
+    let engine = running(identity, deadline)?;
+    exchange::check_conversion(&engine, call.converts())?;
+    exchange::check_scheme(&engine, &outline.parameters)?;
+    let prepared = call.reading().prepared.as_deref();
+    let is_registered = prepared.is_some_and(Exports::is_registered);
+    let omits_values = is_registered
+        && matches!(action, Action::Submit)
+        && outline.preprocessed_shapes().next().is_some()
+        && engine.version() >= exchange::LIGHT_VERSION;
+    drop(engine);
+    let traces = Traces::new(outline.parameters.prime, &outline.shapes);
+    let checked_export = || {
+        let encoded = export(call, outline)?;
+        if !is_registered && call.reading().handle().is_none() {
+            check_committed(call, outline)?;
+        }
+        Ok(encoded)
+    };
+    let transfer = Transfer::new(&traces, threads)?;
+    let (memory, encoded) = transfer.copy_during(checked_export, &|_| ())?;
+    let hiding = outline.parameters.hiding;
+    let seed = hiding.map(|_| fresh_seed()).transpose()?;
+    let request = Request {
+        action,
+        threads,
+        encoded: &encoded,
+        seed: seed.as_ref(),
+        job: None,
+        proof: &[],
+        pieces: None,
+        answer: None,
+        nodes: None,
+        deadline,
+    };
+    let values = || preprocessed_values(call, outline);
+    if omits_values && let Ok(memory) = memory.try_clone() {
+        let action = Action::SubmitRegistered;
+        match ask(identity, &Request { action, ..request }, memory, &values) {
+            Err(Error::Refused { reason, .. }) if reason.contains(NO_CIRCUIT) => {}
+            answer => return Ok((answer?, encoded)),
+        }
+    }
+    let answer = ask(identity, &request, memory, &values)?;
+    if let Some(prepared) = prepared {
+        prepared.set_registered(true);
+    }
+    Ok((answer, encoded))
+}
+
+/// Makes a request, and repeats it once if the engine had died while it was idle.
+fn ask(
+    identity: Option<&Path>,
+    request: &Request<'_>,
+    memory: OwnedFd,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+) -> Result<Vec<u8>, Error> {
+    // An engine that has sent nothing has not touched the memory either.
+    let spare = memory.try_clone();
+    let answer = exchange::run(
+        &*running(identity, request.deadline)?,
+        request,
+        Memory::Filled(memory),
+        values,
+    );
+    match (answer, spare) {
+        (Err(Failure::Unheard(_)), Ok(memory)) => exchange::run(
+            &*running(identity, request.deadline)?,
+            request,
+            Memory::Filled(memory),
+            values,
+        ),
+        (answer, _) => answer,
+    }
+    .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)
+}

@@ -1,0 +1,452 @@
+//! The frames of one call.
+
+use std::io::{self, ErrorKind, Read, Write};
+use std::os::fd::AsFd;
+
+use super::connection::Connection;
+use super::process::Engine;
+use super::spare::Spare;
+use super::transfer::{Memory, Transfer};
+use crate::Error;
+use crate::base::limits::Deadline;
+use crate::base::warning;
+use crate::export::call::Call;
+use crate::format::definition::{Encoded, Outline};
+use crate::format::parts::{Answer, Question, ReadPiece};
+use crate::format::prime::Prime;
+use crate::format::scheme::Parameters;
+use crate::format::{Cursor, Put, as_bytes};
+use crate::transport::JobId;
+
+const REQUEST: u32 = 1;
+const NEED_VALUES: u32 = 2;
+const VALUES: u32 = 3;
+const STAGE: u32 = 4;
+const PROOF: u32 = 5;
+const ERROR: u32 = 6;
+const NOTICE: u32 = 7;
+const JOB: u32 = 8;
+const NEED_TRACES: u32 = 9;
+const TRACES: u32 = 10;
+const RETURNED: u32 = 11;
+const PIECE: u32 = 12;
+pub(super) const OUTLINE: u32 = 13;
+const NEED_NODES: u32 = 14;
+const NODES: u32 = 15;
+const NEED_WEIGHTS: u32 = 16;
+const WEIGHTS: u32 = 17;
+const NEED_SAMPLE: u32 = 18;
+const SAMPLE: u32 = 19;
+
+/// From this version of the protocol on, a request can defer the copy of its traces.
+pub(super) const DEFERRAL_VERSION: u8 = 4;
+
+/// From this version of the protocol on, a job can have a deadline, a priority and a limit on its workers.
+const URGENCY_VERSION: u8 = 5;
+
+/// From this version of the protocol on, the engine converts proofs for Plonky3 0.6.
+const CONVERSION_VERSION: u8 = 6;
+
+/// From this version of the protocol on, the engine has SHA-256 and BLAKE3.
+const BYTE_HASHES_VERSION: u8 = 6;
+
+/// From this version of the protocol on, the engine has Goldilocks.
+const GOLDILOCKS_VERSION: u8 = 7;
+
+/// From this version of the protocol on, the engine can return the shared memory.
+const RETURN_VERSION: u8 = 8;
+
+/// From this version of the protocol on, a request has the checksum of the preprocessed values.
+const CHECKSUM_VERSION: u8 = 9;
+
+/// From this version of the protocol on, the engine converts a proof with a table below the Merkle cap.
+const BELOW_CAP_VERSION: u8 = 9;
+
+/// From this version of the protocol on, the engine commits to preprocessed columns for a set-up.
+pub(super) const SET_UP_VERSION: u8 = 9;
+
+/// From this version of the protocol on, an outline can precede a request.
+pub(super) const OUTLINE_VERSION: u8 = 9;
+
+/// From this version of the protocol on, the engine has the light set-up, and submits a job without the preprocessed values.
+pub(super) const LIGHT_VERSION: u8 = 11;
+
+const MAX_FRAME_BYTES: u64 = 1 << 30;
+
+#[derive(Clone, Copy)]
+pub(super) enum Action {
+    Prove = 0,
+    Check = 1,
+    Submit = 2,
+    Collect = 3,
+    Convert = 4,
+    Commit = 5,
+    CommitLightly = 6,
+    SubmitRegistered = 7,
+}
+
+/// Returns the level of the preprocessed Merkle tree at the given distance from the root.
+type ReadNodes<'a> = dyn Fn(usize) -> Option<Vec<u32>> + 'a;
+
+/// The frame that says what a call is for. It has no `Debug` text, so that no message can contain the seed.
+pub(super) struct Request<'a> {
+    pub action: Action,
+    pub threads: usize,
+    pub encoded: &'a Encoded,
+    /// The seed of the masks, if the circuit hides.
+    pub seed: Option<&'a [u8; 32]>,
+    /// The job whose proof is collected.
+    pub job: Option<&'a JobId>,
+    /// The proof that is converted.
+    pub proof: &'a [u8],
+    /// Receives the pieces of a commitment.
+    pub pieces: Option<&'a ReadPiece<'a>>,
+    /// Answers the questions of a light set-up.
+    pub answer: Option<&'a Answer<'a>>,
+    /// Saves the engine the hashing of the preprocessed columns.
+    pub nodes: Option<&'a ReadNodes<'a>>,
+    pub deadline: &'a Deadline,
+}
+
+/// Refuses a field or a hash by name. An older engine would only report an unknown number.
+pub(super) fn check_scheme(engine: &Engine, parameters: &Parameters) -> Result<(), Error> {
+    if parameters.prime == Prime::Goldilocks && engine.version() < GOLDILOCKS_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for the field Goldilocks, which needs version 7 of the protocol",
+        ));
+    }
+    if parameters.has_sha256_or_blake3() && engine.version() < BYTE_HASHES_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for SHA-256 and BLAKE3, which need version 6 of the protocol",
+        ));
+    }
+    Ok(())
+}
+
+/// Refuses a call whose proof must be converted, if the engine cannot do that.
+pub(super) fn check_conversion(engine: &Engine, converts: bool) -> Result<(), Error> {
+    if converts && engine.version() < CONVERSION_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for Plonky3 0.6, which needs version 6 of the protocol",
+        ));
+    }
+    Ok(())
+}
+
+/// Refuses a call whose proof the engine would make, but then not convert.
+pub(super) fn check_cap(
+    engine: &Engine,
+    call: &dyn Call,
+    outline: &Outline<'_>,
+) -> Result<(), Error> {
+    if !call.converts() || engine.version() >= BELOW_CAP_VERSION {
+        return Ok(());
+    }
+    let cap_height = call.hashing()?.cap_heights[0];
+    match outline.tables_below_cap(cap_height).next() {
+        None => Ok(()),
+        Some(table) => Err(Error::unavailable(format!(
+            "table {table} is shorter than the Merkle cap, and this rpp-node is too old to convert \
+             such a proof for Plonky3 0.6, which needs version 9 of the protocol"
+        ))),
+    }
+}
+
+impl<'a> Request<'a> {
+    /// Returns the request for a set-up.
+    pub(super) fn for_pieces(
+        action: Action,
+        threads: usize,
+        encoded: &'a Encoded,
+        pieces: &'a ReadPiece<'a>,
+        deadline: &'a Deadline,
+    ) -> Self {
+        Self {
+            action,
+            threads,
+            encoded,
+            seed: None,
+            job: None,
+            proof: &[],
+            pieces: Some(pieces),
+            answer: None,
+            nodes: None,
+            deadline,
+        }
+    }
+
+    fn encode(&self, version: u8, memory: &Memory<'_>) -> Result<Vec<u8>, Error> {
+        let mut frame = Vec::new();
+        frame.word(self.action as u32);
+        frame.size(self.threads);
+        frame.bytes(&self.encoded.body);
+        frame.bytes(&self.encoded.statement);
+        match (version, self.seed) {
+            (1, None) => {}
+            (1, Some(_)) => {
+                return Err(Error::unavailable(
+                    "this rpp-node is too old for hiding proofs, \
+                     which need version 2 of the protocol",
+                ));
+            }
+            (_, seed) => frame.bytes(seed.map_or(&[], |seed| seed)),
+        }
+        if version >= 3 {
+            frame.bytes(self.job.map_or(&[], |job| job));
+        }
+        if version >= DEFERRAL_VERSION {
+            frame.word(u32::from(matches!(memory, Memory::Deferred(_))));
+        }
+        let (left_ms, priority, max_workers) = match self.action {
+            Action::Submit | Action::SubmitRegistered => self.deadline.urgency(),
+            _ => (0, 0, 0),
+        };
+        if version >= URGENCY_VERSION {
+            frame.extend(left_ms.to_le_bytes());
+            frame.extend(priority.to_le_bytes());
+            frame.word(max_workers);
+        } else if (left_ms, priority, max_workers) != (0, 0, 0) {
+            return Err(Error::unavailable(
+                "this rpp-node is too old for deadlines, priorities and limits on workers, \
+                 which need version 5 of the protocol",
+            ));
+        }
+        if version >= CONVERSION_VERSION {
+            frame.bytes(self.proof);
+        }
+        if version >= CHECKSUM_VERSION {
+            frame.extend(self.encoded.values_checksum.to_le_bytes());
+        }
+        Ok(frame)
+    }
+}
+
+pub(super) enum Failure {
+    /// The connection ended before the engine answered the request, so the call may be repeated.
+    Unheard(Error),
+    Other(Error),
+}
+
+/// Makes one request and returns the contents of the proof frame or the job frame.
+pub(super) fn run(
+    engine: &Engine,
+    request: &Request<'_>,
+    memory: Memory<'_>,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+) -> Result<Vec<u8>, Failure> {
+    let Request {
+        deadline,
+        pieces,
+        answer,
+        nodes,
+        ..
+    } = *request;
+    let may_return = cfg!(target_os = "linux") && engine.version() >= RETURN_VERSION;
+    let mut spare = match (&memory, request.action, request.seed) {
+        (Memory::Filled(memory) | Memory::Outlined(memory, _), Action::Prove, None)
+            if may_return =>
+        {
+            Spare::candidate(memory.as_fd())
+        }
+        _ => None,
+    };
+    let request = request
+        .encode(engine.version(), &memory)
+        .map_err(Failure::Other)?;
+    // Filled memory is closed here. The engine frees its pages, unless it returns them.
+    let (opened, mut deferred) = match memory {
+        Memory::Filled(memory) => (Connection::open(engine, deadline, memory.as_fd()), None),
+        Memory::Outlined(_, connection) => (Ok(connection), None),
+        Memory::Deferred(transfer) => (
+            Connection::open(engine, deadline, transfer.as_fd()),
+            Some(transfer),
+        ),
+    };
+    deadline.check().map_err(Failure::Other)?;
+    let mut stream = opened.map_err(|error| {
+        Failure::Unheard(Error::engine(format!(
+            "the engine cannot be reached: {error}"
+        )))
+    })?;
+
+    send_frame(&mut stream, REQUEST, &[&request]);
+    drop(request);
+
+    let mut heard = false;
+    let mut stage = None;
+    loop {
+        let frame = read_frame(&mut stream, pieces);
+        deadline.check().map_err(Failure::Other)?;
+        let (kind, contents) = frame.map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => Failure::Other(malformed()),
+            _ if heard => Failure::Other(engine.explain(&error)),
+            _ => Failure::Unheard(engine.explain(&error)),
+        })?;
+        // The answer to an outline does not show that the engine has read the request.
+        heard |= (kind, &contents[..]) != (STAGE, b"outline");
+        match kind {
+            NEED_VALUES => {
+                let _span = tracing::info_span!("send preprocessed values").entered();
+                let tables = values().map_err(Failure::Other)?;
+                let parts: Vec<_> = tables.iter().map(|rows| as_bytes(rows)).collect();
+                send_frame(&mut stream, VALUES, &parts);
+            }
+            NEED_NODES => {
+                let _span = tracing::info_span!("send preprocessed nodes").entered();
+                let depth = Cursor(&contents).word().ok_or_else(malformed);
+                let depth = depth.map_err(Failure::Other)? as usize;
+                let level = nodes.and_then(|read| read(depth)).unwrap_or_default();
+                send_frame(&mut stream, NODES, &[as_bytes(&level)]);
+            }
+            NEED_WEIGHTS | NEED_SAMPLE => {
+                let reply = answer.and_then(|answer| reply(answer, kind, &contents));
+                let (kind, contents) = reply.ok_or_else(malformed).map_err(Failure::Other)?;
+                send_frame(&mut stream, kind, &[&contents]);
+            }
+            NEED_TRACES => {
+                let transfer = deferred.take().ok_or_else(malformed);
+                transfer.and_then(Transfer::copy).map_err(Failure::Other)?;
+                send_frame(&mut stream, TRACES, &[]);
+            }
+            RETURNED => {
+                if let Some(memory) = spare.take() {
+                    engine.spare.keep(memory);
+                }
+            }
+            PIECE => {}
+            STAGE => {
+                // The previous span must end first, or it would become the parent of this one.
+                drop(stage.take());
+                let name = String::from_utf8_lossy(&contents);
+                stage = Some(tracing::info_span!("engine", stage = %name).entered());
+            }
+            NOTICE => {
+                let notice = String::from_utf8_lossy(&contents);
+                warning::once_for("notice", &warning::without_numbers(&notice), &notice);
+            }
+            PROOF | JOB => return Ok(contents),
+            ERROR => {
+                return Err(Failure::Other(
+                    decode_error(&contents).unwrap_or_else(malformed),
+                ));
+            }
+            _ => return Err(Failure::Other(malformed())),
+        }
+    }
+}
+
+/// Returns the kind and the contents of the frame that answers a question of a light set-up.
+fn reply(answer: &Answer<'_>, kind: u32, contents: &[u8]) -> Option<(u32, Vec<u8>)> {
+    if kind == NEED_WEIGHTS {
+        return Some((WEIGHTS, answer(Question::Weights)?));
+    }
+    let first = usize::try_from(u64::from_le_bytes(contents.try_into().ok()?)).ok()?;
+    Some((SAMPLE, answer(Question::Sample { first })?))
+}
+
+pub(super) fn malformed() -> Error {
+    Error::engine("the engine sent a malformed answer")
+}
+
+/// Sends a frame. If that fails, the next read returns the engine's refusal or notices its death.
+pub(super) fn send_frame(mut stream: impl Write, kind: u32, parts: &[&[u8]]) {
+    let len: u64 = parts.iter().map(|part| part.len() as u64).sum();
+    let header = [&kind.to_le_bytes()[..], &len.to_le_bytes()].concat();
+    let _ = stream
+        .write_all(&header)
+        .and_then(|()| parts.iter().try_for_each(|part| stream.write_all(part)));
+}
+
+/// Returns the kind and the contents of a frame. The contents of a piece go to `pieces` instead.
+fn read_frame(mut stream: impl Read, pieces: Option<&ReadPiece<'_>>) -> io::Result<(u32, Vec<u8>)> {
+    let mut header = [0; 12];
+    stream.read_exact(&mut header)?;
+    let [a, b, c, d, len @ ..] = header;
+    let len = u64::from_le_bytes(len);
+    if len > MAX_FRAME_BYTES {
+        return Err(ErrorKind::InvalidData.into());
+    }
+    let kind = u32::from_le_bytes([a, b, c, d]);
+    if kind == PIECE {
+        let read_piece = pieces.ok_or(ErrorKind::InvalidData)?;
+        return read_piece(&mut stream, len as usize).map(|()| (kind, Vec::new()));
+    }
+    let mut contents = vec![0; len as usize];
+    stream.read_exact(&mut contents)?;
+    Ok((kind, contents))
+}
+
+/// The fields of an error frame.
+impl Cursor<'_> {
+    fn position(&mut self) -> Option<Option<usize>> {
+        self.word()
+            .map(|word| (word != u32::MAX).then_some(word as usize))
+    }
+
+    fn string(&mut self) -> Option<String> {
+        Some(String::from_utf8_lossy(self.bytes()?).into_owned())
+    }
+}
+
+fn decode_error(frame: &[u8]) -> Option<Error> {
+    let mut cursor = Cursor(frame);
+    let class = cursor.word()?;
+    let (code, message, remedy) = (cursor.string()?, cursor.string()?, cursor.string()?);
+    let (table, row, constraint) = (cursor.position()?, cursor.position()?, cursor.position()?);
+    let (has_bus, bus) = (cursor.word()? == 1, cursor.string()?);
+
+    let reason = format!("{} ({code})", message.trim_end_matches('.'));
+    Some(match class {
+        1 => Error::Unsupported { reason, remedy },
+        2 => Error::Unsatisfied {
+            table,
+            row,
+            constraint,
+            bus: has_bus.then_some(bus),
+            reason,
+            remedy,
+        },
+        3 => Error::TooLarge { reason, remedy },
+        4 => Error::Invalid { reason, remedy },
+        6 => Error::Unavailable { reason, remedy },
+        7 if code == "C425-deadline" => Error::TimedOut { reason },
+        7 => Error::Refused { reason, remedy },
+        _ => Error::engine(reason),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_frame_is_decoded_only_when_it_is_whole() {
+        let mut frame = Vec::new();
+        frame.word(2);
+        for text in ["E101-constraint", "row 7 fails", "Correct it."] {
+            frame.bytes(text.as_bytes());
+        }
+        for word in [1, 7, u32::MAX, 0, 0] {
+            frame.word(word);
+        }
+        let reason = "row 7 fails (E101-constraint)".into();
+        assert_eq!(
+            decode_error(&frame),
+            Some(Error::Unsatisfied {
+                table: Some(1),
+                row: Some(7),
+                constraint: None,
+                bus: None,
+                reason,
+                remedy: "Correct it.".into()
+            })
+        );
+        assert!((0..frame.len()).all(|len| decode_error(&frame[..len]).is_none()));
+    }
+
+    #[test]
+    fn an_oversized_frame_is_refused_before_it_is_read() {
+        let error = read_frame(&[0xff; 12][..], None).unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::InvalidData);
+    }
+}

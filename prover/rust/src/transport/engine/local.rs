@@ -1,0 +1,190 @@
+//! Has this machine's engine make proofs and commitments.
+
+use std::cell::{Cell, RefCell};
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+
+use super::exchange::{self, Action, Failure, Request};
+use super::seed::fresh_seed;
+use super::supervisor::{self, running};
+use super::transfer::{Memory, Transfer};
+use super::{cluster, outline, process};
+use crate::Error;
+use crate::base::limits::Deadline;
+use crate::base::panics::guarded;
+use crate::export::call::{Call, export, preprocessed_values};
+use crate::format::definition::{Encoded, Outline};
+use crate::format::parts::{Answer, ReadPiece, read_piece};
+use crate::format::traces::Traces;
+use crate::transport::replay::Replay;
+
+/// Small traces are not worth a round trip, and a descriptor for as long as their call waits.
+const SMALL_TRACES_BYTES: usize = 128 << 10;
+
+static CALLS_IN_FLIGHT: AtomicUsize = AtomicUsize::new(0);
+
+/// Counts a local call until it is dropped.
+struct InFlight;
+
+impl InFlight {
+    fn begin() -> Self {
+        CALLS_IN_FLIGHT.fetch_add(1, SeqCst);
+        Self
+    }
+
+    /// Reports whether the traces are copied only after the engine has reserved their memory.
+    ///
+    /// A call that is alone saves time by copying during its export. The engine sees that copy in
+    /// the available memory, but could not keep it within a fixed limit.
+    fn defers(&self, engine: &process::Engine, traces: &Traces<'_>) -> bool {
+        engine.version() >= exchange::DEFERRAL_VERSION && self.must_reserve(traces)
+    }
+
+    fn must_reserve(&self, traces: &Traces<'_>) -> bool {
+        traces.len() > SMALL_TRACES_BYTES
+            && (!self.is_alone() || std::env::var_os("RPP_MEMORY_LIMIT").is_some())
+    }
+
+    fn is_alone(&self) -> bool {
+        CALLS_IN_FLIGHT.load(SeqCst) == 1
+    }
+}
+
+impl Drop for InFlight {
+    fn drop(&mut self) {
+        CALLS_IN_FLIGHT.fetch_sub(1, SeqCst);
+    }
+}
+
+/// Returns the engine's proof, which is not yet verified, and the export of the call.
+pub(crate) fn prove(
+    call: &dyn Call,
+    outline: &Outline<'_>,
+    threads: usize,
+    replay: Option<&Replay>,
+    deadline: &Deadline,
+) -> Result<(Vec<u8>, Encoded), Error> {
+    let in_flight = InFlight::begin();
+    let first = supervisor::launched(None, deadline)?;
+    let check_engine = || {
+        first.wait_for_start(deadline)?;
+        exchange::check_conversion(&first, call.converts())?;
+        exchange::check_cap(&first, call, outline)?;
+        exchange::check_scheme(&first, &outline.parameters)
+    };
+    let traces = Traces::new(outline.parameters.prime, &outline.shapes);
+    // A new engine starts during the export and the copy, unless its version decides about the copy.
+    if first.version() > 0 || in_flight.must_reserve(&traces) {
+        check_engine()?;
+    }
+    let defers = in_flight.defers(&first, &traces);
+    let transfer = if defers || outline.parameters.hiding.is_some() {
+        // The engine's budget does not count kept memory, and a process that was forked since can read it.
+        first.spare.clear();
+        Transfer::new(&traces, threads)?
+    } else {
+        Transfer::reusing(&first.spare, &traces, threads)?
+    };
+    let (memory, encoded) = if defers {
+        (Memory::Deferred(transfer), export(call, outline)?)
+    } else {
+        outline::copy_and_export(&first, transfer, call, outline, threads, deadline)?
+    };
+    // An engine that is still starting is going to ask its only call for the preprocessed values.
+    let will_ask = first.version() == 0
+        && in_flight.is_alone()
+        && outline.preprocessed_shapes().next().is_some();
+    let early_values = will_ask.then(|| preprocessed_values(call, outline));
+    let early_values = Cell::new(early_values);
+    check_engine()?;
+    let seed = match (replay, outline.parameters.hiding) {
+        (Some(replay), hiding) => hiding.and(Some(replay.0)),
+        (None, Some(_)) => Some(fresh_seed()?),
+        (None, None) => None,
+    };
+    let values = || (early_values.take()).unwrap_or_else(|| preprocessed_values(call, outline));
+    let ask = |engine: &process::Engine, action, memory: Memory<'_>| {
+        let request = Request {
+            action,
+            threads,
+            encoded: &encoded,
+            seed: seed.as_ref(),
+            job: None,
+            proof: &[],
+            pieces: None,
+            answer: None,
+            nodes: Some(&|depth| guarded(|| call.preprocessed_nodes(depth)).ok()?),
+            deadline,
+        };
+        exchange::run(engine, &request, memory, &values)
+    };
+    // The engine overwrites the shared memory, so every further request needs a new copy.
+    let ask_again = |action| {
+        let engine = running(None, deadline)?;
+        let transfer = Transfer::new(&traces, threads)?;
+        let memory = if in_flight.defers(&engine, &traces) {
+            Memory::Deferred(transfer)
+        } else {
+            Memory::Filled(transfer.copy()?)
+        };
+        ask(&engine, action, memory)
+            .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)
+    };
+
+    let answer = match ask(&first, Action::Prove, memory) {
+        Ok(proof) => Ok(proof),
+        // The engine died while it was idle, too recently for that to be known.
+        Err(Failure::Unheard(_)) => ask_again(Action::Prove),
+        Err(Failure::Other(error)) => Err(error),
+    };
+    match answer {
+        // A proof notices a broken trace, but only a check finds the place.
+        Err(vague @ Error::Unsatisfied { row: None, .. }) => match ask_again(Action::Check) {
+            Err(precise @ Error::Unsatisfied { .. }) => Err(precise),
+            _ => Err(vague),
+        },
+        answer => Ok((answer?, encoded)),
+    }
+}
+
+/// Has this machine's engine fill the parts of the commitment that a definition lacks. They are not yet checked.
+pub(crate) fn commit(
+    encoded: &Encoded,
+    threads: usize,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+    parts: &mut [&mut [u8]],
+) -> Result<(), Error> {
+    let (deadline, parts) = (&Deadline::unlimited(), RefCell::new(parts));
+    if running(None, deadline)?.version() < exchange::SET_UP_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for a set-up, which needs version 9 of the protocol",
+        ));
+    }
+    let _in_flight = InFlight::begin();
+    let pieces: &ReadPiece<'_> = &|stream, len| read_piece(&mut parts.borrow_mut(), stream, len);
+    let request = Request::for_pieces(Action::Commit, threads, encoded, pieces, deadline);
+    cluster::ask_without_traces(None, &request, values).map(drop)
+}
+
+/// Is like `commit`, but the engine holds one coset at a time. The engine of an identity works on this machine too.
+pub(crate) fn commit_lightly(
+    identity: Option<&Path>,
+    encoded: &Encoded,
+    threads: usize,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+    pieces: &ReadPiece<'_>,
+    answer: &Answer<'_>,
+    deadline: &Deadline,
+) -> Result<(), Error> {
+    if running(identity, deadline)?.version() < exchange::LIGHT_VERSION {
+        return Err(Error::unavailable(
+            "this rpp-node is too old for a light set-up, which needs version 11 of the protocol",
+        ));
+    }
+    let _in_flight = InFlight::begin();
+    let request = Request {
+        answer: Some(answer),
+        ..Request::for_pieces(Action::CommitLightly, threads, encoded, pieces, deadline)
+    };
+    cluster::ask_without_traces(identity, &request, values).map(drop)
+}
