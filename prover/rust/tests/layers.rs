@@ -103,7 +103,7 @@ fn parent(file: &str) -> &str {
     file.rsplit_once('/').map_or("", |(parent, _)| parent)
 }
 
-/// Returns the files that a path can name. A module such as `facts` has one file for each group of releases.
+/// Returns the files that a path can name. A module such as `facts` or `memory` has several files, of which a build selects one.
 fn resolve(sources: &Sources, file: &str, path: &[String]) -> Vec<String> {
     let name = &path[1];
     if path[0] == "crate" {
@@ -134,9 +134,9 @@ fn resolve(sources: &Sources, file: &str, path: &[String]) -> Vec<String> {
         }
         module = parent(module);
     }
-    let is_variant = |file: &&String| file.contains(&format!("/{name}_0"));
+    let is_variant = |file: &&String| file.contains(&format!("/{name}_"));
     let variants = Vec::from_iter(sources.keys().filter(is_variant).cloned());
-    match variants.is_empty() && !name.starts_with("DISABLED_") && !name.starts_with("CAN_") {
+    match variants.is_empty() {
         true => vec![parent(file).to_owned()],
         false => variants,
     }
@@ -157,7 +157,9 @@ fn imports(sources: &Sources) -> Imports {
         let targets = targets.chain(children.filter_map(|path| descend(sources, file, &path)));
         (
             file.clone(),
-            targets.filter(|target| target != file).collect(),
+            targets
+                .filter(|target| target != file && !is_root(target))
+                .collect(),
         )
     });
     imports.collect()
