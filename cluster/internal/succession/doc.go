@@ -2,6 +2,6 @@
 // hands over by itself. It has no clock and does no I/O: its caller passes in what it sees once per second.
 //
 // A handover interrupts the cluster for a moment, so a leader hands over only to a voter that is better. Every voter
-// remembers which voters have recently been unable to serve, and a voter that fails again and again must stay able
-// for longer each time. Disks that hover around their reserve therefore do not pass the leadership back and forth.
+// remembers which voters have recently been unable to serve, and such a voter must stay able for a while before it
+// takes over. Disks that hover around their reserve therefore do not pass the leadership back and forth.
 package succession

@@ -16,9 +16,9 @@ const (
 	// whether they share the problem.
 	strainStep, strainLimit = 2, 8
 
-	// A voter must have been able to serve for steadyTicks after its first problem. The time doubles with each further
-	// problem, up to steadyDoublings times.
-	steadyTicks, steadyDoublings = 20, 3
+	// A successor must have been able to serve for steadyTicks after one problem, and for steadyAgainTicks after several.
+	// The cluster refuses jobs during that wait, which is worse than an occasional transfer.
+	steadyTicks, steadyAgainTicks = 20, 40
 	// A problem that returns within relapseTicks is the same problem. After forgetTicks, earlier problems no longer count.
 	relapseTicks, forgetTicks = 5, 600
 	// retryTicks is the time between two attempts to hand over.

@@ -82,7 +82,7 @@ func (p *Planner) NoteProblem(name string) {
 
 func (p *Planner) steady(v Voter) bool {
 	h, known := p.problems[v.Name]
-	return !known || h.calm >= steadyTicks<<min(h.count-1, steadyDoublings)
+	return !known || h.calm >= steadyAgainTicks || h.count == 1 && h.calm >= steadyTicks
 }
 
 // Judge sets the obstacle of each voter.

@@ -129,7 +129,7 @@ func TestOnlyALastingOrFrequentProblemCausesAHandover(t *testing.T) {
 
 // One disk after the other has room for a while.
 func TestHoveringDisksStopMovingTheLeadership(t *testing.T) {
-	for _, ticksWithRoom := range []int{1, 5, 15, 30, 60, 150} {
+	for _, ticksWithRoom := range []int{1, 5, 15, 30, steadyAgainTicks - 1} {
 		c, early := newCluster(), 0
 		for turn := range 120 {
 			for i := range c.voters {
@@ -144,7 +144,7 @@ func TestHoveringDisksStopMovingTheLeadership(t *testing.T) {
 			t.Errorf("room for %d ticks: %d handovers, of which %d were in the first rounds", ticksWithRoom, c.handovers, early)
 		}
 		c.voters[0].Findings, c.voters[1].Findings, c.voters[2].Findings = full, nil, full
-		if c.run(steadyTicks<<steadyDoublings + 1); c.leader() != "b" {
+		if c.run(steadyAgainTicks + 1); c.leader() != "b" {
 			t.Errorf("room for %d ticks: the voter that was repaired does not lead", ticksWithRoom)
 		}
 	}

@@ -75,6 +75,18 @@ func (r *rig) refuses() {
 	}
 }
 
+// handsOver waits until another voter has taken over from a leader.
+func (r *rig) handsOver(leader *process) {
+	err := r.await("a handover by the leader with a full disk", func() bool {
+		s, err := r.clusterStatus()
+		return err == nil && s.Leader != "" && s.Leader != leader.name
+	})
+	if err != nil {
+		r.tally.count(&r.tally.wrong)
+		r.t.Error(err)
+	}
+}
+
 // diskFull fills disks: a follower's, without which the others go on; the leader's; those of
 // a majority; to the head-room, and to the last byte.
 func diskFull(r *rig) {
@@ -95,6 +107,9 @@ func diskFull(r *rig) {
 				frees = append(frees, r.fill(p, leave))
 			}
 			if c.leader > 0 {
+				r.handsOver(l)
+			}
+			if len(full) > 1 {
 				r.refuses()
 			}
 			time.Sleep(time.Second)

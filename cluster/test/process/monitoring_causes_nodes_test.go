@@ -62,6 +62,7 @@ func (w *watched) workerJoins() {
 	w.expect(
 		w.logs(1, "worker joined"), w.is(leader, "rpp_cluster_worker_sessions", 1), w.is(worker, "rpp_build_info", 1),
 		w.is(leader, "rpp_cluster_voters", 3), w.is(leader, "rpp_cluster_voters_alive", 3), w.is(leader, `rpp_cluster_gossip_members{liveness="alive"}`, 4),
+		w.is(leader, "rpp_cluster_voters_may_fail", 1),
 		w.is(leader, "rpp_cluster_raft_leader", 1), w.is(w.followers()[0], "rpp_cluster_raft_leader", 0),
 		w.near(leader, "rpp_cluster_raft_term", 0, func() float64 { return float64(w.nodeStatus(leader).Node.Raft.Term) }),
 		w.near(leader, "rpp_cluster_raft_commit_index", 0, func() float64 { return float64(w.nodeStatus(leader).Node.Raft.Commit) }),
@@ -157,6 +158,7 @@ func (w *watched) votersAreGone() {
 	job, files := w.replicatedProof()
 	w.prometheus.raises(func() { gone[0].end(syscall.SIGKILL) }, "RppQuorumAtRisk", "RppKeysMissing")
 	w.expect(
+		w.is(leader, "rpp_cluster_voters_may_fail", 0),
 		w.is(leader, "rpp_cluster_voters_alive", 2), w.logsAtTimes("level=WARN", "failed to heartbeat to"), w.logs(0, "level=ERROR"),
 		w.within(leader, `rpp_cluster_key_coverage_ratio{proof="pruning"}`, 0.75, 0.75),
 	)
