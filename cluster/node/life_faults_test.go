@@ -2,44 +2,11 @@ package node
 
 import (
 	"fmt"
-	"hash/crc32"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
-
-	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
 )
-
-const keptFor = 365 * day
-
-// differentSettings gives the founder a year's retention. Every other voter has a shorter retention and its own limit
-// on jobs, as if its operator had forgotten the cluster's values.
-func differentSettings(seed uint64) func(*config.Config) {
-	return func(c *config.Config) {
-		if c.Node.Name == "voter-1" {
-			c.Store.KeepProofs = config.Duration(keptFor)
-			return
-		}
-		random := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.Name)))))
-		retentions := []config.Duration{c.Store.KeepProofs, config.Duration(time.Hour), config.Duration(time.Minute)}
-		c.Store.KeepProofs = retentions[random.IntN(len(retentions))]
-		var number int
-		_, _ = fmt.Sscanf(c.Node.Name, "voter-%d", &number)
-		c.Limits.TenantJobs = 1 + number
-	}
-}
-
-// checkSettings expects the founder's settings, because no story edits a configuration.
-func (s *story) checkSettings() {
-	var got fsm.Configuration
-	s.node(s.awaitLeader()).machine.View(func(state *fsm.State) { got = state.Configuration() })
-	if got.RetentionMS != keptFor.Milliseconds() || int(got.JobsPerTenantMax) != config.Default().Limits.TenantJobs {
-		s.fail("retention: the cluster's settings have become %+v", got)
-	}
-}
 
 // lateMajority has a voter miss a replacement, and return only when the third voter has died. It must vote for the
 // newcomer, although its log has never named that voter.

@@ -50,7 +50,7 @@ func newLife(t *testing.T, voters, workers int, adapt ...func(*config.Config)) *
 	adapt = append(adapt, func(c *config.Config) { c.Limits.WaitForWorker = config.Duration(7 * day) })
 	_, l.world = start(t, voters, workers, adapt...)
 	var cancel context.CancelFunc
-	l.ctx, cancel = context.WithTimeout(t.Context(), time.Hour)
+	l.ctx, cancel = context.WithTimeout(t.Context(), 6*time.Hour)
 	t.Cleanup(cancel)
 	l.members = slices.Clone(l.names)
 	sealed, err := identity.ParseSealedRoot(l.sealedRoot)
@@ -170,9 +170,13 @@ func (l *life) asOperator(what string, do func(context.Context, *caller.Caller) 
 	}
 }
 
-func (l *life) token(role, tenant string) (k identity.Token) {
+func (l *life) token(role, tenant string) identity.Token {
+	return l.requestToken(&rppv1.CreateTokenRequest{Role: role, Tenant: tenant})
+}
+
+func (l *life) requestToken(request *rppv1.CreateTokenRequest) (k identity.Token) {
 	l.asOperator("making a token", func(ctx context.Context, o *caller.Caller) error {
-		resp, err := o.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: role, Tenant: tenant}))
+		resp, err := o.Cluster.CreateToken(ctx, connect.NewRequest(request))
 		if err == nil {
 			k, err = identity.ParseToken(resp.Msg.Token)
 		}

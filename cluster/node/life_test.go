@@ -33,20 +33,31 @@ type story struct {
 
 	users       []string // directories
 	jobs        [][]byte
-	audit       map[string]int // the expected records
+	incidents   []string          // the IDs of the open incidents
+	audit       map[string]int    // the expected records
+	founded     map[string]string // the settings of the new cluster
+	overrides   map[string]string // the settings that the story has set
 	rootChanges int
 }
 
 func newStory(t *testing.T, seed uint64) *story {
 	s := &story{life: newLife(t, 3, 1, differentSettings(seed)), random: rand.New(rand.NewPCG(seed, 0)), audit: map[string]int{}}
 	slices.Reverse(s.members[:3]) // The founder is replaced first.
-	s.pool, _ = s.newToken(&rppv1.CreateTokenRequest{Role: "worker", Pool: "spot", Limit: 9, TtlMs: (365 * day).Milliseconds()})
+	s.pool = s.poolToken()
 	s.admin, _ = s.user("operator")
 	s.validator("acme").Close()
 	s.users = []string{s.admin, s.tenants["acme"]}
 	s.setDelay(time.Millisecond, 4*time.Millisecond)
 	s.job()
+	s.founded, s.overrides = s.settingsInForce(), map[string]string{}
+	if retention := s.founded[retentionKey]; retention != keptFor.String() {
+		s.fail("settings: the retention is %s, want the founder's %s", retention, keptFor)
+	}
 	return s
+}
+
+func (s *story) poolToken() identity.Token {
+	return s.requestToken(&rppv1.CreateTokenRequest{Role: "worker", Pool: "spot", Limit: 9, TtlMs: (365 * day).Milliseconds()})
 }
 
 func runStory(t *testing.T, seed uint64) bool {
@@ -57,13 +68,16 @@ func runStory(t *testing.T, seed uint64) bool {
 				s.job, s.setTenant, s.removeUser, s.addUser, s.incident, s.replaceVoter, s.replaceVoter, s.replaceAllSlowly,
 				s.takeSnapshots, s.changeRoot, s.restartAll, s.absence, s.daysPass,
 				s.lateMajority, s.diskFails, s.fileDamaged, s.damagedBackup,
+				s.setSetting, s.setSetting, s.resetSetting, s.shortenUnconfirmed, s.misconfiguredStarts, s.startFails,
+				s.diskFills, s.diskFills, s.allDisksFill, s.linkFails, s.majorityLost,
 			}
-			for range 8 {
+			for range 12 {
 				pick(s, events)()
 				s.settled()
 				s.checkSettings()
 			}
 			s.restartAll()
+			s.requireHealthPromise()
 			s.judge()
 		})
 	})
@@ -86,6 +100,31 @@ func TestLife(t *testing.T) {
 		}
 		s.judge()
 	})
+}
+
+// TestLifeWithOperatingFaults has each mistake and loss of an operator once, whichever of them the seeds choose.
+func TestLifeWithOperatingFaults(t *testing.T) {
+	testenv.Long(t)
+	for name, event := range map[string]func(*story){
+		"setting":          func(s *story) { s.setSetting(); s.resetSetting(); s.shortenUnconfirmed() },
+		"no file":          func(s *story) { s.restartWith(withoutFile) },
+		"wrong retention":  func(s *story) { s.restartWith(minuteForMonth) },
+		"failed start":     (*story).startFails,
+		"full leader":      func(s *story) { s.fillDisk(s.awaitLeader(), "") },
+		"full start":       func(s *story) { s.fillDisk(s.voters()[0], s.voters()[0]) },
+		"all disks full":   (*story).allDisksFill,
+		"running survivor": func(s *story) { s.loseMajority(true) },
+		"stopped survivor": func(s *story) { s.loseMajority(false) },
+		"healthy":          (*story).requireHealthPromise,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newStory(t, 0)
+				event(s)
+				s.judge()
+			})
+		})
+	}
 }
 
 // TestLifeGate begins with the seed in the variable SEED.
@@ -174,9 +213,22 @@ func (s *story) setTenant() {
 
 func (s *story) incident() {
 	s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
-		_, err := c.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "state"}))
+		resp, err := c.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "state"}))
+		if err == nil {
+			s.incidents = append(s.incidents, resp.Msg.Incident.Id)
+		}
 		return "incident.contain", err
 	})
+}
+
+func (s *story) liftIncidents() {
+	for _, id := range slices.Compact(s.incidents) {
+		s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
+			_, err := c.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: id}))
+			return "incident.lift", err
+		})
+	}
+	s.incidents = nil
 }
 
 func (s *story) addUser() {

@@ -6,8 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -16,10 +14,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
@@ -200,41 +196,10 @@ func (l *life) disaster() {
 		l.fatal(err)
 	}
 	saved := l.backup()
-	lost := l.voters()
-	for _, name := range lost {
+	for _, name := range l.voters() {
 		l.haunt(name, l.data(name), true)
-		l.kill(name)
 	}
-	l.joins++
-	name := fmt.Sprintf("voter-%d", 10+l.joins)
-	// It has the address of one of the lost: the others know no other.
-	l.hosts[name] = &host{api: l.hosts[lost[0]].api, gossip: l.hosts[lost[0]].gossip}
-	l.names = append(l.names, name)
-	for _, name := range lost {
-		if err := os.RemoveAll(l.data(name)); err != nil {
-			l.fatal(err)
-		}
-	}
-	k := l.config(name)
-	file, err := backup.Open(saved)
-	if err != nil {
-		l.fatal(err)
-	}
-	if _, err := bootstrap.Recover(bootstrap.Recovery{
-		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: l.now, Rand: rand.Reader},
-		Root:     l.root, Backup: file, ChainID: &k.Cluster.ChainID, Log: slog.New(slog.DiscardHandler),
-		Keep: func(config.Config) error { return nil },
-	}); err != nil {
-		l.lockedOut("everybody", err)
-		l.t.FailNow()
-	}
-	l.members = append([]string{name}, l.members[len(lost):]...)
-	l.start(name)
-	l.settled()
-	for range len(lost) - 1 {
-		l.newcomer("voter")
-		l.settled()
-	}
+	l.rebuildFrom(saved)
 	again := l.validator("acme")
 	defer again.Close()
 	after, err := again.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))

@@ -48,6 +48,8 @@ type world struct {
 	device worker.Device // if it is set, it replaces the stand-in of the next worker
 	log    journal
 
+	startWith func(*Config) // if it is set, it changes the configuration of each start
+
 	names []string // voters first
 	hosts map[string]*host
 	op    *caller.Caller
@@ -173,6 +175,9 @@ func (w *world) tryOpen(name string) (err error) {
 	h.limitPackets(&c)
 	if strings.HasPrefix(name, "worker") {
 		c.Devices = 1
+	}
+	if w.startWith != nil {
+		w.startWith(&c)
 	}
 	h.node, err = Open(w.t.Context(), c)
 	return err
