@@ -21,6 +21,12 @@ func inherit(disk identity.FS, dir datadir.Dir, cluster settings.Values) error {
 	return disk.WriteAtomic(dir.InheritedFile(), append([]byte(inheritedHeader), text...), 0o600)
 }
 
+// inheritFloor keeps a floor from the command line, so that a file without that key does not seem to ask for the default.
+func (f Founding) inheritFloor() error {
+	floor := settings.Values{settings.SecurityFloor: math.Float64bits(f.Config.Cluster.SecurityFloor)}
+	return inherit(f.Disk, datadir.Dir(f.Config.Node.Data), floor)
+}
+
 // takeFixedSettings takes the chain ID and the security floor from a backup, unless the operator has given other values.
 // A backup from before fsm.SettingsVersion has neither. A floor that was set with a command outranks the file.
 func (r *Recovery) takeFixedSettings(cluster settings.Applied) {

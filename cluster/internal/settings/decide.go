@@ -70,7 +70,7 @@ func (s *Setting) Agreed(proposals []Proposal) (uint64, bool) {
 	return first, true
 }
 
-// AfterReset returns the value of a setting whose override ends: the safest value in the voters' files, or the default if
+// AfterReset returns the value of a setting that is reset: the safest value in the voters' files, or the default if
 // none is the safest.
 func (s *Setting) AfterReset(proposals []Proposal) uint64 {
 	var values []uint64

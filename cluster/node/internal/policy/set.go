@@ -27,17 +27,13 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 		return nil, err
 	}
 	l := k.listing()
-	former, wasOverridden := l.applied.Values[s.Key], l.applied.IsOverridden(s.Key)
-	unchanged := &rppv1.SetSettingResponse{Setting: l.describe(s), Former: s.Text(former)}
-	if req.ToDefault && !wasOverridden {
-		return unchanged, nil
-	}
 	value, err := l.requested(s, req)
 	if err != nil {
 		return nil, err
 	}
-	if !req.ToDefault && wasOverridden && value == former {
-		return unchanged, nil
+	former := l.applied.Values[s.Key]
+	if value == former && l.applied.IsOverridden(s.Key) != req.ToDefault {
+		return &rppv1.SetSettingResponse{Setting: l.describe(s), Former: s.Text(former)}, nil
 	}
 
 	p := k.plan(s, former, value)

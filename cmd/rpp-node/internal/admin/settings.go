@@ -13,6 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -63,13 +64,34 @@ func (c *settingsListCmd) Run(e *cli.Env) error {
 }
 
 func (c *settingsListCmd) settings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
-	if c.Apply {
-		resp, err := to.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: c.Yes}))
-		if err != nil {
+	if !c.Apply {
+		return listSettings(ctx, to)
+	}
+	if !c.Yes {
+		if err := checkOlderLeader(ctx, to); err != nil {
 			return nil, err
 		}
-		return resp.Msg.Settings, nil
 	}
+	resp, err := to.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: c.Yes}))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg.Settings, nil
+}
+
+// checkOlderLeader refuses a shorter retention under a leader of release 0.7.0, which asks for no confirmation itself.
+// Such a leader lists no origins. If no listing is available, the call that follows reports the reason.
+func checkOlderLeader(ctx context.Context, to *caller.Caller) error {
+	list, _ := listSettings(ctx, to)
+	for _, s := range list {
+		if s.Key == fsm.RetentionKey && s.Proposed != "" && s.Origin == "" {
+			return fault.New(fault.CodeUnconfirmed, "changing %s from %s to %s may delete proofs, and the leader's release cannot count them", s.Key, s.Value, s.Proposed)
+		}
+	}
+	return nil
+}
+
+func listSettings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
 	resp, err := to.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 	switch {
 	case err != nil:
