@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"maps"
 	"math"
 	"time"
 
@@ -12,26 +13,33 @@ import (
 
 // Unapplied describes the cluster settings in a node's configuration that will not apply, as far as its data directory tells.
 func Unapplied(disk identity.FS, c config.Config) []string {
-	m, err := datadir.ReadMembership(disk, c.Node.Data)
-	if err != nil {
-		return settings.Unapplied(c, settings.Applied{})
+	return settings.Unapplied(c, knownSettings(disk, datadir.Dir(c.Node.Data)))
+}
+
+// Retention returns the retention that a voter can expect with a configuration. It ignores an edit that shortens it.
+func Retention(disk identity.FS, c config.Config) time.Duration {
+	known := knownSettings(disk, datadir.Dir(c.Node.Data))
+	retention := known.Values[settings.KeepProofs]
+	if !known.IsOverridden(settings.KeepProofs) {
+		retention = max(retention, settings.Of(c)[settings.KeepProofs])
 	}
-	known, err := settings.LoadApplied(disk, datadir.Dir(c.Node.Data))
-	if err != nil { // The node has not heard from a leader yet.
+	return time.Duration(retention)
+}
+
+// knownSettings returns what a data directory tells about the cluster's values.
+func knownSettings(disk identity.FS, dir datadir.Dir) settings.Applied {
+	m, err := datadir.ReadMembership(disk, string(dir))
+	if err != nil {
+		return settings.Applied{}
+	}
+	known, err := settings.LoadApplied(disk, dir)
+	if err != nil { // The node has not heard from a leader yet, or has run an earlier release.
+		record, _ := settings.LoadRecord(disk, dir)
 		known.Values = settings.Values{settings.ChainID: m.ChainID, settings.SecurityFloor: math.Float64bits(m.SecurityFloor)}
+		maps.Copy(known.Values, record.Configured)
 	}
 	if m.Role == identity.Worker.String() { // A worker proposes nothing, so only an override replaces one of its values.
 		known.Values = known.Overrides()
 	}
-	return settings.Unapplied(c, known)
-}
-
-// Retention returns the retention that a voter can expect with a configuration.
-func Retention(disk identity.FS, c config.Config) time.Duration {
-	own := settings.Of(c)[settings.KeepProofs]
-	known, _ := settings.LoadApplied(disk, datadir.Dir(c.Node.Data))
-	if known.IsOverridden(settings.KeepProofs) {
-		own = 0
-	}
-	return time.Duration(max(own, known.Values[settings.KeepProofs]))
+	return known
 }

@@ -26,7 +26,7 @@ func Settable(key string) (*Setting, error) {
 	}
 	remedy := "list the keys with 'rpp-node cluster settings'"
 	if similar := similarKey(key); similar != "" {
-		return nil, refusal(remedy, "unknown key %s; did you mean %s?", plaintext.Quote(key), similar)
+		return nil, refusal(remedy, "unknown key %s (did you mean %s?)", plaintext.Quote(key), similar)
 	}
 	return nil, refusal(remedy, "unknown key %s", plaintext.Quote(key))
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
@@ -254,6 +255,7 @@ func (v *voter) expiry(f *follower) *Expiry {
 	return &Expiry{
 		Self: &self.Self{Log: slog.New(slog.DiscardHandler), Now: time.Now}, Tasks: lifecycle.NewGroup(v.t.Context()), Machine: machine,
 		Retention: &v.collector, Stores: &Stores{Data: db, Artifacts: v.store, KeyIndex: keys}, Commit: f, Load: f, Timelines: f,
+		Config: func() config.Config { return config.Config{} },
 	}
 }
 

@@ -46,10 +46,11 @@ func printSummary(w io.Writer, s *rppv1.StatusResponse) error {
 }
 
 // withFirstNote removes all notes but the first from the findings. A note is a finding that does not affect the health.
+// The notes about settings all stay, because an operator may rely on a value that does not apply.
 func withFirstNote(findings []health.Finding) (kept []health.Finding, omitted int) {
 	hasNote := false
 	for _, f := range findings {
-		isNote := f.Level == health.Healthy
+		isNote := f.Level == health.Healthy && f.Cause != health.SettingsDiffer && f.Cause != health.RetentionLimited
 		if isNote && hasNote {
 			omitted++
 			continue

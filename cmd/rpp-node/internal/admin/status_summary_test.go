@@ -82,3 +82,13 @@ func TestShortStatusCountsVotersWithoutAVoteSeparately(t *testing.T) {
 	s.Members[4].RaftState, s.Members[4].Liveness = "learner", "dead"
 	assessAndSummarise(t, s, "2 alive (voter-0, voter-1), 2 without a vote yet (voter-2, voter-3), 1 dead (voter-4)")
 }
+
+func TestSummaryShowsEveryNoteAboutASetting(t *testing.T) {
+	var notes []health.Finding
+	for _, cause := range []health.Cause{health.NodeDrained, health.PoolToken, health.SettingsDiffer, health.RetentionLimited} {
+		notes = append(notes, health.Finding{Level: health.Healthy, Cause: cause})
+	}
+	if kept, omitted := withFirstNote(notes); len(kept) != 3 || omitted != 1 {
+		t.Errorf("the summary shows %v, and omits %d notes", kept, omitted)
+	}
+}

@@ -43,6 +43,6 @@ func (f *nodeFlags) checkSettings(k config.Config) (out []check) {
 	}
 	retention := bootstrap.Retention(identity.OS, k)
 	perDay := fsm.MaxFinishedJobs * (24 * time.Hour).Seconds() / retention.Seconds()
-	detail := fmt.Sprintf("proofs are kept for %s at up to %.0f jobs a day, because a cluster keeps at most %d finished jobs", retention, perDay, fsm.MaxFinishedJobs)
+	detail := fmt.Sprintf("a retention of %s holds for up to %.0f jobs a day, because a cluster keeps at most %d finished jobs", retention, perDay, fsm.MaxFinishedJobs)
 	return append(out, check{"retention", checkOK, detail})
 }
