@@ -88,6 +88,9 @@ func (s surface) command(path string, n *kong.Node) {
 	for i, a := range n.Positional {
 		s.value(fmt.Sprintf("%s argument %d", path, i+1), a)
 	}
+	if d := n.DefaultCmd; d != nil && d.Tag.Default == "withargs" { // The group itself takes this command's arguments.
+		s.command(path, d)
+	}
 	for _, c := range n.Children {
 		for _, name := range append([]string{c.Name}, c.Aliases...) {
 			s.command(path+" "+name, c)
