@@ -6,6 +6,6 @@
 // the log of one running or stopped voter ([Client.BeginStale], [Stopped.Begin]). All three write the same format.
 //
 // The state names the digest and the size of every other file. [File.Check] uses them to authenticate those files, and
-// to find the intact files behind a damaged place. Its [Report] is the input of [Client.Restore] and of a recovery, so
+// to find the intact files behind a damaged place. Its [Report] is the input of a restore and of a recovery, so
 // neither can skip the check. The package holds the state and at most one other file in memory, and starts no goroutines.
 package backup

@@ -35,7 +35,7 @@ import (
 )
 
 // readOnly matches the routes for users that do not change the cluster.
-var readOnly = regexp.MustCompile(`/((Get|List|Read)\w*|Attend|Backup|Coverage|FetchProof|Members|Profile|RequestIssuer|Snapshot|Status|Usage|Verify|Watch)$`)
+var readOnly = regexp.MustCompile(`/((Get|List|Read)\w*|Attend|Backup|BackupVoter|Coverage|FetchProof|Members|Profile|RequestIssuer|Snapshot|Status|Usage|Verify|Watch)$`)
 
 // losses is a cluster whose clients lose the first answer of each mutation.
 type losses struct {
@@ -282,6 +282,7 @@ func (s *losses) restore() {
 	file := []byte("a proof")
 	digest := fsm.DigestOf(file)
 	lost(s, s.admin.Cluster.RestoreProof, &rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: file})
+	lost(s, s.admin.Cluster.RecordBackup, &rppv1.RecordBackupRequest{TakenMs: s.now().UnixMilli()})
 	saved := s.backup().Bytes()
 	digest = fsm.DigestOf(saved)
 	s.lose(func() error {

@@ -71,7 +71,7 @@ type commands struct {
 	Keys     keycmd.Cmd            `cmd:"" group:"operate" help:"Derive, list, verify and rotate the keys of circuits."`
 	Capacity planner.Cmd           `cmd:"" group:"operate" help:"Report device use, forecast load and plan a fleet."`
 	Root     admin.RootCmd         `cmd:"" group:"operate" help:"Show, use or replace the root certificate authority."`
-	Recover  serve.RecoverCmd      `cmd:"" group:"operate" help:"Rebuild a cluster from a backup after losing every voter."`
+	Recover  serve.RecoverCmd      `cmd:"" group:"operate" help:"Rebuild a cluster from a backup after losing its majority."`
 
 	Diag     incident.DiagCmd     `cmd:"" group:"investigate" help:"Find out why proofs are slow."`
 	Incident incident.Cmd         `cmd:"" group:"investigate" help:"Freeze a circuit family and verify its proofs again."`
