@@ -139,17 +139,13 @@ func TestLowerFloorAdmitsTheProfileThatAnEarlierUserNames(t *testing.T) {
 func TestDangerousSettingsNeedApproval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
-		token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "auditor"})
-		check(t, join(ctx, w.joining(token, "auditor")))
-		var approvers []fsm.NodeID
-		w.leader().machine.View(func(s *fsm.State) {
-			for _, m := range s.Members() {
-				if m.Role != fsm.RoleVoter {
-					approvers = append(approvers, m.ID)
-				}
-			}
-		})
-		_, err := w.leader().commit.ProposeAs(ctx, "test", &fsm.SetApprovers{Approvers: approvers})
+		approvers := []string{"first", "second"}
+		for i, dir := range approvers {
+			token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "auditor"})
+			check(t, join(ctx, w.joining(token, dir)))
+			approvers[i] = w.callAt(w.data(dir)).Identity.ID.String()
+		}
+		_, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: approvers}))
 		check(t, err)
 		for key, safer := range map[string]string{settings.SecurityFloor: "110", settings.KeepProofs: "90d"} {
 			w.mustSet(key, safer)
