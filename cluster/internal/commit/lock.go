@@ -29,3 +29,12 @@ func (r *rwLock) acquire(ctx context.Context, mode int64) (release func(), _ err
 	}
 	return func() { r.weights.Release(mode) }, nil
 }
+
+// Lock is a mutex that may be held while a change is committed, because a wait for it ends with its context. The zero
+// value is ready for use.
+type Lock struct{ lock rwLock }
+
+// Acquire waits for the lock, and returns the function that releases it.
+func (l *Lock) Acquire(ctx context.Context) (release func(), _ error) {
+	return l.lock.acquire(ctx, exclusive)
+}

@@ -15,8 +15,11 @@ import (
 
 // Agree commits and applies the values that follow from the voters' proposals. Only the leader may call it.
 func (k *Keeper) Agree(ctx context.Context) error {
-	k.deciding.Lock()
-	defer k.deciding.Unlock()
+	release, err := k.deciding.Acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
 	return k.agree(ctx)
 }
 
@@ -58,8 +61,11 @@ func (k *Keeper) ApplySettings(ctx context.Context, caller api.Caller, req *rppv
 	if err := k.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
-	k.deciding.Lock()
-	defer k.deciding.Unlock()
+	release, err := k.deciding.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	present, proposals := k.Applied(), k.proposals()
 	var plans []plan
 	for _, s := range settings.All {

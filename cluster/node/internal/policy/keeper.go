@@ -4,12 +4,12 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/node/internal/reporting"
@@ -28,7 +28,7 @@ type Keeper struct {
 	Leader   Leader
 	Recorder self.Recorder
 
-	deciding sync.Mutex // held from a decision until it is committed
+	deciding commit.Lock // held from a decision until it is committed
 }
 
 // Applied returns the values that apply. Only a voter may call it.

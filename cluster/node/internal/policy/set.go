@@ -21,8 +21,11 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 	if err := k.awaitOverrides(ctx); err != nil {
 		return nil, err
 	}
-	k.deciding.Lock()
-	defer k.deciding.Unlock()
+	release, err := k.deciding.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	if err := k.agree(ctx); err != nil { // A new cluster first takes its founder's values.
 		return nil, err
 	}
