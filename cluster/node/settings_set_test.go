@@ -139,11 +139,12 @@ func TestLowerFloorAdmitsTheProfileThatAnEarlierUserNames(t *testing.T) {
 func TestDangerousSettingsNeedApproval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
-		approvers := []string{"first", "second"}
-		for i, dir := range approvers {
+		var approvers []string
+		for range fsm.ConsentsNeeded {
 			token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "auditor"})
-			check(t, join(ctx, w.joining(token, dir)))
-			approvers[i] = w.callAt(w.data(dir)).Identity.ID.String()
+			j := w.joining(token, "")
+			check(t, join(ctx, j))
+			approvers = append(approvers, w.callAt(j.Data).Identity.ID.String())
 		}
 		_, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: approvers}))
 		check(t, err)

@@ -23,7 +23,7 @@ type settingChange struct {
 
 type settingsSetCmd struct {
 	settingChange
-	Value string `arg:"" help:"New value, written as in the configuration file, such as 90d, 100GiB or 5000."`
+	Value string `arg:"" help:"New value, such as 90d, 100GiB or 5000. Write it as in the configuration file."`
 }
 
 func (c *settingsSetCmd) Help() string {
