@@ -39,7 +39,7 @@ func Open(o Options) (*DB, error) {
 		return nil, err
 	}
 	f := newFaults(o)
-	g := &gate{FS: o.FS, faults: f, ballast: newBallast(o.FS, o.Dir, o.BallastBytes)}
+	g := &gate{FS: o.FS, faults: f, ballast: newBallast(o.FS, o.Dir, o.BallastBytes), progress: o.Progress}
 	if o.BallastOf != nil {
 		g.ballast = o.BallastOf.gate.ballast
 	}

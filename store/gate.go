@@ -20,6 +20,7 @@ type gate struct {
 	faults   *faults
 	ballast  *ballast
 	manifest *manifestLog
+	progress func() // see Options.Progress
 
 	armed  atomic.Bool // from the end of Open: before, errors are Open's
 	frozen atomic.Bool // from the first fault that must leave the folder as it is
@@ -46,6 +47,9 @@ func (g *gate) change(retry bool, call func() error) error {
 		err = call() // Another writer may just have released the ballast.
 	}
 	if !g.armed.Load() {
+		if g.progress != nil {
+			g.progress()
+		}
 		return err
 	}
 	if err != nil {

@@ -31,6 +31,8 @@ type Options struct {
 	BallastOf *DB
 	// Headroom is what Admit leaves free.
 	Headroom Headroom
+	// Progress, unless it is nil, is called after each write of Open, from any goroutine.
+	Progress func()
 	// OnFault is told each distinct fault once. It is called from Pebble's goroutines,
 	// with its locks held: it must return at once and not call the DB.
 	OnFault func(Fault)

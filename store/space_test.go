@@ -181,6 +181,19 @@ func TestOpenOnAFullDisk(t *testing.T) {
 	}
 }
 
+func TestOnlyOpenReportsProgress(t *testing.T) {
+	var writes atomic.Int64
+	o := testOptions(vfs.NewMem())
+	o.Progress = func() { writes.Add(1) }
+	db := open(t, o)
+	defer db.Close()
+	opening := writes.Load()
+	set(t, db, "key", "value")
+	if opening < 10 || writes.Load() != opening {
+		t.Errorf("%d writes were reported by Open, and %d in all", opening, writes.Load())
+	}
+}
+
 func TestSharedBallast(t *testing.T) {
 	mem := vfs.NewMem()
 	o := testOptions(mem)

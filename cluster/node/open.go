@@ -56,7 +56,7 @@ func (n *Node) openIdentity() error {
 }
 
 func (n *Node) openStores() error {
-	n.stores = &storage.Stores{Self: n.self, Tasks: n.tasks}
+	n.stores = &storage.Stores{Self: n.self, Tasks: n.tasks, Progress: n.cfg.Progress}
 	n.onClose("stores", n.stores.Close)
 	if err := n.stores.OpenData(); err != nil {
 		return err

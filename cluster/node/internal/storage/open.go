@@ -23,6 +23,8 @@ import (
 type Stores struct {
 	Self  *self.Self
 	Tasks *lifecycle.Group
+	// Progress is store.Options.Progress for each store.
+	Progress func()
 
 	Data      *store.DB
 	Artifacts *artifact.Store
@@ -118,6 +120,7 @@ func (st *Stores) Close() (err error) {
 func (st *Stores) database(o store.Options) (*store.DB, error) {
 	s := st.Self.Config.Store
 	o.FS, o.Log, o.CacheBytes, o.Headroom = st.Self.Stores, st.Self.Log, int64(s.Cache), headroom(s)
+	o.Progress = st.Progress
 	o.OnFault = func(f store.Fault) {
 		st.Self.Log.Error("store", "dir", o.Dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
 		if f.Stopped {

@@ -113,10 +113,6 @@ func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
 		start.begin("joining the cluster again", joinStallTimeout)
 		err = start.run(func(ctx context.Context) error { return f.rejoin(ctx, k) })
 	}
-	if errors.Is(err, errAborted) { // The node has not run.
-		fmt.Fprintln(e.Err, err)
-		return nil
-	}
 	if errors.As(err, new(stuckError)) {
 		return exit.StartUpError(err)
 	}
@@ -227,6 +223,10 @@ func runNode(e *cli.Env, k config.Config, f *runFlags, signals *signals, start *
 		n, err = openNode(ctx, e, start, k, f.source(), peers)
 		return err
 	})
+	if errors.Is(err, errAborted) { // This is a clean stop, unlike an interrupted join.
+		fmt.Fprintln(e.Err, err)
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -284,8 +284,8 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 	}
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
-		Starting: func(step string) { start.begin(step, stallTimeout) },
-		Listen:   hosts.Listen, Dial: transport.TCP, ConfigSource: source,
+		Starting: func(step string) { start.begin(step, stallTimeout) }, Progress: start.noteProgress,
+		Listen: hosts.Listen, Dial: transport.TCP, ConfigSource: source,
 		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
 		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
 		MemoryBytes: host.TotalMemory(),

@@ -2,11 +2,11 @@ package serve
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -29,7 +29,14 @@ const (
 )
 
 // errAborted means that a signal has ended the work.
-var errAborted = errors.New("stopped by a signal")
+var errAborted error = abortedError{}
+
+type abortedError struct{}
+
+func (abortedError) Error() string { return "stopped by a signal" }
+
+// Unwrap gives the error the code of every interrupted command.
+func (abortedError) Unwrap() error { return context.Canceled }
 
 // supervisor runs the start or the stop of a node, and gives up on it after a signal or without progress. A system
 // call on a stalled disk cannot be interrupted, so the work has its own goroutine, and the process may exit without it.
@@ -37,6 +44,8 @@ type supervisor struct {
 	err     io.Writer
 	signals chan os.Signal // may be nil
 	usage   func() resourceUsage
+
+	progressed atomic.Bool // the work has reported progress since the latest tick
 
 	mu   sync.Mutex
 	step *step // guarded by mu
@@ -70,6 +79,9 @@ func (s *supervisor) begin(name string, timeout time.Duration) {
 	s.step = &step{name, remote.Stretched(timeout)}
 }
 
+// noteProgress records progress that the resource usage does not show, such as a completed write to a slow disk.
+func (s *supervisor) noteProgress() { s.progressed.Store(true) }
+
 func (s *supervisor) current() *step {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,7 +108,7 @@ func (s *supervisor) run(work func(context.Context) error) error {
 		if now := s.current(); now != watched {
 			watched, running, idle = now, 0, 0
 		}
-		if now := s.usage(); now.cpu-used.cpu >= progressCPU || now.blocks != used.blocks {
+		if now := s.usage(); s.progressed.Swap(false) || now.cpu-used.cpu >= progressCPU || now.blocks != used.blocks {
 			used, idle = now, 0
 		}
 		running += time.Second

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
@@ -20,6 +21,13 @@ func TestSupervisor(t *testing.T) {
 	stepwise := func(_ context.Context, s *supervisor) error {
 		for range 4 {
 			s.begin("next", stallTimeout)
+			time.Sleep(timeout / 2)
+		}
+		return nil
+	}
+	writing := func(_ context.Context, s *supervisor) error {
+		for range 4 {
+			s.noteProgress()
 			time.Sleep(timeout / 2)
 		}
 		return nil
@@ -35,6 +43,7 @@ func TestSupervisor(t *testing.T) {
 		{"a stalled step", stuck, false, 0, timeout, "no progress for"},
 		{"a long step that works", stuck, true, 0, time.Hour, ""},
 		{"many slow steps", stepwise, false, 0, 2 * timeout, ""},
+		{"many slow writes", writing, false, 0, 2 * timeout, ""},
 		{"a signal", obedient, false, 1, 0, errAborted.Error()},
 		{"a signal during a stalled step", stuck, false, 1, abortTimeout, "signal while reading"},
 		{"two signals", stuck, false, 2, 0, "signal while reading"},
@@ -69,5 +78,15 @@ func TestSignalAtTheEndOfAStartIsKept(t *testing.T) {
 	}
 	if err := s.run(func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }); !errors.Is(err, errAborted) {
 		t.Errorf("the next phase: %v", err)
+	}
+}
+
+func TestInterruptedJoinIsNoSuccess(t *testing.T) {
+	s := newSupervisor(io.Discard, make(chan os.Signal, 2))
+	s.begin("joining the cluster", joinStallTimeout)
+	s.signals <- os.Interrupt
+	err := s.run(func(ctx context.Context) error { <-ctx.Done(); return errors.New("no voter answers") })
+	if code, status := exit.Classify(err); code != "E402-interrupted" || status != exit.Runtime {
+		t.Errorf("%v gives %s and the exit code %d", err, code, status)
 	}
 }
