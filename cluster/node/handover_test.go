@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"context"
+	"io"
 	"os"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/test/fakedisk"
@@ -164,4 +166,39 @@ func TestVoterThatStaysAwayDegradesTheCluster(t *testing.T) {
 		w.awaitHealthy()
 		w.wantMayFail(1)
 	})
+}
+
+func TestVoterWithoutItsDataStopsOnlyIfTheOthersCanGoOn(t *testing.T) {
+	testenv.Long(t)
+	for _, c := range []struct {
+		down, gone []string
+		stops      bool
+	}{
+		{nil, []string{"voter-2"}, true},
+		{[]string{"voter-3"}, []string{"voter-2"}, false},
+		{nil, []string{"voter-1", "voter-2", "voter-3"}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, w := start(t, 3, 1)
+			w.validator("acme")
+			w.awaitHealthy()
+			w.release(ctx, w.caller(w.data("acme"), true, w.leader().APIAddress()), w.witness())
+			for _, name := range c.down {
+				w.stop(name)
+			}
+			for _, name := range c.gone {
+				check(t, os.Rename(w.data(name)+"/raft", w.data("moved-"+name)))
+			}
+			time.Sleep(3 * dataGoneGrace)
+			for _, name := range c.gone {
+				if err := w.node(name).Fault(); (err != nil) != c.stops {
+					t.Errorf("%v down, %v without data: the fault of %s is %v", c.down, c.gone, name, err)
+				}
+			}
+			draft, err := backup.Client{Operator: w.op, Timeout: time.Minute}.BeginStale(ctx, "voter-1", true)
+			check(t, err)
+			_, err = draft.Write(ctx, io.Discard, nil)
+			check(t, err)
+		})
+	}
 }

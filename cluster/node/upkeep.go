@@ -6,15 +6,22 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/health"
 	"rpp-node/store/artifact"
 )
 
 // upkeep runs a voter's periodic tasks until ctx is done. Most of them run only on the leader.
 func (n *Node) upkeep(ctx context.Context) {
 	var expired, anchored time.Time
+	dataSeen := time.Now()
 	for {
 		now := n.self.Now()
-		n.stopIfDataIsGone()
+		if err := n.stores.CheckPresent(); err == nil {
+			dataSeen = time.Now()
+		} else if time.Since(dataSeen) >= dataGoneGrace && n.othersAreMajority() {
+			n.tasks.Fail(err)
+		}
 		n.stores.SetQuota(n.policy.Own.Config().Store.Quota)
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
@@ -38,12 +45,17 @@ func (n *Node) upkeep(ctx context.Context) {
 	}
 }
 
-// stopIfDataIsGone stops a voter whose writes are no longer durable, if the other voters are a majority without it.
-// Otherwise it keeps running, because a backup can still save its state.
-func (n *Node) stopIfDataIsGone() {
-	if err := n.stores.CheckPresent(); err != nil && len(n.commit.Voters()) > 2 {
-		n.tasks.Fail(err)
+// othersAreMajority reports whether the other voters that run and are not unhealthy form a majority. Only then does a
+// voter stop when its data directory is gone. Otherwise it may have the last copy of the state, which a backup can still save.
+func (n *Node) othersAreMajority() bool {
+	voters, sound := n.commit.Voters(), 0
+	for _, id := range voters {
+		m, known := n.gossip.Member(gossip.ID(id))
+		if known && id != n.self.ID && m.Liveness == gossip.Alive && health.Level(m.Meta.Health) != health.Unhealthy {
+			sound++
+		}
 	}
+	return sound > len(voters)/2
 }
 
 // expire removes expired entries from the replicated state, and fails the jobs that are overdue or have lost their witness.
