@@ -32,6 +32,8 @@ type life struct {
 	root    *identity.CA
 	members []string // the nodes that are members, voters first
 	joins   int
+	// copyTime is how long a new voter needs for the proofs on a slow link.
+	copyTime time.Duration
 
 	tenants map[string]string // directories of validators
 	ghosts  []*ghost
@@ -247,7 +249,7 @@ func (l *life) validator(tenant string) *caller.Caller {
 // all have certificates that count.
 func (l *life) settled() {
 	l.t.Helper()
-	ctx, cancel := context.WithTimeout(l.ctx, 40*time.Second)
+	ctx, cancel := context.WithTimeout(l.ctx, 40*time.Second+l.copyTime)
 	defer cancel()
 	for {
 		err := l.missing(ctx)

@@ -77,8 +77,8 @@ func (s *story) loseMajority(survivorRuns bool) {
 	letGo()
 	s.fetchProofs()
 
-	// A recovery keeps neither the audit logs nor the join tokens.
-	clear(s.audit)
+	// A recovery keeps no join token, and of the audit logs only the record of the latest restore, which is in the state.
+	s.audit = map[string]int{"cluster.restore": min(s.audit["cluster.restore"], 1)}
 	s.pool = s.poolToken()
 }
 

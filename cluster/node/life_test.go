@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"reflect"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -20,6 +22,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/prover/testenv"
 )
@@ -72,7 +75,9 @@ func runStory(t *testing.T, seed uint64) bool {
 				s.diskFills, s.diskFills, s.allDisksFill, s.linkFails, s.majorityLost,
 			}
 			for range 12 {
-				pick(s, events)()
+				event := pick(s, events)
+				t.Log(runtime.FuncForPC(reflect.ValueOf(event).Pointer()).Name())
+				event()
 				s.settled()
 				s.checkSettings()
 			}
@@ -288,10 +293,24 @@ func (s *story) replaceAllSlowly() { s.replaceAllAt(40 << 10) }
 func (s *story) replaceAllAt(bytesPerSecond int64) {
 	s.fetchProofs()
 	s.rate.Store(bytesPerSecond)
-	defer s.rate.Store(0)
+	s.copyTime = time.Duration(s.proofBytes()) * time.Second / time.Duration(bytesPerSecond)
 	for range 3 {
 		s.replaceVoter()
 	}
+	s.rate.Store(0)
+	s.copyTime = 0
+}
+
+// proofBytes returns the total size of the story's released proofs.
+func (s *story) proofBytes() (total uint64) {
+	s.node(s.awaitLeader()).machine.View(func(state *fsm.State) {
+		for _, id := range s.jobs {
+			if job, known := state.Job(fsm.JobID(id)); known && job.Release != nil {
+				total += job.Release.ProofBytes
+			}
+		}
+	})
+	return total
 }
 
 func (s *story) takeSnapshots() {
