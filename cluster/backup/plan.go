@@ -8,49 +8,12 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Loss counts what a restore discards, because the cluster has it and the backup does not.
-type Loss struct {
-	Jobs       int
-	Unfinished int // of the Jobs
-	Proofs     int // including those of jobs that were unfinished in the backup
-	// Unfetched counts the Proofs that are not known to have been fetched. The cluster records that only for the
-	// proofs of registered circuits.
-	Unfetched int
-	Circuits  int
-}
-
-func lossOf(backup, present *fsm.State) (l Loss) {
-	for j := range present.AllJobs() {
-		old, known := backup.Job(j.ID)
-		if !known {
-			l.Jobs++
-		}
-		if !known && j.Live() {
-			l.Unfinished++
-		}
-		if j.State == fsm.Released && (!known || old.State != fsm.Released) {
-			l.Proofs++
-			if !j.Fetched {
-				l.Unfetched++
-			}
-		}
-	}
-	kept := map[[2]string]bool{}
-	for _, c := range backup.Circuits("") {
-		kept[[2]string{c.Tenant, c.Fingerprint.String()}] = true
-	}
-	for _, c := range present.Circuits("") {
-		if !kept[[2]string{c.Tenant, c.Fingerprint.String()}] {
-			l.Circuits++
-		}
-	}
-	return l
-}
-
 // Plan says what restoring a backup does to a cluster. The leader and the client compute it in the same way.
 type Plan struct {
 	// Foreign is true if the backup comes from another cluster with the same name.
 	Foreign bool
+	// CopiedMS is the time of the recovery that has made a second cluster with the same root, if the backup comes from there.
+	CopiedMS int64
 	// Root and ClusterRoot identify the newest root of the backup and of the cluster. Root is empty for an old backup.
 	Root, ClusterRoot string
 	Loss              Loss
@@ -62,7 +25,12 @@ type Plan struct {
 
 // NewPlan compares the state of a backup with a cluster's present state and root keys.
 func NewPlan(backup, present *fsm.State, roots []fsm.RootKey) *Plan {
-	return &Plan{Foreign: !backup.SameCluster(present, roots), Root: RootID(backup.Roots()), ClusterRoot: RootID(roots), Loss: lossOf(backup, present)}
+	p := &Plan{Foreign: !backup.SameCluster(present, roots), Root: RootID(backup.Roots()), ClusterRoot: RootID(roots)}
+	p.Loss = lossOf(backup, present, p.Foreign)
+	if !p.Foreign && backup.RecoveredMS() > present.RecoveredMS() {
+		p.CopiedMS = backup.RecoveredMS()
+	}
+	return p
 }
 
 // RootID abbreviates the ID of the newest of a cluster's roots. It is empty if there are no roots.
@@ -100,11 +68,13 @@ func (p *Plan) Succeed(backup, present *fsm.State) error {
 	return nil
 }
 
-// Returning returns a function that reports whether a proof is new to the present state, so that it needs an extension.
-func Returning(present *fsm.State) func(fsm.JobID) bool {
+// Returning returns a function that reports whether a backup's proof may need an extension. It does not if the cluster has
+// the proof, and would keep it no longer than the backup says. An earlier extension has moved the present end forward.
+func Returning(backup, present *fsm.State) func(fsm.JobID) bool {
 	return func(id fsm.JobID) bool {
-		r, ok := present.JobReference(id)
-		return !ok || r.Kind != fsm.ProofArtifact
+		old, _ := backup.JobReference(id)
+		now, ok := present.JobReference(id)
+		return !ok || now.Kind != fsm.ProofArtifact || now.SinceMS > old.SinceMS
 	}
 }
 
@@ -117,13 +87,16 @@ func (p *Plan) predict(r *Report, present *fsm.State) error {
 	if err := p.Succeed(next, present); err != nil {
 		return err
 	}
-	intact, returning := r.IntactProofs(), Returning(present)
+	intact, returning := r.IntactProofs(), Returning(next, present)
+	absent := map[fsm.JobID]bool{}
 	next.JobReferences(func(id fsm.JobID, file fsm.Reference) {
-		if file.Kind == fsm.ProofArtifact && intact[id] == nil && returning(id) {
-			p.Absent++
+		now, _ := present.JobReference(id)
+		if file.Kind == fsm.ProofArtifact && intact[id] == nil && now.Digest != file.Digest {
+			absent[id] = true
 		}
 	})
-	p.Extension = next.ExtendExpired(func(id fsm.JobID) bool { return intact[id] != nil && returning(id) })
+	p.Absent = len(absent)
+	p.Extension = next.ExtendExpired(func(id fsm.JobID) bool { return !absent[id] && returning(id) })
 	return nil
 }
 

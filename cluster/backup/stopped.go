@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/raft"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 	"rpp-node/store/raftlog"
@@ -20,8 +21,8 @@ import (
 type Stopped struct {
 	Name    string
 	Cluster string
-	Roots   []fsm.RootKey
-	// Unreadable says why all of the voter's files, or its encrypted files, are unavailable. It is nil if they can be read.
+	Roots   []fsm.RootKey // empty if they cannot be read
+	// Unreadable says why some of the voter's files are unavailable. It is nil if all can be read.
 	Unreadable error
 
 	dir       datadir.Dir
@@ -32,29 +33,31 @@ type Stopped struct {
 // OpenStopped opens the data directory of a stopped voter.
 func OpenStopped(disk identity.FS, data string) (*Stopped, error) {
 	m, err := datadir.ReadMembership(disk, data)
-	if err != nil {
+	if errors.Is(err, datadir.ErrNotMember) {
+		return nil, fault.New(fault.CodeField, "%s is not the data directory of a voter", data)
+	} else if err != nil {
 		return nil, err
 	}
 	if m.Role != identity.Voter.String() {
 		return nil, fault.New(fault.CodeField, "%s has the role %s, but only a voter has a copy of the cluster's data", data, m.Role)
 	}
 	v := &Stopped{Name: m.Name, Cluster: m.Cluster, dir: datadir.Dir(data)}
-	own, err := identity.OpenDir(disk, v.dir.Identity()).Load(m.Cluster)
-	if err != nil {
-		return nil, err
-	}
-	v.Roots = identity.RootKeys(own.Roots())
+	roots, err := identity.OpenDir(disk, v.dir.Identity()).Roots()
+	v.Roots, v.Unreadable = identity.RootKeys(roots), err // The state may have recorded the roots too.
 	v.data, err = store.OpenReadOnly(v.dir.Data(), nil)
 	if store.IsCorruption(err) || errors.Is(err, fs.ErrNotExist) { // The log is still worth a backup.
-		v.Unreadable = err
+		v.Unreadable = errors.Join(v.Unreadable, err)
 		return v, nil
 	} else if err != nil {
 		return nil, v.explain(err)
 	}
 	sealer, err := secrets.ReadSealer(disk, v.dir)
-	v.artifacts, v.Unreadable = artifact.NewReader(v.data, sealer), err
+	v.artifacts, v.Unreadable = artifact.NewReader(v.data, sealer), errors.Join(v.Unreadable, err)
 	return v, nil
 }
+
+// Dir returns the voter's data directory.
+func (v *Stopped) Dir() string { return string(v.dir) }
 
 // Close lets the voter start again.
 func (v *Stopped) Close() error {
@@ -81,6 +84,19 @@ func (v *Stopped) Begin(allProofs bool) (*Draft, error) {
 		return v.File(item.Digest)
 	}
 	return d, nil
+}
+
+// Beyond counts what the voter has and a backup lacks. It counts nothing unless the voter's log ends after the backup,
+// because the backup otherwise lacks only what has expired. Call it before the report's state is changed.
+func (v *Stopped) Beyond(r *Report) (Loss, error) {
+	state, err := v.replay()
+	if err != nil {
+		return Loss{}, v.explain(err)
+	}
+	if !state.end.After(raft.Position{Term: r.file.Term, Index: r.file.Index}) {
+		return Loss{}, nil
+	}
+	return lossOf(r.State, state.State, false), nil
 }
 
 func (v *Stopped) replay() (_ *VoterState, err error) {

@@ -62,6 +62,7 @@ type Recovered struct {
 	Continued []*fsm.Job
 	// Unreadable says why the files of some survivors cannot be read.
 	Unreadable []error
+	Later      []LaterSurvivor
 	// Approvers are the approvers of dual control, including those that the recovery has removed.
 	Approvers []fsm.NodeID
 	// RootChecked is false if the backup is too old to name its roots.
@@ -103,7 +104,7 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, err
 	}
 	defer survivors.close()
-	out.Unreadable = survivors.unreadable()
+	survivors.inspect(out)
 	if err := clearRecovery(r.Disk, l); err != nil {
 		return nil, err
 	}

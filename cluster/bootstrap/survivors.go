@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"errors"
 	"fmt"
 
 	"rpp-node/cluster/backup"
@@ -18,7 +19,7 @@ func (r *Recovery) openSurvivors() (list survivors, _ error) {
 		v, err := backup.OpenStopped(r.Disk, dir)
 		if err == nil {
 			list = append(list, v)
-			if v.Cluster != r.Cluster || !r.Root.Continues(v.Roots) {
+			if v.Cluster != r.Cluster || len(v.Roots) > 0 && !r.Root.Continues(v.Roots) {
 				refusal := fault.New(fault.CodeWrongCluster, "the voter belongs to another cluster than the root CA")
 				refusal.Remedy = "name the data directory of one of this cluster's voters"
 				err = refusal
@@ -38,13 +39,23 @@ func (list survivors) close() {
 	}
 }
 
-func (list survivors) unreadable() (reasons []error) {
+// LaterSurvivor is a survivor with jobs or proofs that the recovered cluster lacks, because its backup is older.
+type LaterSurvivor struct {
+	Dir string
+	backup.Loss
+}
+
+// inspect reports the survivors that have more than the backup, and those that cannot be read completely.
+func (list survivors) inspect(out *Recovered) {
 	for _, v := range list {
-		if v.Unreadable != nil {
-			reasons = append(reasons, fmt.Errorf("voter %s: %w", v.Name, v.Unreadable))
+		beyond, err := v.Beyond(out.Backup)
+		if beyond != (backup.Loss{}) {
+			out.Later = append(out.Later, LaterSurvivor{Dir: v.Dir(), Loss: beyond})
+		}
+		if err = errors.Join(v.Unreadable, err); err != nil {
+			out.Unreadable = append(out.Unreadable, fmt.Errorf("voter %s: %w", v.Name, err))
 		}
 	}
-	return reasons
 }
 
 // storedKinds omits the keys, which are derived again. A circuit is stored as secretly as a witness.

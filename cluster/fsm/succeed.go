@@ -21,6 +21,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
+	recovered := s.origin.recoveredMS != 0 || present.origin.recoveredMS != 0
 	s.version, s.origin = present.version, present.origin
 	s.issuer = present.issuer
 	s.outcomes = slices.Clone(present.outcomes)
@@ -30,7 +31,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 	}
 	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
-	if err := s.succeedMembers(present); err != nil {
+	if err := s.succeedMembers(present, recovered); err != nil {
 		return err
 	}
 	s.succeedValidators(present)
@@ -79,8 +80,9 @@ func (s *State) succeedTenants(present *State) {
 	}
 }
 
-// succeedMembers joins both lists of members; the present one counts where they differ.
-func (s *State) succeedMembers(present *State) *fault.Error {
+// succeedMembers joins both lists of members; the present one counts where they differ. recovered says that
+// a recovery precedes one of the states.
+func (s *State) succeedMembers(present *State, recovered bool) *fault.Error {
 	names := map[string]bool{}
 	for _, m := range present.members {
 		names[m.Name] = true
@@ -92,9 +94,9 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 			s.revoked[id] = r
 		}
 	}
-	lost := map[NodeID]bool{} // voters that were lost before the cluster was recovered, and their operators
+	lost := map[NodeID]bool{} // the voters on the other side of a recovery, and their operators
 	for _, m := range former {
-		if m.Role == RoleVoter && present.origin.recoveredMS != 0 && s.members[m.ID] == nil {
+		if m.Role == RoleVoter && recovered && s.members[m.ID] == nil {
 			lost[m.ID], lost[m.Operator] = true, true
 		}
 	}

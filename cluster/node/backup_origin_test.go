@@ -95,7 +95,9 @@ func TestExpiredProofsOfABackupStayForAWhile(t *testing.T) {
 		if plan, err := client.Plan(l.ctx, saved.report(t)); err != nil || !slices.Equal(plan.Extension.Jobs, []fsm.JobID{fsm.JobID(job.Id)}) {
 			t.Fatalf("the plan %+v does not name the expired proof: %v", plan, err)
 		}
-		check(t, restoreFile(l.ctx, l.op, saved.file, backup.Options{}))
+		for range 2 { // The second restore finds the proof in the cluster, and must not undo its extension.
+			check(t, restoreFile(l.ctx, l.op, saved.file, backup.Options{}))
+		}
 		staysAndExpires()
 
 		l.kill("voter-1")
@@ -153,6 +155,63 @@ func TestCopyCapturesNoIdentity(t *testing.T) {
 		if !slices.Equal(stored(), []string{plain}) {
 			t.Errorf("the identity has not followed to %s, but has %v", plain, stored())
 		}
+	})
+}
+
+func TestBackupOfACopyAddsNoVoter(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		l, saved := backedUp(t)
+		members := l.memberCount()
+		check(t, l.recoverFrom("voter-2", saved.file, bootstrap.Recovery{}))
+		operator := l.caller(datadir.OperatorDir(l.data("voter-2")), true, l.open("voter-2").APIAddress())
+		time.Sleep(time.Minute)
+		ofCopy, err := saveBackup(l.ctx, operator)
+		check(t, err)
+		l.kill("voter-2")
+
+		client := backup.Client{Operator: l.op, Timeout: time.Minute}
+		if plan, err := client.Plan(l.ctx, ofCopy.report(t)); err != nil || plan.CopiedMS == 0 {
+			t.Errorf("the plan %+v does not name the copy: %v", plan, err)
+		}
+		check(t, restoreFile(l.ctx, l.op, ofCopy.file, backup.Options{}))
+		if l.memberCount() != members {
+			t.Errorf("the cluster has %d members, want %d", l.memberCount(), members)
+		}
+	})
+}
+
+// A job has the same ID in every cluster, and at every submission.
+func TestPlanCountsJobsThatTheBackupOnlyResembles(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		_, foreign := backedUp(t)
+		l := newLife(t, 1, 1)
+		acme := l.world.validator("acme")
+		witness := l.witness()
+		letGo := l.held()
+		_, err := submit(l.ctx, acme, witness, "first")
+		check(t, err)
+		client := backup.Client{Operator: l.op, Timeout: time.Minute}
+		report := foreign.report(t)
+		var id fsm.JobID
+		l.leader().machine.View(func(s *fsm.State) { id = s.LiveJobs()[0].ID })
+		if _, known := report.State.Job(id); !known {
+			t.Fatal("the other cluster lacks the job")
+		}
+		_, err = client.Plan(l.ctx, report)
+		wantCode(t, "the other cluster's backup", err, fault.CodeWrongCluster)
+
+		_, err = acme.Jobs.Cancel(l.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+		check(t, err)
+		own, err := saveBackup(l.ctx, l.op)
+		check(t, err)
+		_, err = submit(l.ctx, acme, witness, "second")
+		check(t, err)
+		if plan, err := client.Plan(l.ctx, own.report(t)); err != nil || plan.Loss != (backup.Loss{Jobs: 1, Unfinished: 1}) {
+			t.Errorf("the plan %+v does not count the job that was submitted again: %v", plan, err)
+		}
+		letGo()
 	})
 }
 

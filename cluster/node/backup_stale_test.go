@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -75,6 +76,8 @@ func TestSurvivorGivesEverythingInItsLog(t *testing.T) {
 		l := newLife(t, 3, 1)
 		acme := l.world.validator("acme")
 		released, proof := l.release(l.ctx, acme, l.witness())
+		earlier, err := saveBackup(l.ctx, l.op)
+		check(t, err)
 		letGo := l.held()
 		waiting, err := submit(l.ctx, acme, l.witness(), "")
 		check(t, err)
@@ -94,12 +97,13 @@ func TestSurvivorGivesEverythingInItsLog(t *testing.T) {
 		}
 
 		n := l.open(survivor)
+		audited := l.audited(n, "cluster.backup")
 		own := l.callAt(l.data(survivor), n.APIAddress())
 		draft, err := backup.Client{Operator: own, Timeout: time.Minute}.BeginStale(l.ctx, survivor, true)
 		if !bytes.Equal(l.fileOf(draft, err), file) || len(draft.Stale.Unfinished) != 1 || draft.Stale.Index <= n.raft.AppliedIndex() {
 			t.Errorf("the running voter, which has applied %d entries, gives another backup: %+v", n.raft.AppliedIndex(), draft.Stale)
 		}
-		if count := l.audited(n, "cluster.backup"); count != 1 {
+		if count := l.audited(n, "cluster.backup") - audited; count != 1 {
 			t.Errorf("the audit log has %d records of the backup", count)
 		}
 		operator := l.callAt(l.operatorDir(), n.APIAddress())
@@ -109,6 +113,15 @@ func TestSurvivorGivesEverythingInItsLog(t *testing.T) {
 			wantCode(t, name, l.askVoterFor(l.callAt(l.data(name), n.APIAddress()), nil), fault.CodeDenied)
 		}
 		l.kill(survivor)
+
+		check(t, os.RemoveAll(datadir.Dir(l.data(survivor)).Identity())) // The data is usable without the voter's keys.
+		stopped, err = backup.OpenStopped(identity.OS, l.data(survivor))
+		check(t, err)
+		l.fileOf(stopped.Begin(true))
+		if beyond, err := stopped.Beyond(earlier.report(t)); err != nil || beyond != (backup.Loss{Jobs: 1, Unfinished: 1}) {
+			t.Errorf("the survivor has %+v more than the earlier backup, want the waiting job: %v", beyond, err)
+		}
+		check(t, stopped.Close())
 
 		l.config("voter-4")
 		l.hosts["voter-4"].api = l.hosts[survivor].api // The worker knows this address.

@@ -10,6 +10,11 @@ import (
 // higher index, contains every committed entry of the other.
 type Position struct{ Term, Index uint64 }
 
+// After reports whether a log that ends at p is more complete than a log that ends at other.
+func (p Position) After(other Position) bool {
+	return p.Term > other.Term || p.Term == other.Term && p.Index > other.Index
+}
+
 // Storage is the log and the snapshots of a member.
 type Storage interface {
 	hraft.LogStore

@@ -48,6 +48,20 @@ func TestDeployedCommandsParse(t *testing.T) {
 	}
 }
 
+// The manual's commands run as root, and create files in the data directory that only their owner can read.
+func TestUnitsTakeOverTheFilesOfRoot(t *testing.T) {
+	units, err := filepath.Glob(filepath.Join(deployDir, "systemd", "*.service"))
+	if err != nil || len(units) == 0 {
+		t.Fatalf("no units: %v", err)
+	}
+	chown := regexp.MustCompile(`(?m)^ExecStartPre=-?\+chown .*--from=root rpp:rpp /var/lib/rpp`)
+	for _, name := range units {
+		if b, err := os.ReadFile(name); err != nil || !chown.Match(b) {
+			t.Errorf("%s cannot read the files that root has created: %v", name, err)
+		}
+	}
+}
+
 // An object of Kubernetes, as far as objects name each other.
 type kubeObject struct {
 	Kind     string

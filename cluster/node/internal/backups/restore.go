@@ -140,7 +140,7 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 		return nil, err
 	}
 	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool { return !gone[d] })
-	bs.Machine.View(func(present *fsm.State) { s.ExtendExpired(backup.Returning(present)) })
+	bs.Machine.View(func(present *fsm.State) { s.ExtendExpired(backup.Returning(s, present)) })
 	bs.noteRestore(s)
 	var b bytes.Buffer
 	_, err = s.Freeze().WriteTo(&b)

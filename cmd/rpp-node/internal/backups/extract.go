@@ -3,6 +3,7 @@ package backups
 import (
 	"cmp"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -60,6 +61,9 @@ type listedProof struct {
 }
 
 func (c *ExtractCmd) Run(e *cli.Env) error {
+	if c.Out == "-" {
+		return exit.UsageError(errors.New("--out: name a directory, because each proof gets its own file"))
+	}
 	if err := cli.CleanIDs("--job", c.Job); err != nil {
 		return err
 	}

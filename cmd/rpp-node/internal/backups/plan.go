@@ -16,6 +16,7 @@ type planResult struct {
 	Root         string    `json:"root_key,omitempty"`
 	ClusterRoot  string    `json:"cluster_root_key"`
 	OtherCluster bool      `json:"other_cluster"`
+	Copied       time.Time `json:"recovered_copy_at,omitzero"` // if the backup comes from a recovered copy of this cluster
 
 	Jobs       int `json:"jobs_discarded"`
 	Unfinished int `json:"unfinished_jobs_discarded"`
@@ -27,11 +28,15 @@ type planResult struct {
 }
 
 func planResultOf(p *backup.Plan, r *backup.Report) *planResult {
-	return &planResult{
+	result := &planResult{
 		Taken: time.UnixMilli(r.State.NowMS()).UTC(), Root: p.Root, ClusterRoot: p.ClusterRoot, OtherCluster: p.Foreign,
 		Jobs: p.Loss.Jobs, Unfinished: p.Loss.Unfinished, Proofs: p.Loss.Proofs, Unfetched: p.Loss.Unfetched, Circuits: p.Loss.Circuits,
 		Absent: p.Absent, Extension: ExtensionOf(p.Extension),
 	}
+	if p.CopiedMS != 0 {
+		result.Copied = time.UnixMilli(p.CopiedMS).UTC()
+	}
+	return result
 }
 
 func (p *planResult) print(w io.Writer) {
@@ -39,6 +44,8 @@ func (p *planResult) print(w io.Writer) {
 	origin := "it belongs to this cluster"
 	if p.OtherCluster {
 		origin = "it belongs to ANOTHER cluster; this cluster's root key is " + p.ClusterRoot
+	} else if !p.Copied.IsZero() {
+		origin = "it belongs to a COPY of this cluster, which was recovered at " + p.Copied.Format(time.RFC3339)
 	}
 	fmt.Fprintf(w, "its root key is %s, and %s\n", cmp.Or(p.Root, "not recorded"), origin)
 	fmt.Fprintf(w, "the restore discards %s (%d unfinished), %s (%d not known to be fetched) and %s\n",

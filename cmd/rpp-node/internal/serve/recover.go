@@ -136,9 +136,7 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	}
 	r.Findings = backups.FindingsOf(got.Backup)
 	r.Warn(e.Err)
-	for _, reason := range got.Unreadable {
-		_ = output.Line(e.Err, 0, "warning: cannot read all files of %v", reason)
-	}
+	warnOfSurvivors(e.Err, got)
 	if !c.Drill {
 		c.warnOfOperators(e.Err, got)
 	}
@@ -174,6 +172,17 @@ func namesOf(members []*fsm.Member) []string {
 		names = append(names, m.Name)
 	}
 	return names
+}
+
+func warnOfSurvivors(w io.Writer, got *bootstrap.Recovered) {
+	for _, reason := range got.Unreadable {
+		_ = output.Line(w, 0, "warning: cannot read all files of %v", reason)
+	}
+	for _, v := range got.Later {
+		_ = output.Line(w, 0, "warning: the survivor %s is newer than the backup, so the recovered cluster lacks %s, %s and %s of it. To keep them, "+
+			"run 'rpp-node cluster backup --stale --proofs -o last.backup --data %s', and recover from that file into an empty directory.",
+			v.Dir, output.Count(v.Jobs, "job"), output.Count(v.Proofs, "proof"), output.Count(v.Circuits, "registered circuit"), cli.ShellQuote(v.Dir))
+	}
 }
 
 // take copies the outcome of the recovery.
