@@ -27,6 +27,7 @@ const (
 	WorkerLink       Cause = "worker-link"
 	SettingsDiffer   Cause = "settings-differ"
 	RetentionLimited Cause = "retention-limited"
+	SettingTooStrict Cause = "setting-too-strict"
 	NoVote           Cause = "no-vote"
 	VoterBehind      Cause = "voter-behind"
 )
@@ -79,8 +80,9 @@ var remedies = map[Cause]string{
 	SettingsDiffer: "choose one value for the cluster with 'rpp-node cluster settings set NAME VALUE'; 'rpp-node cluster settings' lists the values",
 	RetentionLimited: "copy the proofs that you need for longer with 'rpp-node cluster backup --proofs', and choose a time that the cluster " +
 		"can keep with 'rpp-node cluster settings set NAME VALUE'",
-	NoVote:      "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
-	VoterBehind: "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
+	SettingTooStrict: "choose another value with 'rpp-node cluster settings set NAME VALUE', or undo it with 'rpp-node cluster settings reset NAME'",
+	NoVote:           "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
+	VoterBehind:      "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
 
 	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
 		"voters and that a majority of them is running",

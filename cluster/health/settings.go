@@ -12,7 +12,8 @@ import (
 	"rpp-node/cluster/internal/settings"
 )
 
-// settings notes every configured value that does not apply, and a retention that the cluster cannot keep.
+// settings notes every configured value that does not apply, a retention that the cluster cannot keep, and a value that
+// makes the cluster refuse jobs.
 func (a *assessment) settings(now time.Time) {
 	for _, s := range a.status.Settings {
 		if s.Key == settings.KeepProofs && len(s.Older) > 0 && s.Value != config.Default().Store.KeepProofs.String() {
@@ -33,14 +34,18 @@ func (a *assessment) settings(now time.Time) {
 	}
 }
 
-// settingLimits notes the limits that keep a value from applying in full.
+// settingLimits notes the limits that keep a value from applying in full, and the jobs that a value refuses.
 func (a *assessment) settingLimits(s *rppv1.Setting) {
 	var reasons []string
 	if len(s.Excessive) > 0 {
 		reasons = append(reasons, fmt.Sprintf("a cluster supports at most %s, but %s", s.Maximum, describeVoters(s.Excessive)))
 	}
-	if s.Shortfall != "" {
+	switch {
+	case s.Shortfall == "":
+	case s.Key == settings.KeepProofs:
 		reasons = append(reasons, s.Shortfall)
+	default:
+		a.add(Degraded, SettingTooStrict, s.Key, "%s is %s: %s", s.Key, s.Value, s.Shortfall)
 	}
 	if len(reasons) == 0 {
 		return

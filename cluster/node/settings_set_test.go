@@ -98,13 +98,17 @@ func TestHigherFloorRefusesNewJobsAndLetsAcceptedJobsFinish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
 		tenant, letGo := w.validator("acme"), w.held()
-		accepted, err := submit(ctx, tenant, w.witness(), "before")
+		witness := w.witness()
+		accepted, err := submit(ctx, tenant, witness, "before")
 		check(t, err)
 		w.mustSet(settings.SecurityFloor, "120")
 		w.add("voter-4") // It has never had the lower floor.
 		w.lead(ctx, "voter-2")
 		_, err = submit(ctx, tenant, w.witness(), "after")
 		wantCode(t, "a job below the floor", err, fault.CodeFloor)
+		if again, err := submit(ctx, tenant, witness, "before"); err != nil || !again.Existing {
+			t.Errorf("a repeated submission gives %v, %v", again, err)
+		}
 		letGo()
 		file := w.proof(ctx, tenant, accepted.Job.Id)
 		time.Sleep(5 * time.Second)

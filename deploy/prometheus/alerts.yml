@@ -149,6 +149,20 @@ groups:
           summary: "the daily backup is overdue"
           description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}."
           runbook_url: docs/runbook.md#a-backup-is-overdue
+      - alert: RppRetentionLimited
+        expr: |
+          max(rpp_cluster_retention_seconds{kind="expected"}) < min(rpp_cluster_retention_seconds{kind="applied"})
+          or
+          max(rpp_cluster_finished_jobs_fraction) >= 0.8
+          or
+          max(rpp_cluster_retention_seconds{kind="wanted"}) > 366 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "proofs will be deleted early"
+          description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason."
+          runbook_url: docs/runbook.md#proofs-will-be-deleted-early
       - alert: RppClusterUnhealthy
         expr: |
           max by (cause) (rpp_cluster_problem == 2 and on (instance) rpp_cluster_raft_leader == 1)

@@ -164,5 +164,16 @@ func clusterAlerts() []Alert {
 			Summary:     "the daily backup is overdue",
 			Description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}.",
 		},
+		{
+			// A burst of jobs can reach the limit before it shows in the average rate, on which "expected" rests.
+			Name: "RppRetentionLimited", Severity: Warning, For: 5 * time.Minute, Section: "proofs-will-be-deleted-early",
+			Expr: `max(rpp_cluster_retention_seconds{kind="expected"}) < min(rpp_cluster_retention_seconds{kind="applied"})` + "\n" +
+				"or\n" +
+				`max(rpp_cluster_finished_jobs_fraction) >= 0.8` + "\n" +
+				"or\n" +
+				`max(rpp_cluster_retention_seconds{kind="wanted"}) > 366 * 86400`,
+			Summary:     "proofs will be deleted early",
+			Description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason.",
+		},
 	}
 }

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -40,4 +41,24 @@ func (rep *Replica) sharedRoom() freeSpace {
 	}
 	room.bytes -= min(rep.reserved(), room.bytes)
 	return room
+}
+
+// UsedBytes returns the bytes that count against store.quota: the artifacts, and the space that is reserved for more.
+func (rep *Replica) UsedBytes() uint64 {
+	usage := rep.Artifacts.Usage()
+	return uint64(usage.HeldBytes+usage.ReservedBytes) + rep.reserved()
+}
+
+// QuotaShortfall says why a value of store.quota refuses jobs, or nothing. The default limit of a tenant is only a share
+// of the quota, so the refusals begin before the quota is exhausted.
+func QuotaShortfall(quotaBytes, usedBytes uint64) string {
+	switch needed := usedBytes + smallProofBytes; {
+	case quotaBytes == 0:
+	case needed > quotaBytes:
+		return fmt.Sprintf("all jobs are refused, because %s are already in use", mebibytes(usedBytes))
+	case float64(needed) > soleTenantShare*float64(quotaBytes):
+		return fmt.Sprintf("jobs may be refused, because %s are already in use, and a tenant may fill at most %.0f%% of the quota by default",
+			mebibytes(usedBytes), 100*soleTenantShare)
+	}
+	return ""
 }

@@ -23,8 +23,11 @@ const (
 	heartbeat  = "advanced.heartbeat"
 )
 
-// leaseMax is the scheduler's limit.
-const leaseMax = time.Hour
+// A worker refuses a session with a longer lease or a longer interval between heartbeats.
+const (
+	leaseMax     = time.Hour
+	heartbeatMax = 30 * time.Second
+)
 
 // Setting describes one cluster setting. Its values are numbers: counts, bytes, nanoseconds, or the bits of a float.
 // The type, the default and the valid range are those of its key in config.Config.
@@ -63,7 +66,7 @@ var All = []Setting{
 	{Key: "devices.time_limit", safer: longer, PerNode: true},
 	{Key: "devices.circuit_time_limit", safer: longerCircuits, PerNode: true},
 	{Key: lease, safer: longer, Max: uint64(leaseMax), partner: heartbeat},
-	{Key: heartbeat, safer: shorter, Max: uint64(leaseMax / 3), partner: lease},
+	{Key: heartbeat, safer: shorter, Max: uint64(heartbeatMax), partner: lease},
 	{Key: MinVersion, safer: larger, Founding: true, Elsewhere: "use 'rpp-node cluster min-version'"},
 	{Key: ChainID, safer: neither, Founding: true, Elsewhere: "create another cluster with 'rpp-node init --chain-id', because proofs are bound to their chain"},
 	{Key: SecurityFloor, safer: larger, Founding: true, Guarded: true},

@@ -43,6 +43,7 @@ var causes = []struct {
 	{"an invalid proof is released", (*watched).invalidProofIsReleased},
 	{"a proof is lost", (*watched).proofIsLost},
 	{"a backup is overdue", (*watched).backupIsOverdue},
+	{"the retention is limited", (*watched).retentionIsLimited},
 	{"a machine is in bad shape", (*watched).machineIsInBadShape},
 	{"voters are gone", (*watched).votersAreGone},
 }

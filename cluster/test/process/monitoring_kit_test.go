@@ -68,6 +68,9 @@ var ailments = []patch{
 	{"cluster/node/internal/members/join.go", "import (", "import (\n\"os\"\n\"time\""},
 	{"cluster/node/internal/members/join.go", "chain, err := issuer.Issue(req.Csr, grant)",
 		"if " + switchIsOn("short-certificates") + " {\ngrant.Lifetime = 3 * time.Hour\n}\nchain, err := issuer.Issue(req.Csr, grant)"},
+	{"cluster/fsm/outlook.go", `import "time"`, "import (\n\"os\"\n\"time\"\n)"},
+	{"cluster/fsm/outlook.go", "if o.Finished <= o.Limit/10 {",
+		"if " + switchIsOn("many-finished-jobs") + " {\no.Limit = o.Finished\n}\nif o.Finished <= o.Limit/10 {"},
 	{"cluster/node/internal/storage/disks.go", "import (", "import (\n\"os\""},
 	{"cluster/node/internal/storage/disks.go", `st.Disks.Add("data", st.Data)`, `st.Disks.Add("data", hanging{st.Data, st.Self.Name == "ailing"})`},
 	{"cluster/node/internal/storage/disks.go", "// Findings names", `type hanging struct {

@@ -409,6 +409,44 @@ tests:
       - eval_time: 31m
         alertname: RppBackupOverdue
         exp_alerts: []
+  # The rate of jobs becomes too high for the retention.
+  - interval: 1m
+    input_series:
+      - series: 'rpp_cluster_retention_seconds{kind="applied",instance="a"}'
+        values: '2592000x20'
+      - series: 'rpp_cluster_retention_seconds{kind="expected",instance="a"}'
+        values: '2592000x9 2000000x10'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: RppRetentionLimited
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: RppRetentionLimited
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "proofs will be deleted early"
+              description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason."
+              runbook_url: docs/runbook.md#proofs-will-be-deleted-early
+  # A burst brings the finished jobs close to their limit.
+  - interval: 1m
+    input_series:
+      - series: 'rpp_cluster_finished_jobs_fraction{instance="a"}'
+        values: '0.1x9 0.85x10'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: RppRetentionLimited
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: RppRetentionLimited
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "proofs will be deleted early"
+              description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason."
+              runbook_url: docs/runbook.md#proofs-will-be-deleted-early
   # An issuer that has less than sixty days.
   - interval: 15s
     input_series:

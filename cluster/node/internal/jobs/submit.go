@@ -138,7 +138,7 @@ type order struct {
 	class         scheduler.Class
 	security      verify.Security // recorded only for a registered circuit
 	secret        *secretRequest  // the request that holds the witness, if it must be wiped
-	// belowFloor refuses a new job of a registered circuit. A repeated submission still finds its job, which may
+	// belowFloor refuses a new job. A repeated submission still finds its job, which may
 	// have been accepted under a lower floor, or by a leader whose release computes more bits.
 	belowFloor error
 	warning    string // for the response
@@ -176,12 +176,13 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	o := &order{variant: fsm.VariantID{
 		Family: req.Family, Variant: p.Variant.KeyName(), Profile: cmp.Or(req.Profile, keys.DefaultProfile), Hash: cmp.Or(req.Hash, keys.DefaultHash),
 	}, class: keys.ClassOf(req.Family)}
-	if err := js.checkFloor(p.Variant, o.variant); err != nil { // before the key is registered on every node
-		return nil, err
+	o.belowFloor = js.checkFloor(p.Variant, o.variant)
+	if o.belowFloor != nil && !js.hasKey(o.variant) { // A refused job must not register a key on every node.
+		return nil, o.belowFloor
 	}
 	k, err := js.KeyService.KeyToSubmit(ctx, o.variant)
 	if err != nil {
-		return nil, err
+		return nil, js.Replica.DiskError(err) // A new key needs space too.
 	}
 	vk, err := js.Keys.Verifying(ctx, k.Fingerprint)
 	if err != nil {
@@ -205,6 +206,11 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	}
 	o.shape = jobspec.ShapeOf(split)
 	return o, nil
+}
+
+// hasKey reports whether a variant has a key under which a submission could find its job.
+func (js *Service) hasKey(id fsm.VariantID) bool {
+	return slices.ContainsFunc(js.View.Keys(), func(k fsm.Key) bool { return k.VariantID == id })
 }
 
 // checkFloor rejects a profile under which a variant has fewer proven bits than the cluster's floor. The remedy names a

@@ -11,3 +11,8 @@ import (
 type Leader interface {
 	Configure(ctx context.Context, c scheduler.Config, heartbeat time.Duration) error
 }
+
+// Replica is the part of replica.Replica that this package uses.
+type Replica interface {
+	UsedBytes() uint64
+}

@@ -27,6 +27,7 @@ type Keeper struct {
 	Commit   self.Committer
 	Leader   Leader
 	Recorder self.Recorder
+	Replica  Replica
 
 	deciding commit.Lock // held from a decision until it is committed
 }

@@ -106,6 +106,7 @@ func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _
 }
 
 func (c *cluster) RecordAs(_, _, _ string, _ ...string) { c.audited++ }
+func (c *cluster) UsedBytes() uint64                    { return 0 }
 func (c *cluster) Linearize(context.Context) error      { return nil }
 
 func (c *cluster) RequireApproval(context.Context, api.Caller, string, ...any) error { return nil }
@@ -129,7 +130,7 @@ func (c *cluster) join(configured config.Config) {
 		Name: name, ID: c.addMember(name, fsm.RoleVoter), Disk: memoryDisk{}, Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return c.now }, ChainID: configured.Cluster.ChainID, SecurityFloor: configured.Cluster.SecurityFloor,
 	}
-	c.voters = append(c.voters, &Keeper{Self: node, Machine: c.machine, Reports: &c.reports, Access: c, Commit: c, Leader: c, Recorder: c})
+	c.voters = append(c.voters, &Keeper{Self: node, Machine: c.machine, Reports: &c.reports, Access: c, Commit: c, Leader: c, Recorder: c, Replica: c})
 	c.restart(configured, len(c.voters)-1)
 }
 

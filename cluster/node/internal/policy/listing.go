@@ -1,10 +1,8 @@
 package policy
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -17,10 +15,11 @@ type listing struct {
 	overrides []fsm.Override
 	proposals []settings.Proposal
 	outlook   fsm.Outlook
+	usedBytes uint64 // of store.quota
 }
 
 func (k *Keeper) listing() listing {
-	l := listing{applied: k.Applied(), proposals: k.proposals()}
+	l := listing{applied: k.Applied(), proposals: k.proposals(), usedBytes: k.Replica.UsedBytes()}
 	k.Machine.View(func(s *fsm.State) {
 		l.overrides = s.Overrides()
 		l.outlook = s.Outlook(k.Self.Now().UnixMilli())
@@ -64,9 +63,7 @@ func (l listing) describe(s *settings.Setting) *rppv1.Setting {
 		d.SetBy, d.SetMs = l.overrides[at].By, l.overrides[at].AtMS
 	}
 	l.describeFiles(s, d)
-	if s.Key == settings.KeepProofs {
-		d.Shortfall = shortfall(l.outlook, time.Duration(value))
-	}
+	d.Shortfall = l.shortfall(s.Key, value)
 	return d
 }
 
@@ -100,24 +97,4 @@ func (l listing) describeFiles(s *settings.Setting, d *rppv1.Setting) {
 			d.Differing[p.Voter] = s.Text(inFile)
 		}
 	}
-}
-
-// shortfall says why the limit on finished jobs may cut a retention short, or nothing.
-func shortfall(o fsm.Outlook, retention time.Duration) string {
-	stock := fmt.Sprintf("the cluster keeps at most %d finished jobs, and has %d", o.Limit, o.Finished)
-	switch {
-	case o.Sustained < retention:
-		return fmt.Sprintf("%s; at the present rate, it deletes proofs after about %s", stock, roughly(o.Sustained))
-	case o.NearLimit():
-		return stock + "; at that limit, it deletes the oldest proofs early"
-	}
-	return ""
-}
-
-func roughly(d time.Duration) string {
-	const day = 24 * time.Hour
-	if d >= 2*day {
-		return fmt.Sprintf("%d days", d/day)
-	}
-	return d.Round(time.Minute).String()
 }

@@ -105,7 +105,12 @@ func (own *Own) Applied() settings.Applied {
 }
 
 // Config returns the configuration that this node applies to itself: its own, except for the overridden settings.
-func (own *Own) Config() config.Config { return own.Applied().Overrides().Over(own.self.Config) }
+// After a start without its usual file, a voter keeps its former values.
+func (own *Own) Config() config.Config {
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	return own.applied.Overrides().Over(own.record.Configured.Over(own.self.Config))
+}
 
 // Learn notes the values that apply, which must not be modified afterwards. A leader of an older release tells none.
 func (own *Own) Learn(applied settings.Applied) {

@@ -13,7 +13,8 @@ func SchedulerConfig(k config.Config, build string) scheduler.Config {
 	c := scheduler.DefaultConfig()
 	c.Build = build
 	c.Lease = stretch.Setting(time.Duration(k.Advanced.Lease), c.Lease)
-	c.SilentAfter = min(stretch.Timeout(c.SilentAfter), c.Lease)
+	// A worker must not count as silent between two heartbeats.
+	c.SilentAfter = min(max(stretch.Timeout(c.SilentAfter), 2*Heartbeat(k)), c.Lease)
 	c.DeliveryGrace = min(stretch.Timeout(c.DeliveryGrace), c.Lease)
 	c.JoinGrace = stretch.Timeout(c.JoinGrace)
 	c.HedgeSlack = stretch.Timeout(c.HedgeSlack)

@@ -60,6 +60,9 @@ func (c *settingChange) run(e *cli.Env, req *rppv1.SetSettingRequest) error {
 		if s := resp.Msg.Setting; s.GetShortfall() != "" {
 			_ = output.Line(e.Err, 0, "warning: %s", s.Shortfall)
 		}
+		if c.Key == "cluster.security_floor" && !c.JSON {
+			_ = output.Line(e.Err, 0, "note: users' circuits have their own floors, which 'rpp-node circuits enable' sets")
+		}
 		return c.Show(e, resp.Msg, "%s", c.describe(resp.Msg))
 	})
 }

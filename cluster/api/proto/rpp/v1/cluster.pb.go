@@ -374,6 +374,7 @@ type Setting struct {
 	// The largest value that a cluster supports. It is set only together with excessive.
 	Maximum string `protobuf:"bytes,12,opt,name=maximum,proto3" json:"maximum,omitempty"`
 	// Why the cluster may not be able to keep the value, such as a retention that the limit on finished jobs cuts short.
+	// For a quota or a security floor, it says which jobs the value refuses.
 	Shortfall string `protobuf:"bytes,13,opt,name=shortfall,proto3" json:"shortfall,omitempty"`
 	// The proofs that the proposed value would delete at once or within an hour.
 	ProposedDeletedProofs uint32 `protobuf:"varint,14,opt,name=proposed_deleted_proofs,json=proposedDeletedProofs,proto3" json:"proposed_deleted_proofs,omitempty"`
