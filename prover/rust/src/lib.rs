@@ -121,8 +121,8 @@
 //! ```
 //!
 //! `setup` returns a `Key` for batch-stark, and `setup_uni` a `UniKey` for uni-stark. A key owns its configuration and
-//! its AIRs, is cheap to clone, and serves any number of threads. It exports the AIRs once, and does not hold the extension
-//! of the preprocessed columns. `to_bytes` saves it, and `Prover::load` restores it in another process.
+//! its AIRs, is cheap to clone, and serves any number of threads. It exports the AIRs once, and does not hold the
+//! extension of the preprocessed columns. `to_bytes` saves it, and `Prover::load` restores it in another process.
 //!
 //! A key never calls upstream's prover, never draws from the configuration's generators, and reports every
 //! failure as an [`Error`].
@@ -166,7 +166,8 @@
 //! *attached*: they go straight to the worker, so the job needs this program until it has ended.
 //!
 //! A key from `Prover::from_env` follows `RPP_AS` too, and `Prover::cluster` selects a cluster in the program. If that
-//! cluster makes no proof, the key returns an error. Its `submit` method returns a [`Job`], so that one thread can keep many workers busy.
+//! cluster makes no proof, the key returns an error. Its `submit` method returns a [`Job`], so that one thread can
+//! keep many workers busy.
 //!
 //! # Hiding
 //!

@@ -1,7 +1,7 @@
 //! Circuits whose AIRs are exported once for many proofs.
 //!
 //! An AIR can hold constants of one instance, so the crate never remembers an export under the type
-//! or the address of an AIR. A key owns its AIRs, and a prepared circuit borrows them. They therefore cannot change.
+//! or the address of an AIR. A key owns its AIRs, and a prepared circuit borrows them, so they cannot change.
 
 use std::fmt;
 use std::panic::AssertUnwindSafe;

@@ -1,7 +1,8 @@
 //! What a key has instead of upstream's prover data. The public handles have the same state.
 //!
-//! Loading compares the preprocessed values with the handle, and the AIRs cannot change afterwards. A call therefore trusts the
-//! handle, and computes the values only for a prover that lacks them. It compares them again before they are used.
+//! Loading compares the preprocessed values with the handle, and the AIRs cannot change afterwards. A call
+//! therefore trusts the handle, and computes the values only for a prover that lacks them. It compares them again
+//! before they are used.
 
 use std::fmt::Display;
 use std::sync::OnceLock;

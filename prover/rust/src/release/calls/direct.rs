@@ -55,7 +55,8 @@ macro_rules! declare {
                 self.prove_with_preprocessed(config, air, trace, public_values, None)
             }
 
-            /// Proves one trace with preprocessed columns, as [`prove_with_preprocessed`](super::free::prove_with_preprocessed) does.
+            /// Proves one trace with preprocessed columns, as
+            /// [`prove_with_preprocessed`](super::free::prove_with_preprocessed) does.
             ///
             /// # Errors
             ///

@@ -118,7 +118,9 @@ macro_rules! declare {
                         public_values,
                         preprocessed,
                     );
-                    let is_valid = |proof: &_| verify_with_preprocessed(config, air, proof, public_values, key.as_ref()).is_ok();
+                    let is_valid = |proof: &_| {
+                        verify_with_preprocessed(config, air, proof, public_values, key.as_ref()).is_ok()
+                    };
                     map(output, |proof| fallback.finish(proof, &is_valid))
                 }
             }

@@ -142,12 +142,14 @@ macro_rules! declare {
             ///
             /// # Errors
             ///
-            /// Returns the reason if the trace is invalid, if the handle turns out to be stale, if the set-up's prover makes
-            /// no proof, or if a fallback fails or would repeat the key's salts. It never returns an invalid proof.
+            /// Returns the reason if the trace is invalid, if the handle turns out to be stale, if the set-up's
+            /// prover makes no proof, or if a fallback fails or would repeat the key's salts. It never returns an
+            /// invalid proof.
             ///
             /// # Panics
             ///
-            /// Without a prover, it panics where upstream's prover does, and with `RPP_FALLBACK=off` instead of falling back.
+            /// Without a prover, it panics where upstream's prover does, and with `RPP_FALLBACK=off` instead of
+            /// falling back.
             #[track_caller]
             pub fn prove(&self, trace: &RowMajorMatrix<Val<SC>>, public_values: &[Val<SC>]) -> Result<Proof<SC>, Error> {
                 if self.prover.is_some() {
@@ -201,7 +203,8 @@ macro_rules! declare {
             ///
             /// # Panics
             ///
-            /// Without a prover, it panics where upstream's prover does, and with `RPP_FALLBACK=off` instead of falling back.
+            /// Without a prover, it panics where upstream's prover does, and with `RPP_FALLBACK=off` instead of
+            /// falling back.
             #[track_caller]
             pub fn prove(
                 &self,

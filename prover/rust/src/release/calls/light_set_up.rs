@@ -19,8 +19,8 @@ use crate::base::settings::{self, FallbackMode};
 ///
 /// New programs should call [`Prover::setup`] instead. Unlike a key, the resulting *handle* can fall back.
 ///
-/// The configuration must be supported,
-/// or have a stand-in. A set-up has your PCS commit to a few short columns, which advances the generator of its trees.
+/// The configuration must be supported, or have a stand-in. A set-up has your PCS commit to a few short
+/// columns, which advances the generator of its trees.
 #[derive(Clone, Default)]
 pub struct LightSetUp {
     generator: Option<Generator>,
@@ -39,7 +39,8 @@ impl LightSetUp {
     ///
     /// Each call of the function must return a new generator with the same seed. The key then equals that
     /// of upstream's set-up with a new configuration whose trees over the traces have this generator. The salts
-    /// of preprocessed columns are public, so the seed may be public too. **Never give that seed to your configuration.**
+    /// of preprocessed columns are public, so the seed may be public too.
+    /// **Never give that seed to your configuration.**
     ///
     /// From Plonky3 0.7 on, cloning hiding trees advances their generator. To get the key of a configuration that
     /// clones its trees for FRI, call `R::from_rng` on your generator once before you return it.

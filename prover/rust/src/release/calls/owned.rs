@@ -22,7 +22,7 @@ use crate::export::handle::about_key;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
 
-/// No field has a domain for a taller table.
+/// The engine proves no taller table.
 const MAX_LOG_ROWS: usize = 30;
 
 /// The part of a key that its clones share. `V` is upstream's verifying data.
@@ -88,10 +88,8 @@ where
             request
                 .generator
                 .get_or_insert_with(salts::default_generator);
-            let (stand_in, has_engine) = (
-                request.stand_in.clone().transpose()?,
-                request.committer.uses_engine,
-            );
+            let stand_in = request.stand_in.clone().transpose()?;
+            let has_engine = request.committer.uses_engine;
             if let Some(stand_in) = &stand_in {
                 like::compare_types(&config, stand_in)?;
                 if has_engine {
@@ -116,28 +114,15 @@ where
     }
 
     /// Checks the sizes of a call's traces, and returns its reading, which has the key's parameters.
+    ///
+    /// There must be one trace for each AIR.
     pub(super) fn begin(
         &self,
         route: &Route,
         traces: &[&RowMajorMatrix<Val<SC>>],
     ) -> Result<Reading, Error> {
-        for (table, ((trace, air), log_rows)) in traces
-            .iter()
-            .zip(&self.airs)
-            .zip(&self.log_rows)
-            .enumerate()
-        {
-            let (rows, width) = (1usize << log_rows, air.width());
-            if (trace.width, trace.values.len()) != (width, rows * width) {
-                let given = trace.values.len().checked_div(trace.width).unwrap_or(0);
-                return Err(Error::Invalid {
-                    reason: format!(
-                        "the trace of table {table} has {given} rows and {} columns, but the key has {rows} rows and {width} columns",
-                        trace.width
-                    ),
-                    remedy: "Pad the trace, or set up a key for its height.".into(),
-                });
-            }
+        for (table, trace) in traces.iter().enumerate() {
+            self.check_size(table, trace)?;
         }
         if let Some(stand_in) = &self.stand_in
             && route.place != Place::Nowhere
@@ -147,6 +132,22 @@ where
             self.is_admitted.store(true, Relaxed);
         }
         Ok(Reading::default().of(&self.exports))
+    }
+
+    fn check_size(&self, table: usize, trace: &RowMajorMatrix<Val<SC>>) -> Result<(), Error> {
+        let (rows, width) = (1usize << self.log_rows[table], self.airs[table].width());
+        if trace.width == width && trace.values.len() == rows * width {
+            return Ok(());
+        }
+        let given_rows = trace.values.len().checked_div(trace.width).unwrap_or(0);
+        Err(Error::Invalid {
+            reason: format!(
+                "the trace of table {table} has {given_rows} rows and {} columns, \
+                 but the key has {rows} rows and {width} columns",
+                trace.width
+            ),
+            remedy: "Pad the trace, or set up a key for its height.".into(),
+        })
     }
 }
 
