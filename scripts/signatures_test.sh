@@ -42,7 +42,7 @@ compile() {
   echo "signatures_test: $1"
   cp "$work/without.rs" "$types"
   [ $# = 1 ] || echo "impl<F: Field> Lookups<F> { pub fn from_air<EF, A>$2 { unimplemented!() } }" >> "$types"
-  cargo check --quiet --lib --no-default-features --features v09
+  cargo rustc --quiet --profile check --lib --no-default-features --features v09 -- -D warnings
 }
 
 compile 'the function is removed'

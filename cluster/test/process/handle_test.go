@@ -120,8 +120,8 @@ func TestHandleGate(t *testing.T) {
 	testenv.Gate(t, "gate-shards")
 	const (
 		mostMemory = 0.25
-		// The peaks of equal runs differ by the timing of the engine's garbage collector.
-		noise = 1.1
+		// The peaks of equal runs differ on a busy machine. This allowance is less than one copy of the values.
+		noiseMiB = 48
 	)
 	h := newHandleFleet(t)
 	plonky3 := h.setUp()
@@ -139,7 +139,7 @@ func TestHandleGate(t *testing.T) {
 	if memory > mostMemory {
 		t.Errorf("the limit is %v of Plonky3's memory", mostMemory)
 	}
-	if float64(key.peakMiB) > noise*float64(light.peakMiB) || float64(later.peakMiB) > noise*float64(withHandle.peakMiB) {
+	if key.peakMiB > light.peakMiB+noiseMiB || later.peakMiB > withHandle.peakMiB+noiseMiB {
 		t.Error("the key needs more memory than the handle")
 	}
 }

@@ -4,6 +4,8 @@
 //! programs that never call `check`. Method resolution therefore selects among the known signatures,
 //! and an unknown one becomes an error at run time. The impl for the most references is tried first.
 
+#![allow(dead_code, reason = "the release of Plonky3 selects one trait")]
+
 use std::fmt::Debug;
 use std::marker::PhantomData;
 
@@ -24,7 +26,6 @@ impl<'a, G: Fn(&'a A) -> T, A, T> Infallible<T> for &&Attempt<'a, G, A, T> {
 }
 
 /// The function returns a `Result`.
-#[allow(dead_code, reason = "the release of Plonky3 selects one trait")]
 pub(crate) trait Fallible<T> {
     fn run(&self) -> Result<T, Error>;
 }
@@ -37,7 +38,6 @@ impl<'a, G: Fn(&'a A) -> Result<T, E>, A, T, E: Debug> Fallible<T> for &Attempt<
 }
 
 /// The function has another signature.
-#[allow(dead_code, reason = "the release of Plonky3 selects one trait")]
 pub(crate) trait Unknown<T> {
     fn run(&self) -> Result<T, Error>;
 }
