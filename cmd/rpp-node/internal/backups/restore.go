@@ -49,7 +49,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 	}
 	r := &backupResult{File: c.File, Bytes: report.Bytes, Digest: report.Digest.String(), Findings: FindingsOf(report)}
 	r.Warn(e.Err)
-	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
+	err = c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
 		client := backupClient(&c.Flags, to)
 		client.OtherCluster = c.OtherCluster
 		if err := c.confirm(ctx, e, client, report, r); err != nil {
@@ -62,6 +62,11 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 		}
 		return c.print(e, r, got)
 	})
+	if r.Plan == nil && !c.Yes { // The missing confirmation has the same exit code with and without a cluster.
+		_ = output.Line(e.Err, 0, "warning: cannot tell what the restore would discard: %v", err)
+		return errUnconfirmed
+	}
+	return err
 }
 
 // confirm shows the plan, and returns an error unless the restore may begin.
