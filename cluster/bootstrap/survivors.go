@@ -71,13 +71,15 @@ func (list survivors) supply(s *fsm.State, to *artifact.Store, stored map[fsm.Di
 			return
 		}
 		var b []byte
-		if b, err = list.file(d); b == nil {
+		b, err = list.file(d)
+		if b == nil {
 			return
 		}
 		defer clear(b)
 		stored[d] = storedKinds[kind]
 		err = to.PutChecked(stored[d], artifact.Digest(d), b)
-		if copied += int64(len(b)); progress != nil {
+		copied += int64(len(b))
+		if progress != nil {
 			progress("completing", copied, 0)
 		}
 	})

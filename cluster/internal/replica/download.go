@@ -109,7 +109,8 @@ func (d download) whole(ctx context.Context, req *internalv1.ChunkRequest) ([]by
 		if resp.Size > witnessBytes {
 			return nil, fault.New(fault.CodeTooBig, "the witness has %d bytes, but the limit is %d", resp.Size, witnessBytes)
 		}
-		if count = resp.Count; b == nil {
+		count = resp.Count
+		if b == nil {
 			b = make([]byte, 0, resp.Size)
 		}
 		b = append(b, resp.Data...)

@@ -16,10 +16,8 @@ const TotalBytes = 1 << 40
 type Disk struct {
 	vfs.FS
 
-	mu      sync.Mutex // guards the rest
-	free    uint64
-	failure error
-	stall   chan struct{} // nil while writes complete
+	mu   sync.Mutex
+	free uint64 // guarded by mu
 }
 
 // New returns an empty disk.
@@ -35,22 +33,6 @@ func (d *Disk) SetFree(bytes uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.free = bytes
-}
-
-// FailWrites makes every change fail with err. nil ends the failure.
-func (d *Disk) FailWrites(err error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.failure = err
-}
-
-// Stall blocks every change until resume is called.
-func (d *Disk) Stall() (resume func()) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	stall := make(chan struct{})
-	d.stall = stall
-	return sync.OnceFunc(func() { close(stall) })
 }
 
 // GetDiskUsage implements vfs.FS.
@@ -81,17 +63,10 @@ func (d *Disk) Remove(name string) error {
 }
 
 func (d *Disk) inject(op errorfs.Op) error {
-	if op.Kind.ReadOrWrite() == errorfs.OpIsRead {
-		return nil
-	}
 	d.mu.Lock()
-	stall, failure, full := d.stall, d.failure, d.free == 0
-	d.mu.Unlock()
-	if stall != nil {
-		<-stall
-	}
-	if failure == nil && full && (op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileWriteAt) {
+	defer d.mu.Unlock()
+	if d.free == 0 && (op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileWriteAt) {
 		return syscall.ENOSPC
 	}
-	return failure
+	return nil
 }

@@ -1,5 +1,5 @@
-// Package fakedisk lets a test fill, fail and stall the disk below a node's stores. The files are real.
+// Package fakedisk lets a test fill the disk below a node's stores. The files are real.
 //
 // A store that meets a write error stops and blocks its goroutines for ever, which a bubble of testing/synctest reports
-// as a deadlock. In virtual time, use SetFree, and fill a disk to the last byte only while its ballast exists.
+// as a deadlock. In virtual time, fill a disk to the last byte only while its ballast exists.
 package fakedisk

@@ -65,9 +65,10 @@ func (m *ready) visitSubtrees(c *coder, shards int) {
 		return
 	}
 	m.confirms = len(list) > 0 && list[0] == version6
-	if m.built = list; m.confirms {
-		m.built = list[1:]
+	if m.confirms {
+		list = list[1:]
 	}
+	m.built = list
 }
 
 // milliseconds visits a duration.
