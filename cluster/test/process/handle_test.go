@@ -144,24 +144,24 @@ func TestHandleGate(t *testing.T) {
 	}
 }
 
-// TestMeasureHandle compares the CPU time of a key's set-up with that of Plonky3's set-up, and the CPU time of a later
+// TestMeasureHandle compares the CPU time of the light set-up with that of Plonky3's set-up, and the CPU time of a later
 // process with that of the same call without preprocessed columns.
 func TestMeasureHandle(t *testing.T) {
 	paired.Only(t)
 	h := newHandleFleet(t)
 	plonky3 := h.setUp()
 	paired.Run(t,
-		func() paired.Times { return h.sample("set-up", "light", h.saveLike(asKey, plonky3)) },
+		func() paired.Times { return h.sample("set-up", "light", h.saveLike(asHandle, plonky3)) },
 		func() paired.Times { return h.sample("set-up", "plonky3", h.setUp()) })
 
 	h.addWorkers(2, 4<<30)
-	first := h.callWith(asKey)
+	first := h.callWith(asHandle)
 	paired.Record(t, "first", first.cpu.Seconds())
 	paired.Record(t, "first-peak", float64(first.peakMiB<<20))
 	plain := func() callerRun { return h.call("--preprocessed", "0") }
 	plain() // The first call registers the circuit.
 	paired.Run(t,
-		func() paired.Times { return h.sample("call", "later", h.callWith(asKey)) },
+		func() paired.Times { return h.sample("call", "later", h.callWith(asHandle)) },
 		func() paired.Times { return h.sample("call", "plain", plain()) })
 }
 

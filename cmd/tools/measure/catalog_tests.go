@@ -25,11 +25,11 @@ func throughputCell(column string) cell { return cellOf("throughput", "pruning/`
 // These are the rows of the tables about the caller.
 const (
 	plonky3Row    = "Plonky3's set-up"
-	lightRow      = "the set-up of a [key](../use/heavy-circuit.md), which is saved in 2 KiB"
-	firstRow      = "a first proof with that key, which sends the values"
-	laterRow      = "a later proof with that key"
+	lightRow      = "light set-up, which saves a handle of 2 KiB"
+	firstRow      = "a first proof with that handle, which sends the values"
+	laterRow      = "a later proof with that handle"
 	plainRow      = "a proof of the same circuit without preprocessed columns"
-	laterRatioRow = "a later proof with a key ÷ a proof without preprocessed columns"
+	laterRatioRow = "a later proof with a handle ÷ a proof without preprocessed columns"
 )
 
 var proverMeasurements = []measurement{
@@ -124,18 +124,18 @@ var clusterMeasurements = []measurement{
 		},
 	},
 	{
-		Name: "handle", About: "the set-up of a key and later calls of a Rust program",
+		Name: "handle", About: "the light set-up and later calls of a Rust program",
 		Package: processTests, Test: "TestMeasureHandle", Needs: []string{needLinux, "cargo"},
 		Figures: []figure{
-			{Name: "set-up", About: "CPU time of a key's set-up ÷ Plonky3's set-up", Cell: cellOf("caller-ratios", "a key's set-up ÷ Plonky3's set-up", "ratio of CPU times")},
+			{Name: "set-up", About: "CPU time of the light set-up ÷ Plonky3's set-up", Cell: cellOf("caller-ratios", "light set-up ÷ Plonky3's set-up", "ratio of CPU times")},
 			{Name: "call", About: "CPU time of a later proof ÷ a proof without preprocessed columns", Cell: cellOf("caller-ratios", laterRatioRow, "ratio of CPU times")},
 			{Name: "set-up/base", About: "CPU time of Plonky3's set-up", Unit: seconds, Worse: neither, Cell: cellOf("caller", plonky3Row, "CPU time")},
-			{Name: "set-up/subject", About: "CPU time of a key's set-up", Unit: seconds, Worse: neither, Cell: cellOf("caller", lightRow, "CPU time")},
+			{Name: "set-up/subject", About: "CPU time of the light set-up", Unit: seconds, Worse: neither, Cell: cellOf("caller", lightRow, "CPU time")},
 			{Name: "first", About: "CPU time of a first proof", Unit: seconds, Worse: neither, Cell: cellOf("caller", firstRow, "CPU time")},
 			{Name: "call/subject", About: "CPU time of a later proof", Unit: seconds, Worse: neither, Cell: cellOf("caller", laterRow, "CPU time")},
 			{Name: "call/base", About: "CPU time of a proof without preprocessed columns", Unit: seconds, Worse: neither, Cell: cellOf("caller", plainRow, "CPU time")},
 			{Name: "plonky3-peak", About: "peak memory of Plonky3's set-up", Unit: mebibytes, Worse: neither, Cell: cellOf("caller", plonky3Row, "peak memory")},
-			{Name: "light-peak", About: "peak memory of a key's set-up", Unit: mebibytes, Cell: cellOf("caller", lightRow, "peak memory")},
+			{Name: "light-peak", About: "peak memory of the light set-up", Unit: mebibytes, Cell: cellOf("caller", lightRow, "peak memory")},
 			{Name: "first-peak", About: "peak memory of a first proof", Unit: mebibytes, Worse: neither, Cell: cellOf("caller", firstRow, "peak memory")},
 			{Name: "later-peak", About: "peak memory of a later proof", Unit: mebibytes, Cell: cellOf("caller", laterRow, "peak memory")},
 			{Name: "plain-peak", About: "peak memory of a proof without preprocessed columns", Unit: mebibytes, Cell: cellOf("caller", plainRow, "peak memory")},
