@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Requires that the crate rpp-p3 still compiles if Plonky3 0.9 changes the function that only 'check' needs:
+# Requires that the crate rpp-p3 still compiles if Plonky3 0.9 changes a function that only 'check' or a set-up needs:
 #   scripts/signatures_test.sh
 # In a copy of p3-lookup, Lookups::from_air is removed, returns a Result, or takes a further argument.
+# Then the functions of the set-up get other arguments or results.
 # The script needs jq and perl. CARGO_TARGET_DIR may name a folder that keeps the compiled dependencies between runs.
 set -euo pipefail
 
@@ -24,7 +25,7 @@ cd "$work/crate"
 perl -pi -e 's/^members = .*//' Cargo.toml
 metadata=$(cargo metadata --all-features --format-version 1)
 echo '[patch.crates-io]' >> Cargo.toml
-for name in p3-lookup p3-batch-stark; do
+for name in p3-lookup p3-batch-stark p3-uni-stark; do
   manifest=$(jq -r --arg name $name '.packages[] | select(.name == $name and (.version | startswith("0.9."))) | .manifest_path' <<< "$metadata")
   cp -R "${manifest%/*}" "$work/$name"
   echo "$name = { path = '$work/$name' }" >> Cargo.toml
@@ -49,3 +50,14 @@ compile 'the function is removed'
 [[ $(cargo tree --no-default-features --features v09) = *"$work/p3-lookup"* ]] || fail 'cargo did not use the changed p3-lookup.'
 compile 'the function returns a Result' '(_: &A) -> Result<Self, crate::LookupError>'
 compile 'the function takes a further argument' '(_: &A, _: usize) -> Self'
+
+find "$work"/p3-{batch,uni}-stark/src -name '*.rs' -exec perl -pi -e 's/\b(from_instances|from_airs_and_degrees|setup_preprocessed)/renamed_$1/g' {} +
+cat >> "$work/p3-batch-stark/src/common.rs" << 'END'
+impl<SC: SGC> ProverData<SC> {
+    pub fn from_instances<A>(_: &[A]) -> Self { unimplemented!() }
+    pub fn from_airs_and_degrees<A>(_: &SC, _: &[A], _: &[usize]) -> Result<Self, u8> { unimplemented!() }
+    pub fn from_airs_and_degrees_with_lookup_budgets<A>(_: &SC, _: &[A], _: &[usize], _: &[usize]) -> Self { unimplemented!() }
+}
+END
+echo 'pub fn setup_preprocessed<SC, A>(_: &SC, _: &A, _: u32) {}' >> "$work/p3-uni-stark/src/lib.rs"
+compile 'the functions of the set-up have changed too' '(_: &A) -> Result<Self, crate::LookupError>'

@@ -19,5 +19,6 @@ pub(crate) mod one_thread;
 pub(crate) mod panics;
 pub(crate) mod settings;
 pub(crate) mod statistics;
+pub(crate) mod tolerant;
 pub(crate) mod type_names;
 pub(crate) mod warning;

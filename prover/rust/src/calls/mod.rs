@@ -9,4 +9,3 @@ pub(crate) mod pending;
 pub(crate) mod rejections;
 pub(crate) mod route;
 pub(crate) mod stop;
-pub(crate) mod tolerant;

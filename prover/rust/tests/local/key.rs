@@ -107,6 +107,46 @@ fn a_plain_batch_has_upstreams_key_and_proof() {
 }
 
 #[test]
+fn a_proof_of_another_height_is_refused() {
+    let (prover, verifier) = (Prover::local().unwrap(), Prover::without_engine());
+    let taller = prover.setup_uni(circuits::config(), PLAIN, LOG_ROWS + 1).unwrap();
+    let proof = taller.prove(&Counter::trace_with(2 * ROWS), &[F::ZERO]).unwrap();
+    let key = verifier.setup_uni(circuits::config(), PLAIN, LOG_ROWS).unwrap();
+    uni_stark::verify(key.config(), key.air(), &proof, &[F::ZERO]).unwrap();
+    assert!(key.verify(&proof, &[F::ZERO]).unwrap_err().to_string().contains("heights"));
+
+    let (airs, publics) = ([fixed(32, 0), power(32)], [Vec::new(), Vec::new()]);
+    let taller = prover.setup(config(1, 99), airs.clone(), &[5, 6]).unwrap();
+    let proof = taller.prove(&[airs[0].trace(), power::<true>(64).trace()], &publics).unwrap();
+    let key = verifier.setup(config(1, 5), airs, &[5, 5]).unwrap();
+    verify_batch(key.config(), key.airs(), &proof, &publics, key.common()).unwrap();
+    assert!(key.verify(&proof, &publics).unwrap_err().to_string().contains("heights"));
+}
+
+#[test]
+fn extreme_circuits_give_a_proof_or_an_error() {
+    let prover = Prover::local().unwrap();
+    for air in [power(1), fixed(1, 0)] {
+        let key = prover.setup(circuits::config(), [air.clone()], &[0]).unwrap();
+        key.prove(&[air.trace()], &[Vec::new()]).unwrap();
+        let hiding = prover.setup(config(1, 99), [air.clone()], &[0]);
+        assert!(hiding.and_then(|key| key.prove(&[air.trace()], &[Vec::new()])).is_err());
+    }
+    assert_eq!(prover.setup(config(1, 99), Vec::<Power<true>>::new(), &[]).unwrap_err().code(), "invalid");
+    for log_rows in [22, 30, 31, 64, usize::MAX] {
+        for air in [PLAIN, PREPROCESSED] {
+            assert!(prover.setup_uni(config(1, 99), air, log_rows).is_err(), "2^{log_rows} rows");
+        }
+        for air in [power(32), fixed(32, 0)] {
+            assert!(prover.setup(config(1, 99), [air], &[log_rows]).is_err(), "2^{log_rows} rows");
+        }
+    }
+    let saved = prover.setup_uni(circuits::config(), power::<false>(32), 5).unwrap().to_bytes();
+    let error = prover.load(circuits::config(), [power::<true>(32)], &saved).unwrap_err();
+    assert!(error.to_string().starts_with("the key is stale"), "{error}");
+}
+
+#[test]
 fn a_verifier_derives_the_key_without_an_engine() {
     Isolated::new().warns(&[], || {
         let (airs, publics) = ([fixed(32, 0)], [Vec::new()]);
@@ -117,6 +157,10 @@ fn a_verifier_derives_the_key_without_an_engine() {
         let key = Prover::from_env().unwrap().setup(config(1, 99), airs.clone(), &[5]).unwrap();
         assert_eq!(key.to_bytes(), derived.to_bytes());
         derived.verify(&key.prove(&[airs[0].trace()], &publics).unwrap(), &publics).unwrap();
+
+        let documented = config_with([rpp_p3::DEFAULT_SALT_SEED, [1; 32], [2; 32]].map(ChaCha12Rng::from_seed), 1, 4);
+        let theirs: ProverData<Config<ChaCha12Rng>> = ProverData::from_airs_and_degrees(&documented, &airs, &[6]).done();
+        assert!(describe(key.common()) == describe(&theirs.common));
 
         // A handle with the documented generator is the same key.
         let (set_up, config) = (LightSetUp::new().with_salts(|| ChaCha12Rng::from_seed(rpp_p3::DEFAULT_SALT_SEED)), config(1, 99));

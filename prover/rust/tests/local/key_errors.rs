@@ -12,7 +12,7 @@ use rpp_p3::{Error, statistics, stop_engine};
 
 use crate::cluster::{Dev, remove_floor};
 use crate::hiding;
-use crate::isolation::{Isolated, assert_outcomes, scratch};
+use crate::isolation::{Isolated, assert_outcomes, engine, kill, scratch};
 use crate::v08::circuits::{
     self, Counter, F, ON_EVALUATION, ON_PREPROCESSED, PLAIN, PORTS, PREPROCESSED, Port, ROWS,
 };
@@ -109,6 +109,20 @@ fn a_panic_of_the_air_is_an_error() {
             "no values",
         );
         key.prove(&Counter::trace(), PUBLICS).unwrap();
+    });
+}
+
+#[test]
+fn a_killed_engine_costs_one_error() {
+    Isolated::new().warns(&[], || {
+        let prover = Prover::local().unwrap();
+        ON_PREPROCESSED.set(Some(|| kill(engine())));
+        let key = prover
+            .setup_uni(hiding::config(4, 2), PREPROCESSED, LOG_ROWS)
+            .unwrap();
+        assert_error(key.prove(&Counter::trace(), PUBLICS), "engine", "SIGKILL");
+        key.prove(&Counter::trace(), PUBLICS).unwrap();
+        assert_outcomes([1, 0, 0]);
     });
 }
 

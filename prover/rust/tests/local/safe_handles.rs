@@ -81,6 +81,22 @@ fn a_fallback_never_repeats_the_salts_of_the_key() {
 }
 
 #[test]
+fn threads_that_fall_back_twice_do_not_repeat_the_salts() {
+    Isolated::new().env("RPP_ENGINE", "off").warns(&[], || {
+        let airs = [fixed(ROWS, 0)];
+        let saved = set_up().batch(&config(0, 99), &airs, &BITS).unwrap().to_bytes();
+        let config = config(0, PUBLIC_SEED);
+        let handle = set_up().load_batch(&config, &airs, &saved).unwrap();
+        let prove = || public_pairs(&handle.prove(&[&airs[0].trace()], &[Vec::new()]).unwrap());
+        std::thread::scope(|scope| {
+            for _ in 0..3 {
+                scope.spawn(|| assert!(prove().max(prove()) <= 3 * QUERIES));
+            }
+        });
+    });
+}
+
+#[test]
 fn one_wrong_leaf_is_an_error() {
     for engine in ["on", "off"] {
         Isolated::new().env("RPP_ENGINE", engine).warns(&[], || {

@@ -12,8 +12,8 @@ use super::export::fields::{prime, words};
 use super::export::table::{Arguments, Trace};
 use super::p3;
 use crate::base::erased::Type;
+use crate::base::tolerant::call_tolerantly;
 use crate::calls::check;
-use crate::calls::tolerant::call_tolerantly;
 use crate::format::definition::{Outline, Shape};
 use crate::{CheckError, Error};
 
@@ -62,7 +62,7 @@ where
         };
         // Unpacked lookups have a weight for each message, so the engine need not infer them.
         let from_air = Lookups::<Val<SC>>::from_air::<SC::Challenge, A>;
-        let lookups = call_tolerantly!(from_air, air => Lookups<Val<SC>>)?;
+        let lookups = call_tolerantly!(from_air, (air) => Lookups<Val<SC>>)?;
         let committed_bits = height.trailing_zeros() as usize + is_zk;
         let table = Arguments {
             position,

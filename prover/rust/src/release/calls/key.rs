@@ -145,7 +145,7 @@ where
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Invalid`] if the verifier refuses the proof.
+    /// Returns [`Error::Invalid`] if the verifier refuses the proof, or if its tables have other heights than the key's.
     pub fn verify(
         &self,
         proof: &BatchProof<SC>,
@@ -159,6 +159,7 @@ where
         proof: &BatchProof<SC>,
         public_values: &[Vec<Val<SC>>],
     ) -> Result<(), String> {
+        self.owned.check_heights(&proof.degree_bits)?;
         verify_batch(
             self.config(),
             self.airs(),
@@ -190,6 +191,8 @@ where
 
 impl<SC: StarkGenericConfig, A> Key<SC, A> {
     /// Returns the data for upstream's `verify_batch`.
+    ///
+    /// Unlike [`verify`](Self::verify), that function accepts any height of a table without preprocessed columns.
     pub fn common(&self) -> &CommonData<SC> {
         &self.owned.verifying
     }

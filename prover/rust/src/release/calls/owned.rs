@@ -12,7 +12,7 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::export::like;
 use super::p3;
 use super::prover::Prover;
-use super::set_up::light::{Origin, Request};
+use super::set_up::light::{Origin, Request, check_domain};
 use super::set_up::{salts, trial};
 use crate::Error;
 use crate::base::panics::guarded;
@@ -21,6 +21,7 @@ use crate::export::exports::Exports;
 use crate::export::handle::about_key;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
+use crate::format::saturate;
 
 /// The engine proves no taller table.
 const MAX_LOG_ROWS: usize = 30;
@@ -49,7 +50,7 @@ pub(super) fn verdict(verify: impl FnOnce() -> Result<(), String>) -> Result<(),
     guarded(verify)
         .and_then(|verdict| verdict)
         .map_err(|complaint| Error::Invalid {
-            reason: format!("Plonky3's verifier refuses the proof: {complaint}"),
+            reason: format!("the verifier refuses the proof: {complaint}"),
             remedy: "Do not accept the proof. It must belong to this key and these public values."
                 .into(),
         })
@@ -69,6 +70,18 @@ pub(super) fn heights<SC: StarkGenericConfig>(
     Ok(Origin::DegreeBits(
         log_rows.iter().map(|log| log + config.is_zk()).collect(),
     ))
+}
+
+/// Returns the logarithm of each trace's height, if the field has a domain for every table.
+fn provable_heights(exports: &Exports, is_zk: usize) -> Result<Vec<usize>, Error> {
+    let mut log_rows = Vec::new();
+    if let Some(handle) = exports.handle() {
+        for (table, bits) in handle.record.degree_bits.iter().enumerate() {
+            check_domain(&handle.key.parameters, table, saturate(bits - is_zk))?;
+            log_rows.push(bits - is_zk);
+        }
+    }
+    Ok(log_rows)
 }
 
 impl<SC, A, V> Owned<SC, A, V>
@@ -97,12 +110,8 @@ where
                 }
             }
             let (exports, verifying) = set_up(&config, &airs, &request)?;
-            let degree_bits = exports
-                .handle()
-                .into_iter()
-                .flat_map(|handle| &handle.record.degree_bits);
             Ok(Arc::new(Self {
-                log_rows: degree_bits.map(|bits| bits - config.is_zk()).collect(),
+                log_rows: provable_heights(&exports, config.is_zk())?,
                 config,
                 airs,
                 verifying,
@@ -132,6 +141,16 @@ where
             self.is_admitted.store(true, Relaxed);
         }
         Ok(Reading::default().of(&self.exports))
+    }
+
+    /// Refuses a proof of other heights. Upstream's verifier fixes only the heights of preprocessed columns,
+    /// and a trace of another height proves another statement.
+    pub(super) fn check_heights(&self, degree_bits: &[usize]) -> Result<(), String> {
+        let own = Vec::from_iter(self.log_rows.iter().map(|log| log + self.config.is_zk()));
+        if degree_bits != own {
+            return Err("the heights of its tables differ from those of the key".into());
+        }
+        Ok(())
     }
 
     fn check_size(&self, table: usize, trace: &RowMajorMatrix<Val<SC>>) -> Result<(), Error> {

@@ -10,7 +10,8 @@ use p3::uni_stark::StarkGenericConfig;
 
 use super::export::like;
 use super::p3;
-use super::set_up::light::{LookupBudgets, Request};
+use super::set_up::circuit::LookupBudgets;
+use super::set_up::light::Request;
 use super::set_up::light_commit::Committer;
 use super::set_up::salts::{self, Generator};
 use super::symbolic::since_07;

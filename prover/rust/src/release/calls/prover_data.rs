@@ -10,10 +10,24 @@ use p3::lookup::InteractionSymbolicBuilder;
 use p3::matrix::Matrix;
 use p3::uni_stark::{PreprocessedProverData, PreprocessedVerifierKey, StarkGenericConfig, Val};
 
-use super::facts::{committed, error_docs, map, output, success};
+use super::facts::{error_docs, map, output, success};
 use super::p3;
 use super::set_up::whole;
 use super::symbolic::{QuotientAir, since_07};
+use crate::Error;
+use crate::base::panics::refuse;
+use crate::base::tolerant::call_tolerantly;
+
+type Preprocessed<SC> = Option<(PreprocessedProverData<SC>, PreprocessedVerifierKey<SC>)>;
+
+/// Returns the output of upstream's function, or panics if a later release has changed its signature.
+#[track_caller]
+fn unchanged<T>(output: Result<T, Error>) -> T {
+    match output {
+        Ok(output) => output,
+        Err(error) => refuse(false, &format!("{error}. {}", error.remedy())),
+    }
+}
 
 /// Commits to the preprocessed columns of an AIR, in place of `p3_uni_stark::setup_preprocessed`.
 ///
@@ -37,7 +51,12 @@ where
 {
     match whole::uni(config, air, degree_bits) {
         Some(keys) => success(Some(keys)),
-        None => p3::uni_stark::setup_preprocessed(config, air, degree_bits),
+        None => {
+            let upstream = p3::uni_stark::setup_preprocessed::<SC, A>;
+            unchanged(
+                call_tolerantly!(upstream, (config, air, degree_bits) => output!(Preprocessed<SC>)),
+            )
+        }
     }
 }
 
@@ -86,7 +105,11 @@ impl<SC: StarkGenericConfig> ProverData<SC> {
                 let airs = Vec::from_iter(instances.iter().map(|instance| instance.air.clone()));
                 Self::from_airs_and_degrees(config, &airs, &degree_bits)
             }
-            None => map(Upstream::from_instances(config, instances), Self),
+            None => {
+                let upstream = Upstream::<SC>::from_instances::<A>;
+                let data = call_tolerantly!(upstream, (config, instances) => output!(Upstream<SC>));
+                map(unchanged(data), Self)
+            }
         }
     }
 
@@ -107,13 +130,12 @@ impl<SC: StarkGenericConfig> ProverData<SC> {
         A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
     {
         let bits = trace_ext_degree_bits;
-        let engine = whole::batch(config, airs, bits, &|bare| {
-            committed(Upstream::from_airs_and_degrees(config, bare, bits))
-        });
-        match engine {
-            Some(data) => success(Self(data)),
-            None => map(Upstream::from_airs_and_degrees(config, airs, bits), Self),
+        if let Some(data) = whole::batch(config, airs, bits, None) {
+            return success(Self(data));
         }
+        let upstream = Upstream::<SC>::from_airs_and_degrees::<A>;
+        let data = call_tolerantly!(upstream, (config, airs, bits) => output!(Upstream<SC>));
+        map(unchanged(data), Self)
     }
 
     since_07! {
@@ -137,15 +159,12 @@ impl<SC: StarkGenericConfig> ProverData<SC> {
             A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
         {
             let (bits, budgets) = (trace_ext_degree_bits, lookup_budget_overrides);
-            let engine = whole::batch(config, airs, bits, &|bare| {
-                let upstream = Upstream::from_airs_and_degrees_with_lookup_budgets;
-                committed(upstream(config, bare, bits, budgets, log_blowup))
-            });
-            let upstream = Upstream::from_airs_and_degrees_with_lookup_budgets;
-            match engine {
-                Some(data) => success(Self(data)),
-                None => map(upstream(config, airs, bits, budgets, log_blowup), Self),
+            if let Some(data) = whole::batch(config, airs, bits, Some(&(budgets.to_vec(), log_blowup))) {
+                return success(Self(data));
             }
+            let upstream = Upstream::<SC>::from_airs_and_degrees_with_lookup_budgets::<A>;
+            let data = call_tolerantly!(upstream, (config, airs, bits, budgets, log_blowup) => output!(Upstream<SC>));
+            map(unchanged(data), Self)
         }
     }
 }

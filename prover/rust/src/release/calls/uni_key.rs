@@ -128,12 +128,13 @@ where
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Invalid`] if the verifier refuses the proof.
+    /// Returns [`Error::Invalid`] if the verifier refuses the proof, or if its table has another height than the key's.
     pub fn verify(&self, proof: &Proof<SC>, public_values: &[Val<SC>]) -> Result<(), Error> {
         verdict(|| self.run_verifier(proof, public_values))
     }
 
     fn run_verifier(&self, proof: &Proof<SC>, public_values: &[Val<SC>]) -> Result<(), String> {
+        self.owned.check_heights(&[proof.degree_bits])?;
         verify_with_preprocessed(
             self.config(),
             self.air(),
@@ -165,6 +166,8 @@ where
 
 impl<SC: StarkGenericConfig, A> UniKey<SC, A> {
     /// Returns the key for upstream's `verify_with_preprocessed`, unless the AIR has no preprocessed columns.
+    ///
+    /// Without such columns, that function accepts a proof of any height, unlike [`verify`](Self::verify).
     pub fn verifier_key(&self) -> Option<&PreprocessedVerifierKey<SC>> {
         self.owned.verifying.as_ref()
     }

@@ -1,10 +1,11 @@
 //! The arguments of a set-up, and what follows from them without a commitment.
 
+use p3::air::symbolic::SymbolicExpressionExt;
 use p3::air::{Air, AirBuilder, BaseAir};
 use p3::batch_stark::ProverData;
 use p3::batch_stark::common::{GlobalPreprocessed, PreprocessedInstanceMeta};
-use p3::field::{Field, PrimeCharacteristicRing};
-use p3::lookup::Lookup;
+use p3::field::{Algebra, Field, PrimeCharacteristicRing};
+use p3::lookup::{InteractionSymbolicBuilder, Lookup};
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
@@ -12,16 +13,42 @@ use super::export::config;
 use super::export::pcs_types::Commitment;
 use super::export::table::{Arguments, Trace};
 use super::p3;
-use super::symbolic::Periodic;
+use super::symbolic::{Periodic, since_07};
 use crate::Error;
 use crate::base::panics::{air_panicked, guarded};
 use crate::base::settings;
+use crate::base::tolerant::call_tolerantly;
 use crate::export::reading::{Accuracy, Reading};
 use crate::format::definition::{Circuit, Outline, Table};
 use crate::format::scheme::{Kind, Parameters};
 
-/// One of upstream's constructors of `ProverData`, with all arguments but the AIRs.
-pub(crate) type Constructor<'a, SC, A> = dyn Fn(&[Bare<'_, A>]) -> Option<ProverData<SC>> + 'a;
+/// The last two arguments of upstream's `from_airs_and_degrees_with_lookup_budgets`.
+pub(crate) type LookupBudgets = (Vec<usize>, usize);
+
+/// Has upstream derive the lookups of a batch, and returns its data without preprocessed columns.
+pub(crate) fn derive_lookups<SC, A>(
+    config: &SC,
+    airs: &[A],
+    degree_bits: &[usize],
+    #[allow(unused_variables, reason = "Plonky3 0.6 has no budgets")] budgets: Option<
+        &LookupBudgets,
+    >,
+) -> Result<ProverData<SC>, Error>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let bare = &Vec::from_iter(airs.iter().map(Bare))[..];
+    since_07! {
+        if let Some((overrides, log_blowup)) = budgets {
+            let upstream = ProverData::<SC>::from_airs_and_degrees_with_lookup_budgets::<Bare<'_, A>>;
+            return call_tolerantly!(upstream, (config, bare, degree_bits, &overrides[..], *log_blowup) => ProverData<SC>);
+        }
+    }
+    let upstream = ProverData::<SC>::from_airs_and_degrees::<Bare<'_, A>>;
+    call_tolerantly!(upstream, (config, bare, degree_bits) => ProverData<SC>)
+}
 
 /// Returns the verifier's description of a batch's preprocessed columns.
 pub(crate) fn global<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
@@ -166,7 +193,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
 }
 
 /// An AIR that withholds the values of its preprocessed columns, so that upstream commits to nothing.
-pub(crate) struct Bare<'a, A>(pub(crate) &'a A);
+struct Bare<'a, A>(&'a A);
 
 impl<F: Clone, A: BaseAir<F>> BaseAir<F> for Bare<'_, A> {
     fn width(&self) -> usize {

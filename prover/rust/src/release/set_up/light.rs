@@ -9,14 +9,14 @@ use p3::field::Algebra;
 use p3::lookup::{InteractionSymbolicBuilder, Lookup};
 use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::circuit::{Bare, Export, SetUp, global};
+use super::circuit::{Export, LookupBudgets, SetUp, derive_lookups, global};
 use super::export::pcs_types::commitment;
 use super::export::{batch, fields, uni};
-use super::facts::{FORMAT, committed};
+use super::facts::FORMAT;
 use super::light_commit::{Committer, another_scheme, commit, values_checksum};
 use super::p3;
 use super::salts::{FieldSalts, Generator};
-use super::symbolic::{IS_06, since_07};
+use super::symbolic::IS_06;
 use crate::Error;
 use crate::base::erased::Type;
 use crate::base::panics::guarded;
@@ -27,17 +27,13 @@ use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
 use crate::format::definition::{Circuit, Outline, encode};
 use crate::format::handle::{Record, lasting_checksum};
-use crate::format::scheme::Kind;
+use crate::format::scheme::{Kind, Parameters};
 
 const RELEASE: u32 = if IS_06 { 6 } else { FORMAT };
-
-/// The last two arguments of upstream's `from_airs_and_degrees_with_lookup_budgets`.
-pub(crate) type LookupBudgets = (Vec<usize>, usize);
 
 /// The settings of a set-up.
 pub(crate) struct Request {
     pub generator: Option<Generator>,
-    #[allow(dead_code, reason = "Plonky3 0.6 has no budgets")]
     pub lookup_budgets: Option<LookupBudgets>,
     pub stand_in: Option<Result<Arc<StandIn>, Error>>,
     pub committer: Committer,
@@ -95,21 +91,10 @@ where
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
     let set_up = begin(config, airs, Kind::Batch, origin, request)?;
-    let (bare, bits) = (&Vec::from_iter(airs.iter().map(Bare)), set_up.degree_bits);
-    let derive_lookups = || {
-        since_07! {
-            if let Some((budgets, log_blowup)) = &request.lookup_budgets {
-                let upstream = ProverData::from_airs_and_degrees_with_lookup_budgets;
-                return committed(upstream(config, bare, bits, budgets, *log_blowup));
-            }
-        }
-        committed(ProverData::from_airs_and_degrees(config, bare, bits))
-    };
-    let refusal = |cause: String| {
-        Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {cause}"))
-    };
-    let data = guarded(derive_lookups).map_err(refusal)?;
-    let mut data = data.ok_or_else(|| refusal("its set-up has failed".into()))?;
+    let (bits, budgets) = (set_up.degree_bits, request.lookup_budgets.as_ref());
+    let mut data = guarded(|| derive_lookups(config, airs, bits, budgets)).map_err(|panic| {
+        Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {panic}"))
+    })??;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
     let export: &Export<'_, _, _> = &|table| batch::export::<SC, A>(table, config.is_zk());
     let exports = open(&set_up, &lookups, export, origin, request)?;
@@ -218,6 +203,20 @@ fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
     }
 }
 
+/// Refuses a table whose extension exceeds the field's largest domain.
+pub(crate) fn check_domain(
+    parameters: &Parameters,
+    table: usize,
+    log_rows: u32,
+) -> Result<(), Error> {
+    if log_rows.saturating_add(parameters.log_cosets()) > parameters.prime.two_adicity() {
+        return Err(Error::too_large(format!(
+            "the field has no domain for the extension of table {table}"
+        )));
+    }
+    Ok(())
+}
+
 fn key<SC: StarkGenericConfig>(
     config: &SC,
     outline: &Outline<'_>,
@@ -229,13 +228,9 @@ fn key<SC: StarkGenericConfig>(
     if prime != parameters.prime || config.is_zk() != parameters.log_masking() as usize {
         return Err(another_scheme());
     }
-    let (mut sizes, log_cosets) = (Vec::new(), parameters.log_cosets());
+    let mut sizes = Vec::new();
     for (table, shape) in outline.preprocessed_shapes() {
-        if shape.log_height.saturating_add(log_cosets) > prime.two_adicity() {
-            return Err(Error::too_large(format!(
-                "the field has no domain for the extension of table {table}"
-            )));
-        }
+        check_domain(&parameters, table, shape.log_height)?;
         let (width, rows) = (shape.preprocessed_width, 1 << shape.log_height);
         sizes.push(Size { width, rows });
     }

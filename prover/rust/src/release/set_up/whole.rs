@@ -10,7 +10,7 @@ use p3::field::Algebra;
 use p3::lookup::{InteractionSymbolicBuilder, Lookup};
 use p3::uni_stark::{PreprocessedProverData, PreprocessedVerifierKey, StarkGenericConfig, Val};
 
-use super::circuit::{Bare, Constructor, Export, SetUp, global};
+use super::circuit::{Export, LookupBudgets, SetUp, derive_lookups, global};
 use super::commitment::{self, Restore};
 use super::export::fields::words;
 use super::export::pcs_types::Committed;
@@ -55,13 +55,13 @@ pub(crate) fn uni<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>>(
     Some((data, key))
 }
 
-/// Returns what `upstream` would return for these AIRs. That function still derives the lookups.
+/// Returns what upstream's constructors of `ProverData` return.
 #[track_caller]
 pub(crate) fn batch<SC, A>(
     config: &SC,
     airs: &[A],
     degree_bits: &[usize],
-    upstream: &Constructor<'_, SC, A>,
+    budgets: Option<&LookupBudgets>,
 ) -> Option<ProverData<SC>>
 where
     SC: StarkGenericConfig,
@@ -69,7 +69,7 @@ where
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
     let (set_up, restore) = SetUp::whole(config, airs, degree_bits, Kind::Batch)?;
-    let mut data = upstream(&Vec::from_iter(airs.iter().map(Bare)))?;
+    let mut data = derive_lookups(config, airs, degree_bits, budgets).ok()?;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
     let (commitment, tree) =
         set_up.commit(restore, &lookups, &|table| batch::export::<SC, A>(table, 0))?;
