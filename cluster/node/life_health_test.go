@@ -117,6 +117,12 @@ func (s *story) fillDisk(full, restarted string) {
 	s.wantNoSpareVoter()
 	s.checkHealthPromise(30 * time.Second)
 	s.setFree(fakedisk.TotalBytes, full)
+	s.until("disk: the ballast returns for the next full disk", func() error {
+		if !s.node(full).stores.Data.BallastHeld() {
+			return fmt.Errorf("%s has no ballast", full)
+		}
+		return nil
+	})
 }
 
 // allDisksFill leaves no voter that is better than the leader, so the leadership must stay.

@@ -33,6 +33,9 @@ func (ex *Expiry) Run(ctx context.Context) {
 			return
 		case <-ex.Tasks.Next(expiryPause):
 		}
+		if !ex.Stores.Data.BallastHeld() { // This does not wait for a round, because the disk may soon fill again.
+			_ = ex.Stores.Data.RestoreBallast() // It fails while the disk has no room.
+		}
 		var keepMS int64
 		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
 		now := ex.Self.Now()
@@ -42,9 +45,6 @@ func (ex *Expiry) Run(ctx context.Context) {
 		last = now
 		if err := ex.Collect(ctx, now); err != nil && ctx.Err() == nil {
 			ex.Self.Log.Warn("failed to delete expired artifacts", "error", err)
-		}
-		if !ex.Stores.Data.BallastHeld() {
-			ex.Stores.Data.RestoreBallast()
 		}
 	}
 }
