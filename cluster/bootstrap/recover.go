@@ -112,7 +112,8 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, err
 	}
 	if r.Drill {
-		if r.Root, err = identity.NewRoot(r.Cluster, r.Now, r.Rand); err != nil {
+		r.Root, err = identity.NewRoot(r.Cluster, r.Now, r.Rand)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -38,7 +38,8 @@ type Stores struct {
 
 // OpenData opens the data store, with the artifacts, the index of keys and the audit log in it.
 func (st *Stores) OpenData() (err error) {
-	if st.Data, err = st.database(store.Options{Dir: st.Self.Dir.Data(), BallastBytes: int64(st.Self.Config.Store.Ballast)}); err != nil {
+	st.Data, err = st.database(store.Options{Dir: st.Self.Dir.Data(), BallastBytes: int64(st.Self.Config.Store.Ballast)})
+	if err != nil {
 		return err
 	}
 	seal, made, err := secrets.OpenSealer(st.Self.Disk, st.Self.Dir, st.Self.Rand)
@@ -80,7 +81,8 @@ func dropWitnesses(a *artifact.Store) error {
 
 // OpenRaft opens the store of a voter's Raft log.
 func (st *Stores) OpenRaft() (err error) {
-	if st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true}); err != nil {
+	st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true})
+	if err != nil {
 		return err
 	}
 	st.RaftLog, err = raftlog.Open(st.raftDB)
@@ -119,7 +121,10 @@ func (st *Stores) Close() (err error) {
 // the damaged artifact is quarantined, when it is read.
 func (st *Stores) database(o store.Options) (*store.DB, error) {
 	s := st.Self.Config.Store
-	o.FS, o.Log, o.CacheBytes, o.Headroom = st.Self.Stores, st.Self.Log, int64(s.Cache), headroom(s)
+	o.FS = st.Self.Stores
+	o.Log = st.Self.Log
+	o.CacheBytes = int64(s.Cache)
+	o.Headroom = headroom(s)
 	o.Progress = st.Progress
 	o.OnFault = func(f store.Fault) {
 		st.Self.Log.Error("store", "dir", o.Dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)

@@ -51,7 +51,9 @@ func (c *settingsResetCmd) Run(e *cli.Env) error {
 }
 
 func (c *settingChange) run(e *cli.Env, req *rppv1.SetSettingRequest) error {
-	req.Key, req.Confirm, req.DryRun = c.Key, c.Yes, c.DryRun
+	req.Key = c.Key
+	req.Confirm = c.Yes
+	req.DryRun = c.DryRun
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.SetSetting(ctx, connect.NewRequest(req))
 		if err != nil {

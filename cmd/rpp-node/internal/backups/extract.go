@@ -79,7 +79,8 @@ func (c *ExtractCmd) Run(e *cli.Env) error {
 	findings := Findings{Damage: FindingsOf(report).Damage} // The list shows which of the selected proofs are missing.
 	findings.Warn(e.Err)
 	r := extractResult{File: c.File, Damage: findings.Damage}
-	if r.Proofs, err = c.selectProofs(report); err != nil {
+	r.Proofs, err = c.selectProofs(report)
+	if err != nil {
 		return err
 	}
 	var incomplete error
