@@ -86,7 +86,7 @@ func (m *team) job(of *member) *Job {
 		for _, t := range m.traces {
 			traces = append(traces, matrix.Matrix{Width: t.Width, Values: slices.Clone(t.Values)})
 		}
-		return NewWitness(m.key.Sys, m.design.Statement(), traces, &[mask.SeedBytes]byte{7}, nil), nil
+		return NewWitness(m.key.Sys, m.design.Statement(), traces, &[mask.SeedBytes]byte{7}), nil
 	})}
 	if of != nil {
 		j.Key = cmp.Or(of.key, m.key)

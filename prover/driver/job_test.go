@@ -76,7 +76,7 @@ func breakCell(traces []matrix.Matrix) { traces[0].Row(3)[0] = 1 }
 func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, modes []Mode, err error) {
 	st := &verifier.Statement{LogHeights: []int{6}, Publics: [][]field.Elem{nil}}
 	valid := func(Mode) (*stark.Witness, error) {
-		return NewWitness(k.Sys, st, []matrix.Matrix{matrix.New(1<<6, testWidth)}, nil, nil), nil
+		return NewWitness(k.Sys, st, []matrix.Matrix{matrix.New(1<<6, testWidth)}, nil), nil
 	}
 	job := Job{
 		Key: k, Policy: policy, Shape: &Shape{Sys: k.Sys, Statement: st, Workers: 1}, MemoryLimit: c.limit,

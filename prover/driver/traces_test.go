@@ -57,7 +57,7 @@ type traceKind struct {
 var traceKinds = map[string]traceKind{
 	"generated": {make: func(c *traceCase) (Traces, func()) {
 		return Generated(func(Mode) (*stark.Witness, error) {
-			return NewWitness(c.key.Sys, c.design.Statement(), c.copies(), nil, nil), nil
+			return NewWitness(c.key.Sys, c.design.Statement(), c.copies(), nil), nil
 		}), nil
 	}},
 	"lent": {make: func(c *traceCase) (Traces, func()) {

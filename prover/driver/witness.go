@@ -12,8 +12,12 @@ import (
 )
 
 // NewWitness returns the witness of a user's circuit, with its masks if the circuit hides and there is a seed.
-// The workers of the device hash the traces. A nil device stands for all cores.
-func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, dev device.Device) *stark.Witness {
+func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+	return NewWitnessOn(device.NewCPU(1), s, st, traces, seed)
+}
+
+// NewWitnessOn is NewWitness, for which the workers of a device hash the traces. A nil device stands for all cores.
+func NewWitnessOn(dev device.Device, s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
 	if dev == nil {
 		dev = new(device.CPU)
 	}

@@ -131,6 +131,12 @@ func (g *guard) Wait() error {
 	return g.driver.Wait()
 }
 
+func (g *guard) WaitUploads() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.driver.WaitUploads()
+}
+
 func (g *guard) Close() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()

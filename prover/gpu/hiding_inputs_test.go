@@ -36,6 +36,7 @@ func (*blank) Launch(driver.Kernel, int, int, []driver.Arg) error   { return nil
 func (*blank) Fence() error                                         { return nil }
 func (*blank) Flush() error                                         { return nil }
 func (*blank) Wait() error                                          { return nil }
+func (*blank) WaitUploads() error                                   { return nil }
 
 func (b *blank) Alloc(int) (driver.Buffer, error) {
 	b.buffers++

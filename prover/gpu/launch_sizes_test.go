@@ -28,6 +28,7 @@ func (g *launchRecorder) Upload(driver.Buffer, int, []uint32, bool) error { retu
 func (g *launchRecorder) Download([]uint32, driver.Buffer, int) error     { return nil }
 func (g *launchRecorder) Flush() error                                    { return nil }
 func (g *launchRecorder) Wait() error                                     { return nil }
+func (g *launchRecorder) WaitUploads() error                              { return nil }
 
 func (g *launchRecorder) Alloc(int) (driver.Buffer, error) {
 	g.buffers++

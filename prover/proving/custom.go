@@ -87,7 +87,7 @@ func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, s
 		return c.ProveChecked(st, traces, seed, o)
 	}
 	o.Consume = true
-	return driver.ProveUnchecked(c.Key, driver.NewWitness(c.Sys, st, traces, seed, o.Device), o)
+	return driver.ProveUnchecked(c.Key, driver.NewWitnessOn(o.Device, c.Sys, st, traces, seed), o)
 }
 
 // Diagnose checks traces row by row and returns the first reason why they have no valid proof, or

@@ -20,7 +20,7 @@ import (
 // proveDesign proves the same witness of a design in every call.
 func proveDesign(t *testing.T, d shapetest.Design, k *stark.Key, o stark.Options) []byte {
 	t.Helper()
-	w := driver.NewWitness(k.Sys, d.Statement(), d.Traces(rand.New(rand.NewPCG(1, 2))), &[32]byte{1}, nil)
+	w := driver.NewWitness(k.Sys, d.Statement(), d.Traces(rand.New(rand.NewPCG(1, 2))), &[32]byte{1})
 	o.Plan = shard.DefaultPlan()
 	proof, err := driver.ProveUnchecked(k, w, o)
 	if err != nil {

@@ -31,7 +31,7 @@ func newHeavyGroup(t *testing.T) *heavyGroup {
 		t.Cleanup(key.Release)
 		t.Cleanup(g.seats[i].Release)
 		g.jobs[i] = &driver.Job{Key: key, Policy: driver.Tenant, Traces: driver.Generated(func(driver.Mode) (*stark.Witness, error) {
-			return driver.NewWitness(sys, h.Statement(), h.Traces(), &[mask.SeedBytes]byte{7}, nil), nil
+			return driver.NewWitness(sys, h.Statement(), h.Traces(), &[mask.SeedBytes]byte{7}), nil
 		})}
 	}
 	return g

@@ -208,7 +208,7 @@ func (j *Job) borrowTraces(m Mode, dev device.Device) (Loan, *stark.Witness, err
 	if err != nil || loan.witness != nil {
 		return loan, loan.witness, err
 	}
-	return loan, NewWitness(j.Key.Sys, j.Statement, loan.Traces, j.Seed, dev), nil
+	return loan, NewWitnessOn(dev, j.Key.Sys, j.Statement, loan.Traces, j.Seed), nil
 }
 
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.

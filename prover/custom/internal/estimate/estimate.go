@@ -101,7 +101,7 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 	k.Programs.Compile()
 	stages, current, since := map[stark.Stage]time.Duration{}, stark.StagePrepare, now()
 	// The trial proof is discarded and its tables are not secret, so a fixed seed does no harm.
-	w := driver.NewWitness(short, st, traces, new([mask.SeedBytes]byte), dev)
+	w := driver.NewWitnessOn(dev, short, st, traces, new([mask.SeedBytes]byte))
 	_, err = driver.ProveUnchecked(k, w, stark.Options{Device: dev, Plan: shard.DefaultPlan(), Consume: true, Force: true, Begin: func(next stark.Stage) {
 		at := now()
 		stages[current] += at.Sub(since)

@@ -152,6 +152,10 @@ func (d *session) Wait() error {
 	return d.do("waiting for the GPU", func() status { return cu.synchronize(d.compute) })
 }
 
+func (d *session) WaitUploads() error {
+	return d.do("waiting for the uploads", func() status { return cu.synchronize(d.copy) })
+}
+
 func (d *session) Close() error {
 	err := d.do("closing", func() (s status) {
 		for _, p := range d.programs {

@@ -49,6 +49,9 @@ type Driver interface {
 	Flush() error
 	// Wait blocks until all queued work is done.
 	Wait() error
+	// WaitUploads blocks until all uploads with overlap are done, so that their sources may change. It waits for
+	// kernels only as far as a Fence has put them before these uploads.
+	WaitUploads() error
 
 	Close() error
 }

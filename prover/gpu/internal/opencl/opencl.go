@@ -125,6 +125,8 @@ func (d *session) Flush() error { return cl.flush(d.queue).err("starting the que
 
 func (d *session) Wait() error { return cl.finish(d.queue).err("waiting for the GPU") }
 
+func (d *session) WaitUploads() error { return cl.finish(d.copy).err("waiting for the uploads") }
+
 func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
 	for i := range args {
 		if s := cl.setArg(handle(k), uint32(i), args[i].Bytes, &args[i].Value); s != 0 {
