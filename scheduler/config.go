@@ -110,7 +110,8 @@ type Config struct {
 	DecisionsMax int
 }
 
-// DefaultConfig is what a cluster starts with.
+// DefaultConfig returns the configuration of a new cluster. A node's default limits and the capacity planner's
+// assumptions both come from here, so that a plan holds for a cluster that nobody has configured.
 func DefaultConfig() Config {
 	return Config{
 		Lease:           10 * time.Second,
@@ -129,8 +130,8 @@ func DefaultConfig() Config {
 		RestMin:         500 * time.Millisecond,
 		RestMax:         time.Minute,
 		AgeStep:         30 * time.Second,
-		JobsMax:         10_000,
-		TenantJobsMax:   5_000,
+		JobsMax:         100_000,
+		TenantJobsMax:   1_000,
 		WaitMax:         30 * time.Second,
 		ReservationTTL:  30 * time.Second,
 		JoinGrace:       15 * time.Second,

@@ -15,7 +15,7 @@ type Forecast struct {
 	MemoryBytes uint64
 	// Computing is the fraction of the whole proof's time in normal mode for which the slowest device computes.
 	Computing float64
-	// Wire is the time of the transfers, except that of attached traces, which also depends on their caller.
+	// Wire is the time of the transfers, except that of the witness to the first device, which also depends on its sender.
 	Wire time.Duration
 	// Frugal says that one device begins the proof in frugal mode. Any other devices join it, and their transfers count as computing.
 	Frugal bool

@@ -53,6 +53,7 @@ func TestLimits(t *testing.T) {
 	})
 	t.Run("rate keys", func(t *testing.T) {
 		s := quiet()
+		s.config.TenantJobsMax = rateKeysMax + 1
 		for i := range rateKeysMax + 1 {
 			s.Admit(start, Ask{Tenant: "t", RateKey: fmt.Sprint(i)})
 		}

@@ -3,6 +3,8 @@ package config
 import (
 	"cmp"
 	"time"
+
+	"rpp-node/scheduler"
 )
 
 // Config is a node's configuration.
@@ -113,14 +115,16 @@ type Advanced struct {
 
 // Default is the configuration of an empty file.
 func Default() Config {
+	s := scheduler.DefaultConfig()
 	return Config{
 		Node:    Node{Data: "rpp-node"},
 		Listen:  Listen{API: "127.0.0.1:7400", Gossip: "127.0.0.1:7401", HTTP: "127.0.0.1:7402"},
 		Cluster: Cluster{SecurityFloor: 100},
 		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute)},
 		Limits: Limits{
-			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
-			GPURepeat: 1000, SplitMax: 16, SplitCells: 1 << 23, SplitMbit: 1000, PoolTimeout: Duration(2 * time.Minute),
+			QueueJobs: s.JobsMax, TenantJobs: s.TenantJobsMax, QueueWait: Duration(s.WaitMax), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
+			GPURepeat: s.RepeatEvery, SplitMax: s.SplitMax, SplitCells: int(s.SplitCells), SplitMbit: int(8 * s.SplitBandwidth / 1e6),
+			PoolTimeout: Duration(2 * time.Minute),
 		},
 		Store: Store{
 			MinFree: 1 << 30, MinFreeShare: 0.1, Ballast: 64 << 20, Cache: 64 << 20, KeyCache: 1 << 30,
@@ -128,6 +132,6 @@ func Default() Config {
 		},
 		Health:   Health{ProverErrors: 0.05, VerifierErrors: 0.02, VerifierLatency: Duration(8 * time.Second)},
 		Log:      Log{Level: "info", Format: "text"},
-		Advanced: Advanced{Election: Duration(300 * time.Millisecond), Lease: Duration(10 * time.Second), Heartbeat: Duration(time.Second)},
+		Advanced: Advanced{Election: Duration(300 * time.Millisecond), Lease: Duration(s.Lease), Heartbeat: Duration(time.Second)},
 	}
 }
