@@ -40,11 +40,18 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 				own.proofs[s] = p
 			}
 		}
-		if models[identity(device.Device)], err = own.model(&Kind{}, d.shapes, m.devices); err != nil {
+		model, err := own.model(&Kind{}, d.shapes, m.devices)
+		if err != nil {
 			return nil
 		}
+		for number, job := range d.shapes {
+			if model.addFeed(number, job, feed{d.attachedBytes[number], m.callerBits(0)}) != nil {
+				return nil
+			}
+		}
+		models[identity(device.Device)] = model
 	}
-	set := &setup{demand: d, delays: m.delays, limits: m.last.Limits}
+	set := &setup{demand: d, delays: m.delays, limits: recordedLimits(r)}
 	for _, s := range stays(r) {
 		set.stints = append(set.stints, stint{model: models[s.device], from: s.from, until: s.until})
 	}

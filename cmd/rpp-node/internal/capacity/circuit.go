@@ -19,9 +19,6 @@ import (
 	"rpp-node/scheduler"
 )
 
-// feedShare is the part of a link's speed that a feed is assumed to reach.
-const feedShare = 0.8
-
 // Circuit describes the jobs of a user's own circuit.
 type Circuit struct {
 	Label       string `json:"-"`   // as in load.Job
@@ -42,12 +39,14 @@ type Circuit struct {
 	SecurityWarning string     `json:"security_warning,omitempty"`
 	JobsPerSecond   float64    `json:"jobs_per_second"`
 	Attached        bool       `json:"attached"`
-	// Link is the speed of the connection from a caller to a worker, or 0 if it is not known.
+	// Link is the speed of the connection from a caller to a worker, or 0 if the question states none.
 	Link float64 `json:"link_bits_per_second"`
 	// Feed is the time for which a device waits for the traces of one job.
 	Feed float64 `json:"feed_ms"`
 	// Caller is nil unless the costs of the program that submits the jobs are wanted.
 	Caller *callercost.Circuit `json:"-"`
+
+	feedBits float64 // per second, from a caller to a worker
 }
 
 // AddTo adds jobs to a load at random moments, at a rate such as "40/m". Without a load, it returns a new load that
@@ -56,7 +55,6 @@ func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed
 	if c.JobsPerSecond, err = rateOf(folded(rate)); err != nil {
 		return nil, refuse("--rate: %s: expected a rate such as 40/m or 0.5/s, with a decimal point for fractions", plaintext.Quote(rate))
 	}
-	c.settleFeed()
 	if r == nil {
 		if r, err = emptyLoad(span); err != nil {
 			return nil, err
@@ -108,32 +106,18 @@ func (c *Circuit) completeAll(d *demand) {
 	}
 }
 
-func (c *Circuit) settleFeed() {
-	if c.Attached && c.Link > 0 {
+// settleFeed records the stated link, and the speed that a feed reaches on it.
+func (c *Circuit) settleFeed(statedLink, feedBits float64) {
+	c.Link, c.feedBits = statedLink, feedBits
+	if c.Attached {
 		c.Feed = c.sendingMS()
 	}
 }
 
 // sendingMS is the time in which the traces cross the caller's link.
-func (c *Circuit) sendingMS() float64 {
-	return 1000 * c.traceBits() / min(feedShare*c.Link, connectionBitsMax)
-}
+func (c *Circuit) sendingMS() float64 { return 1000 * c.traceBits() / c.feedBits }
 
 func (c *Circuit) traceBits() float64 { return 8 * float64(c.TraceBytes) }
-
-// slow adds the feed to a device's time for the circuit's jobs.
-func (c *Circuit) slow(m *model, shapes []shape) error {
-	for i, s := range shapes {
-		if t := &m.times[i]; s == (shape{c.Key, c.Cells}) && c.Feed > 0 {
-			t.feed = max(c.Feed/1000, float64(c.TraceBytes)/m.host(c.Cells, t.mean).Rate(c.Link/8))
-			t.source += fmt.Sprintf("; includes a feed of %.3g s", t.feed)
-			if t.total() > proofMax.Seconds() {
-				return refuse("the feed and the proof of one job would take more than two weeks: state a faster --link")
-			}
-		}
-	}
-	return nil
-}
 
 // callerOf predicts what a job costs its caller, whose machine is assumed to have the CPU of a device of this model.
 func (c *Circuit) callerOf(m *model, t timing, workers int, latencyMS float64) []callercost.Figures {
@@ -144,10 +128,10 @@ func (c *Circuit) callerOf(m *model, t timing, workers int, latencyMS float64) [
 	if scheduler.IsGPU(m.kernels) { // Its time says nothing about the CPU.
 		machine.ProofMS = 0
 	}
-	if !c.Attached && c.Link > 0 && latencyMS > 0 { // The latency begins after the upload of stored traces.
+	if !c.Attached && latencyMS > 0 { // The latency begins after the upload of stored traces.
 		latencyMS += c.sendingMS()
 	}
-	link := 8 * m.host(c.Cells, t.mean).Rate(connectionBytes(feedShare*c.Link/8))
+	link := 8 * m.host(c.Cells, t.mean).Rate(c.feedBits/8)
 	return c.Caller.OnCluster(machine, callercost.Cluster{Workers: workers, LatencyMS: latencyMS, LinkBits: link})
 }
 
@@ -155,10 +139,7 @@ func (c *Circuit) callerOf(m *model, t timing, workers int, latencyMS float64) [
 func (c *Circuit) note() string {
 	traffic := c.traceBits() * c.JobsPerSecond
 	text := strings.TrimSpace(fmt.Sprintf("The callers together send %.3g Mbit/s of traces on average. %s", traffic/1e6, c.omission()))
-	if c.Attached && feedShare*c.Link > connectionBitsMax {
-		text += fmt.Sprintf(" One core encrypts a feed, so each feed is assumed to reach only %.0f Gbit/s.", connectionBitsMax/1e9)
-	}
-	if c.Link > 0 && traffic > feedShare*c.Link {
+	if traffic > cmp.Or(feedShare*c.Link, c.feedBits) {
 		text += " One link cannot carry that much, so the result holds only if the jobs come from several machines."
 	}
 	return text
@@ -166,13 +147,10 @@ func (c *Circuit) note() string {
 
 // omission says which transfer of the traces the latency leaves out, if any.
 func (c *Circuit) omission() string {
-	switch {
-	case !c.Attached:
-		return "The voters store the traces before a job is accepted, so the latency excludes the upload."
-	case c.Link == 0:
-		return "The time to send the attached traces to a worker is assumed to be zero: state a speed with --link."
+	if c.Attached {
+		return ""
 	}
-	return ""
+	return "The voters store the traces before a job is accepted, so the latency excludes the upload."
 }
 
 // labels has the known names of users' circuits. Circuits with equal work share a shape.

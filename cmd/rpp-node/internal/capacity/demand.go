@@ -17,6 +17,8 @@ type demand struct {
 	span     time.Duration
 	shapes   []shape
 	arrivals []arrival
+	// attachedBytes has the size of the attached traces for each shape, or 0 if the jobs of the shape have none.
+	attachedBytes []uint64
 }
 
 type arrival struct {
@@ -45,7 +47,9 @@ func demandOf(r *load.Recording) (*demand, error) {
 			}
 			numbers[s], d.shapes = len(d.shapes), append(d.shapes, s)
 			ofFamily = append(ofFamily, familyShape(s))
+			d.attachedBytes = append(d.attachedBytes, 0)
 		}
+		d.attachedBytes[numbers[s]] = max(d.attachedBytes[numbers[s]], j.Split.AttachedBytes)
 		if j.Split.Shape == (load.Shape{}) {
 			j.Split.Shape = ofFamily[numbers[s]]
 		}

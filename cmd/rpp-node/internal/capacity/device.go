@@ -24,6 +24,8 @@ type device struct {
 	reporting []*part       // done, and their reports on the way
 	mail      time.Duration // when the last message to it arrives: none overtakes another
 
+	downloadsEnd time.Duration // when the last download of stored traces ends
+
 	stepEnds  time.Duration // when the former part has ended its last request
 	reclaimAt time.Time     // when it will be taken away; zero without a notice
 	losses    uint64        // how often it has been taken away
@@ -93,7 +95,13 @@ func (d *device) granted(g scheduler.Grant) {
 		r.seat(p)
 		feed = p.witnessSeconds(feed)
 	}
-	fedAt := r.now + p.way() + time.Duration(min(feed, proofMax.Seconds())*1e9)
+	transfer := time.Duration(min(feed, proofMax.Seconds()) * 1e9)
+	fedAt := r.now + p.way() + transfer
+	if transfer > 0 && p.job.job.AttachedBytes == 0 {
+		// The scheduler grants one attached job at a time, but the downloads of queued jobs share the worker's link.
+		fedAt = max(fedAt, d.downloadsEnd+transfer)
+		d.downloadsEnd = fedAt
+	}
 	r.changes = max(r.changes, r.now+patience/4)
 	d.post(p.way(), func() {
 		if d.queue = append(d.queue, p); fedAt <= r.now {

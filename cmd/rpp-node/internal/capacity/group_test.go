@@ -36,14 +36,6 @@ func TestSimulationAgreesWithSize(t *testing.T) {
 	}
 }
 
-func TestFeedIsBoundedOnAVeryFastLink(t *testing.T) {
-	for link, want := range map[float64]float64{1e9: 10_000, 10e9: 1000, 100e9: 1000} {
-		c := Circuit{Attached: true, TraceBytes: 1e9, Link: link}
-		c.settleFeed()
-		near(t, fmt.Sprintf("the feed at %g bit/s", link), c.Feed, want, 1e-6)
-	}
-}
-
 func TestFamiliesHaveTheirOwnShapes(t *testing.T) {
 	want := ShapeOf(must(costs.Split(&spec.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"})))
 	r := must(Generate("state/block-512=1/m", time.Minute, 1))

@@ -2,9 +2,11 @@ package capacity
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/scheduler"
 )
 
 const (
@@ -31,6 +33,31 @@ const (
 
 // connectionBytes is the bytes a second of one connection on a link with so many bytes a second.
 func connectionBytes(link float64) float64 { return min(link, connectionBitsMax/8) }
+
+// recordedLimits returns the last limits of the first recording that comes from a cluster. A recording may be nil. Without
+// such a recording, the result is the limits of a new cluster.
+func recordedLimits(recordings ...*load.Recording) load.Limits {
+	for _, r := range recordings {
+		if r == nil || isMeasurement(r) {
+			continue
+		}
+		for _, f := range slices.Backward(r.Fleets) {
+			if len(f.Devices) > 0 {
+				return f.Limits
+			}
+		}
+	}
+	return load.LimitsOf(scheduler.DefaultConfig())
+}
+
+// isMeasurement reports whether 'capacity measure' has written a recording. The format requires limits, but the limits
+// in such a file are only the assumptions of the release that has written the file.
+func isMeasurement(r *load.Recording) bool {
+	if len(r.Fleets) != 1 || len(r.Fleets[0].Devices) != 1 || r.Fleets[0].Devices[0].Name != "local/0" {
+		return false
+	}
+	return !slices.ContainsFunc(r.Jobs, func(j load.Job) bool { return j.Outcome != "" })
+}
 
 func refuse(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", load.ErrSimulation, fmt.Sprintf(format, args...))

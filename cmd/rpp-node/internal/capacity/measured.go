@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"rpp-node/cluster/load"
-	"rpp-node/scheduler"
 )
 
 // enough proofs speak for themselves; fewer borrow from what is like them.
@@ -97,8 +96,10 @@ type measured struct {
 	devices []recorded // by name and kind
 	kinds   map[string]recorded
 	delays  []delays
-	last    load.Fleet     // that had devices
-	untimed map[shape]bool // the jobs with a proof whose duration says nothing about a whole proof
+	// feedBits is the median speed of the recorded feeds in bits a second, or 0 if no feed was large enough to show it.
+	feedBits float64
+	last     load.Fleet     // that had devices
+	untimed  map[shape]bool // the jobs with a proof whose duration says nothing about a whole proof
 }
 
 // recorded is a device while it was of one kind.
@@ -164,7 +165,7 @@ func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device
 }
 
 func measure(r *load.Recording) *measured {
-	m := &measured{kinds: map[string]recorded{}, untimed: map[shape]bool{}, last: load.Fleet{Limits: load.LimitsOf(scheduler.DefaultConfig())}}
+	m := &measured{kinds: map[string]recorded{}, untimed: map[shape]bool{}}
 	seen := map[string]recorded{}
 	for _, f := range r.Fleets {
 		for _, d := range f.Devices {
@@ -192,13 +193,22 @@ func measure(r *load.Recording) *measured {
 		m.devices, m.kinds[kind] = append(m.devices, seen[id]), m.kinds[kind].plus(seen[id])
 	}
 	var transit load.MS // a job that queued on its device has that of the one before
+	var feeds []float64
 	for _, j := range r.Jobs {
 		for _, a := range j.Attempts {
-			transit = cmp.Or(a.Transit, transit)
+			// The simulation adds each job's own feed, so a feed must not count as a delay of all jobs.
+			if bits := feedBitsOf(&j, a); bits > 0 {
+				feeds = append(feeds, bits)
+			} else {
+				transit = cmp.Or(a.Transit, transit)
+			}
 		}
 		if j.Outcome == load.Released {
 			m.delays = append(m.delays, delays{j.Commit, transit, j.Release})
 		}
+	}
+	if len(feeds) > 0 {
+		m.feedBits = quantile(feeds, 0.5)
 	}
 	return m
 }

@@ -88,6 +88,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 		}
 	}
 	out.Notes = append(out.Notes, s.linkNotes()...)
+	out.Notes = append(out.Notes, s.feedNotes(s.demand.shapes)...)
 	if len(s.measured.delays) == 0 {
 		note(noDelays)
 	}
@@ -139,7 +140,8 @@ func (s *study) linkNotes() (notes []string) {
 	if between > connectionBitsMax {
 		notes = append(notes, fmt.Sprintf("One core encrypts a transfer between workers, so it is assumed to reach only %.0f Gbit/s.", connectionBitsMax/1e9))
 	}
-	if c := s.Circuit; between > cloudConnectionBits || c != nil && c.Attached && c.Link > cloudConnectionBits {
+	onlyStored := s.Circuit != nil && !s.Circuit.Attached
+	if between > cloudConnectionBits || s.Link > cloudConnectionBits && !onlyStored {
 		notes = append(notes, fmt.Sprintf("Each transfer uses one connection, which a cloud may limit to %.0f Gbit/s. "+
 			"State the measured speed of one connection, not that of the network card.", cloudConnectionBits/1e9))
 	}

@@ -97,7 +97,6 @@ func Size(q Question, targetMS float64) (*Sizing, error) {
 // size lets revise change each computed answer before the answers are compared.
 func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, targetMS float64)) (*Sizing, error) {
 	q := &s.Question
-	q.Circuit.settleFeed()
 	s.measured = measure(q.Rates)
 	job := q.Circuit.Job()
 	if err := s.settleKinds([]shape{shapeOf(job)}); err != nil {
@@ -135,6 +134,7 @@ func (s *study) sizingNotes(job shape) []string {
 		notes = append(notes, "The speed between workers is assumed: state it with --worker-link.")
 	}
 	notes = append(notes, s.linkNotes()...)
+	notes = append(notes, s.feedNotes([]shape{job})...)
 	if text := s.Circuit.omission(); text != "" {
 		notes = append(notes, text)
 	}

@@ -37,19 +37,22 @@ func memoryFor(c Circuit, blocks uint64) string {
 
 func circuitQuestion(c Circuit, kinds string, link float64) Question {
 	q := question(&load.Recording{}, kinds)
-	q.Circuit, q.WorkerLink = &c, link
+	q.Circuit, q.Link, q.WorkerLink = &c, c.Link, link
 	return q
 }
 
-// isOpenProof reports whether a latency is that of a whole proof, plus the small cost of staying open to helpers.
-func isOpenProof(latency, whole float64) bool { return latency > whole && latency < 1.02*whole }
+// isOpenProof reports whether the latency after the feed is that of a whole proof, plus the small cost of staying open to helpers.
+func isOpenProof(p OneProof, whole float64) bool {
+	computing := p.Latency - p.Network
+	return computing > whole && computing < 1.02*whole
+}
 
 func TestLeastWorkers(t *testing.T) {
 	for target, d := range map[float64]shapetest.Design{36e3: shapetest.A, 57e3: shapetest.B} {
 		c := circuitOf(t, d)
 		s := must(Size(circuitQuestion(c, slowKind("x", ""), 10e9), target))
 		points := s.Kinds[0].Points
-		if s.Wanted["x"] != 4 || len(points) != 16 || !isOpenProof(points[0].Latency, 100e3) || points[0].MemoryBytes != c.MemoryBytes || points[2].Meets {
+		if s.Wanted["x"] != 4 || len(points) != 16 || !isOpenProof(points[0], 100e3) || points[0].MemoryBytes != c.MemoryBytes || points[2].Meets {
 			t.Errorf("%v: %+v", d, s)
 		}
 		for i, p := range points[2:] { // Two workers may not repay the transfers.
@@ -103,7 +106,7 @@ func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
 	c.Threads = registered.ModelThreads(shapetest.A.System(t), shapetest.A.Statement().LogHeights, c.TraceBytes)
 	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
 	p := must(Size(q, 100e3)).Kinds[0].Points
-	if !p[0].Frugal || !isOpenProof(p[0].Latency, 130e3) || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {
+	if !p[0].Frugal || !isOpenProof(p[0], 130e3) || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {
 		t.Errorf("%+v", p)
 	}
 	q.Load = must(q.Circuit.AddTo(nil, "1/h", time.Hour, 1))

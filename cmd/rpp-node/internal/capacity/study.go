@@ -55,6 +55,8 @@ type Question struct {
 	Fleet *Fleet          // nil for the last one of Rates
 	// Circuit is nil unless the load has the jobs of a user's circuit from Circuit.AddTo, or the question is for Size.
 	Circuit *Circuit
+	// Link is the speed of one connection from a caller to a worker in bits a second, or 0 if it is not stated.
+	Link float64
 	// WorkerLink is the speed of the links between workers in bits a second, or 0 for the speed that the scheduler assumed.
 	WorkerLink float64
 	// LossRate is the share of the devices that are taken away in an hour, for the kinds that state no rate.
@@ -116,13 +118,18 @@ func (s *study) settleKinds(shapes []shape) error {
 		return refuse("%d kinds of device were recorded, but the number must be from 1 to %d: describe them with --fleet, or "+
 			"pass a recording with --rates", n, kindsMax)
 	}
+	if s.Circuit != nil {
+		s.Circuit.settleFeed(s.Link, s.measured.callerBits(s.Link))
+	}
 	for _, k := range s.Fleet.Kinds {
 		m, err := s.measured.model(&k, shapes)
-		if err == nil && s.Circuit != nil {
-			err = s.Circuit.slow(m, shapes)
-		}
 		if err != nil {
 			return err
+		}
+		for number, job := range shapes {
+			if err := m.addFeed(number, job, s.feedOf(number, job)); err != nil {
+				return err
+			}
 		}
 		s.models = append(s.models, m)
 	}
@@ -138,7 +145,7 @@ func (s *study) limits() load.Limits {
 
 // statedLimits are the scheduler's, as recorded unless the question changes them.
 func (s *study) statedLimits() load.Limits {
-	l := s.Fleet.over(s.measured.last.Limits)
+	l := s.Fleet.over(recordedLimits(s.Load, s.Rates))
 	l.SplitBytes = cmp.Or(s.WorkerLink/8, l.SplitBytes)
 	return l
 }

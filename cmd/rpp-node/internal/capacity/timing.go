@@ -20,7 +20,7 @@ type timing struct {
 	proofs  int       // from which the time comes
 	basis   Basis
 	source  string
-	feed    float64 // seconds for which the device waits for attached traces before each proof
+	feed    float64 // seconds for which the device waits for the traces before each proof
 }
 
 func (t *timing) assumed() bool { return t.basis != Measured }
@@ -78,13 +78,10 @@ func (m *model) offer(id scheduler.DeviceID, shapes []shape) scheduler.Device {
 	return d
 }
 
-// feedTo is the time in seconds until all of so many devices have the attached traces of a job. They pass the traces on while
+// feedTo is the time in seconds until all of so many devices have the traces of a job. They pass attached traces on while
 // they receive them, so the slower of the caller's link and their own links decides.
 func (t *timing) feedTo(devices int, j *scheduler.Job, bandwidth float64) float64 {
-	switch {
-	case j.AttachedBytes == 0:
-		return 0
-	case devices > 1:
+	if devices > 1 {
 		return max(t.feed, float64(j.AttachedBytes)/bandwidth)
 	}
 	return t.feed

@@ -65,6 +65,7 @@ type questionFlags struct {
 	Load       string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
 	For        time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
 	Rates      string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
+	Link       linkSpeed     `help:"Speed of one connection from a caller to a worker, such as 1Gbit/s. Default: the speed of the recorded transfers, or else 8Gbit/s, which is the best case." placeholder:"SPEED"`
 	WorkerLink linkSpeed     `help:"Speed of one connection between two workers during a split, such as 5Gbit/s. The planner assumes at most 8Gbit/s. Default: the recorded limits.split_network_mbit, or else 1Gbit/s." placeholder:"SPEED"`
 	Losses     percentage    `help:"Percentage of the devices that are taken away in an hour, as spot machines are, such as 10%. It applies to the kinds without losses_per_hour. Default: 0%." default:"0%"`
 	circuitFlags
@@ -73,7 +74,7 @@ type questionFlags struct {
 
 // ask reads what the flags name and has it answered.
 func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
-	q := capacity.Question{Chance: f.chance(), WorkerLink: f.WorkerLink.bitsPerSecond, LossRate: f.Losses.share}
+	q := capacity.Question{Chance: f.chance(), Link: f.Link.bitsPerSecond, WorkerLink: f.WorkerLink.bitsPerSecond, LossRate: f.Losses.share}
 	if q.Fleet, err = readFleet(fleet); err != nil {
 		return nil, err
 	}
@@ -229,7 +230,7 @@ func (c *capacityPlanCmd) planOneProof(e *cli.Env, line *kong.Context) error {
 		remedy = "raise the max of a kind, " + remedy
 	}
 	if slices.ContainsFunc(s.Kinds, func(k capacity.KindSizing) bool { return k.Obstacle == capacity.Network }) {
-		remedy = "plan for faster links with --worker-link, " + remedy
+		remedy = "plan for faster links with --link and --worker-link, " + remedy
 	}
 	if slices.ContainsFunc(s.Kinds, func(k capacity.KindSizing) bool { return k.Obstacle == capacity.LostWorkers }) {
 		remedy = "use machines that are lost less often, " + remedy

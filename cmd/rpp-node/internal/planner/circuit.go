@@ -26,12 +26,11 @@ import (
 type circuitFlags struct {
 	Name string `arg:"" optional:"" type:"path" help:"Your own circuit: a NAME, which stands for --circuit NAME.circuit and, without --log-rows, for --statement NAME.statement."`
 
-	Circuit   string    `help:"Definition file of your own circuit. Its jobs are the whole load, or are added to the load that --load names." placeholder:"FILE" type:"path"`
-	Rate      string    `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Default: 'plan' answers for one proof on an idle cluster; 'simulate' requires a rate." placeholder:"RATE"`
-	Statement string    `help:"With --circuit: a statement file, which gives the heights of the tables." placeholder:"FILE" type:"path" xor:"heights"`
-	LogRows   []int     `name:"log-rows" help:"With --circuit, instead of --statement: base-2 logarithm of the number of rows, either for each table, or one number for all tables without preprocessed columns." placeholder:"N" xor:"heights"`
-	Link      linkSpeed `help:"With --circuit: speed of one connection from a caller to a worker, such as 1Gbit/s. Default: attached traces take no time to send." placeholder:"SPEED"`
-	Attach    bool      `help:"With --circuit: treat the traces as attached. Default: only traces above 64 MiB and those of hiding circuits are attached."`
+	Circuit   string `help:"Definition file of your own circuit. Its jobs are the whole load, or are added to the load that --load names." placeholder:"FILE" type:"path"`
+	Rate      string `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Default: 'plan' answers for one proof on an idle cluster; 'simulate' requires a rate." placeholder:"RATE"`
+	Statement string `help:"With --circuit: a statement file, which gives the heights of the tables." placeholder:"FILE" type:"path" xor:"heights"`
+	LogRows   []int  `name:"log-rows" help:"With --circuit, instead of --statement: base-2 logarithm of the number of rows, either for each table, or one number for all tables without preprocessed columns." placeholder:"N" xor:"heights"`
+	Attach    bool   `help:"With --circuit: treat the traces as attached. Default: only traces above 64 MiB and those of hiding circuits are attached."`
 }
 
 // filesNamed returns the files that an argument stands for, and reports whether the definition exists. The argument is
@@ -63,7 +62,7 @@ func (f *circuitFlags) ExpandArgument(line *kong.Context) error {
 // readCircuit returns nil without --circuit.
 func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error) {
 	if f.Circuit == "" {
-		return nil, cli.RefuseFlags(line, "this flag needs --circuit", "rate", "statement", "log-rows", "link", "attach")
+		return nil, cli.RefuseFlags(line, "this flag needs --circuit", "rate", "statement", "log-rows", "attach")
 	}
 	return f.describe()
 }
@@ -89,7 +88,7 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 		Label: circuitLabel(filepath.Base(offline.ResolveName(f.Circuit).Stem), slices.Max(st.LogHeights())),
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
-		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached, Link: f.Link.bitsPerSecond,
+		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached,
 		Threads: s.ModelThreads(st.LogHeights(), job.WitnessBytes), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
 	}, nil
 }

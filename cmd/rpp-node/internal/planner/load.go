@@ -136,6 +136,9 @@ func (f *questionFlags) warnOfUnusedFlags(e *cli.Env, line *kong.Context, withLo
 	case f.Rates == "":
 		e.WarnFlags(line, "without a recording", "since", "until")
 	}
+	if f.Circuit == "" && f.loadIsSpec() {
+		e.WarnFlags(line, "because the jobs of built-in families have no attached traces", "link")
+	}
 	warnUnlessLive(e, line, sources...)
 }
 

@@ -122,7 +122,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	if old, err := os.Stat(c.Output); err == nil && old.Mode().IsRegular() && !c.JSON {
 		_ = output.Line(e.Err, 0, "note: this replaces the times in %s; to keep several circuits in one file, name them all in one command", c.Output)
 	}
-	m := &measurement{file: c.Output, proofMS: map[string]float64{}}
+	m := newMeasurement(c.Output)
 	say, end := showProgress(e.Err, c.JSON, "calibrating the device")
 	if err = calibrate(ctx, e, cpu, builtIn, m, say); err == nil && len(own) > 0 {
 		err = proveOwn(ctx, e, device.NewCPU(min(cpu.Workers(), workerdevice.CircuitThreads)), own, m, say)
@@ -138,7 +138,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 		return remote.ContextError(ctx, err)
 	}
 	if c.JSON {
-		return output.WriteJSON(e.Out, map[string]any{"file": c.Output, "kind": capacity.KindOf(m.device), "proof_ms": m.proofMS})
+		return output.WriteJSON(e.Out, map[string]any{"file": c.Output, "kind": capacity.KindOf(m.device), "proof_ms": m.proofMS, "busy_link": m.links})
 	}
 	t := output.NewTable(e.Out, "CIRCUIT", "ONE PROOF")
 	for _, name := range m.names {
@@ -147,7 +147,12 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	if len(builtIn) > 0 { // A failed write shows again below.
+	for _, name := range m.names { // A failed write shows again below.
+		if link, isOwn := m.links[name]; isOwn {
+			_ = output.Line(e.Out, 0, "%s", link.advice(name))
+		}
+	}
+	if len(builtIn) > 0 {
 		_ = output.Line(e.Out, 0, "The time of a built-in circuit is one production proof without grinding, plus the mean time of grinding from short searches.")
 	}
 	return output.Line(e.Out, 0, "wrote %s with the proving times of one %s. Pass it with --rates, and refer to it as like = \"local\" in a file of device kinds.", c.Output, capacity.KindOf(m.device))

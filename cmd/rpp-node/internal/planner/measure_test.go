@@ -34,10 +34,8 @@ func TestAnInterruptedMeasurementKeepsItsProofs(t *testing.T) {
 }
 
 func TestTheFileHasEachCircuitAsSoonAsItIsFinished(t *testing.T) {
-	m := &measurement{
-		file: filepath.Join(t.TempDir(), "rates.jsonl"), proofMS: map[string]float64{},
-		device: load.Device{Name: "local/0", Kernels: "cpu", Threads: 1, MemoryBytes: 1 << 30},
-	}
+	m := newMeasurement(filepath.Join(t.TempDir(), "rates.jsonl"))
+	m.device = load.Device{Name: "local/0", Kernels: "cpu", Threads: 1, MemoryBytes: 1 << 30}
 	for finished := 1; finished <= 2; finished++ {
 		c := &capacity.Circuit{Key: "registered/koalabear/poseidon2", Cells: uint64(finished), MemoryBytes: 1}
 		if err := m.addProofs("mine", c, []time.Duration{time.Second}); err != nil {

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"fmt"
 	"os"
 	"time"
 
@@ -18,6 +19,25 @@ type measurement struct {
 	proofs  []load.Job // of users' circuits
 	names   []string   // of the finished circuits
 	proofMS map[string]float64
+	links   map[string]busyLink // of users' circuits
+}
+
+// busyLink is the speed at which the traces of a circuit must arrive to keep the measured device busy.
+type busyLink struct {
+	BitsPerSecond float64 `json:"bits_per_second"`
+	Reachable     bool    `json:"reachable"` // by one connection
+}
+
+func (l busyLink) advice(circuit string) string {
+	text := fmt.Sprintf("On a cluster, the traces of %s must arrive at %.3g Gbit/s to keep this device busy.", circuit, l.BitsPerSecond/1e9)
+	if !l.Reachable {
+		text += " No connection is that fast, so this device gains most in the machine that computes the traces."
+	}
+	return text
+}
+
+func newMeasurement(file string) *measurement {
+	return &measurement{file: file, proofMS: map[string]float64{}, links: map[string]busyLink{}}
 }
 
 // add records that a circuit is finished.
@@ -39,7 +59,10 @@ func (m *measurement) addProofs(name string, c *capacity.Circuit, times []time.D
 		sum += float64(load.Millis(took))
 	}
 	m.proofs = append(m.proofs, *job)
-	return m.add(name, sum/float64(len(times)))
+	meanMS := sum / float64(len(times))
+	bits, reachable := c.BusyLink(max(meanMS, 0.001) / 1000)
+	m.links[name] = busyLink{bits, reachable}
+	return m.add(name, meanMS)
 }
 
 func (m *measurement) finish() error {
