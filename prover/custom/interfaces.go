@@ -49,14 +49,14 @@ type Circuit interface {
 	// NewKey is engine.BuildKey.
 	NewKey(kind driver.KeyKind, cpu *CPU) (Key, error)
 	// ExportKey is NewKey for an ordinary or compact key of a circuit that does not hide. It passes the LDEs and the Merkle
-	// tree to write, as driver.KeyPlan.Exporting describes, and also returns the commitment as a definition encodes it.
+	// tree to write, as driver.KeyExchange describes, and also returns the commitment as a definition encodes it.
 	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
 	// ExportCommitment is driver.KeyPlan.ExportCommitment.
 	ExportCommitment(cpu *CPU, auditor driver.Auditor) error
 	// ExportMemory is driver.KeyPlan.ExportMemory.
 	ExportMemory(workers int) driver.KeyMemory
 	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with
-	// ImportedNodes nodes (see driver.Importing).
+	// ImportedNodes nodes (see driver.KeyExchange).
 	ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)
 	ImportedNodes() int
 }

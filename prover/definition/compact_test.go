@@ -25,16 +25,16 @@ func TestCompactKeysMakeTheSameProofs(t *testing.T) {
 	}
 }
 
-// importing returns a device that takes its nodes from a key. It takes none if the key's Merkle cap lies below them.
-func importing(key *stark.Key, dev device.Device) device.Device {
+// nodesOf returns the level of a key's tree that another key can import, or nil if the key's Merkle cap lies below that level.
+func nodesOf(key *stark.Key) []merkle.Digest {
 	nodes := make([]merkle.Digest, driver.KeyPlan{Sys: key.Sys}.ImportedNodes())
 	if len(nodes) < len(key.Sys.PrepCap) {
-		return dev
+		return nil
 	}
 	for i := range nodes {
 		nodes[i] = key.Prep.Tree.At(len(nodes), i)
 	}
-	return driver.Importing(dev, nodes)
+	return nodes
 }
 
 // checkCompactKey compares a compact key with the ordinary key, and reports whether the compact key omits any rows.
@@ -56,11 +56,11 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 		return false
 	}
 	dev := device.NewCPU(1 + int(seed%3))
-	var builder device.Device = dev
+	var exchange driver.KeyExchange
 	if seed%4 < 2 {
-		builder = importing(ordinary.Key, dev)
+		exchange.Nodes = nodesOf(ordinary.Key)
 	}
-	key := driver.NewCompactKey(plan, builder)
+	key := driver.NewCompactKey(plan, dev, exchange)
 	defer key.Release()
 	if s.PrepCap = ordinary.Sys.PrepCap; !slices.Equal(key.Prep.Tree.Top(), s.PrepCap) {
 		t.Fatalf("seed %d: the commitment differs", seed)

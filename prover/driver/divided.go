@@ -5,15 +5,14 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/field"
 	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/stark/footprint"
 	"rpp-node/prover/system"
 )
 
@@ -35,19 +34,14 @@ func ClusterKey(s *system.System) KeyKind {
 // NewDividedKey returns a key that reads the system's preprocessed values where they lie (see package divided). Its first
 // proof compares them with the system's commitment. If the system has no commitment, it receives the result of CommitKey.
 func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
-	k := emptyKey(s)
-	if s.HasPreprocessed() && s.PrepCap == nil {
-		s.PrepCap = CommitKey(k, dev)
-	}
-	return k
-}
-
-// emptyKey returns a divided key that has neither rows nor digests yet.
-func emptyKey(s *system.System) *stark.Key {
 	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
-	if s.HasPreprocessed() {
-		k.Prep = new(shard.Preprocessed)
-		hidden.Set(k.Prep, new(divided.Cache))
+	if !s.HasPreprocessed() {
+		return k
+	}
+	k.Prep = new(shard.Preprocessed)
+	hidden.Set(k.Prep, new(divided.Cache))
+	if s.PrepCap == nil {
+		s.PrepCap = CommitKey(k, dev)
 	}
 	return k
 }
@@ -60,41 +54,56 @@ func KeyCache(k *stark.Key) *divided.Cache {
 	return divided.Of(k.Prep)
 }
 
-// CommitKey computes the commitment of a divided key from its values, one coset at a time.
-func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest { return commitKey(k, dev, func() {}) }
-
-// CommitSystem is CommitKey for a system that has preprocessed values, and needs no key. It calls afterBlock between
-// the blocks.
-func CommitSystem(s *system.System, dev device.Device, afterBlock func()) []merkle.Digest {
-	k := emptyKey(s)
-	defer k.Release()
-	return commitKey(k, dev, afterBlock)
+// CommitKey computes the commitment of a divided key from its values, one coset at a time. It replaces the key's cache by
+// the digests at which the shards end.
+func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
+	s, cache, w := k.Sys, KeyCache(k), dividedWalk(k.Sys)
+	cache.Clear()
+	logCrown := defaultCrownLog(s)
+	if w.logLeaves() <= logCrown { // No shard has a part of the tree.
+		return w.commitValues(dev, cosetSink{})
+	}
+	n := 1 << (logCrown - w.logCosets)
+	return w.commitValues(dev, cosetSink{subtree: func(coset int, t *tree.Tree) {
+		cache.KeepDigests(1<<logCrown, coset*n, divided.Nodes(s.Suite(), t, n, 0, n))
+		t.Release()
+	}})
 }
 
-func commitKey(k *stark.Key, dev device.Device, afterBlock func()) []merkle.Digest {
-	cache, plan, id := KeyCache(k), shard.DefaultPlan(), shard.TreeID{Round: system.Preprocessed}
-	cache.Clear()
+// CommitSystem is CommitKey for a system that has preprocessed values, and needs no key. It calls afterCoset between
+// the cosets.
+func CommitSystem(s *system.System, dev device.Device, afterCoset func()) []merkle.Digest {
+	return dividedWalk(s).commitValues(dev, cosetSink{end: func(int) error {
+		afterCoset()
+		return nil
+	}})
+}
+
+// CommitKeyBytes is the memory that CommitKey and CommitSystem need beside the values, on a device with so many workers.
+func CommitKeyBytes(s *system.System, workers int) int64 {
+	return dividedWalk(s).memory(workers).total()
+}
+
+// dividedWalk has one coset for each unit of the blow-up, unless a plan cannot have so many shards.
+func dividedWalk(s *system.System) cosetWalk {
+	return KeyPlan{Sys: s}.walk(min(s.FRI.LogBlowup, shard.MaxLogShards))
+}
+
+// commitValues returns the commitment. It holds one coset, and leaves the system's values as they are. The sink must not fail.
+func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Digest {
 	if dev == nil {
 		dev = new(device.CPU)
 	}
-	plan.LogShards = CommitLogBlocks(k.Sys)
-	job := shard.NewJob(k.Sys, k.Prep, k.Programs, keyHeights(k.Sys), nil, plan)
-	commit := commitShards[field.E]
-	if k.Sys.Ext.Wide() {
-		commit = commitShards[field.EWide]
+	var buffers []matrix.Matrix
+	for _, t := range w.tables {
+		height := 1 << w.logRows(t)
+		rows, _ := divided.Values(w.sys, t.index, height, dev.For).Grow(height)
+		defer rows.Put()
+		buffers = append(buffers, rows)
 	}
-	base, top := commit(job, id, dev, afterBlock)
-	cache.KeepDigests(1<<job.CrownLog(), 0, base)
-	return top
-}
-
-// CommitLogBlocks is the log of the number of blocks in which CommitKey extends the values. A block is one coset, unless
-// there are more cosets than a plan can have shards.
-func CommitLogBlocks(s *system.System) int { return min(s.FRI.LogBlowup, shard.MaxLogShards) }
-
-// CommitKeyBytes is the memory of the rows that CommitKey holds.
-func CommitKeyBytes(s *system.System) int64 {
-	return footprint.Proof{Sys: s, LogHeights: keyHeights(s)}.KeyBytes(CommitLogBlocks(s), 1)
+	top, _ := w.run(dev, w.extending(dev, buffers), sink)
+	defer top.Release()
+	return slices.Clone(top.Top())
 }
 
 // keyHeights returns log heights for a job that has no traces. Only those of the preprocessed tables matter.
@@ -106,27 +115,4 @@ func keyHeights(s *system.System) []int {
 		}
 	}
 	return heights
-}
-
-// commitShards returns the level of a tree at which its shards end, and its cap.
-func commitShards[T field.Element](job *shard.Job, id shard.TreeID, dev device.Device, afterBlock func()) (base, top []merkle.Digest) {
-	p := shard.NewParticipantOf[T](job, nil, dev, shard.Part{Alone: true, Frugal: true})
-	defer p.Release()
-	if job.Cut(id) {
-		for block := range job.Shards() {
-			results, _ := p.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, block) // A valid step cannot fail on a CPU.
-			base = append(base, results[0].Digests...)
-			afterBlock()
-		}
-	}
-	mats := job.Round(id.Round).Mats
-	small := make([]matrix.Matrix, len(mats))
-	for i := range mats {
-		if !job.Sharded(&mats[i]) {
-			small[i] = p.Whole(id.Round, i)
-		}
-	}
-	crown := job.Crown(dev, id, base, small)
-	defer crown.Release()
-	return base, slices.Clone(crown.Top())
 }

@@ -7,7 +7,7 @@
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
 //   - Shape.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells predicts the work.
 //   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory. The participants of
-//     a proof share a key from NewDividedKey.
+//     a proof share a key from NewDividedKey. These keys and the set-ups commit to their values with one cosetWalk.
 //
 // Job.Prove verifies every proof to which a GPU or a helper has contributed. A GPU is blamed only if the CPU
 // does better with the same witness, so that a bug or a false witness cannot cost a cluster its GPUs.

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // audit sends an Auditor the weighted sum of each row of the tallest LDEs, and their sampled rows.
@@ -29,12 +28,13 @@ type auditedLDE struct {
 	weights []field.Elem
 }
 
-// newAudit asks for the weights. The sources must keep the memory of their rows.
-func newAudit(auditor Auditor, f *field.Field, sources []cosetSource, leaves int) (*audit, error) {
-	a := &audit{Auditor: auditor, field: f, sumsPart: len(sources) + ntt.Log(leaves) + 1}
-	for part, source := range sources {
-		if 1<<source.logLDE == leaves {
-			a.tallest = append(a.tallest, auditedLDE{part: part, rows: source.rows})
+// newAudit asks for the weights. The buffers have the rows of the latest coset, by table.
+func newAudit(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*audit, error) {
+	a := &audit{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
+	height := tallest(buffers)
+	for part, rows := range buffers {
+		if rows.Height() == height {
+			a.tallest = append(a.tallest, auditedLDE{part: part, rows: rows})
 		}
 	}
 	weights := make([]field.Elem, a.columns())
@@ -48,7 +48,7 @@ func newAudit(auditor Auditor, f *field.Field, sources []cosetSource, leaves int
 		lde := &a.tallest[i]
 		lde.weights, weights = weights[:lde.rows.Width], weights[lde.rows.Width:]
 	}
-	a.sums = make([]field.Elem, a.tallest[0].rows.Height())
+	a.sums = make([]field.Elem, height)
 	return a, nil
 }
 

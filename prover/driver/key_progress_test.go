@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/stark"
 )
@@ -15,15 +16,18 @@ func TestKeyReportsItsProgressAndKeepsItsCommitment(t *testing.T) {
 	shape := shapetest.Copy{LogRows: 12, Width: 8, PrepWidth: 256, LogBlowup: 2}
 	plain := stark.NewKey(shape.System(t), device.NewCPU(1))
 	defer plain.Release()
-	for _, workers := range []int{1, 4} {
+	for workers, kind := range map[int]driver.KeyKind{1: driver.KeyOrdinary, 3: driver.KeyCompact, 4: driver.KeyOrdinary} {
 		var mu sync.Mutex
 		var shares []float64
 		s := shape.System(t)
-		k := stark.NewKey(s, driver.FollowKey(s, device.NewCPU(workers), func(done, _ float64) {
+		k, err := engine.BuildKey(s, kind, driver.FollowKey(s, device.NewCPU(workers), func(done, _ float64) {
 			mu.Lock()
 			defer mu.Unlock()
 			shares = append(shares, done)
 		}))
+		if err != nil || k.Kind() != kind {
+			t.Fatalf("no key of kind %d: %v", kind, err)
+		}
 		k.Release()
 		if !slices.Equal(s.PrepCap, plain.Sys.PrepCap) {
 			t.Errorf("%d workers: the commitment differs", workers)

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
@@ -41,13 +40,13 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) (err e
 	if err := memory.Probe(need + arenaBytes); err != nil { // Go ends a program whose heap cannot grow.
 		return err
 	}
-	afterBlock := func() {}
+	afterCoset := func() {}
 	most := need + arenaBytes + garbageBytes()
 	if !driver.Fits(most, memoryLimit) || memory.Probe(most) != nil {
-		afterBlock = runtime.GC
+		afterCoset = runtime.GC
 	}
 	defer memory.Shed()
-	return commitByCosets(s, dev, afterBlock)
+	return commitByCosets(s, dev, afterCoset)
 }
 
 // CommitBytes is the memory that CommitValues needs beside the values, on a device with so many workers.
@@ -55,23 +54,7 @@ func CommitBytes(s *system.System, workers int) int64 {
 	if whole := engine.KeyBytes(s); whole <= mostWholeBytes {
 		return whole
 	}
-	var scratch, panelScratch, constants int64
-	logLeaves := 0
-	for i := range s.Circuit.Tables {
-		t := &s.Circuit.Tables[i]
-		if t.PrepWidth == 0 {
-			continue
-		}
-		logCoset, logLDE := ntt.Log(t.PrepHeight())+s.LogMasking(), ntt.Log(t.PrepHeight())+s.LogCosets()
-		logBlock := logLDE - driver.CommitLogBlocks(s)
-		all, each := driver.ExtensionScratch(t.PrepWidth, logCoset, logBlock-logCoset, workers)
-		scratch += all
-		panelScratch = max(panelScratch, each)
-		// Each block has constants of its own. The cache keeps those of earlier blocks.
-		constants = max(constants, 2*ntt.ConstantBytes(logBlock)+min(ntt.ConstantBytes(logLDE), ntt.MaxConstantBytes))
-		logLeaves = max(logLeaves, logBlock)
-	}
-	return driver.CommitKeyBytes(s) + min(scratch, int64(workers)*panelScratch) + tree.KeptBytes(1<<logLeaves) + constants
+	return driver.CommitKeyBytes(s, workers)
 }
 
 // garbageBytes is about the garbage that the Go heap may gather before the collector runs by itself. That depends on the
@@ -91,11 +74,11 @@ func commitWhole(s *system.System, dev device.Device) error {
 	return err
 }
 
-func commitByCosets(s *system.System, dev device.Device, afterBlock func()) error {
+func commitByCosets(s *system.System, dev device.Device, afterCoset func()) error {
 	if !definition.HasValues(s) {
 		return engine.ErrNoValues
 	}
-	computed := driver.CommitSystem(s, dev, afterBlock)
+	computed := driver.CommitSystem(s, dev, afterCoset)
 	if s.PrepCap == nil {
 		s.PrepCap = computed
 	}

@@ -25,7 +25,7 @@ func (c circuit) NewKey(kind driver.KeyKind, cpu *CPU) (Key, error) {
 }
 
 func (c circuit) ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
-	k, err := engine.BuildKey(c.s, kind, driver.PlanKey(c.s, kind).Exporting(ownCPU(cpu), write))
+	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), driver.KeyExchange{Write: write})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -43,7 +43,7 @@ func (c circuit) ExportMemory(workers int) driver.KeyMemory {
 func (c circuit) ImportedNodes() int { return driver.KeyPlan{Sys: c.s}.ImportedNodes() }
 
 func (c circuit) ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error) {
-	k, err := engine.BuildKey(c.s, kind, driver.Importing(ownCPU(cpu), nodes))
+	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), driver.KeyExchange{Nodes: nodes})
 	if err != nil {
 		return nil, err
 	}

@@ -32,73 +32,12 @@ const logGroup = 2
 // NewCompactKey commits to the preprocessed values of a system that package definition has read, one coset at
 // a time. It removes the values that no proof needs from the system. The caller compares Prep.Tree.Top
 // with the system's commitment, and calls Release after the last proof.
-func NewCompactKey(p KeyPlan, dev device.Device) *CompactKey {
-	s, f, b := p.Sys, p.Sys.Ext.Base, p.Sys.FRI.LogBlowup
-	k := &CompactKey{tables: p.tables(), subtrees: make([]*tree.Tree, 1<<b)}
-	k.Key = &stark.Key{Sys: s, Programs: shard.NewPrograms(s), Prep: &shard.Preprocessed{Open: k.open}}
-	steps, logMax := make([]device.Extension, len(k.tables)), 0
-	for m, t := range k.tables {
-		k.Prep.LDE = append(k.Prep.LDE, p.takeValues(t))
-		steps[m] = device.Extension{Values: k.Prep.LDE[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
-		logMax = max(logMax, t.logLDE)
-	}
-	capWidth := 1 << merkle.LogCap(s.FRI.CapHeight, logMax)
-	topWidth := max(1, capWidth>>b)
-	tops := make([]merkle.Digest, topWidth<<b)
-	// Each coset is computed from the previous coset. An omitted coset borrows the place of coset 0, which comes last.
-	// An exporter relies on this order.
-	for coset := 1<<b - 1; coset >= 0; coset-- {
-		var leaves []matrix.Matrix
-		for m, t := range k.tables {
-			place := coset << t.logHeight
-			if place >= 1<<t.logStored {
-				place = 0
-			}
-			steps[m].Rows = k.Prep.LDE[m].Rows(place, place+1<<t.logHeight)
-			steps[m].Shift = t.shift(s, coset)
-			leaves = t.appendSalted(s, leaves, steps[m].Rows, coset<<t.logHeight)
-		}
-		dev.Extend(f, steps)
-		k.subtrees[coset] = dev.Tree(s.Suite(), nil, leaves, topWidth)
-		copy(tops[coset*topWidth:], k.subtrees[coset].Top())
-		for m, step := range steps {
-			steps[m] = device.Extension{Values: step.Rows, Order: ntt.Reversed, From: step.Shift}
-		}
-	}
-	k.Prep.Tree = dev.Tree(s.Suite(), tops, nil, capWidth)
+func NewCompactKey(p KeyPlan, dev device.Device, x KeyExchange) *CompactKey {
+	k := &CompactKey{tables: p.tables()}
+	prep := &shard.Preprocessed{Open: k.open}
+	prep.LDE, k.subtrees, prep.Tree = p.store(dev, p.Sys.FRI.LogBlowup, x)
+	k.Key = &stark.Key{Sys: p.Sys, Programs: shard.NewPrograms(p.Sys), Prep: prep}
 	return k
-}
-
-// takeValues returns the matrix for a table's stored rows, with the table's values at its start.
-func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
-	table := &p.Sys.Circuit.Tables[t.index]
-	values := matrix.Matrix{Width: t.width, Values: table.Prep}
-	if t.dropsValues {
-		table.Prep = nil
-	}
-	if p.reusesValues(t) {
-		return values
-	}
-	stored, logMasking := matrix.New(1<<t.logStored, t.width), p.Sys.LogMasking()
-	for r := range values.Height() {
-		copy(stored.Row(r<<logMasking), values.Row(r))
-	}
-	return stored
-}
-
-// shift returns the first point of a coset of the table's LDE.
-func (t keyTable) shift(s *system.System, coset int) field.Elem {
-	f := s.Ext.Base
-	return f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, s.FRI.LogBlowup))))
-}
-
-// appendSalted appends rows of a table's LDE, which begin at row first, and their salts if there are any.
-func (t keyTable) appendSalted(s *system.System, leaves []matrix.Matrix, rows matrix.Matrix, first int) []matrix.Matrix {
-	leaves = append(leaves, rows)
-	if salt := s.Hiding().Salt; salt > 0 {
-		leaves = append(leaves, matrix.Matrix{Width: salt, Values: s.PrepSalts[t.index]}.Rows(first, first+rows.Height()))
-	}
-	return leaves
 }
 
 // open implements shard.Preprocessed.Open.

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/internal/parallel"
 )
 
@@ -31,12 +30,13 @@ type auditedLDE struct {
 	weights []field.Elem
 }
 
-// newAudit asks for the weights. The sources must keep the memory of their rows.
-func newAudit(auditor Auditor, f *field.Field, sources []cosetSource, leaves int) (*audit, error) {
-	a := &audit{Auditor: auditor, field: f, sumsPart: len(sources) + ntt.Log(leaves) + 1}
-	for part, source := range sources {
-		if 1<<source.logLDE == leaves {
-			a.tallest = append(a.tallest, auditedLDE{part: part, rows: source.rows})
+// newAudit asks for the weights. The buffers have the rows of the latest coset, by table.
+func newAudit(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*audit, error) {
+	a := &audit{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
+	height := tallest(buffers)
+	for part, rows := range buffers {
+		if rows.Height() == height {
+			a.tallest = append(a.tallest, auditedLDE{part: part, rows: rows})
 		}
 	}
 	weights := make([]field.Elem, a.columns())
@@ -50,7 +50,7 @@ func newAudit(auditor Auditor, f *field.Field, sources []cosetSource, leaves int
 		lde := &a.tallest[i]
 		lde.weights, weights = weights[:lde.rows.Width], weights[lde.rows.Width:]
 	}
-	a.sums = make([]field.Elem, a.tallest[0].rows.Height())
+	a.sums = make([]field.Elem, height)
 	return a, nil
 }
 

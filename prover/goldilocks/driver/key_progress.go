@@ -3,7 +3,9 @@
 package driver
 
 import (
+	"math"
 	"sync"
+	"sync/atomic"
 
 	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
@@ -20,27 +22,47 @@ const keyReports = 256
 type keyDevice struct {
 	device.Device
 	report func(done, begun float64)
-	// The fractions of the work at which the extension and the hashing end. The constraints are compiled afterwards.
-	extended, hashed float64
+	// These are the fractions of the work that extending one cell and hashing one leaf take.
+	perCell, perLeaf float64
+	leavesLeft       int
+
+	mu          sync.Mutex // guards the rest
+	done, begun float64
 }
 
-// FollowKey returns the device on which to make a system's ordinary key. It calls report, perhaps concurrently, whenever
-// the work has advanced. The arguments are the fractions of the key that are done, and that are done or under way. They
-// stay the same during the extension.
+// FollowKey returns the device on which to make a system's ordinary or compact key. It calls report whenever the work has
+// advanced. The arguments are the fractions of the key that are done, and that are done or under way. They stay the same
+// during an extension.
 func FollowKey(s *system.System, dev device.Device, report func(done, begun float64)) device.Device {
-	var extension float64
-	for i := range s.Circuit.Tables {
-		t := &s.Circuit.Tables[i]
-		extension += extendCost * float64(int64(t.PrepWidth)*int64(t.PrepHeight())<<s.LogCosets())
+	w := KeyPlan{Sys: s}.walk(0)
+	var cells float64
+	for _, t := range w.tables {
+		cells += math.Ldexp(float64(t.width), t.logLDE)
 	}
-	commitment := max(KeyCost(s), extension)
-	total := leastCost + commitment + compileCost*float64(Operations(s))
-	return &keyDevice{dev, report, extension / total, commitment / total}
+	hashing := max(KeyCost(s)-extendCost*cells, 0)
+	total := leastCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
+	leaves := 1 << w.logLeaves()
+	return &keyDevice{Device: dev, report: report, perCell: extendCost / total, perLeaf: hashing / total / float64(leaves), leavesLeft: leaves}
+}
+
+// advance reports that a further fraction of the work is done, and that a fraction beyond it is under way.
+func (d *keyDevice) advance(done, underWay float64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.done += done
+	d.begun = min(max(d.begun, d.done+underWay), 1)
+	d.report(d.done, d.begun)
 }
 
 // Extend implements device.Device. A recorded CPU cuts its loops into tasks only if it has two workers or more.
 func (d *keyDevice) Extend(f *field.Field, list []device.Extension) {
+	var share float64
+	for _, e := range list {
+		share += d.perCell * float64(len(e.Rows.Values))
+	}
+	d.advance(0, share)
 	device.NewRecorded(max(d.Workers(), 2), d).Extend(f, list)
+	d.advance(share, 0)
 }
 
 // Run implements device.Recorder for the extension.
@@ -48,32 +70,33 @@ func (d *keyDevice) Run(n int, task func(i int)) {
 	d.For(n, func(from, to int) {
 		for i := from; i < to; i++ {
 			task(i)
-			d.report(0, d.extended)
+			d.advance(0, 0)
 		}
 	})
 }
 
 // Tree implements device.Device. Its first loop hashes the rows, which is usually most of its work.
 func (d *keyDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
-	var mu sync.Mutex
-	var loops float64 // guarded by mu; the loops that are done, with fractions
-	advance := func(share float64) {
-		mu.Lock()
-		defer mu.Unlock()
-		loops += share
-		done := d.extended + min(loops, 1)*(d.hashed-d.extended)
-		d.report(done, done)
-	}
+	share := d.perLeaf * float64(tallest(mats))
+	var loops atomic.Int32
 	loop := func(n int, body func(from, to int)) {
+		var perItem float64
+		if loops.Add(1) == 1 {
+			perItem = share / float64(n)
+		}
 		piece := (n + keyReports - 1) / keyReports
 		d.For(n, func(from, to int) {
 			for ; from < to; from += piece {
 				end := min(from+piece, to)
 				body(from, end)
-				advance(float64(end-from) / float64(n))
+				d.advance(perItem*float64(end-from), 0)
 			}
 		})
 	}
-	defer d.report(d.hashed, 1)
-	return tree.Build(s, loop, base, mats, stop)
+	t := tree.Build(s, loop, base, mats, stop)
+	d.leavesLeft -= tallest(mats)
+	if d.leavesLeft == 0 { // The constraints are compiled next.
+		d.advance(0, 1)
+	}
+	return t
 }

@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/system"
@@ -45,12 +44,17 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
 		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= leastLogHeight &&
-			t.logLDE > shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
+			t.logLDE > defaultCrownLog(s)
 	}
 	if !slices.ContainsFunc(compact.tables(), keyTable.partial) {
 		return ordinary
 	}
 	return compact
+}
+
+// defaultCrownLog is the log of the width at which the shards' subtrees end under the default plan.
+func defaultCrownLog(s *system.System) int {
+	return shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
 }
 
 // keyTable is the shape of one table's preprocessed columns in a key.
@@ -85,14 +89,6 @@ func (p KeyPlan) tables() (list []keyTable) {
 	return list
 }
 
-// leaves is the width of the key's Merkle tree.
-func (p KeyPlan) leaves() (n int) {
-	for _, t := range p.tables() {
-		n = max(n, 1<<t.logLDE)
-	}
-	return n
-}
-
 // reusesValues reports whether the table's stored rows take the place of its values.
 func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
@@ -105,10 +101,9 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		return m
 	}
 	if p.divided {
-		return p.dividedMemory(workers)
+		values := definition.ValuesBytes(s)
+		return KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
 	}
-	var scratch, panelScratch, constants int64
-	logMax := 0
 	for _, t := range p.tables() {
 		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
 		m.Heap += t.bytes(t.logStored) + salts
@@ -127,43 +122,15 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		if t.partial() {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
-		all, each := ExtensionScratch(t.width, t.logHeight, b, workers)
-		scratch += all
-		panelScratch = max(panelScratch, each)
-		constants += ntt.ConstantBytes(t.logHeight) + ntt.ConstantBytes(t.logLDE)
-		logMax = max(logMax, t.logLDE)
 	}
-	m.Building += min(scratch, int64(workers)*panelScratch) + min(constants, ntt.MaxConstantBytes+ntt.ConstantBytes(logMax))
-	m.Tree = tree.KeptBytes(1 << logMax)
+	// A compact key is predicted like the whole extension. Its rows enlarge the Go heap, so the collector may leave the
+	// constants of all cosets there.
+	whole := p.walk(0).memory(workers)
+	m.Building += whole.transforms
+	m.Tree = whole.subtree
 	m.InFootprint += m.Tree
 	if p.Compact != nil {
-		m.Tree = tree.KeptBytes(1<<(logMax-b)) << b
+		m.Tree = p.walk(b).memory(workers).subtree << b
 	}
 	return m
-}
-
-// dividedMemory is Memory for a divided key. Its commitment is made one coset at a time.
-func (p KeyPlan) dividedMemory(workers int) KeyMemory {
-	values := definition.ValuesBytes(p.Sys)
-	m := KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(p.Sys)}
-	var scratch, constants int64
-	logMax := 0
-	for _, t := range p.tables() {
-		all, _ := ExtensionScratch(t.width, t.logHeight, 0, workers)
-		scratch = max(scratch, all)
-		constants += ntt.ConstantBytes(t.logHeight) << p.Sys.FRI.LogBlowup
-		logMax = max(logMax, t.logHeight)
-	}
-	m.Building += scratch + min(constants, ntt.MaxConstantBytes) + tree.KeptBytes(1<<logMax)
-	return m
-}
-
-// ExtensionScratch is the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in all and
-// for each worker. An extension in blocks needs no buffer of the matrix's height.
-func ExtensionScratch(width, log, logCosets, workers int) (all, each int64) {
-	if ntt.InBlocks(width, log, workers) {
-		each = int64(ntt.BlockBytes(log))
-		return int64(workers) * each, each
-	}
-	return int64(ntt.ScratchBytes(width, log, logCosets, workers)), int64(ntt.ScratchBytes(width, log, logCosets, 1))
 }

@@ -22,11 +22,15 @@ type Key struct {
 // NewKey commits to the preprocessed values of a system. A system without a commitment receives the result, and a system
 // with another commitment is refused. The caller calls Release after the last proof.
 func NewKey(s *system.System, dev device.Device) (*Key, error) {
+	return newOrdinaryKey(s, dev, driver.KeyExchange{})
+}
+
+func newOrdinaryKey(s *system.System, dev device.Device, x driver.KeyExchange) (*Key, error) {
 	if s.HasPreprocessed() && !definition.HasValues(s) {
 		return nil, ErrNoValues
 	}
 	stated := s.PrepCap
-	k := stark.NewKey(s, dev)
+	k := driver.NewOrdinaryKey(s, dev, x)
 	if stated != nil && !slices.Equal(stated, s.PrepCap) {
 		k.Release()
 		s.PrepCap = stated
@@ -37,17 +41,22 @@ func NewKey(s *system.System, dev device.Device) (*Key, error) {
 
 // BuildKey is NewKey for a key of the kind that a plan names.
 func BuildKey(s *system.System, kind driver.KeyKind, dev device.Device) (*Key, error) {
+	return ExchangeKey(s, kind, dev, driver.KeyExchange{})
+}
+
+// ExchangeKey is BuildKey for a key that is exported or imported. A divided key does not use the exchange.
+func ExchangeKey(s *system.System, kind driver.KeyKind, dev device.Device, x driver.KeyExchange) (*Key, error) {
 	plan := driver.PlanKey(s, kind)
 	switch plan.Kind() {
 	case driver.KeyOrdinary:
-		return NewKey(s, dev)
+		return newOrdinaryKey(s, dev, x)
 	case driver.KeyDivided:
 		return NewDividedKey(s, dev)
 	}
 	if !definition.HasValues(s) {
 		return nil, ErrNoValues
 	}
-	compact := driver.NewCompactKey(plan, dev)
+	compact := driver.NewCompactKey(plan, dev, x)
 	if s.PrepCap == nil {
 		s.PrepCap = slices.Clone(compact.Prep.Tree.Top())
 	}

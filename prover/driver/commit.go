@@ -1,0 +1,177 @@
+package driver
+
+import (
+	"sync"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// A cosetWalk commits to the preprocessed columns in 2^logCosets equal ranges of the committed rows. Each range is a coset,
+// and has a Merkle subtree of its own. The keys and the set-ups differ in the cosetSource that computes the rows, and in
+// the cosetSink that keeps the results.
+type cosetWalk struct {
+	sys       *system.System
+	tables    []keyTable
+	logCosets int
+	// known, unless it is nil, is the level of the tree that lies logGroup levels above the leaves (see KeyExchange.Nodes).
+	known []merkle.Digest
+}
+
+// A cosetSource returns the rows of a coset, by table. It is asked for each coset once, from the last coset to the first.
+type cosetSource func(coset int) []matrix.Matrix
+
+// A cosetSink receives the results of a walk. Its functions may be nil, and their calls do not overlap. An error ends the walk.
+type cosetSink struct {
+	// begin is called before each coset.
+	begin func(done, cosets int) error
+	// rows gets the rows of a coset without their salts, while they are hashed.
+	rows func(coset int, ldes []matrix.Matrix)
+	// level gets every node of the tree once, up to the root, in ranges that it must not keep. The leaves have depth 0.
+	level func(depth, first int, nodes []merkle.Digest)
+	// subtree takes over the subtree of a coset, which ends at the Merkle cap or at the coset's root.
+	subtree func(coset int, t *tree.Tree)
+	// end is called after each coset, before the source overwrites its rows.
+	end func(coset int) error
+}
+
+// walk returns the walk over the plan's tables in 2^logCosets cosets.
+func (p KeyPlan) walk(logCosets int) cosetWalk {
+	return cosetWalk{sys: p.Sys, tables: p.tables(), logCosets: logCosets}
+}
+
+// run returns the levels of the tree above the subtrees. Their top is the commitment. The caller releases them.
+func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*tree.Tree, error) {
+	cosets, capWidth := 1<<w.logCosets, 1<<merkle.LogCap(w.sys.FRI.CapHeight, w.logLeaves())
+	topWidth := max(1, capWidth>>w.logCosets)
+	tops, roots := make([]merkle.Digest, topWidth*cosets), make([]merkle.Digest, cosets)
+	for done := range cosets {
+		coset := cosets - 1 - done
+		if sink.begin != nil {
+			if err := sink.begin(done, cosets); err != nil {
+				return nil, err
+			}
+		}
+		t := w.hash(dev, coset, source(coset), topWidth, sink, &roots[coset])
+		copy(tops[coset*topWidth:], t.Top())
+		if sink.subtree != nil {
+			sink.subtree(coset, t)
+		} else {
+			t.Release()
+		}
+		if sink.end != nil {
+			if err := sink.end(coset); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if sink.level != nil {
+		w.showLevelsAbove(roots, sink)
+	}
+	return dev.Tree(w.sys.Suite(), tops, nil, capWidth), nil
+}
+
+// hash builds the subtree of a coset up to the level of width stop. If the sink takes levels, hash also sets the coset's root.
+func (w cosetWalk) hash(dev device.Device, coset int, ldes []matrix.Matrix, stop int, sink cosetSink, root *merkle.Digest) *tree.Tree {
+	var leaves []matrix.Matrix
+	for m, t := range w.tables {
+		leaves = t.appendSalted(w.sys, leaves, ldes[m], coset*ldes[m].Height())
+	}
+	var taking sync.WaitGroup
+	defer taking.Wait()
+	if sink.rows != nil {
+		taking.Go(func() { sink.rows(coset, ldes) })
+	}
+	suite, width := w.sys.Suite(), 1<<(w.logLeaves()-w.logCosets)
+	switch knownWidth := width >> logGroup; {
+	case sink.level != nil:
+		return tree.BuildVisited(suite, dev.For, leaves, stop, func(level []merkle.Digest) {
+			taking.Wait()
+			sink.level(ntt.Log(width/len(level)), coset*len(level), level)
+			*root = level[0] // The last level has only the root.
+		})
+	case w.known != nil && knownWidth >= stop:
+		return tree.Rebuild(suite, dev.For, w.known[coset*knownWidth:][:knownWidth], leaves, stop)
+	}
+	return dev.Tree(suite, nil, leaves, stop)
+}
+
+// showLevelsAbove passes the levels above the cosets' roots to the sink. Every table has a row in each coset, so no rows
+// enter these levels.
+func (w cosetWalk) showLevelsAbove(level []merkle.Digest, sink cosetSink) {
+	for len(level) > 1 {
+		parents := make([]merkle.Digest, len(level)/2)
+		w.sys.Suite().CompressPairs(parents, level)
+		level = parents
+		sink.level(w.logLeaves()-ntt.Log(len(level)), 0, level)
+	}
+}
+
+// logLeaves is the log of the width of the whole tree.
+func (w cosetWalk) logLeaves() (log int) {
+	for _, t := range w.tables {
+		log = max(log, t.logLDE)
+	}
+	return log
+}
+
+// logRows is the log of a table's rows in each coset.
+func (w cosetWalk) logRows(t keyTable) int { return t.logLDE - w.logCosets }
+
+// shift returns the first point of a coset of a table's LDE.
+func (w cosetWalk) shift(t keyTable, coset int) field.Elem {
+	f := w.sys.Ext.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, w.logCosets))))
+}
+
+// appendSalted appends rows of a table's LDE, which begin at row first, and their salts if there are any.
+func (t keyTable) appendSalted(s *system.System, leaves []matrix.Matrix, rows matrix.Matrix, first int) []matrix.Matrix {
+	leaves = append(leaves, rows)
+	if salt := s.Hiding().Salt; salt > 0 {
+		leaves = append(leaves, matrix.Matrix{Width: salt, Values: s.PrepSalts[t.index]}.Rows(first, first+rows.Height()))
+	}
+	return leaves
+}
+
+// walkMemory is the predicted memory of a walk beside the values, in bytes.
+type walkMemory struct {
+	rows, subtree int64 // of one coset
+	transforms    int64 // the scratch memory and the constants of the NTTs
+}
+
+func (m walkMemory) total() int64 { return m.rows + m.subtree + m.transforms }
+
+// memory predicts the memory of the walk, for a device with so many workers.
+func (w cosetWalk) memory(workers int) (m walkMemory) {
+	var scratch, panelScratch, constants, constantsInUse int64
+	for _, t := range w.tables {
+		logRows := w.logRows(t)
+		logValues := min(t.logHeight, logRows)
+		all, each := extensionScratch(t.width, logValues, logRows-logValues, workers)
+		scratch += all
+		panelScratch = max(panelScratch, each)
+		// Each coset has constants of its own. The cache keeps those of earlier cosets, up to its limit.
+		constants += ntt.ConstantBytes(logValues) + ntt.ConstantBytes(t.logLDE)
+		constantsInUse = max(constantsInUse, ntt.ConstantBytes(logValues)+ntt.ConstantBytes(logRows))
+		m.rows += memory.Size(field.ElemWords * t.width << logRows)
+	}
+	m.transforms = min(scratch, int64(workers)*panelScratch) + min(constants, ntt.MaxConstantBytes+constantsInUse)
+	m.subtree = tree.KeptBytes(1 << (w.logLeaves() - w.logCosets))
+	return m
+}
+
+// extensionScratch is the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in all and
+// for each worker. An extension in blocks needs no buffer of the matrix's height.
+func extensionScratch(width, log, logCosets, workers int) (all, each int64) {
+	if ntt.InBlocks(width, log, workers) {
+		each = int64(ntt.BlockBytes(log))
+		return int64(workers) * each, each
+	}
+	return int64(ntt.ScratchBytes(width, log, logCosets, workers)), int64(ntt.ScratchBytes(width, log, logCosets, 1))
+}

@@ -1,0 +1,96 @@
+package driver
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+)
+
+// extending returns a source that computes each coset from the previous coset, and so needs no copy of the values.
+//
+// Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows of a
+// hiding circuit. A coset that has no place of its own borrows the place of coset 0, which comes last.
+func (w cosetWalk) extending(dev device.Device, buffers []matrix.Matrix) cosetSource {
+	f, steps := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
+	for m, t := range w.tables {
+		steps[m] = device.Extension{Values: buffers[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
+	}
+	return func(coset int) (ldes []matrix.Matrix) {
+		for m, t := range w.tables {
+			height := 1 << w.logRows(t)
+			place := coset * height
+			if place >= buffers[m].Height() {
+				place = 0
+			}
+			steps[m].Rows = buffers[m].Rows(place, place+height)
+			steps[m].Shift = w.shift(t, coset)
+			ldes = append(ldes, steps[m].Rows)
+		}
+		dev.Extend(f, steps)
+		for m, t := range w.tables {
+			steps[m] = device.Extension{Values: ldes[m].Rows(0, 1<<t.logHeight), Order: ntt.Reversed, From: steps[m].Shift}
+		}
+		return ldes
+	}
+}
+
+// evaluating returns a source that evaluates the polynomials of the values on each coset, into the given buffers. That
+// spares each coset an inverse NTT, but overwrites the system's values. The cosets must be as tall as the values.
+func (w cosetWalk) evaluating(dev device.Device, buffers []matrix.Matrix) cosetSource {
+	var wide, narrow []tablePolynomials
+	for m, t := range w.tables {
+		p := tablePolynomials{keyTable: t, rows: buffers[m], columns: matrix.Matrix{Width: t.width, Values: w.sys.Circuit.Tables[t.index].Prep}}
+		p.interpolated = ntt.Occupies(t.width, w.logRows(t), dev.Workers())
+		if p.interpolated {
+			dev.Interpolate(w.sys.Ext.Base, p.columns, ntt.Natural)
+		}
+		if device.SideBySide(t.width, dev.Workers()) {
+			narrow = append(narrow, p)
+		} else {
+			wide = append(wide, p)
+		}
+	}
+	return func(coset int) []matrix.Matrix {
+		for _, p := range wide {
+			w.evaluate(dev, p, coset)
+		}
+		dev.For(len(narrow), func(from, to int) { // One narrow table would leave workers idle.
+			for _, p := range narrow[from:to] {
+				w.evaluate(dev, p, coset)
+			}
+		})
+		return buffers
+	}
+}
+
+// tablePolynomials are the preprocessed columns of one table.
+type tablePolynomials struct {
+	keyTable
+	// columns has the coefficients if interpolated is set. Only an extension can divide a narrow table among many
+	// workers, so such a table keeps its values.
+	columns      matrix.Matrix
+	interpolated bool
+	rows         matrix.Matrix // of the latest coset
+}
+
+// evaluate sets the rows of a table to a coset.
+//
+// A hiding circuit commits to its n values with a zero after each value. If g interpolates the values alone, the committed
+// polynomial is g(X)·(1 + X^n)/2. The second factor is constant on a coset of n points, so the zeros need no NTT.
+func (w cosetWalk) evaluate(dev device.Device, p tablePolynomials, coset int) {
+	const taskElements = 1 << 14
+	f, log, shift := w.sys.Ext.Base, w.logRows(p.keyTable), w.shift(p.keyTable, coset)
+	if p.interpolated {
+		ntt.Evaluate(f, dev.For, p.rows.Values, p.columns.Values, p.width, log, shift, log)
+	} else {
+		dev.Extend(f, []device.Extension{{Rows: p.rows, Values: p.columns, Order: ntt.Natural, From: f.One(), Shift: shift}})
+	}
+	if !w.sys.Hides() {
+		return
+	}
+	factor := f.Mul(f.Add(f.One(), f.Exp2(shift, log)), f.Inv(f.Add(f.One(), f.One())))
+	parallel.Blocks(dev.For, len(p.rows.Values), taskElements, func(from, to int) {
+		f.ScaleVec(p.rows.Values[from:to], p.rows.Values[from:to], factor)
+	})
+}

@@ -1,0 +1,78 @@
+package driver
+
+import (
+	"slices"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// KeyExchange connects the making of an ordinary or compact key to the set-up of a client. At most one field is set.
+type KeyExchange struct {
+	// Write receives the whole preprocessed commitment, apart from the salts, but including the rows and the levels that
+	// the key does not keep.
+	//
+	// The parts are the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
+	// the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the data.
+	Write func(part int, offset int64, data []byte)
+	// Nodes is the level of the Merkle tree that has KeyPlan.ImportedNodes nodes. The rows below it are not hashed.
+	//
+	// The key must still be compared with the system's commitment. That detects wrong nodes. It also detects accidentally
+	// changed values, because the first rows of each LDE are hashed, and every value contributes to them.
+	Nodes []merkle.Digest
+}
+
+// ImportedNodes is the length of KeyExchange.Nodes, or 0 if the key's Merkle tree has no such level.
+func (p KeyPlan) ImportedNodes() int { return 1 << p.walk(0).logLeaves() >> logGroup }
+
+// NewOrdinaryKey is stark.NewKey with an exchange.
+func NewOrdinaryKey(s *system.System, dev device.Device, x KeyExchange) *stark.Key {
+	exchanges := x.Write != nil || x.Nodes != nil
+	if !exchanges || !s.HasPreprocessed() {
+		return stark.NewKey(s, dev)
+	}
+	ldes, whole, top := KeyPlan{Sys: s}.store(dev, 0, x)
+	defer top.Release()
+	s.PrepCap = slices.Clone(top.Top())
+	return &stark.Key{Sys: s, Programs: shard.NewPrograms(s), Prep: &shard.Preprocessed{LDE: ldes, Tree: whole[0]}}
+}
+
+// store commits to the values in 2^logCosets cosets. It returns the rows that the plan stores, the subtrees of all cosets,
+// and the levels above them.
+func (p KeyPlan) store(dev device.Device, logCosets int, x KeyExchange) (ldes []matrix.Matrix, subtrees []*tree.Tree, top *tree.Tree) {
+	w := p.walk(logCosets)
+	w.known = x.Nodes
+	for _, t := range w.tables {
+		ldes = append(ldes, p.takeValues(t))
+	}
+	var sink cosetSink
+	if x.Write != nil {
+		sink = exporter{write: x.Write, tables: len(w.tables)}.sink()
+	}
+	subtrees = make([]*tree.Tree, 1<<logCosets)
+	sink.subtree = func(coset int, t *tree.Tree) { subtrees[coset] = t }
+	top, _ = w.run(dev, w.extending(dev, ldes), sink) // The sink cannot fail.
+	return ldes, subtrees, top
+}
+
+// takeValues returns the matrix for a table's stored rows, with the table's values at its start.
+func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
+	table := &p.Sys.Circuit.Tables[t.index]
+	values := matrix.Matrix{Width: t.width, Values: table.Prep}
+	if t.dropsValues {
+		table.Prep = nil
+	}
+	if p.reusesValues(t) {
+		return values
+	}
+	stored, logMasking := matrix.New(1<<t.logStored, t.width), p.Sys.LogMasking()
+	for r := range values.Height() {
+		copy(stored.Row(r<<logMasking), values.Row(r))
+	}
+	return stored
+}
