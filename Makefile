@@ -251,7 +251,8 @@ GPU ?= opencl
 gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, count waits and copies, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
 	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ 'gpu[-a-z]*' ./prover/gpu 'Test.*' \
 		gpu-halt ./cmd/internal/gpus TestSignalsLeaveNoWorkInFlight \
-		gpu-worker ./cluster/test/process TestGPUWorkerGate
+		gpu-worker ./cluster/test/process TestGPUWorkerGate \
+		gpu-cancel ./cluster/test/process TestCancelledJobsKeepTheGPUProcessGate
 
 gate-verifier: ## check that mutated proofs are rejected without a panic, and that every rejection code occurs
 	@.ci/gate $@ verifier ./prover/verifier TestMutants \

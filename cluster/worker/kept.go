@@ -64,7 +64,10 @@ func (w *Worker) releaseWitness(p *part, orphaned bool) {
 // endJobOf makes sure that the witness of the part with a fence is not kept. That part may have ended. The books are locked.
 func (w *Worker) endJobOf(f workerstate.Fence) {
 	for _, p := range w.parts {
-		p.jobEnded = p.jobEnded || p.Fence() == f
+		if p.Fence() == f {
+			p.jobEnded = true
+			p.displace() // No takeover will need the results of a helper.
+		}
 	}
 	for d, kept := range w.kept {
 		if kept.fence == f {

@@ -32,6 +32,9 @@ type part struct {
 	recovering   chan struct{} // holds a token while one of them reads a panel from the device
 	jobEnded     bool          // guarded by Worker.mu; no other part of the job will follow
 
+	needed chan struct{} // see Task.Needed
+	need   func()        // closes that channel, once
+
 	// Of a helper: its link, once.
 	coordinator chan Link
 	called      bool          // guarded by Worker.mu
@@ -48,6 +51,8 @@ func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Dur
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.displace = sync.OnceFunc(func() { close(p.displaced) })
+	p.needed = make(chan struct{})
+	p.need = sync.OnceFunc(func() { close(p.needed) })
 	if p.Crew.GetOpen() && !p.Helps() {
 		p.joins = make(chan Joiner, scheduler.PositionsMax)
 	}

@@ -89,8 +89,8 @@ type Device interface {
 	Info() Info
 	// Run proves a task; begin is told at once when the device has it, with no stage, and of
 	// stages that take long, on Run's goroutine. A task that gives
-	// no proof is a *device.Error. If ctx ends, Run gives the attempt up at once and returns
-	// ctx's error; a helper may end its step first. Run must not keep the task's witness.
+	// no proof is a *device.Error. If ctx ends, Run gives the attempt up and returns ctx's error
+	// once the device is free; see Task.Needed. Run must not keep the task's witness.
 	Run(ctx context.Context, t *Task, begin func(stage string)) (*Result, error)
 	// Next says what Run will most likely be asked for after the task that runs, nil if that
 	// is no longer known; the device may begin it early. It may be called at any time, from one
@@ -135,6 +135,8 @@ type Task struct {
 	Alone bool
 	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.
 	Exclusive bool
+	// PeakBytes is the task's predicted memory in the measure of Info.MemoryBytes, or 0 if it is unknown.
+	PeakBytes int64
 	// Pauses, for a device whose Info has Pauses, says that another Run is under way. The device pauses that task until
 	// this task has ended, and the pause counts toward neither its time limit nor its usage.
 	Pauses bool
@@ -155,6 +157,9 @@ type Task struct {
 	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until
 	// then, a helper may end its step.
 	Displaced <-chan struct{}
+	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
+	// takes about as long to stop the task as a restart would cost. Nil counts as closed.
+	Needed <-chan struct{}
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte

@@ -22,6 +22,9 @@ func (w *Worker) announce(d *workerstate.Device) {
 		if busy != nil && d.Displaced() {
 			busy.displace()
 		}
+		if busy != nil && d.Needed() {
+			busy.need()
+		}
 		if busy != nil && busy.inputs == told {
 			told = nil // it was needed
 		}

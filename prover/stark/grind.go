@@ -27,7 +27,7 @@ func (c *conductor[T]) grind(label string, bits int) (field.Elem, error) {
 		step.Bits, shared = bits, j.Plan.Even && bits >= leastSharedBits && label != lookupPoW && len(live.Puzzle()) <= shard.MaxPuzzle
 	}
 	if !shared || !c.shared {
-		return live.GrindOn(label, bits, c.dev.For), nil
+		return c.grindHere(live, label, bits)
 	}
 	for step.Batch = range j.BatchesOf(step.Bits) {
 		step.Puzzle = live.Puzzle()
@@ -46,7 +46,38 @@ func (c *conductor[T]) grind(label string, bits int) (field.Elem, error) {
 		}
 	}
 	if j.Sys.Ext.Base.Modulus() > 1<<31 { // the shards have tried only a part of the field
-		return live.GrindOn(label, bits, c.dev.For), nil
+		return c.grindHere(live, label, bits)
 	}
 	return 0, fmt.Errorf("%w: no shard found a proof of work", ErrResult)
+}
+
+// chunksPerStop is how many chunks of nonces each worker tries between two calls of Options.Stop.
+const chunksPerStop = 64
+
+// stoppedSearch is the panic that leaves a search for a proof of work.
+type stoppedSearch struct{ err error }
+
+// grindHere finds a proof of work on the conductor's device. The search can take minutes, so it asks Options.Stop as it goes.
+func (c *conductor[T]) grindHere(live *challenger.Live, label string, bits int) (_ field.Elem, err error) {
+	if c.stop == nil {
+		return live.GrindOn(label, bits, c.dev.For), nil
+	}
+	defer func() {
+		switch cause := recover().(type) {
+		case nil:
+		case stoppedSearch:
+			err = cause.err
+		default:
+			panic(cause)
+		}
+	}()
+	batch := chunksPerStop * c.dev.Workers()
+	return live.GrindOn(label, bits, func(n int, body func(from, to int)) {
+		for first := 0; first < n; first += batch {
+			if err := c.stop(); err != nil {
+				panic(stoppedSearch{err}) // No worker is running, and the search holds no buffer.
+			}
+			c.dev.For(min(batch, n-first), func(from, to int) { body(first+from, first+to) })
+		}
+	}), nil
 }

@@ -43,7 +43,7 @@ type Options struct {
 	// Progress, if set, follows the shards of the stages that commit or evaluate the quotient, if one participant has all
 	// of them. It gets the fractions of the stage's shards that are done, and that are done or under way.
 	Progress func(done, begun float64)
-	// Stop, if set, is asked before every step. An error from it ends the proof with that error.
+	// Stop, if set, is asked before every step, and during a proof of work. An error from it ends the proof with that error.
 	Stop func() error
 	// Transcript, if set, wraps the transcript, for tapes.
 	Transcript func(challenger.Transcript) challenger.Transcript

@@ -48,6 +48,16 @@ func (d *Device) Displaced() bool {
 	return d.busy != nil && d.busy.given && next != nil && next.Job != d.busy.Job
 }
 
+// Needed reports whether the device's running part has been stopped, and holds up another part. That part may still
+// wait for its inputs, because a feed needs the memory of the stopped part. It may also belong to another slot of the GPU.
+func (d *Device) Needed() bool {
+	if d.busy == nil || !d.busy.given {
+		return false
+	}
+	excluded := func(p *Part) bool { return p.Exclusive() || d.busy.Exclusive() }
+	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
+}
+
 // MayEndStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
 // part's pulses from the beginning of that time. A takeover must be waiting, and the process must be paused, or run for an open group.
 func (p *Part) MayEndStep(pulses uint64) bool {

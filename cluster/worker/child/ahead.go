@@ -10,8 +10,7 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// ahead is what a process was sent. Its mutex is held while its input is written to: a
-// process always reads.
+// ahead is what a process was sent. Its mutex is held while requests are sent, and while a key is loaded.
 type ahead struct {
 	sending sync.Mutex
 	held    []device.HeldKey // guarded by gone.mu
@@ -68,7 +67,7 @@ func (p *process) drop() error {
 		return nil
 	}
 	p.early = nil
-	return device.Write(p.in, &device.Drop{ID: p.lastID})
+	return p.post(&device.Drop{ID: p.lastID})
 }
 
 // task has the process prove a task, if it does not already, and gives it the key first if
@@ -101,12 +100,8 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 func (p *process) send(t *worker.Task) error {
 	p.lastID++
 	m := &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Cut: t.Cut}
-	if m.Attached, m.Kept = t.WitnessFile != nil, t.Kept != nil; m.Attached {
-		if err := device.SendFile(p.files, t.WitnessFile, t.WitnessPadding); err != nil {
-			return err
-		}
-	}
-	return device.Write(p.in, m)
+	m.Attached, m.Kept = t.WitnessFile != nil, t.Kept != nil
+	return p.request(m, t.WitnessFile, t.WitnessPadding)
 }
 
 // errStale says that the process proves a task that was taken back too late.
@@ -167,7 +162,7 @@ func (p *process) calibrate(family string) (device.Message, error) {
 		return nil, err
 	}
 	p.loseCustody()
-	if err := device.Write(p.in, &device.Calibrate{Family: family}); err != nil {
+	if err := p.request(&device.Calibrate{Family: family}, nil, 0); err != nil {
 		return nil, err
 	}
 	m, err := p.answer(p.lastID + 1)

@@ -31,5 +31,6 @@ func (d *Device) judgeGPU(p *process, family string, role device.Role, usage dev
 	case f.Outcome == device.TimeLimit && role == device.Whole, // A shared proof may have waited for another device.
 		f.Outcome == device.Crashed && d.failures >= gpuCrashesMax:
 		d.setAside(f.Reason, "")
+		d.retire()
 	}
 }

@@ -51,11 +51,14 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 	limited, cancel := p.within(ctx, &d.limits.calibration)
 	defer cancel()
 	var m device.Message
-	err = d.converse(limited, p, func() (err error) {
+	cancelled, err := d.converse(limited, p, neededAtOnce, func() (err error) {
 		m, err = p.calibrate(family)
 		return err
 	})
-	if err != nil {
+	if errors.Is(err, errStale) {
+		return d.measure(ctx, family)
+	}
+	if _, measured := m.(*device.Measured); err != nil || cancelled && !measured {
 		if ctx.Err() != nil {
 			return device.Usage{}, ctx.Err()
 		}

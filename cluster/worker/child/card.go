@@ -6,7 +6,6 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -50,24 +49,6 @@ func (c *Card) turnFile() (_ *os.File, err error) {
 		c.turn, err = device.NewTurnFile()
 	}
 	return c.turn, err
-}
-
-// vacate ends the processes of all slots but one. That gives back all their memory, on the GPU and on the host.
-func (c *Card) vacate(ctx context.Context, except *Device) error {
-	c.mu.Lock()
-	slots := slices.Clone(c.slots)
-	c.mu.Unlock()
-	for _, d := range slots {
-		if d == except {
-			continue
-		}
-		if err := d.acquire(ctx); err != nil {
-			return err
-		}
-		d.retire()
-		d.release()
-	}
-	return nil
 }
 
 // update changes the state of the GPU, and returns the pause before its next test.

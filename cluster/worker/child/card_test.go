@@ -44,6 +44,7 @@ func (plantedGPU) Terminal(*shard.Challenges, int) (field.E, error)     { return
 func (plantedGPU) Do(*shard.Step, int) (shard.Result, error)            { return shard.Result{}, errLeft }
 func (plantedGPU) Release()                                             {}
 func (plantedGPU) Wipe()                                                {}
+func (plantedGPU) Trim()                                                { note(trimmedSuffix) }
 
 func (plantedGPU) Solve(_ challenger.Puzzle, _ *system.System, _ int, _, to uint32) (uint32, error) {
 	return to, nil
@@ -182,7 +183,7 @@ func TestHangingGPUIsSetAsideIfNobodyHasJoinedItsProof(t *testing.T) {
 	}
 }
 
-func TestExclusiveTaskEndsTheProcessesOfOtherSlots(t *testing.T) {
+func TestExclusiveTaskOfUnknownSizeEndsTheProcessesOfOtherSlots(t *testing.T) {
 	c := newTestedCard()
 	first, second := c.slot(t), c.slot(t)
 	if first.proves(t, small(t)); second.pid.Load() == 0 {

@@ -42,13 +42,6 @@ func (p *process) yield(t *worker.Task, id uint64) {
 	}()
 }
 
-// post writes a message that is not a task or a key.
-func (p *process) post(m device.Message) error {
-	p.sending.Lock()
-	defer p.sending.Unlock()
-	return device.Write(p.in, m)
-}
-
 // begin records that a task uses the witness.
 func (c *custody) begin(task uint64) {
 	c.task.Store(task)

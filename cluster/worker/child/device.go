@@ -35,6 +35,8 @@ type Options struct {
 	GPUBytes int64
 	// CardBytes is what a job may take of that GPU.
 	CardBytes int64
+	// ContextFraction is the fraction of the GPU's memory that the driver takes for the processes of the other slots.
+	ContextFraction float64
 	// Card, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
 	Card       *Card
 	CPUCommand []string
@@ -52,6 +54,7 @@ type Options struct {
 	killTimeout time.Duration
 
 	startTimeout, calibrateTimeout time.Duration
+	stopTimeout, idleStopTimeout   time.Duration
 }
 
 // DefaultNice is the priority of a device below its worker.
@@ -135,7 +138,7 @@ func (d *Device) ResidentBytes() int64 {
 }
 
 // Run proves a task. begin is told of its stages. A task that gives no proof is a
-// *device.Error; if ctx ends first, its process is ended and the error is ctx's.
+// *device.Error; if ctx ends first, the task is cancelled and the error is ctx's.
 func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
 	if t.Pauses {
 		return d.runAsGuest(ctx, t, begin)
@@ -152,7 +155,7 @@ func (d *Device) run(ctx context.Context, t *worker.Task, begin func(stage strin
 		d.retire()
 	}
 	if t.Exclusive {
-		if err := d.o.Card.vacate(ctx, d); err != nil {
+		if err := d.vacate(ctx, t.PeakBytes); err != nil {
 			return nil, err
 		}
 	}
@@ -165,7 +168,7 @@ func (d *Device) run(ctx context.Context, t *worker.Task, begin func(stage strin
 		}
 		if !errors.Is(err, errStale) {
 			return r, err
-		} // its process has ended: the next one has nothing else to do
+		} // The stale task has been stopped, so the next attempt finds the process idle.
 	}
 }
 
@@ -178,14 +181,20 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	limited := ctx
 	if t.Role&device.Helps != 0 {
 		var cancel context.CancelFunc
-		limited, cancel = graceful(ctx, t.Displaced)
+		limited, cancel = untilDisplaced(ctx, t.Displaced)
 		defer cancel()
 	}
 	clock := newTaskClock(&d.pauses, t)
 	limited, stopClock := clock.watch(limited)
 	defer stopClock()
+	needed := func() <-chan struct{} {
+		if ctx.Err() == nil { // The task has reached a time limit, or waits behind a stale task.
+			return nil
+		}
+		return t.Needed
+	}
 	var m device.Message
-	err = d.converse(limited, p, func() (err error) {
+	cancelled, err := d.converse(limited, p, needed, func() (err error) {
 		m, err = d.ask(ctx, p, t, begin, clock)
 		if err == nil && p.lostKey(t, m) {
 			m, err = d.ask(ctx, p, t, begin, clock)
@@ -194,41 +203,34 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	})
 	p.over(t)
 	p.endCustody(m)
+	usage := p.usage()
 	if err == nil {
-		return d.answered(p, t, m)
+		r, err := d.answered(p, t, m)
+		f, failed := errors.AsType[*device.Error](err)
+		// A cancellation can cause other failures, such as a lost link, but never a wrong result.
+		if !cancelled || !failed || f.Code == fault.CodeWrongResult {
+			return r, err
+		}
+		usage = device.Usage{CPU: f.Usage.CPU, PeakBytes: f.Usage.PeakBytes}
 	}
 	switch {
-	case errors.Is(err, errStale):
-		return nil, err
-	case d.ctx.Err() != nil:
-		return nil, ErrClosed
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case !p.exited():
+	case d.ctx.Err() != nil:
+		return nil, ErrClosed
+	case errors.Is(err, errStale):
+		return nil, err
+	case d.current != p && !p.exited():
 		return nil, errStuck()
 	}
 	var f *device.Error
 	if limited.Err() != nil {
-		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: context.Cause(limited).Error()}
+		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: usage, Reason: context.Cause(limited).Error()}
 	} else {
 		f = d.crashed(p, err)
 	}
 	d.judgeGPU(p, t.Spec.Family, p.roleIn(t), f.Usage, f)
 	return nil, f
-}
-
-// converse talks with a process, which is ended if ctx ends or the device is closed
-// meanwhile. After an error it has ended.
-func (d *Device) converse(ctx context.Context, p *process, talk func() error) error {
-	stop := context.AfterFunc(ctx, p.kill)
-	stopClose := context.AfterFunc(d.ctx, p.kill)
-	err := talk()
-	// A kill that has begun comes too late for an answer that is here, not for the process.
-	if killed := !stop(); !stopClose() || killed || err != nil {
-		p.end()
-		d.lose(p)
-	}
-	return err
 }
 
 // crashed says how a process failed with which the conversation ended in err.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit/pruning"
@@ -97,6 +98,23 @@ func (r *rig) plant(t *testing.T, how string) {
 	t.Helper()
 	if err := os.WriteFile(r.file, []byte(how), 0o600); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func (r *rig) hasNoted(suffix string) bool {
+	_, err := os.Stat(r.file + suffix)
+	return err == nil
+}
+
+// awaitHang waits until the process is inside a planted step that never ends.
+func (r *rig) awaitHang(t *testing.T) {
+	t.Helper()
+	err := poll.Retry(t.Context(), poll.DefaultLimit, func() error {
+		_, err := os.Stat(r.file + hangsSuffix)
+		return err
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
 

@@ -2,9 +2,9 @@
 // that crashes or exhausts its process cannot harm the worker.
 //
 // The package starts the process with a memory limit and a low priority, and sends it keys and tasks. It
-// kills the process if a task exceeds its time limit or is cancelled. If the process exits by itself, the
-// package determines whether it crashed or ran out of memory. A new process is started when the next task
-// needs one, after a backoff that grows while processes keep failing.
+// asks the process to stop a task that exceeds its time limit or is cancelled, and kills a process that does not stop
+// in time. If the process exits by itself, the package determines whether it crashed or ran out of memory.
+// A new process is started when the next task needs one, after a backoff that grows while processes keep failing.
 //
 // A task that pre-empts runs in a second process, while the first is stopped with SIGSTOP.
 //

@@ -12,25 +12,19 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// haltedSuffix names the file, beside the plant file, that a test's GPU process writes when it halts.
-const haltedSuffix = ".halted"
-
 // haltOnSignal does for a plantedGPU what the program does for a real GPU, unless the plant file says "deaf".
 func haltOnSignal() {
 	received := make(chan os.Signal, 1)
 	signal.Notify(received, device.HaltSignal)
 	go func() {
 		if <-received; !planted("deaf") {
-			_ = os.WriteFile(os.Getenv(plantVariable)+haltedSuffix, nil, 0o600)
+			note(haltedSuffix)
 			os.Exit(1)
 		}
 	}()
 }
 
-func (r *rig) hasHalted() bool {
-	_, err := os.Stat(r.file + haltedSuffix)
-	return err == nil
-}
+func (r *rig) hasHalted() bool { return r.hasNoted(haltedSuffix) }
 
 func TestGPUProcessIsHaltedInsteadOfKilled(t *testing.T) {
 	for _, reason := range []string{"cancelled", "time limit", "closed"} {
@@ -39,6 +33,9 @@ func TestGPUProcessIsHaltedInsteadOfKilled(t *testing.T) {
 		r.plant(t, "hang")
 		ctx, cancel := context.WithCancel(t.Context())
 		task, p := small(t).task, r.current
+		r.keep(t, &task)
+		r.Next(&task)
+		r.awaitHang(t)
 		if reason == "time limit" {
 			task.TimeLimit = time.Millisecond
 		}
@@ -64,7 +61,10 @@ func TestGPUProcessThatDoesNotHaltIsKilled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	task, p := small(t).task, r.current
-	_, err := r.Run(ctx, &task, func(string) { cancel() })
+	_, err := r.Run(ctx, &task, func(string) {
+		r.awaitHang(t)
+		cancel()
+	})
 	if !errors.Is(err, context.Canceled) || p.ended().signal != syscall.SIGKILL {
 		t.Errorf("the task ends with %v, and the process with %+v", err, p.ended())
 	}

@@ -164,7 +164,7 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	}
 	var refusal device.Message
 	busy := false
-	err = d.converse(ctx, p, func() (err error) {
+	cancelled, err := d.converse(ctx, p, neededAtOnce, func() (err error) {
 		p.sending.Lock()
 		defer p.sending.Unlock()
 		if p.holds(t) {
@@ -179,6 +179,9 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	switch m := refusal.(type) {
 	case nil:
 	case *device.Failed:
+		if cancelled {
+			return ctx.Err()
+		}
 		return m.Err()
 	default:
 		return d.confused(p, m)
@@ -199,15 +202,14 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 // load gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
 func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err error) {
 	key := keyOf(t)
-	if t.ValuesFile != nil {
-		if err := device.SendFile(p.files, t.ValuesFile, t.ValuesPadding); err != nil {
-			return nil, err
-		}
-	}
-	if err := device.Write(p.in, p.loadMessage(t, spare)); err != nil {
+	began := time.Now()
+	if err := p.request(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
 		return nil, err
 	}
 	m, err := p.answer(p.lastID + 1)
+	if errors.Is(err, errStale) { // The answer will be discarded, so the values behind this key become unknown.
+		p.evicted(key)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -215,6 +217,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	if !ok {
 		return m, nil
 	}
+	p.loadTime.Add(int64(time.Since(began)))
 	p.loaded(t, spare, h.Keys)
 	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", spare, "keys_held", len(h.Keys))
 	values := map[device.HeldKey]valuesID{key: valuesOf(t)}

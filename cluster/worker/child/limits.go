@@ -28,6 +28,15 @@ const (
 	// A sample is measured again if it has taken more than stoppedWallMin, and stoppedFactor times its CPU time.
 	stoppedWallMin, stoppedFactor = 2 * time.Second, 10
 
+	// A cancelled process may take as long to stop as a restart would cost, within these bounds. Its keys count for
+	// at most stopTimeoutForKeys, because the next task may need none of them.
+	stopTimeoutMin, stopTimeoutMax = 250 * time.Millisecond, 10 * time.Second
+	stopTimeoutForKeys             = 2 * time.Second
+	// idleStopTimeout is how much longer it may take while no other task needs its device.
+	idleStopTimeout = 15 * time.Second
+	// contextMargin multiplies Options.ContextFraction, which is only an estimate.
+	contextMargin = 2
+
 	// gpuCrashesMax processes that crash in a row set their GPU aside. One crash may be the fault of a job.
 	gpuCrashesMax = 3
 	// closeTimeout is how long an idle process may take to end by itself.

@@ -55,6 +55,11 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// A test's process notes these events in files beside the plant file.
+const hangsSuffix, haltedSuffix, trimmedSuffix = ".hangs", ".halted", ".trimmed"
+
+func note(suffix string) { _ = os.WriteFile(os.Getenv(plantVariable)+suffix, nil, 0o600) }
+
 // plant goes wrong in the way that the file says.
 func plant([]byte) {
 	how, _ := os.ReadFile(os.Getenv(plantVariable))
@@ -82,6 +87,7 @@ func plant([]byte) {
 			kept[len(kept)-1][0] = byte(len(kept))
 		}
 	case "hang", "deaf":
+		note(hangsSuffix)
 		select {}
 	case "noise":
 		fmt.Println("this is not a frame")

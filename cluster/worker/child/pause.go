@@ -26,6 +26,7 @@ func (d *Device) runAsGuest(ctx context.Context, t *worker.Task, begin func(stag
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
 	}
 	defer guest.Close()
+	defer context.AfterFunc(ctx, guest.cancel)() // Its process ends anyway, so the paused task need not wait for a step.
 	return guest.run(ctx, t, begin)
 }
 

@@ -63,7 +63,8 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 }
 
 func TestPausedTaskCanBeCancelled(t *testing.T) {
-	j, r := small(t), open(t, nil)
+	j, r := small(t), open(t, func(o *Options) { o.stopTimeout = time.Hour })
+	r.proves(t, j)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	pid, host, guest := r.pid.Load(), j.task, j.task
@@ -75,16 +76,16 @@ func TestPausedTaskCanBeCancelled(t *testing.T) {
 		}
 		awaitStopped(t, pid, true)
 		go func() {
-			_, err := r.Run(ctx, &host, nil)
+			_, err := r.Run(ctx, &host, func(string) { cancel() })
 			ended <- err
 		}()
-		time.AfterFunc(10*time.Millisecond, cancel)
-		if err := <-ended; !errors.Is(err, context.Canceled) {
-			t.Errorf("the paused task: %v", err)
-		}
+		<-ctx.Done()
 	})
 	if err != nil || !bytes.Equal(result.ProofFile, j.file) {
 		t.Errorf("the guest: %v", err)
 	}
-	r.proves(t, j)
+	if err := <-ended; !errors.Is(err, context.Canceled) {
+		t.Errorf("the paused task: %v", err)
+	}
+	r.wantProcess(t, int(pid))
 }

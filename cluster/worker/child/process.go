@@ -28,6 +28,13 @@ type process struct {
 	ready device.Ready
 	onGPU bool // it uses the GPU of Options.Card
 	ahead
+	// writing is held while a frame is written. A process always reads, unless it is paused or hangs.
+	writing    sync.Mutex
+	cancelling bool // guarded by writing; a Cancel has no answer yet
+
+	startTime time.Duration // until it was ready
+	loadTime  atomic.Int64  // the nanoseconds that all its keys have taken
+
 	custody atomic.Pointer[custody] // nil unless the running task or the last task has taken its witness over
 	joined  atomic.Bool             // a helper has joined the running task or the last task
 	// reported is the processor time that its answers told of.
@@ -95,6 +102,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	p.in, p.out, p.files = in, out, files
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = itsIn, itsOut, []*os.File{itsFiles, turn, itsProfiles}
 	standardiseStacks()
+	began := time.Now()
 	err = p.cmd.Start()
 	itsIn.Close()
 	itsOut.Close()
@@ -123,6 +131,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		}
 		return nil, fmt.Errorf("child: %s did not become ready: %w", o.Command[0], err)
 	}
+	p.startTime = time.Since(began)
 	return p, nil
 }
 
@@ -184,6 +193,28 @@ func (p *process) settle(ctx context.Context, o Options) error {
 		return ctx.Err()
 	}
 	return device.WriteMagic(p.in)
+}
+
+// post writes a message that is not a request.
+func (p *process) post(m device.Message) error {
+	p.writing.Lock()
+	defer p.writing.Unlock()
+	return device.Write(p.in, m)
+}
+
+// request writes a message that makes the process work, after its memory file if it has one.
+func (p *process) request(m device.Message, file *os.File, padding int64) error {
+	p.writing.Lock()
+	defer p.writing.Unlock()
+	if p.cancelling { // A Cancel stops only the requests before it.
+		return errCancelled
+	}
+	if file != nil {
+		if err := device.SendFile(p.files, file, padding); err != nil {
+			return err
+		}
+	}
+	return device.Write(p.in, m)
 }
 
 // kill begins to end the process. It may be called at any time.

@@ -34,7 +34,7 @@ func (d *Device) Profile(ctx context.Context, kind string, duration time.Duratio
 }
 
 func (d *Device) errNoProcess() error {
-	e := fault.New(fault.CodeNoDevice, "the process of device %s has ended, for example because a job was cancelled", d.o.Name)
+	e := fault.New(fault.CodeNoDevice, "the process of device %s has ended, for example because a cancelled job did not stop in time", d.o.Name)
 	e.Remedy = "try again when the device has started its next job"
 	return e
 }

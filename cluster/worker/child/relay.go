@@ -10,12 +10,8 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-const (
-	// flushTimeout is how long the last pieces of a task may take to leave.
-	flushTimeout = 200 * time.Millisecond
-	// displacedGrace is how long a displaced helper may still take to end its step. To kill it would cost its keys.
-	displacedGrace = 200 * time.Millisecond
-)
+// flushTimeout is how long the last pieces of a task may take to leave.
+const flushTimeout = 200 * time.Millisecond
 
 // relay carries pieces between a task's links and its process, unread.
 type relay struct {
@@ -24,7 +20,9 @@ type relay struct {
 	ended   chan struct{}
 	flushed sync.WaitGroup
 
-	quotientBytes int64 // set by start
+	// start sets these two.
+	quotientBytes int64
+	helps         bool
 
 	mu  sync.Mutex
 	out map[uint8]*device.Queue // guarded by mu; nil after the end
@@ -36,9 +34,9 @@ func (p *process) relay(id uint64) *relay {
 	return &relay{process: p, id: id, ended: make(chan struct{}), out: map[uint8]*device.Queue{}}
 }
 
-// start starts two goroutines for each link; they end with it. The process hears of its end, or of ctx's.
+// start starts two goroutines for each link; they end with it. The process hears of its end, and a helper also of ctx's.
 func (r *relay) start(ctx context.Context, t *worker.Task) {
-	r.quotientBytes = t.QuotientBytes
+	r.quotientBytes, r.helps = t.QuotientBytes, t.Role&device.Helps != 0
 	for i, l := range t.Links {
 		r.send(uint8(i), l)
 		go r.receive(ctx, uint8(i), l)
@@ -65,7 +63,12 @@ func (r *relay) admit(ctx context.Context, joins <-chan worker.Joiner) {
 
 // receive passes what arrives on a link to the process.
 func (r *relay) receive(ctx context.Context, link uint8, l worker.Link) {
-	end := func() { _ = r.process.post(&device.Piece{ID: r.id, Link: link}) } // a pipe that is broken shows where it is read
+	end := func() {
+		// A coordinator must get its Cancel first, or it would begin to compute the shards of its helpers.
+		if r.helps || ctx.Err() == nil {
+			_ = r.process.post(&device.Piece{ID: r.id, Link: link}) // A broken pipe shows where it is read.
+		}
+	}
 	defer context.AfterFunc(ctx, end)()
 	defer end()
 	for {
@@ -125,13 +128,13 @@ func (r *relay) end() {
 	}
 }
 
-// graceful is a context that ends soon after ctx has ended and displaced is closed.
-func graceful(ctx context.Context, displaced <-chan struct{}) (context.Context, context.CancelFunc) {
+// untilDisplaced returns a context that ends when ctx has ended and displaced is closed.
+func untilDisplaced(ctx context.Context, displaced <-chan struct{}) (context.Context, context.CancelFunc) {
 	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		select {
 		case <-displaced:
-			time.AfterFunc(displacedGrace, cancel)
+			cancel()
 		case <-later.Done():
 		}
 	})

@@ -11,17 +11,17 @@ func TestStoppedHelperRunsUntilItIsDisplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stopped, stop := context.WithCancel(t.Context())
 		displaced := make(chan struct{})
-		ctx, cancel := graceful(stopped, displaced)
+		ctx, cancel := untilDisplaced(stopped, displaced)
 		defer cancel()
 		stop()
 		time.Sleep(time.Hour)
 		if ctx.Err() != nil {
-			t.Error("the helper is killed before it is displaced")
+			t.Error("the helper is cancelled before it is displaced")
 		}
 		close(displaced)
-		time.Sleep(2 * displacedGrace)
+		synctest.Wait()
 		if ctx.Err() == nil {
-			t.Error("the displaced helper is not killed")
+			t.Error("the displaced helper is not cancelled")
 		}
 	})
 }

@@ -22,6 +22,11 @@ func newTaskClock(p *pauses, t *worker.Task) *taskClock {
 	return &taskClock{pauses: p, origin: time.Now().Add(-p.total()), total: t.TimeLimit, stall: t.StallLimit}
 }
 
+// withTimeout is context.WithTimeout for a time that stands still during pauses.
+func (p *pauses) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	return newTaskClock(p, &worker.Task{TimeLimit: timeout}).watch(ctx)
+}
+
 func (c *taskClock) elapsed() time.Duration { return time.Since(c.origin) - c.pauses.total() }
 
 // advanced starts the limit on the time without progress again.

@@ -86,6 +86,10 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		m = &Calibrate{Family: r.name()}
 	case KindDrop:
 		m = &Drop{ID: r.u64()}
+	case KindCancel:
+		m = &Cancel{}
+	case KindCancelled:
+		m = &Cancelled{}
 	case KindReady:
 		m = &Ready{Threads: r.u32(), Kernels: r.name()}
 	case KindHeld:

@@ -74,6 +74,10 @@ func (m *Drop) encode() (head, tail []byte) {
 	return binary.LittleEndian.AppendUint64(nil, m.ID), nil
 }
 
+func (*Cancel) encode() (head, tail []byte) { return nil, nil }
+
+func (*Cancelled) encode() (head, tail []byte) { return nil, nil }
+
 func (m *Ready) encode() (head, tail []byte) {
 	return appendName(binary.LittleEndian.AppendUint32(nil, m.Threads), m.Kernels), nil
 }

@@ -64,6 +64,8 @@ func samples() []Message {
 		&Progress{Steps: 12, Awaited: 3},
 		&Steps{ID: 9, Message: []byte("steps")},
 		&KeyProgress{Done: 250_000, Begun: 500_000},
+		&Cancel{},
+		&Cancelled{},
 	}
 }
 

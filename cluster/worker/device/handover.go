@@ -52,7 +52,7 @@ type fileWitness struct {
 // custody is the device's side of a handover. Its methods are safe for concurrent use.
 type custody struct {
 	current atomic.Pointer[fileWitness] // nil unless the task at hand or the kept seat has one
-	yielded chan struct{}               // of one; it is closed when the input has ended
+	yielded chan uint64                 // of one: the task of the latest Yield, or 0 after a Cancel; closed when the input has ended
 
 	recovering sync.Mutex // held while a Recover is answered
 }
@@ -78,20 +78,36 @@ func (s *server) claim(task uint64) error {
 	if err := s.write(&Claim{task}); err != nil {
 		return err
 	}
-	if _, ok := <-s.custody.yielded; !ok {
-		return io.ErrUnexpectedEOF
+	for s.stop() == nil {
+		yielded, ok := <-s.custody.yielded
+		if !ok {
+			return io.ErrUnexpectedEOF
+		}
+		if yielded == task { // The Yield for a cancelled task may arrive late.
+			return nil
+		}
 	}
-	return nil
+	return errCancelled
 }
 
-// interrupt handles a message that must not wait for the task at hand, and reports whether m is such a message. It does not block.
+// wakeClaim replaces the value in yielded. Only the goroutine that reads the input calls it.
+func (c *custody) wakeClaim(task uint64) {
+	select {
+	case <-c.yielded:
+	default:
+	}
+	c.yielded <- task
+}
+
+// interrupt handles a message that must not wait for the task at hand, and reports whether m needs nothing more. It does not block.
 func (s *server) interrupt(m Message) bool {
 	switch m := m.(type) {
 	case *Yield:
-		select {
-		case s.custody.yielded <- struct{}{}:
-		default:
-		}
+		s.custody.wakeClaim(m.ID)
+	case *Cancel:
+		s.cancels.Add(1)
+		s.custody.wakeClaim(0)
+		return false // It is answered in its turn.
 	case *Recover:
 		go s.recoverPiece(m)
 	default:

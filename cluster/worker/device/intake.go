@@ -48,6 +48,13 @@ func (b *intake) newLinks(t *Task) *links {
 	return l
 }
 
+// end lets the task's reads fail instead of waiting.
+func (l *links) end() {
+	for _, q := range l.byLink {
+		q.Put(nil)
+	}
+}
+
 // read takes in messages until the input ends or makes no sense, which is the last of them.
 func (b *intake) read(in io.Reader) {
 	latest := new(links) // of the latest task that has a seat
@@ -68,15 +75,16 @@ func (b *intake) read(in io.Reader) {
 				latest.joins <- join{m, latest.byLink[m.Position]} // There is room for every position.
 			}
 			continue
+		case *Cancel:
+			latest.end()
+			latest = new(links)
 		case *Task:
 			if m.Role != Whole {
 				latest = b.newLinks(m)
 			}
 		}
 		if b.put(received{m, err, latest}); err != nil {
-			for _, q := range latest.byLink {
-				q.Put(nil)
-			}
+			latest.end()
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -120,7 +121,7 @@ func (s *server) advanceKey(done, begun float64) {
 
 // admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
 func (s *server) admitKey(need int64) error {
-	err := proving.CheckMemory(need, s.o.MemoryLimit)
+	err := cmp.Or(s.stop(), proving.CheckMemory(need, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
 		s.makeRoom(need, 0)
 		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {

@@ -71,6 +71,8 @@ var maxPayload = map[Kind]int{
 	KindJournal:     maxJournalBytes,
 	KindCalibrate:   1 + MaxNameBytes,
 	KindDrop:        8,
+	KindCancel:      0,
+	KindCancelled:   0,
 	KindReady:       4 + 1 + MaxNameBytes,
 	KindHeld:        1 + MaxKeys*40,
 	KindEvicted:     1 + MaxKeys*40,

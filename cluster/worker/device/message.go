@@ -28,6 +28,7 @@ const (
 	KindRecover   Kind = 15
 	KindLeave     Kind = 16
 	KindMapped    Kind = 17
+	KindCancel    Kind = 18
 
 	KindReady       Kind = 129
 	KindHeld        Kind = 130
@@ -45,6 +46,7 @@ const (
 	KindAwaiting    Kind = 142
 	KindSteps       Kind = 143
 	KindKeyProgress Kind = 144
+	KindCancelled   Kind = 145
 )
 
 // Message is what one frame says.

@@ -66,7 +66,7 @@ func failure(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Unavailable, string(fault.CodeWrongResult)
 	case errors.Is(err, errOrphaned):
 		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
-	case errors.Is(err, errNotKept):
+	case errors.Is(err, errNotKept), errors.Is(err, errCancelled):
 		f.Outcome, f.Code = Unavailable, string(fault.CodeNoLease)
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)

@@ -121,9 +121,10 @@ func (s *server) leave() {
 	s.seatOf, s.seatWitnesses = spec.ID{}, nil
 }
 
-// wipe overwrites the buffers that a hiding task has left, unless its seat is still kept.
+// wipe overwrites the buffers that a hiding task has left, unless its seat is still kept. After a cancellation,
+// finishCancel frees them instead, which is faster.
 func (s *server) wipe() {
-	if s.hidden && s.seatOf == (spec.ID{}) {
+	if s.hidden && s.seatOf == (spec.ID{}) && s.stop() == nil {
 		memory.Wipe()
 		s.hidden = false
 	}

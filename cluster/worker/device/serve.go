@@ -72,7 +72,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 	if err := ReadMagic(in); err != nil {
 		return fmt.Errorf("device: %w", err)
 	}
-	s.custody.yielded = make(chan struct{}, 1)
+	s.custody.yielded = make(chan uint64, 1)
 	box := intake{came: make(chan struct{}, 1), interrupt: s.interrupt, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.custody.yielded)
@@ -129,6 +129,7 @@ type server struct {
 	seatWitnesses []func()
 	custody       custody
 	hidden        bool                        // a hiding task has run since the buffers were last wiped
+	cancels       atomic.Int32                // the Cancel messages that have arrived and have no answer yet
 	steps         atomic.Uint64               // for Progress
 	awaited       atomic.Uint32               // for Progress
 	keyProgress   atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
@@ -166,6 +167,8 @@ func (s *server) handle(m Message, links *links) error {
 		return s.prove(m, links)
 	case *Calibrate:
 		return s.calibrate(m)
+	case *Cancel:
+		return s.finishCancel()
 	case *Leave:
 		return nil
 	}
@@ -221,7 +224,7 @@ func (s *server) prove(t *Task, links *links) error {
 
 func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
-	if err = cmp.Or(s.wrong, err); err != nil {
+	if err = cmp.Or(s.wrong, s.stop(), err); err != nil {
 		return proof{}, err
 	}
 	if t.Kept && t.Witness == nil {
@@ -280,7 +283,7 @@ func (s *server) circuitCPU() *device.CPU {
 }
 
 func (s *server) options(begin func(stark.Stage)) engine.Options {
-	o := engine.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin}
+	o := engine.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin, Stop: s.stop}
 	if s.gpu != nil {
 		o.Accelerator = s.gpu
 	}

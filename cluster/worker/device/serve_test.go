@@ -102,7 +102,10 @@ func serve(t *testing.T, o Options) *peer {
 	inR, inW := io.Pipe()
 	outR, outW := io.Pipe()
 	p := &peer{in: inW, out: outR, done: make(chan error, 1)}
-	o.Threads, o.Now = 1, time.Now
+	o.Threads = 1
+	if o.Now == nil {
+		o.Now = time.Now
+	}
 	go func() {
 		err := Serve(inR, outW, o)
 		inR.CloseWithError(io.ErrClosedPipe)

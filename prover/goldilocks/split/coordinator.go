@@ -23,6 +23,7 @@ type Coordinator struct {
 	Advance func(done, begun float64)
 
 	clock           *timer
+	stop            func() error // stark.Options.Stop, or nil
 	began           time.Time
 	seat            *Seat
 	members         []*member // the coordinator, then the remaining helpers by position

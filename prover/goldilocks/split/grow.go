@@ -179,6 +179,9 @@ func (c *Coordinator) adoptOrphans() {
 	}
 }
 
+// stopInterval is how often a coordinator that waits for a joiner asks whether to stop.
+const stopInterval = 50 * time.Millisecond
+
 // awaitJoiner fails the proof if a shard of this step has had no owner for too long. It returns the remaining time.
 func (b *barrier) awaitJoiner() (left time.Duration) {
 	orphaned := false
@@ -200,7 +203,11 @@ func (b *barrier) awaitJoiner() (left time.Duration) {
 	if !now.Before(deadline) || !b.clock.hasTimeouts() {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
-	return max(deadline.Sub(now), 0)
+	left = max(deadline.Sub(now), 0)
+	if b.stop != nil { // No answer may be due that would end this wait.
+		return min(left, stopInterval)
+	}
+	return left
 }
 
 // worthExtending returns those of a member's pending shards that it should extend together with the first of them.

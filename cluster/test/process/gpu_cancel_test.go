@@ -1,0 +1,111 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/config"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/container"
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/testenv"
+)
+
+// submitFiles submits a job of the tenant "acme", and returns a function that waits for the proof file.
+func (s *sharing) submitFiles(circuit, statement, traces []byte) (id [32]byte, proof func() ([]byte, error)) {
+	ctx, tenant := s.t.Context(), s.access("acme")
+	c, err := caller.NewCircuit(circuit)
+	s.must(err)
+	j, err := tenant.NewCircuitJob(caller.CircuitRequest{Circuit: c, Statement: statement, Traces: traces})
+	s.must(err)
+	_, err = j.Submit(ctx)
+	s.must(err)
+	return j.ID(), func() ([]byte, error) {
+		job, err := j.Wait(ctx, nil)
+		if err != nil {
+			return nil, err
+		}
+		return tenant.FetchCircuitProof(ctx, c, job.Id, job)
+	}
+}
+
+// A worker with the CUDA stand-in gets a plain and a hiding job that take minutes. Each is cancelled while it has buffers on the GPU.
+func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
+	if os.Getenv("RPP_TEST_GPU") == "" {
+		testenv.SkipToStep(t, "make gate-gpu")
+	}
+	golden := func(extension string) []byte {
+		b, err := os.ReadFile("../../../prover/definition/testdata/07-batch-koalabear5-poseidon2" + extension)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	s := &sharing{rig: newRig(t, seed(t), &tally{}, options{workers: 1, adapt: func(_ string, c *config.Config) {
+		c.Advanced.Lease = config.Default().Advanced.Lease
+	}})}
+	s.validator("acme")
+	_, err := s.operator().Circuits.Configure(t.Context(), connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	s.must(err)
+	worker, trace := s.workers()[0], filepath.Join(t.TempDir(), "trace")
+	t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(t))
+	t.Setenv("TRACE", trace)
+	t.Setenv("WIPED", "1")
+	s.restartOnGPU(worker, "cuda:0")
+	calls := func(name string) int {
+		b, _ := os.ReadFile(trace)
+		return bytes.Count(b, []byte(" "+name+" "))
+	}
+	proveGolden := func() {
+		_, proof := s.submitFiles(golden(".circuit"), golden(".statement"), golden(".traces"))
+		file, err := proof()
+		s.must(err)
+		f, err := container.Decode(file)
+		s.must(err)
+		if !bytes.Equal(f.Proof, golden(".proof")) {
+			t.Error("the proof after the cancellations differs from Plonky3's")
+		}
+	}
+	processes, modules := worker.children(), calls("module")
+	for _, hides := range []bool{false, true} {
+		d := shapetest.Design{
+			Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 2, LogArity: 1, FoldGrinding: challenger.MaxPoWBits, Hides: hides,
+			Tables: []shapetest.Table{{LogRows: 11, Free: 2, Derived: 2, Terms: 1, Degree: 2}},
+		}
+		launches := calls("launch")
+		id, proof := s.submitFiles(d.Files(t))
+		ended := make(chan error, 1)
+		go func() { // A hiding job gets its traces only while its caller waits.
+			_, err := proof()
+			ended <- err
+		}()
+		s.must(s.await("work on the GPU", func() bool { return calls("launch") > launches && calls("alloc") > calls("free") }))
+		_, err := s.access("acme").Jobs.Cancel(t.Context(), connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+		s.must(err)
+		if <-ended == nil {
+			t.Fatal("a cancelled job has a proof")
+		}
+		s.must(s.await("a GPU without buffers", func() bool { return calls("alloc") == calls("free") }))
+	}
+	tasks := s.gpuOf(worker).Devices[0].Tasks
+	proveGolden()
+	if d := s.gpuOf(worker).Devices[0]; d.Tasks == tasks || d.Fallbacks > 0 || d.SetAside != "" {
+		t.Errorf("the GPU has not made the next proof: %+v", d)
+	}
+	if now := worker.children(); !slices.Equal(now, processes) {
+		t.Errorf("the worker's processes were %v, and are now %v", processes, now)
+	}
+	fmt.Printf("gpu-cancel cancelled=2 processes=%d modules_at_start=%d modules_later=%d\n", len(processes), modules, calls("module")-modules)
+}

@@ -1,0 +1,116 @@
+package child
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/worker/device"
+)
+
+// errCancelled refuses a request to a process that is being cancelled.
+var errCancelled = errors.New("child: the process is being cancelled")
+
+// neededAtOnce is for converse, if the caller waits for the device itself.
+func neededAtOnce() <-chan struct{} { return nil }
+
+// converse talks with a process. If ctx ends meanwhile, or if the process is busy with a stale task, converse cancels the
+// requests of the process and waits until they have stopped. It then calls needed for a channel like Task.Needed.
+//
+// The process is ended if it does not stop in time, if the conversation breaks, or if the device is closed.
+func (d *Device) converse(ctx context.Context, p *process, needed func() <-chan struct{}, talk func() error) (cancelled bool, err error) {
+	stopClose := context.AfterFunc(d.ctx, p.kill)
+	stopping, stopped := context.WithCancel(context.Background())
+	defer stopped()
+	killed := make(chan bool, 1)
+	cancel := sync.OnceFunc(func() {
+		go func() { killed <- p.killIfLate(stopping, needed()) }()
+		p.sendCancel()
+	})
+	stopCancel := context.AfterFunc(ctx, cancel)
+	err = talk()
+	stale := errors.Is(err, errStale)
+	usable := err == nil || stale || errors.Is(err, errCancelled)
+	cancelled = !stopCancel() || stale
+	if cancelled && usable {
+		cancel()
+		err := p.awaitCancelled()
+		stopped()
+		usable = !<-killed && err == nil
+	}
+	closed := !stopClose()
+	if closed || !usable {
+		p.end()
+		d.lose(p)
+	}
+	return cancelled, err
+}
+
+// sendCancel asks the process to stop. The process gets no further request until awaitCancelled has returned.
+func (p *process) sendCancel() {
+	p.writing.Lock()
+	defer p.writing.Unlock()
+	p.cancelling = true
+	_ = device.Write(p.in, &device.Cancel{}) // A broken pipe shows where it is read.
+}
+
+// awaitCancelled discards the output of the cancelled requests, until the process has stopped.
+func (p *process) awaitCancelled() error {
+	for {
+		m, err := p.answer(0)
+		if err != nil {
+			return err
+		}
+		if _, ok := m.(*device.Cancelled); ok {
+			break
+		}
+	}
+	p.sending.Lock()
+	defer p.sending.Unlock()
+	p.early = nil // It was cancelled too, and is sent again when it is asked for.
+	p.loseCustody()
+	p.writing.Lock()
+	defer p.writing.Unlock()
+	p.cancelling = false
+	return nil
+}
+
+// killIfLate kills a cancelled process unless stopping ends first, and reports whether it has done so. The timeout
+// begins when the device is needed, and stands still while the process is paused.
+func (p *process) killIfLate(stopping context.Context, needed <-chan struct{}) (killed bool) {
+	d := p.device
+	if needed != nil {
+		unneeded, cancel := d.pauses.withTimeout(stopping, cmp.Or(d.o.idleStopTimeout, idleStopTimeout))
+		defer cancel()
+		select {
+		case <-needed:
+		case <-unneeded.Done():
+		}
+	}
+	timeout := cmp.Or(d.o.stopTimeout, p.restartCost())
+	late, cancel := d.pauses.withTimeout(stopping, timeout)
+	defer cancel()
+	<-late.Done()
+	if stopping.Err() != nil {
+		return false
+	}
+	d.o.Log.Info("a cancelled task has not stopped in time, so its process is replaced", "device", d.o.Name, "timeout", timeout)
+	p.kill()
+	return true
+}
+
+// restartCost estimates the time that a new process would need to start and to load its keys again.
+func (p *process) restartCost() time.Duration {
+	keys := min(time.Duration(p.loadTime.Load()), stopTimeoutForKeys)
+	return min(max(p.startTime+keys, stopTimeoutMin), stopTimeoutMax)
+}
+
+// trim has the device's process stop all work and free its buffers. The caller has the turn.
+func (d *Device) trim() {
+	if p := d.current; p != nil {
+		// Nobody waits for anything that the process does or holds, as with a stale task.
+		_, _ = d.converse(d.ctx, p, neededAtOnce, func() error { return errStale })
+	}
+}

@@ -1,0 +1,59 @@
+package child
+
+import (
+	"context"
+	"slices"
+)
+
+// vacate makes room on the device's GPU for a task that exceeds a slot's share. The other slots free their buffers. Their
+// processes end only if the task also needs the memory that an idle process takes.
+func (d *Device) vacate(ctx context.Context, peakBytes int64) error {
+	others := d.otherSlots()
+	if err := inTurn(ctx, others, (*Device).trim); err != nil {
+		return err
+	}
+	if d.fitsBeside(others, peakBytes) {
+		return nil
+	}
+	return inTurn(ctx, others, (*Device).retire)
+}
+
+func (d *Device) otherSlots() []*Device {
+	c := d.o.Card
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(c.slots), func(slot *Device) bool { return slot == d })
+}
+
+// inTurn calls a method of each device while it has the device's turn.
+func inTurn(ctx context.Context, devices []*Device, method func(*Device)) error {
+	for _, d := range devices {
+		if err := d.acquire(ctx); err != nil {
+			return err
+		}
+		method(d)
+		d.release()
+	}
+	return nil
+}
+
+// fitsBeside reports whether a task is known to fit beside the idle processes of other slots. A task takes no larger a
+// fraction of the GPU's memory, or of the main memory, than its peak is of Options.GPUBytes.
+func (d *Device) fitsBeside(others []*Device, peakBytes int64) bool {
+	if peakBytes == 0 || d.o.GPUBytes == 0 {
+		return false
+	}
+	var onHost int64
+	for _, other := range others {
+		resident := other.ResidentBytes()
+		if resident == 0 && other.PID() != 0 { // The system does not report it.
+			return false
+		}
+		onHost += resident
+	}
+	taken := contextMargin * d.o.ContextFraction
+	if d.o.MemoryBytes > 0 {
+		taken = max(taken, float64(onHost)/float64(d.o.MemoryBytes))
+	}
+	return float64(peakBytes)/float64(d.o.GPUBytes)+taken <= 1
+}

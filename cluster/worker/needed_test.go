@@ -1,0 +1,47 @@
+package worker
+
+import (
+	"cmp"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestStoppingDeviceHearsThatItIsNeeded(t *testing.T) {
+	for name, c := range map[string]struct {
+		stoppedBytes uint64
+		nextDevice   string
+		needed       bool
+	}{
+		"a part for the device":                    {0, "", true},
+		"a part for another slot":                  {0, "slot1", false},
+		"a part that waits for the exclusive part": {1 << 29, "slot1", true},
+	} {
+		bubbleWith(t, func(c *Config) { twoSlots(c) }, func(r *rig) {
+			leader := r.connect()
+			stopped, next := grant(1), grant(2)
+			stopped.PeakBytes = c.stoppedBytes
+			r.dev.set(func() { r.dev.stopsAfter = time.Second })
+			leader.grant(stopped)
+			leader.revoke(fence(1), false)
+			isNeeded := func() bool {
+				synctest.Wait()
+				select {
+				case <-r.dev.tasks[0].Needed:
+					return true
+				default:
+					return false
+				}
+			}
+			if isNeeded() {
+				t.Errorf("%s: the device is needed before that part is granted", name)
+			}
+			next.Device = cmp.Or(c.nextDevice, next.Device)
+			leader.grant(next)
+			if isNeeded() != c.needed {
+				t.Errorf("%s: needed is %v", name, !c.needed)
+			}
+			time.Sleep(2 * time.Second)
+		})
+	}
+}
