@@ -14,13 +14,15 @@ const (
 	// runBytes is what a node needs beside its key and its proof: the key of a lift's leaves, the decoded
 	// children, and the memory of the run.
 	runBytes = 40 << 20
+	// nodeBytes is what a node needs beside the footprint of its proof.
+	nodeBytes = programBytes + runBytes
 
 	// An import is only copied, so it costs as little as any job can.
 	importCells = 1 << 16
 	importBytes = 64 << 20
 )
 
-// Cost predicts what a node job takes on a device with that many workers, without compiling its program.
+// Cost predicts what a node job takes in normal mode on a device with that many workers, without compiling its program.
 // The cells count the work as driver.Cells does, so they include the blow-up and the grinding. The
 // bits are those that Verify reports.
 func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
@@ -34,13 +36,25 @@ func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 	c := proving.Cost{Cells: importCells, PeakBytes: importBytes, Bits: min(own.bits, l.Bits)}
 	if !sp.IsImport() {
 		layer := s.scheme.layerOf(l)
-		c.Cells, c.PeakBytes = layer.cells(), layer.peakBytes(workers)
+		c.Cells, c.PeakBytes = layer.cells(), layer.shape(workers).Footprint(driver.Mode{}).Peak
 	}
 	return c, nil
 }
 
 func (l *layer) cells() uint64 { return driver.Cells(l.system(), []int{l.logRows}) }
 
-func (l *layer) peakBytes(workers int) int64 {
-	return proving.PeakBytes(l.system(), []int{l.logRows}, workers) + programBytes + runBytes
+// nodeShape implements aggregatejob.Shape.
+func (s *Set) nodeShape(sp *spec.Spec, workers int) (driver.Shape, error) {
+	_, l, err := s.locateJob(sp)
+	if err != nil {
+		return driver.Shape{}, err
+	}
+	return s.scheme.layerOf(l).shape(workers), nil
+}
+
+// shape describes a node of the layer in a process that holds no other key.
+func (l *layer) shape(workers int) driver.Shape {
+	shape := driver.BuiltInShape(l.system(), []int{l.logRows}, workers)
+	shape.OtherBytes = nodeBytes
+	return shape
 }

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/proving/options"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 )
@@ -22,10 +23,13 @@ type Key struct {
 	prover  *Prover
 	listing *listing
 	loaded  *loaded
+
+	//lint:ignore U1000 The package hidden reaches it through a promoted method.
+	forJobs // holds makeNode
 }
 
-// LoadKey compiles a program of the set and commits to it. Before that, it tells admit how many bytes a
-// node of the program needs on the device, and stops if admit returns an error. The caller releases the key.
+// LoadKey compiles a program of the set and commits to it. Before that, it tells admit the least bytes with which
+// the device can prove a node of the program, and stops if admit returns an error. The caller releases the key.
 // Both dev and admit may be nil.
 func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) error) (*Key, error) {
 	if admit == nil {
@@ -35,7 +39,8 @@ func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) 
 	if l == nil {
 		return nil, fmt.Errorf("%w: the set has no program %q", proving.ErrKey, name)
 	}
-	if err := admit(s.scheme.layerOf(l).peakBytes(dev.Workers())); err != nil {
+	least := s.scheme.layerOf(l).shape(dev.Workers()).Plans(driver.Mode{}).Least()
+	if err := admit(least.Footprint.Peak); err != nil {
 		return nil, err
 	}
 	p := NewProver(s)
@@ -44,30 +49,25 @@ func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) 
 		p.Release()
 		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, name, err)
 	}
-	return &Key{p, l, made}, nil
+	k := &Key{prover: p, listing: l, loaded: made}
+	hidden.Set(k, k.makeNode)
+	return k, nil
 }
 
 // Release gives back what the key holds outside the Go heap. The key must not be used again.
 func (k *Key) Release() { k.prover.Release() }
 
 // Bytes is about the memory that the key holds.
-func (k *Key) Bytes() int64 { return proving.KeyBytes(k.loaded.key.Sys) + programBytes }
+func (k *Key) Bytes() int64 { return k.loaded.bytes() }
 
 // Cells is the work of one node, as Set.Cost counts it.
 func (k *Key) Cells() uint64 { return k.prover.set.scheme.layerOf(k.listing).cells() }
 
 // Make returns the file of a node job, given the files of its children. It ignores the helpers of the
-// options. If the children are not valid, do not give the spec's record, or are refused by the program,
-// the error is a *proving.InvalidWitness.
+// options, and chooses frugal mode if only that fits their memory limit. If the children are not valid, do not
+// give the spec's record, or are refused by the program, the error is a *proving.InvalidWitness.
 func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte, error) {
-	how, ofDevice := hidden.Of(&o).(engine.Options) // See engine.Options.HideIn.
-	if !ofDevice {
-		how = engine.Options{
-			Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
-			Begin: o.Begin, Stop: o.Stop, Progress: o.Progress, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory,
-		}
-	}
-	return k.makeNode(sp, children, how)
+	return k.makeNode(sp, children, options.ForEngine(&o))
 }
 
 func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
@@ -93,13 +93,7 @@ func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]by
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
 	}
-	job := k.loaded.job(run, o.Device, driver.BuiltIn)
-	job.Admit = func(m driver.Mode) (driver.Tidy, error) {
-		f := driver.BuiltInFootprint(job.Key.Sys, []int{k.loaded.logRows}, o.Device.Workers(), m)
-		f.Peak += programBytes + runBytes
-		return engine.Admit(f, o.MemoryLimit, o.KeepMemory)
-	}
-	want.Proof, err = engine.Prove(job, o)
+	want.Proof, err = k.loaded.order(run, o.Device).Make(o)
 	if errors.Is(err, driver.ErrFault) || errors.Is(err, shard.ErrWrong) {
 		return nil, fmt.Errorf("%s accepts its children, but the proof is not valid: %w", k.listing.Name, err)
 	}

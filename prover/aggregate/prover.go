@@ -12,10 +12,12 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/verifier"
 )
 
 // Kind is a kind of node.
@@ -145,14 +147,20 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 
 // prove returns the encoded proof of a run, for a caller outside a cluster.
 func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
-	return l.job(run, o.Device, driver.Local).Prove(o)
+	return l.order(run, o.Device).MakeWith(o)
 }
 
-// job describes the proof of a run. The run has succeeded, so its rows need no diagnosis.
-func (l *loaded) job(run *program.Run, dev device.Device, policy driver.Policy) *driver.Job {
+// order asks for the proof of a run. The run has succeeded, so its rows need no diagnosis.
+func (l *loaded) order(run *program.Run, dev device.Device) *engine.Order {
 	traces := func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }
-	return &driver.Job{Key: l.key, Policy: policy, Traces: driver.Generated(traces)}
+	return &engine.Order{
+		Key: &engine.Key{Key: l.key}, BuiltIn: true, OtherBytes: nodeBytes,
+		Statement: &verifier.Statement{LogHeights: []int{l.logRows}}, Traces: driver.Generated(traces),
+	}
 }
+
+// bytes is about the memory that the program and its key hold.
+func (l *loaded) bytes() int64 { return engine.KeyBytes(l.key.Sys) + programBytes }
 
 // witness returns a new copy of the trace of a run.
 func (l *loaded) witness(run *program.Run, dev device.Device) *stark.Witness {

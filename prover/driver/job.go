@@ -34,10 +34,11 @@ type Job struct {
 	// Statement is required unless the traces are Generated. Seed is for the masks of a hiding circuit.
 	Statement *verifier.Statement
 	Seed      *[mask.SeedBytes]byte
-	// Admit makes room in the process for an attempt, before its traces exist. A job that needs to see
-	// the traces first has AdmitWitness instead.
-	Admit        func(Mode) (Tidy, error)
-	AdmitWitness func(Mode, *stark.Witness) (Tidy, error)
+	// Admit, if set, makes room in the process for an attempt, before its traces exist.
+	Admit func(Mode) (Tidy, error)
+	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the cells of the traces,
+	// which the seat of an earlier attempt may have used up.
+	CheckWitness func(*stark.Witness) error
 	// Diagnose checks the traces row by row, and returns nil if they satisfy the circuit. ErrUsedUp leaves that open.
 	Diagnose func() error
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
@@ -159,7 +160,7 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 		return nil, nil, err
 	}
 	defer PutDeferred(w.Deferred)
-	if tidy, err = j.admitWitness(m, w, tidy); err != nil {
+	if err := j.checkWitness(w); err != nil {
 		loan.cancel()
 		return nil, nil, err
 	}
@@ -181,8 +182,7 @@ func (j *Job) loadSeat(m Mode, o stark.Options) (*stark.Witness, Tidy, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	tidy, err = j.admitWitness(m, w, tidy)
-	return w, tidy, err
+	return w, tidy, j.checkWitness(w)
 }
 
 func (j *Job) admit(m Mode) (Tidy, error) {
@@ -192,12 +192,11 @@ func (j *Job) admit(m Mode) (Tidy, error) {
 	return j.Admit(m)
 }
 
-// admitWitness keeps the earlier admission if the job has no AdmitWitness.
-func (j *Job) admitWitness(m Mode, w *stark.Witness, earlier Tidy) (Tidy, error) {
-	if j.AdmitWitness == nil {
-		return earlier, nil
+func (j *Job) checkWitness(w *stark.Witness) error {
+	if j.CheckWitness == nil {
+		return nil
 	}
-	return j.AdmitWitness(m, w)
+	return j.CheckWitness(w)
 }
 
 // borrowTraces asks the owner for the traces of an attempt, and completes them to a witness.

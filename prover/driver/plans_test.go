@@ -211,10 +211,10 @@ func describePredictions(out io.Writer, base driver.Shape) {
 			}
 		}
 	}
-	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInSeatSize(base.Sys, base.Statement.LogHeights, base.Workers, 3))
+	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).SeatSize(3))
 	base.OtherBytes, base.CountsValues = 1<<20, true
 	for _, m := range []driver.Mode{{}, {Frugal: true}, {GPU: true}, {Split: true, LogShards: 3, Blocks: 1}, {Split: true, Frugal: true, LogShards: 3}} {
-		builtIn := driver.BuiltInFootprint(base.Sys, base.Statement.LogHeights, base.Workers, m)
+		builtIn := driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).Footprint(m)
 		fmt.Fprintf(out, "  %+v: built-in peak %d, blocks of the key %d\n", m, builtIn.Peak, base.KeyBytes(m))
 		for _, traces := range []driver.TraceMemory{{}, {InPlace: true}, {HeldBytes: 4 << 30}, {HeldBytes: 4 << 30, FreesLate: true}} {
 			base.Traces = traces

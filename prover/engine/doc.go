@@ -1,9 +1,9 @@
 // Package engine is the one call between a caller and package driver. The Rust crate's pipe, the commands, a worker's devices
-// and package p3 all prove through it. It knows nothing of the built-in families.
+// and the packages p3, family and aggregate all prove through it. It imports no built-in circuit.
 //
-//   - Options are the same for every kind of circuit, and for the 31-bit fields and Goldilocks. Prove and Help apply them to a job.
+//   - Options are the same for every kind of circuit, and for the 31-bit fields and Goldilocks.
 //   - Key holds the commitment to a circuit's preprocessed columns. BuildKey makes the kind of key that a plan names.
-//   - Order is the proof of a user's circuit. It admits the proof or follows the caller's plan, gets the traces from their
+//   - Order is the proof of any circuit. It plans and admits the proof or follows the caller's plan, gets the traces from their
 //     owner, proves, and finds the row that makes a trace invalid.
 //
 // This package is not promised, but package proving has promised aliases of its errors and results. It uses no clock and no

@@ -17,7 +17,7 @@ type Participant struct {
 // Journal lists the results so far, in order.
 func (p *Participant) Journal() []split.Entry { return p.Seat.Journal }
 
-// TakeSeat takes the group's seat for a job, and returns the group for its driver.Job. It returns nil if g is nil.
+// TakeSeat takes the group's seat for a job, and returns the group for its Order. It returns nil if g is nil.
 func TakeSeat(g *Group, sp *spec.Spec) *driver.Group {
 	if g == nil {
 		return nil

@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
@@ -37,10 +36,6 @@ type Options struct {
 	// Group is nil unless the proof is split.
 	Group *Group
 }
-
-// HideIn lets a proving.Options carry the options, which then replace all its fields. A device proves families and
-// aggregates in this way, so that their promised packages export no name for this type.
-func (o Options) HideIn(promised hidden.Carrier) { hidden.Set(promised, o) }
 
 // StageCheck begins when an Order that has a plan searches its traces for a broken row.
 const StageCheck stark.Stage = "check"

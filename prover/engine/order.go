@@ -10,23 +10,30 @@ import (
 	"rpp-node/prover/driver/admission"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/stark"
 	"rpp-node/prover/verifier"
 )
 
-// Order asks for a proof of a user's own circuit, on the user's machine or as a job of a cluster.
+// Order asks for a proof of any kind of circuit, on the user's machine or as a job of a cluster. It is the only maker of
+// a driver.Job.
 type Order struct {
 	Key       *Key
 	Statement *verifier.Statement
 	Traces    driver.Traces         // stays the caller's
 	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides; it must be secret and random
 	// Plan is set on the user's machine, where the caller has chosen it for the key and has made room for it. The policy is
-	// then driver.Local. A job of a cluster has no plan: each attempt chooses its own within Options.MemoryLimit.
+	// then driver.Local. Without a plan, each attempt chooses its own within Options.MemoryLimit.
 	Plan *driver.Plan
 	// Explain, if set, searches for the fault of invalid traces before Diagnose does. It returns nil if it finds none.
 	Explain func() error
 
-	// The remaining fields are for a job of a cluster.
+	// The remaining fields are for an order without a plan.
 
+	// BuiltIn says that the circuit is a family's or an aggregate's. The policy is then driver.BuiltIn, and Explain replaces
+	// Diagnose. The traces are driver.Generated, and the statement has only the greatest heights that they may have.
+	BuiltIn bool
+	// CheckWitness is as in driver.Job.
+	CheckWitness func(*stark.Witness) error
 	// OtherBytes is the memory that the process needs for the job beside the footprint of the proof.
 	OtherBytes int64
 	// Group is nil unless the proof is split.
@@ -37,7 +44,7 @@ type Order struct {
 //
 // With a plan, the error for invalid traces is that of Diagnose. If they have been used up, it wraps stark.ErrContradiction.
 //
-// Without a plan, Make verifies the proof as a voter will. It uses the accelerator of the options if a GPU supports the
+// Without a plan, Make verifies the proof of a user's circuit as a voter will. It uses the accelerator of the options if a GPU supports the
 // circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only that fits the memory limit. It dismisses
 // the helpers if its part of a split does not fit. If the job itself rules a valid proof out, the error is an *InvalidWitness
 // that contains no cell's value, and the accelerator is not blamed.
@@ -45,7 +52,9 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	if r.Plan != nil {
 		return r.followPlan(o)
 	}
-	o.Frugal = o.Frugal && r.Group != nil // without a group, only the memory limit decides
+	if !r.BuiltIn && r.Group == nil {
+		o.Frugal = false // For a tenant's job, only the memory limit decides.
+	}
 	heapLimit := debug.SetMemoryLimit(-1)
 	restoreHeap := func() {
 		if o.KeepMemory && o.MemoryLimit != 0 { // an attempt limits the heap, which must not slow other work down
@@ -53,20 +62,32 @@ func (r *Order) Make(o Options) ([]byte, error) {
 		}
 	}
 	defer restoreHeap()
-	job := r.tenantJob(&o)
+	job := r.planningJob(&o)
 	job.Diagnose = func() error {
 		restoreHeap()
-		return r.Traces.Inspect(func(traces []matrix.Matrix) error {
-			err := r.diagnose(traces, o)
-			if err == nil || o.Stop != nil && o.Stop() != nil { // A stopped search has found nothing.
-				return err
-			}
-			return &InvalidWitness{Broken: true, Err: err}
-		})
+		return r.blameWitness(o)
 	}
-	proof, err := Prove(job, o)
+	proof, err := job.Prove(ProverOptions(o))
 	return proof, blameTenant(err)
 }
+
+// blameWitness returns an *InvalidWitness if the traces of an order without a plan break its circuit.
+func (r *Order) blameWitness(o Options) error {
+	if r.BuiltIn {
+		return r.explain()
+	}
+	return r.Traces.Inspect(func(traces []matrix.Matrix) error {
+		err := r.diagnose(traces, o)
+		if err == nil || o.Stop != nil && o.Stop() != nil { // A stopped search has found nothing.
+			return err
+		}
+		return &InvalidWitness{Broken: true, Err: err}
+	})
+}
+
+// MakeWith serves the promised functions that take the options of the prove function. Those options name the mode, so
+// MakeWith neither plans nor admits the proof. The policy is driver.Local, and invalid traces are not diagnosed.
+func (r *Order) MakeWith(o stark.Options) ([]byte, error) { return r.job(driver.Local).Prove(o) }
 
 // followPlan is Make on the user's machine.
 func (r *Order) followPlan(o Options) ([]byte, error) {
@@ -76,6 +97,7 @@ func (r *Order) followPlan(o Options) ([]byte, error) {
 		o.Accelerator = nil
 	}
 	job := r.job(driver.Local)
+	job.Progress = o.Progress
 	job.Diagnose = func() error {
 		return r.Traces.Inspect(func(traces []matrix.Matrix) error {
 			if o.Begin != nil {
@@ -84,20 +106,31 @@ func (r *Order) followPlan(o Options) ([]byte, error) {
 			return r.diagnose(traces, o)
 		})
 	}
-	return Prove(job, o)
+	return job.Prove(ProverOptions(o))
 }
 
-// Help takes part in the proof for which the other end of the stream runs Make.
+// Help takes part in the proof for which the other end of the stream runs Make. Closing the stream stops it.
 func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
-	return blameTenant(Help(r.tenantJob(&o), stream, o))
+	return blameTenant(r.planningJob(&o).Help(stream, ProverOptions(o)))
+}
+
+// LoadSeat puts the traces into the group's seat, for a helper that has accepted its invitation itself. It admits nothing.
+func (r *Order) LoadSeat(o Options) error {
+	_, err := r.planningJob(&o).TakeSeat(ProverOptions(o))
+	return err
+}
+
+func (r *Order) explain() error {
+	if r.Explain == nil {
+		return nil
+	}
+	return r.Explain()
 }
 
 // diagnose returns the first reason why the traces have no valid proof, or nil.
 func (r *Order) diagnose(traces []matrix.Matrix, o Options) error {
-	if r.Explain != nil {
-		if err := r.Explain(); err != nil {
-			return err
-		}
+	if err := r.explain(); err != nil {
+		return err
 	}
 	return Diagnose(r.Key.SystemWithValues(ProverOptions(o).Device), r.Statement, traces, o.Stop)
 }
@@ -120,13 +153,17 @@ func (r *Order) job(policy driver.Policy) *driver.Job {
 	return &driver.Job{Key: r.Key.Key, Policy: policy, Traces: r.Traces, Statement: r.Statement, Seed: r.Seed}
 }
 
-// tenantJob describes a job of a cluster to the driver.
-func (r *Order) tenantJob(o *Options) *driver.Job {
+// planningJob describes an order without a plan to the driver, which chooses a plan for each attempt.
+func (r *Order) planningJob(o *Options) *driver.Job {
 	shape := &driver.Shape{
 		Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), Keys: r.Key.Kind(),
-		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true,
+		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
 	}
 	job := r.job(driver.Tenant)
+	if r.BuiltIn {
+		job.Policy = driver.BuiltIn
+	}
+	job.MemoryLimit, job.Progress, job.CheckWitness = o.MemoryLimit, o.Progress, r.CheckWitness
 	job.Group, job.Shape, job.SeatSize = r.Group, shape, shape.SeatSize
 	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
 	return job
@@ -146,7 +183,9 @@ func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.Ti
 	if !takesOver {
 		file += shape.Traces.MappedBytes
 	}
-	if o.KeepMemory && !m.Lean() && admission.KeptPeak(f) <= o.MemoryLimit {
+	// Most built-in proofs are so short that the collections which hold a process to its predicted peak would slow them down.
+	holdsPeak := o.KeepMemory && !m.Lean() && !r.BuiltIn
+	if holdsPeak && admission.KeptPeak(f) <= o.MemoryLimit {
 		return admission.RetainWithinPeak(f, file, o.MemoryLimit), nil
 	}
 	for stage := range f.Mapped {

@@ -49,7 +49,7 @@ func BenchmarkProve(b *testing.B) {
 	p, keys := largest(b, merkle.Poseidon2)
 	defer keys.Release()
 	var grinding, since time.Duration
-	o := options()
+	o := onCPU()
 	o.KeepMemory = true
 	o.Begin = func(s stark.Stage) {
 		switch s {
@@ -79,7 +79,7 @@ func BenchmarkVerify(b *testing.B) {
 	for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
 		b.Run(hash.String(), func(b *testing.B) {
 			p, keys := largest(b, hash)
-			m, err := p.Prove(keys, chain, options())
+			m, err := p.Prove(keys, chain, onCPU())
 			keys.Release()
 			if err != nil {
 				b.Fatal(err)

@@ -12,7 +12,6 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 )
 
@@ -75,7 +74,7 @@ func TestBrokenCircuit(t *testing.T) {
 			}
 			memory.Trim()
 			before, _ := memory.Mapped()
-			o := options()
+			o := onCPU()
 			o.Begin = func(s stark.Stage) {
 				if s == stark.StageReduce {
 					t.Errorf("table %s, column %d: the low-degree test has begun", c.Tables[i].Name, column)
@@ -113,30 +112,10 @@ func TestBrokenShape(t *testing.T) {
 		"a column more": func(m *matrix.Matrix) { m.Width++ },
 	} {
 		p.Witness = liar{Witness: honest, change: func(traces []matrix.Matrix) { change(&traces[last]) }}
-		_, err := p.Prove(&f.keys, chain, options())
+		_, err := p.Prove(&f.keys, chain, onCPU())
 		var w *InvalidWitness
 		if !errors.As(err, &w) || !w.Broken || !errors.Is(err, air.ErrWitness) {
 			t.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
-// TestBrokenAndOfAnotherStatement: where a witness is wrong in both ways, the circuit counts.
-func TestBrokenAndOfAnotherStatement(t *testing.T) {
-	f := fix(t)
-	p, err := Prepare(f.spec.Family, f.witness)
-	if err != nil {
-		t.Fatal(err)
-	}
-	other := f.with(func(s *spec.Spec) { s.Publics[f.first()][0]++ })
-	for _, broken := range []bool{false, true} {
-		if broken {
-			p.Witness = liar{Witness: p.Witness, change: add(0, 0)}
-		}
-		_, err := p.prove(&f.keys, chain, other.Publics, options())
-		var w *InvalidWitness
-		if !errors.As(err, &w) || w.Broken != broken {
-			t.Errorf("broken %v: %v", broken, err)
 		}
 	}
 }
@@ -151,12 +130,12 @@ func TestFault(t *testing.T) {
 	}
 	once := 1
 	p.Witness = liar{Witness: p.Witness, change: add(0, 0), times: &once}
-	_, err = p.Prove(&f.keys, chain, options())
+	_, err = p.Prove(&f.keys, chain, onCPU())
 	var w *InvalidWitness
 	if !errors.Is(err, ErrFault) || !errors.Is(err, stark.ErrContradiction) || errors.As(err, &w) {
 		t.Errorf("%v, want a fault", err)
 	}
-	if _, err := p.Prove(&f.keys, chain, options()); err != nil {
+	if _, err := p.Prove(&f.keys, chain, onCPU()); err != nil {
 		t.Errorf("the next attempt: %v", err)
 	}
 }

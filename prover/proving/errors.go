@@ -3,6 +3,7 @@ package proving
 import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 )
 
 // The ways in which a request can be wrong, besides its witness.
@@ -47,21 +48,21 @@ type Code = engine.Code
 const (
 	CodeFile        Code = engine.CodeFile
 	CodeFamily      Code = engine.CodeFamily
-	CodeVariant     Code = "J003-variant"
-	CodeProfile     Code = "J004-profile"
+	CodeVariant     Code = family.CodeVariant
+	CodeProfile     Code = family.CodeProfile
 	CodeHash        Code = engine.CodeHash
 	CodeField       Code = engine.CodeField
-	CodeChain       Code = "J007-chain-id"
+	CodeChain       Code = family.CodeChain
 	CodeFingerprint Code = engine.CodeFingerprint
 	CodePublics     Code = engine.CodePublics
-	CodeHeights     Code = "J010-heights"
-	CodeFloor       Code = "J011-below-floor"
-	CodeStatement   Code = "J012-statement"
+	CodeHeights     Code = family.CodeHeights
+	CodeFloor       Code = family.CodeFloor
+	CodeStatement   Code = family.CodeStatement
 )
 
 // CodeMinVersion rejects a sound proof of a circuit version below the minimum that the caller of
 // Judge or Begin requires; see CheckMinVersion.
-const CodeMinVersion Code = "J013-min-version"
+const CodeMinVersion Code = family.CodeMinVersion
 
 // Codes lists the codes of this package, in order: tests hit each.
 func Codes() []Code {

@@ -48,7 +48,7 @@ func TestDeferredTraces(t *testing.T) {
 	defer driver.PutTraces(want)
 	for _, permutes := range []bool{false, true} {
 		var deferred []string
-		o := options()
+		o := onCPU()
 		o.Accelerator = failing{permutes, func(j *shard.Job, traces []matrix.Matrix) {
 			for table, trace := range traces {
 				name := j.Sys.Circuit.Tables[table].Name

@@ -54,7 +54,7 @@ var fixtureOf = sync.OnceValues(func() (*fixture, error) {
 	if f.spec, f.witness, err = p.Spec(f.keys.VK, chain); err != nil {
 		return nil, err
 	}
-	m, err := Make(&f.keys, f.spec, f.witness, options())
+	m, err := Make(&f.keys, f.spec, f.witness, onCPU())
 	if err != nil {
 		return nil, err
 	}
@@ -71,9 +71,9 @@ func fix(t testing.TB) *fixture {
 	return f
 }
 
-func options() Options { return Options{Device: cpu, Plan: shard.DefaultPlan()} }
+func onCPU() Options { return Options{Device: cpu, Plan: shard.DefaultPlan()} }
 
-func family() *circuit.Family {
+func pruningFamily() *circuit.Family {
 	f, err := circuit.ByName(pruning.Family)
 	if err != nil {
 		panic(err)
@@ -104,7 +104,7 @@ func (f *fixture) first() int {
 
 func otherKey(t *testing.T, variant, profile string) *key.Verifying {
 	t.Helper()
-	v, err := family().Variant(variant)
+	v, err := pruningFamily().Variant(variant)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func fixed(t *testing.T, v *circuit.Variant, w circuit.Witness, hash merkle.Kind
 		t.Fatal(err)
 	}
 	defer keys.Release()
-	m, err := (&Prepared{Variant: v, Witness: w}).Prove(keys, chain, options())
+	m, err := (&Prepared{Variant: v, Witness: w}).Prove(keys, chain, onCPU())
 	if err != nil {
 		t.Fatalf("%s/%s/%d: %v", v.Family, v.Name, v.Version, err)
 	}

@@ -13,19 +13,6 @@ import (
 	"rpp-node/prover/spec"
 )
 
-func TestJudgeAccepts(t *testing.T) {
-	f := fix(t)
-	v := NewVerifier(0)
-	for range 2 { // made and kept
-		if err := v.Judge(f.keys.VK, f.spec, f.file); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if len(v.systems) != 1 {
-		t.Errorf("%d systems are kept, want 1", len(v.systems))
-	}
-}
-
 // Every code is hit, by a file that is right but for one thing.
 func TestJudgeRejects(t *testing.T) {
 	f := fix(t)
@@ -114,25 +101,6 @@ func TestJudgeBlamesTheKey(t *testing.T) {
 	c.Fingerprint = s.Fingerprint
 	if err := v.Judge(&old, s, c.Encode()); !errors.Is(err, key.ErrMismatch) || errors.As(err, &r) {
 		t.Errorf("a key of another release: %v", err)
-	}
-}
-
-// The system kept longest unused goes first.
-func TestVerifierKeepsFewSystems(t *testing.T) {
-	f := fix(t)
-	v := NewVerifier(0)
-	fp := f.keys.VK.Fingerprint()
-	for id := range uint64(MaxSystems) {
-		if _, err := v.system(f.keys.VK, fp, id); err != nil {
-			t.Fatal(err)
-		}
-	}
-	first := v.known(fp, 0) // now the most recently used
-	if _, err := v.system(f.keys.VK, fp, MaxSystems); err != nil {
-		t.Fatal(err)
-	}
-	if len(v.systems) != MaxSystems || v.known(fp, 0) != first || v.known(fp, 1) != nil {
-		t.Errorf("%d systems; 0 kept: %t, 1 kept: %t", len(v.systems), v.known(fp, 0) == first, v.known(fp, 1) != nil)
 	}
 }
 

@@ -1,94 +1,57 @@
 package proving
 
 import (
-	"cmp"
-	"fmt"
-
-	"github.com/zeebo/blake3"
+	"io"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/field"
+	"rpp-node/prover/family"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/key"
+	"rpp-node/prover/proving/options"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
 )
 
-// Keys are a variant's two keys; PK is for the chain of the proofs to make.
-type Keys struct {
-	VK *key.Verifying
-	PK *stark.Key
-}
-
-// Release gives back what the keys hold outside the Go heap.
-func (k *Keys) Release() { k.PK.Release() }
-
-// check refuses a pair that lacks a key.
-func (k *Keys) check() error {
-	if err := required.NonNil("pair of keys", k); err != nil {
-		return err
-	}
-	return cmp.Or(required.NonNil("verifying key", k.VK), required.NonZero("proving key", k.PK))
-}
+// Keys are a variant's two keys, VK and PK. PK is for the chain of the proofs to make.
+type Keys = family.Keys
 
 // Made is a finished proof.
 type Made = engine.Made
 
-// Make proves what a spec asks for, from the witness that it names.
+// Make proves what a spec asks for, from the witness that it names. It chooses frugal mode if only that fits
+// Options.MemoryLimit.
 func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
-	how := o.forEngine()
-	p, err := prepareFor(k, s, witness, how.Device)
+	order, err := family.OrderOf(k, s, witness, o.Device)
 	if err != nil {
 		return nil, err
 	}
-	if how.Group == nil {
-		return p.prove(k, s.ChainID, s.Publics, o)
-	}
-	order := familyOrder{keys: k, witness: p, group: engine.TakeSeat(how.Group, s), chainID: s.ChainID, publics: s.Publics}
-	return order.make(how)
+	return makeOrder(order, s.Fingerprint, s.ChainID, &o)
 }
 
-// prepareFor reads the witness that a spec names.
-func prepareFor(k *Keys, s *spec.Spec, witness []byte, dev *device.CPU) (*Prepared, error) {
-	if err := k.check(); err != nil {
-		return nil, err
-	}
-	if err := CheckSpec(k.VK, s); err != nil {
-		return nil, err
-	}
-	if d := blake3.Sum256(witness); d != s.Witness {
-		return nil, fmt.Errorf("%w: %x, want %x", ErrDigest, d, s.Witness)
-	}
-	p, err := PrepareOn(dev, s.Family, witness)
-	if err != nil {
-		return nil, err
-	}
-	if p.Variant.Name != s.Variant {
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: it is for %s/%s, but the spec is for %s", s.Family, p.Variant.Name, s.Variant)}
-	}
-	return p.For(k.VK)
-}
-
-// Prove proves the witness on a chain, whatever its public values are.
+// Prove is Make for the witness on a chain, whatever its public values are.
 func (p *Prepared) Prove(k *Keys, chainID uint64, o Options) (*Made, error) {
-	if err := k.check(); err != nil {
-		return nil, err
-	}
-	return p.prove(k, chainID, nil, o)
-}
-
-// prove proves the witness. want are the public values that it must have, if any are given.
-func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
-	p, err := p.For(k.VK)
+	order, err := family.NewOrder(k, p.inner(), chainID)
 	if err != nil {
 		return nil, err
 	}
-	group, release := o.group(k.VK.Fingerprint(), chainID)
+	return makeOrder(order, k.VK.Fingerprint(), chainID, &o)
+}
+
+func makeOrder(order *family.Order, fingerprint [32]byte, chainID uint64, o *Options) (*Made, error) {
+	group, release := options.Group(o, fingerprint, chainID)
 	defer release()
 	if group != nil && !o.HelpersHaveWitness {
-		group.Invitation.Witness = p.Witness.Binary()
+		group.Invitation.Witness = order.Witness()
 	}
-	order := familyOrder{keys: k, witness: p, group: group, chainID: chainID, publics: want, floor: o.Floor, checked: o.Checked}
-	return order.make(o.forEngine())
+	order.Group, order.Floor, order.Checked = group, o.Floor, o.Checked
+	return order.Make(options.ForEngine(o))
+}
+
+// Help takes part in the proofs under these keys that the other end of a stream conducts, until it
+// has gone, and closes the stream.
+func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) error {
+	if err := required.NonNil("stream", stream); err != nil {
+		return err
+	}
+	defer stream.Close()
+	return family.Serve(stream, k, chainID, dev)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/soundness"
@@ -21,7 +20,7 @@ import (
 // The same spec gives the same file, however it is made, and stages are told in order.
 func TestMakeIsDeterministic(t *testing.T) {
 	f := fix(t)
-	o := options()
+	o := onCPU()
 	o.Plan.LogShards = 1
 	var stages []stark.Stage
 	o.Begin = func(s stark.Stage) { stages = append(stages, s) }
@@ -39,7 +38,7 @@ func TestMakeIsDeterministic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if m, err = p.Prove(&f.keys, chain, options()); err != nil {
+	if m, err = p.Prove(&f.keys, chain, onCPU()); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(m.File.Encode(), f.file) {
@@ -50,7 +49,7 @@ func TestMakeIsDeterministic(t *testing.T) {
 func TestMakeRefuses(t *testing.T) {
 	f := fix(t)
 	i := f.first()
-	larger, err := family().Sample(300, 1)
+	larger, err := pruningFamily().Sample(300, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +78,7 @@ func TestMakeRefuses(t *testing.T) {
 		"tables missing":          {func(s *spec.Spec) { s.Publics = s.Publics[1:] }, f.witness, is(ErrSpec)},
 		"family that is not ours": {func(s *spec.Spec) { s.Family = "identity" }, f.witness, is(ErrSpec)},
 	} {
-		_, err := Make(&f.keys, f.with(c.change), c.witness, options())
+		_, err := Make(&f.keys, f.with(c.change), c.witness, onCPU())
 		if !c.want(err) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -98,7 +97,7 @@ func TestPrepareRefuses(t *testing.T) {
 
 func TestFloor(t *testing.T) {
 	f := fix(t)
-	o := options()
+	o := onCPU()
 	o.Floor = soundness.DefaultFloor
 	o.Checked = func(soundness.Report) { t.Error("told of bits that are too few") }
 	var below *soundness.BelowFloorError
@@ -114,7 +113,7 @@ func TestMemoryLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := options()
+	o := onCPU()
 	o.MemoryLimit = cost.PeakBytes - 1<<20
 	var m *MemoryError
 	if _, err := Make(&f.keys, f.spec, f.witness, o); !errors.As(err, &m) || m.Need != cost.PeakBytes {
@@ -147,7 +146,7 @@ func TestKeepMemory(t *testing.T) {
 	const tight = 20
 	before := debug.SetGCPercent(tight)
 	defer func() { debug.SetGCPercent(before) }()
-	o := options()
+	o := onCPU()
 	o.KeepMemory = true
 	for _, c := range []struct {
 		limit int64
@@ -188,9 +187,6 @@ func TestPredictor(t *testing.T) {
 			t.Errorf("%s: %v, want ErrUnknown", c.name, err)
 		}
 	}
-	if len(p.known) != 0 {
-		t.Errorf("%d unknown names are kept", len(p.known))
-	}
 	small, err := p.Cost(f.spec, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -204,7 +200,7 @@ func TestPredictor(t *testing.T) {
 	}
 	var fromKey int64
 	for _, h := range f.keys.VK.Heights {
-		fromKey = max(fromKey, driver.BuiltInFootprint(f.keys.PK.Sys, h, 1, driver.Mode{}).Peak)
+		fromKey = max(fromKey, PeakBytes(f.keys.PK.Sys, h, 1))
 	}
 	if small.PeakBytes != fromKey {
 		t.Errorf("%d bytes without a key, %d with it", small.PeakBytes, fromKey)

@@ -3,72 +3,28 @@ package proving
 import (
 	"io"
 
-	"rpp-node/prover/device"
-	"rpp-node/prover/engine"
-	"rpp-node/prover/internal/hidden"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/proving/options"
+	"rpp-node/prover/split"
 )
 
-// Options say how a proof is made; none changes it. The zero value proves on all CPU cores.
-type Options struct {
-	Device *device.CPU
-	Plan   shard.Plan
-	// Accelerator, if set, does this process's steps, and the proof is verified. An error that wraps
-	// shard.ErrWrong says that it is not to be trusted. Not with Frugal.
-	Accelerator shard.Accelerator
-	// Floor is the fewest proven bits that are acceptable.
-	Floor float64
-	// MemoryLimit refuses a proof that would take more bytes than this, and has the
-	// collector keep the process below it. 0 for none.
-	MemoryLimit int64
-	// KeepMemory says that the process will go on making proofs: it keeps, within
-	// MemoryLimit, what the next one can use.
-	KeepMemory bool
-	// Frugal takes less memory and more time: see stark.Options.
-	Frugal bool
-	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
-	// helper's false result that spoils it is an ErrFault. Not with Frugal.
-	Helpers []*Helper
-	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
-	// the numbers are equal.
-	Shares []int
-	// Relay, if set, carries the quotient from the coordinator to all helpers. The coordinator writes it there once and closes
-	// the stream, and each helper reads a copy from its own Relay. Without it, each helper's stream carries the quotient.
-	Relay io.ReadWriteCloser
-	// HelpersHaveWitness says that they run Seat.Help, not Help.
-	HelpersHaveWitness bool
-	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
-	// proof ends is dropped.
-	Clock *Clock
-	// Seat, if set, has the proof cut even without Helpers, and keeps its journal. It is empty or of
-	// this very proof, and stays the caller's.
-	Seat *Seat
-	// Checked, if set, is told the bits that the proof will have, before it is made.
-	Checked func(soundness.Report)
-	// Begin, if set, is told when a stage begins.
-	Begin func(stark.Stage)
-	// Progress, if set, gets the fractions of the proof's work that are done, and that are done or under way. It is called
-	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
-	Progress func(done, begun float64)
-	// Stop, if set, is called before every step. An error from it ends the proof with that error.
-	Stop func() error
+// Options say how a proof is made; none changes it. The zero value proves on all CPU cores. See options.Options for the fields.
+type Options = options.Options
 
-	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	deviceOptions
-}
+// Helper is another participant of this process's proofs, of one at a time. It learns the witness.
+type Helper = options.Helper
 
-// deviceOptions keeps the name of the embedded field unexported. See engine.Options.HideIn.
-type deviceOptions = hidden.Value
+// NewHelper returns the helper at the other end of a stream, where Help runs. The stream is closed
+// if the helper fails; closing it is how to give up on one that stands still.
+func NewHelper(stream io.ReadWriteCloser) *Helper { return options.NewHelper(stream) }
 
-// forEngine converts the options. Only those of a device have their group, and any other group is converted separately.
-func (o *Options) forEngine() engine.Options {
-	if own, ok := hidden.Of(o).(engine.Options); ok {
-		return own
-	}
-	return engine.Options{
-		Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal,
-		Begin: o.Begin, Stop: o.Stop, Progress: o.Progress, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory,
-	}
-}
+// Seat is what a participant has of one proof: traces, rows, subtrees and a journal. The zero value is an empty seat.
+type Seat = options.Seat
+
+// Entry is a line of a journal: a result of a step, by digests. Clock lets a coordinator detect late participants.
+type (
+	Entry = split.Entry
+	Clock = split.Clock
+)
+
+// MaxEntries bounds a journal.
+const MaxEntries = split.MaxEntries

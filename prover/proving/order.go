@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/mask"
+	"rpp-node/prover/proving/options"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
 )
@@ -38,9 +39,9 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	if err := r.check(); err != nil {
 		return nil, err
 	}
-	group, release := o.group(r.Spec.Fingerprint, r.Spec.ChainID)
+	group, release := options.Group(&o, r.Spec.Fingerprint, r.Spec.ChainID)
 	defer release()
-	return r.forEngine(group, o.Device).Make(o.forEngine())
+	return r.forEngine(group, o.Device).Make(options.ForEngine(&o))
 }
 
 // Help is Seat.Help for an order. The other end of the stream runs Make.
@@ -48,7 +49,8 @@ func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
 	if err := cmp.Or(r.check(), required.NonNil("seat", s), required.NonNil("stream", stream)); err != nil {
 		return err
 	}
-	return r.forEngine(s.group(r.Spec.Fingerprint, r.Spec.ChainID, &o), o.Device).Help(stream, o.forEngine())
+	group := options.HelperGroup(s, &o, r.Spec.Fingerprint, r.Spec.ChainID)
+	return r.forEngine(group, o.Device).Help(stream, options.ForEngine(&o))
 }
 
 // check refuses an order that lacks a required field.

@@ -1,17 +1,9 @@
 package proving
 
 import (
-	"fmt"
-	"sync"
-
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/internal/required"
-	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 )
@@ -22,105 +14,21 @@ type Cost = engine.Cost
 // Predictor says what specs cost, without keys. It keeps a small system for each variant,
 // profile and hash that it was asked about, which are few: names that this release does
 // not know are not kept. Safe for concurrent use.
-type Predictor struct {
-	mu    sync.Mutex
-	known map[shapeName]*shape // guarded by mu
-}
+type Predictor struct{ inner family.Predictor }
 
-type shapeName struct{ family, variant, profile, hash string }
-
-type shape struct {
-	sys     *system.System
-	heights [][]int
-	bits    float64
-}
-
-// Cost predicts the most that a proof of the spec takes on a device with that many
+// Cost predicts the most that a proof of the spec takes in normal mode, on a device with that many
 // workers. Its errors wrap circuit.ErrUnknown for names that this release does not know.
-func (p *Predictor) Cost(s *spec.Spec, workers int) (Cost, error) {
-	if err := required.NonNil("spec", s); err != nil {
-		return Cost{}, err
-	}
-	sh, err := p.shape(shapeName{s.Family, s.Variant, s.Profile, s.Hash})
-	if err != nil {
-		return Cost{}, err
-	}
-	c := Cost{Bits: sh.bits}
-	for _, heights := range sh.heights {
-		cells := uint64(0)
-		for i, h := range heights {
-			cells += uint64(sh.sys.Circuit.Tables[i].Width) << h
-		}
-		c.Cells = max(c.Cells, cells)
-		c.PeakBytes = max(c.PeakBytes, PeakBytes(sh.sys, heights, workers))
-	}
-	return c, nil
-}
+func (p *Predictor) Cost(s *spec.Spec, workers int) (Cost, error) { return p.inner.Cost(s, workers) }
 
 // Split models the split of a proof of the spec.
-func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) {
-	if err := required.NonNil("spec", s); err != nil {
-		return driver.Split{}, err
-	}
-	sh, err := p.shape(shapeName{s.Family, s.Variant, s.Profile, s.Hash})
-	if err != nil {
-		return driver.Split{}, err
-	}
-	return driver.SplitOf(sh.sys, tallest(sh.heights), func(workers, logShards int) driver.SeatSize {
-		return seatSize(sh.sys, sh.heights, workers, logShards)
-	}), nil
-}
+func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) { return p.inner.Split(s) }
 
-func (p *Predictor) shape(n shapeName) (*shape, error) {
-	p.mu.Lock()
-	sh := p.known[n]
-	p.mu.Unlock()
-	if sh != nil {
-		return sh, nil
-	}
-	sh, err := newShape(n)
-	if err != nil {
-		return nil, err
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.known == nil {
-		p.known = map[shapeName]*shape{}
-	}
-	p.known[n] = sh
-	return sh, nil
-}
+// SeatBytes bounds the memory of a participant that holds all shards of a proof that takes so much alone.
+// With Options.MemoryLimit, a participant can do with less.
+func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone, cells) }
 
-func newShape(n shapeName) (*shape, error) {
-	fam, err := circuit.ByName(n.family)
-	if err != nil {
-		return nil, err
-	}
-	v, err := fam.Variant(n.variant)
-	if err != nil {
-		return nil, err
-	}
-	profile, err := soundness.ProfileByName(n.profile)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", circuit.ErrUnknown, err)
-	}
-	hash, ok := merkle.KindByName(n.hash)
-	if !ok {
-		return nil, fmt.Errorf("%w: hash %q", circuit.ErrUnknown, n.hash)
-	}
-	sys, err := derive.Check(v, profile, hash)
-	if err != nil {
-		return nil, err
-	}
-	sh := &shape{sys: sys, heights: v.Heights}
-	for i, h := range v.Heights {
-		r, err := key.Analyse(sys, h)
-		if err != nil {
-			return nil, err
-		}
-		if bits := r.Proven().Bits(); i == 0 || bits < sh.bits {
-			sh.bits = bits
-		}
-	}
-	return sh, nil
+// PeakBytes predicts the memory of a process that proves a system alone and in normal mode, from traces that lie
+// outside the Go heap as those of the families do.
+func PeakBytes(s *system.System, heights []int, workers int) int64 {
+	return driver.BuiltInShape(s, heights, workers).Footprint(driver.Mode{}).Peak
 }

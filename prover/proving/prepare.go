@@ -1,17 +1,10 @@
 package proving
 
 import (
-	"bytes"
-	"cmp"
-	"fmt"
-
-	"github.com/zeebo/blake3"
-
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/device"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/spec"
 )
@@ -22,147 +15,45 @@ type Prepared struct {
 	Witness circuit.Witness
 }
 
+func (p *Prepared) inner() *family.Prepared { return (*family.Prepared)(p) }
+
+func promised(p *family.Prepared, err error) (*Prepared, error) { return (*Prepared)(p), err }
+
 // Prepare reads a witness of a family, in either form, and finds the variant that it is
 // for, in the newest version that it has all for. A witness that cannot be read is an
 // InvalidWitness; an unknown family wraps circuit.ErrUnknown.
-func Prepare(family string, witness []byte) (*Prepared, error) {
-	return prepare(nil, family, witness, anyVersion)
+func Prepare(familyName string, witness []byte) (*Prepared, error) {
+	return promised(family.Prepare(nil, familyName, witness, nil))
 }
 
 // PrepareOn is Prepare, which runs its parallel work on a device and not on all CPU cores.
-func PrepareOn(dev device.Device, family string, witness []byte) (*Prepared, error) {
+func PrepareOn(dev device.Device, familyName string, witness []byte) (*Prepared, error) {
 	if dev == nil {
 		dev = new(device.CPU)
 	}
-	return prepare(dev.For, family, witness, anyVersion)
+	return promised(family.Prepare(dev.For, familyName, witness, nil))
 }
-
-func anyVersion(*circuit.Variant) bool { return true }
 
 // PrepareWithin is Prepare for those who may not use every version: a cluster some of whose
 // members can't check the newest yet. It takes an older version only for a witness that already
 // has that version's form: a witness that was written for a newer version is never reduced.
 // If allowed is nil, every version is allowed.
-func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
-	if allowed == nil {
-		allowed = anyVersion
-	}
-	return prepare(nil, family, witness, allowed)
-}
-
-func prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
-	f, err := circuit.ByName(family)
-	if err != nil {
-		return nil, err
-	}
-	if len(witness) > circuit.MaxWitnessBytes {
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %d bytes, but the limit is %d", len(witness), circuit.MaxWitnessBytes)}
-	}
-	w, err := f.DecodeOn(loop, witness)
-	if err != nil {
-		return nil, &InvalidWitness{Err: err}
-	}
-	if _, err := f.Variant(w.Variant()); err != nil {
-		return nil, &InvalidWitness{Err: err}
-	}
-	var lacks error              // what the witness lacks for the newest version
-	var withheld circuit.Witness // the witness for a newer version that is not allowed
-	for _, v := range f.Versions(w.Variant()) {
-		taken, err := v.Take(w)
-		switch {
-		case err != nil:
-			lacks = cmp.Or(lacks, err)
-		case !allowed(v):
-			withheld = taken
-		case withheld == nil || bytes.Equal(taken.Binary(), withheld.Binary()):
-			return &Prepared{Variant: v, Witness: taken}, nil
-		}
-	}
-	if withheld != nil {
-		return nil, &InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, w.Variant())}
-	}
-	return nil, &InvalidWitness{Err: lacks}
+func PrepareWithin(familyName string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
+	return promised(family.Prepare(nil, familyName, witness, allowed))
 }
 
 // For is p for the version that a key is for.
-func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
-	if err := cmp.Or(required.NonZero("prepared witness", p), required.NonNil("verifying key", vk)); err != nil {
-		return nil, err
-	}
-	if vk.Family != p.Variant.Family || vk.Variant != p.Variant.Name {
-		return nil, fmt.Errorf("%w: the witness is for %s/%s, but the key is for %s/%s", ErrKey, p.Variant.Family, p.Variant.Name, vk.Family, vk.Variant)
-	}
-	if vk.Version == p.Variant.Version {
-		return p, nil
-	}
-	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
-	if err != nil {
-		return nil, err
-	}
-	w, err := v.Take(p.Witness)
-	if err != nil {
-		return nil, &InvalidWitness{Err: err}
-	}
-	return &Prepared{Variant: v, Witness: w}, nil
-}
+func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) { return promised(p.inner().For(vk)) }
 
 // Publics are the public values that a proof of the witness has, by table. The witness is
 // expanded for them, not checked.
-func (p *Prepared) Publics() ([][]field.Elem, error) {
-	if err := required.NonZero("prepared witness", p); err != nil {
-		return nil, err
-	}
-	publics, err := p.Witness.Publics()
-	if err != nil {
-		return nil, &InvalidWitness{Err: err}
-	}
-	return publics, nil
-}
+func (p *Prepared) Publics() ([][]field.Elem, error) { return p.inner().Publics() }
 
 // Spec is the request to prove the witness under a key, on a chain, and the witness in the
 // form that the spec's digest is of.
 func (p *Prepared) Spec(vk *key.Verifying, chainID uint64) (*spec.Spec, []byte, error) {
-	p, err := p.For(vk)
-	if err != nil {
-		return nil, nil, err
-	}
-	publics, err := p.Publics()
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := p.Variant.CheckPublics(publics, chainID); err != nil {
-		return nil, nil, &InvalidWitness{Err: fmt.Errorf("witness: %w", err)}
-	}
-	witness := p.Witness.Binary()
-	return &spec.Spec{
-		Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String(), Field: vk.Field,
-		ChainID: chainID, Fingerprint: vk.Fingerprint(), Publics: publics, Witness: blake3.Sum256(witness),
-	}, witness, nil
+	return p.inner().Spec(vk, chainID)
 }
 
 // CheckSpec refuses a spec that its own key contradicts.
-func CheckSpec(vk *key.Verifying, s *spec.Spec) error {
-	if err := cmp.Or(required.NonZero("verifying key", vk), required.NonNil("spec", s)); err != nil {
-		return err
-	}
-	if fp := vk.Fingerprint(); fp != key.Digest(s.Fingerprint) {
-		return fmt.Errorf("%w: the spec names key %x, but this key is %s", ErrKey, s.Fingerprint, fp)
-	}
-	for _, c := range []struct{ what, spec, key string }{
-		{"family", s.Family, vk.Family}, {"variant", s.Variant, vk.Variant}, {"profile", s.Profile, vk.Profile.Name},
-		{"hash", s.Hash, vk.Hash.String()}, {"field", s.Field, vk.Field},
-	} {
-		if c.spec != c.key {
-			return fmt.Errorf("%w: the spec has %s %q, but the key has %q", ErrSpec, c.what, c.spec, c.key)
-		}
-	}
-	if len(s.Publics) != len(vk.Tables) {
-		return fmt.Errorf("%w: the spec has public values for %d tables, but the key has %d tables", ErrSpec, len(s.Publics), len(vk.Tables))
-	}
-	for i, t := range vk.Tables {
-		if len(s.Publics[i]) != t.Publics {
-			return fmt.Errorf("%w: table %q: the spec has %d public values, but the key has %d", ErrSpec, t.Name, len(s.Publics[i]), t.Publics)
-		}
-	}
-	return nil
-}
+func CheckSpec(vk *key.Verifying, s *spec.Spec) error { return family.CheckSpec(vk, s) }

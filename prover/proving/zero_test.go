@@ -64,7 +64,7 @@ func TestZeroDevicesProveACircuit(t *testing.T) {
 	st := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}
 	seed := &[mask.SeedBytes]byte{1}
 	traces := func() []matrix.Matrix { return []matrix.Matrix{matrix.GetZero(1<<logRows, width)} }
-	want, err := c.ProveWithSeed(st, traces(), seed, stark.Options{Device: options().Device, Plan: options().Plan})
+	want, err := c.ProveWithSeed(st, traces(), seed, stark.Options{Device: onCPU().Device, Plan: onCPU().Plan})
 	if err != nil {
 		t.Fatal(err)
 	}

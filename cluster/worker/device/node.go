@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
@@ -78,7 +79,7 @@ func (k programKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof
 	if err != nil {
 		return proof{}, err
 	}
-	file, err := k.Key.Make(sp, children, carrying(o))
+	file, err := aggregatejob.Make(k.Key, sp, children, o)
 	return proof{file, k.Cells()}, err
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -25,7 +25,7 @@ type proof struct {
 	cells uint64
 }
 
-func encoded(made *proving.Made, err error) (proof, error) {
+func encoded(made *engine.Made, err error) (proof, error) {
 	if err != nil {
 		return proof{}, err
 	}
@@ -58,21 +58,32 @@ func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byt
 }
 
 // familyKeys is the prover of a built-in family's variant.
-type familyKeys struct{ *proving.Keys }
+type familyKeys struct{ *family.Keys }
 
 func (k familyKeys) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	return encoded(proving.Make(k.Keys, sp, witness, carrying(o)))
+	order, err := k.order(sp, witness, o)
+	if err != nil {
+		return proof{}, err
+	}
+	return encoded(order.Make(o))
 }
 
 func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	return new(proving.Seat).Help(stream, k.Keys, sp, witness, carrying(o)) // The group has the real seat.
+	order, err := k.order(sp, witness, o)
+	if err != nil {
+		return err
+	}
+	return order.Help(stream, o)
+}
+
+func (k familyKeys) order(sp *spec.Spec, witness []byte, o engine.Options) (*family.Order, error) {
+	order, err := family.OrderOf(k.Keys, sp, witness, o.Device)
+	if err != nil {
+		return nil, err
+	}
+	order.Group = engine.TakeSeat(o.Group, sp)
+	return order, nil
 }
 
 // PeakBytes is 0, because room for the variant's largest proof is made whenever a key is loaded.
 func (familyKeys) PeakBytes([]byte, int) int64 { return 0 }
-
-// carrying passes the options unchanged through the promised functions of families and aggregates.
-func carrying(o engine.Options) (promised proving.Options) {
-	o.HideIn(&promised)
-	return promised
-}

@@ -37,7 +37,7 @@ var proverLayers = []struct{ name, folders string }{
 	{"protocol", "air lookup challenger codec fri system verifier capability"},
 	{"files", "definition format06 spec container interop"},
 	{"making a proof", "shard stark split driver gpusize engine"},
-	{"built-in circuits", "testenv chain circuit key bundle proving aggregate"},
+	{"built-in circuits", "testenv chain circuit key bundle family proving aggregate"},
 	{"users' circuits", "lint registered custom goldilocks decode"},
 	{"entry points", "p3 proof gpu shapetest"},
 }
@@ -46,7 +46,7 @@ var proverLayers = []struct{ name, folders string }{
 // program that proves its own circuit does not link the built-in families.
 var (
 	userRoots      = []string{"prover/engine", "prover/decode", "prover/p3"}
-	builtInFolders = []string{"prover/chain", "prover/circuit", "prover/proving"}
+	builtInFolders = []string{"prover/chain", "prover/circuit", "prover/family", "prover/proving"}
 )
 
 // formatTable is the only package that may tell the proof formats apart. formatConstant matches their names.

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// Shape is all that the memory of a proof of a user's circuit depends on.
+// Shape is all that the memory of a proof depends on.
 type Shape struct {
 	Sys        *system.System
 	Statement  *verifier.Statement
@@ -24,6 +24,9 @@ type Shape struct {
 	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as the demand of a
 	// cluster's job does. Each plan then has exactly the result of Footprint.
 	CountsValues bool
+	// BuiltIn says that the circuit is a family's or an aggregate's. Its traces are generated outside the Go heap from a small
+	// witness, and its proof is small. Only the heights of the statement are read.
+	BuiltIn bool
 
 	moreKeyBytes int64 // of a plan's key, as for footprint.Proof
 }
@@ -54,6 +57,10 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 		return seatFootprint(m, s.SeatSize(m.LogShards))
 	}
 	f := baseFootprint(s.proof(), m)
+	if s.BuiltIn {
+		f.Peak += builtInWitnessBytes + s.OtherBytes
+		return f
+	}
 	extended, heap := s.extraBytes(false)
 	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
 	if m.Frugal {
@@ -74,6 +81,10 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 // SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
 func (s Shape) SeatSize(logShards int) SeatSize {
 	z := s.proof().Seat(logShards)
+	if s.BuiltIn {
+		z.Other += builtInWitnessBytes + s.OtherBytes
+		return z
+	}
 	extended, heap := s.extraBytes(true)
 	if z.Other += extended + heap + s.OtherBytes; s.Traces.InPlace {
 		z.Traces = 0
@@ -143,18 +154,13 @@ func (s Shape) takeoverBytes() (n int64) {
 // are made from.
 const builtInWitnessBytes = 22 << 20
 
-// BuiltInFootprint predicts the memory of a built-in circuit's proof, whose traces lie outside the Go heap.
-func BuiltInFootprint(s *system.System, logHeights []int, workers int, m Mode) stark.Footprint {
-	f := baseFootprint(footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}, m)
-	f.Peak += builtInWitnessBytes
-	return f
+// BuiltInShape returns the shape of a family's or an aggregate's proof.
+func BuiltInShape(s *system.System, logHeights []int, workers int) Shape {
+	return Shape{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, CountsValues: true, BuiltIn: true}
 }
 
-// baseFootprint predicts the memory that the proof of any circuit takes.
+// baseFootprint predicts the memory that the proof of any circuit takes without a split.
 func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
-	if m.Split {
-		return seatFootprint(m, p.Seat(m.LogShards))
-	}
 	f := p.Whole(true, true)
 	if m.Frugal {
 		f = p.Frugal()
@@ -170,13 +176,6 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 		}
 	}
 	return f
-}
-
-// BuiltInSeatSize predicts the memory of a participant in a built-in circuit's proof with 2^logShards shards.
-func BuiltInSeatSize(s *system.System, logHeights []int, workers, logShards int) SeatSize {
-	z := footprint.Proof{Sys: s, LogHeights: logHeights, Workers: workers}.Seat(logShards)
-	z.Other += builtInWitnessBytes
-	return z
 }
 
 func seatFootprint(m Mode, z SeatSize) stark.Footprint {

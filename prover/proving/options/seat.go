@@ -1,20 +1,17 @@
-package proving
+package options
 
 import (
+	"cmp"
+	"io"
+
 	"rpp-node/prover/driver"
+	"rpp-node/prover/family"
+	"rpp-node/prover/internal/required"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
 	"rpp-node/prover/split"
 )
-
-// Entry is a line of a journal: a result of a step, by digests. Clock lets a coordinator detect late participants.
-type (
-	Entry = split.Entry
-	Clock = split.Clock
-)
-
-// MaxEntries bounds a journal.
-const MaxEntries = split.MaxEntries
 
 // Seat is what a participant has of one proof: traces, rows, subtrees and a journal. If the conductor
 // is lost, the seat is good for the next one, or for conducting. The zero value is an empty one.
@@ -27,7 +24,7 @@ type Seat struct {
 
 // Journal lists the results so far, in order. Two participants of one proof and plan who give
 // different results for one step and shard can't both be right.
-func (s *Seat) Journal() []Entry { return s.seat.Journal }
+func (s *Seat) Journal() []split.Entry { return s.seat.Journal }
 
 // Made is the work so far.
 func (s *Seat) Made() shard.Work { return s.seat.Made() }
@@ -35,8 +32,23 @@ func (s *Seat) Made() shard.Work { return s.seat.Made() }
 // Release gives the buffers back, and leaves an empty seat.
 func (s *Seat) Release() { s.seat.Release() }
 
-// group returns a group without helpers, in which this process has the seat.
-func (s *Seat) group(fingerprint [32]byte, chainID uint64, o *Options) *driver.Group {
+// Help takes part in the proof of a spec, which the other end of a stream conducts with
+// Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
+// relay, clock and memory.
+func (s *Seat) Help(stream io.ReadWriteCloser, k *family.Keys, sp *spec.Spec, witness []byte, o Options) error {
+	if err := cmp.Or(required.NonNil("seat", s), required.NonNil("stream", stream)); err != nil {
+		return err
+	}
+	order, err := family.OrderOf(k, sp, witness, o.Device)
+	if err != nil {
+		return err
+	}
+	order.Group = HelperGroup(s, &o, sp.Fingerprint, sp.ChainID)
+	return order.Help(stream, ForEngine(&o))
+}
+
+// HelperGroup returns a group without helpers, in which this process has the seat.
+func HelperGroup(s *Seat, o *Options, fingerprint [32]byte, chainID uint64) *driver.Group {
 	g := &driver.Group{Seat: &s.seat, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
 	if o.Relay != nil {
 		g.Relay = &split.Link{Stream: o.Relay}

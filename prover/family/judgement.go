@@ -1,10 +1,11 @@
-package proving
+package family
 
 import (
 	"errors"
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/codec"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
@@ -70,9 +71,9 @@ func CheckPublics(v *circuit.Variant, publics [][]field.Elem, chainID uint64) er
 	err := v.CheckPublics(publics, chainID)
 	switch {
 	case errors.Is(err, circuit.ErrChain):
-		return &Rejection{Code: CodeChain, Err: err}
+		return &engine.Rejection{Code: CodeChain, Err: err}
 	case err != nil:
-		return &Rejection{Code: CodeStatement, Err: err}
+		return &engine.Rejection{Code: CodeStatement, Err: err}
 	}
 	return nil
 }

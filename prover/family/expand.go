@@ -1,4 +1,4 @@
-package proving
+package family
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
@@ -35,7 +36,7 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 	traces, publics, err := circuit.TracesOn(p.Witness, tracer)
 	if err != nil {
 		driver.PutDeferred(slices.Collect(maps.Values(deferred)))
-		return nil, &InvalidWitness{Err: err}
+		return nil, &engine.InvalidWitness{Err: err}
 	}
 	w := &stark.Witness{Traces: traces, Publics: publics}
 	for _, t := range traces {
@@ -44,7 +45,7 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
 		driver.PutTraces(traces)
 		driver.PutDeferred(w.Deferred)
-		return nil, &InvalidWitness{Broken: true, Err: err}
+		return nil, &engine.InvalidWitness{Broken: true, Err: err}
 	}
 	return w, nil
 }
@@ -53,11 +54,11 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 func (p *Prepared) diagnose(c *air.Circuit) error {
 	traces, publics, err := p.Witness.Traces()
 	if err != nil {
-		return fmt.Errorf("%w: the first trace generation from the witness succeeded, but the second failed: %w", ErrFault, err)
+		return fmt.Errorf("%w: the first trace generation from the witness succeeded, but the second failed: %w", engine.ErrFault, err)
 	}
 	defer driver.PutTraces(traces)
 	if err := c.Check(traces, publics); err != nil {
-		return &InvalidWitness{Broken: true, Err: err}
+		return &engine.InvalidWitness{Broken: true, Err: err}
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package proving
+package options
 
 import (
 	"io"
@@ -10,7 +10,7 @@ import (
 // Helper is another participant of this process's proofs, of one at a time. It learns the witness.
 type Helper struct{ link split.Link }
 
-// NewHelper returns the helper at the other end of a stream, where Help runs. The stream is closed
+// NewHelper returns the helper at the other end of a stream, where proving.Help runs. The stream is closed
 // if the helper fails; closing it is how to give up on one that stands still.
 func NewHelper(stream io.ReadWriteCloser) *Helper { return &Helper{split.Link{Stream: stream}} }
 
@@ -20,8 +20,8 @@ func (h *Helper) Err() error { return h.link.Err }
 // Bytes have gone to the helper and come from it so far. Ask between proofs.
 func (h *Helper) Bytes() (sent, received int64) { return h.link.Sent, h.link.Received }
 
-// group returns the group that the options ask for, or nil. The caller calls release after the proof.
-func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, release func()) {
+// Group returns the group that the options ask for, or nil. The caller calls release after the proof.
+func Group(o *Options, fingerprint [32]byte, chainID uint64) (g *driver.Group, release func()) {
 	seat, release := o.Seat, func() {}
 	if seat == nil {
 		if len(o.Helpers) == 0 {
@@ -30,7 +30,7 @@ func (o *Options) group(fingerprint [32]byte, chainID uint64) (g *driver.Group, 
 		seat = new(Seat)
 		release = seat.Release
 	}
-	g = seat.group(fingerprint, chainID, o)
+	g = HelperGroup(seat, o, fingerprint, chainID)
 	for _, h := range o.Helpers {
 		g.Helpers = append(g.Helpers, &h.link)
 	}

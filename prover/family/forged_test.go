@@ -1,27 +1,25 @@
-package proving
+package family
 
 import (
 	"testing"
 
 	"rpp-node/prover/container"
 	"rpp-node/prover/key/forged"
-	"rpp-node/prover/spec"
 )
 
 // A key that was read counts for nothing by itself: whichever part of it lies, no proof is
 // judged under it, though spec and file agree on it.
 func TestNoProofUnderAForgedKey(t *testing.T) {
-	f := fix(t)
+	f := small()
 	v := NewVerifier(0)
 	c, err := container.Decode(f.file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, k := range forged.Keys(f.keys.VK, f.keys.PK.Sys.Circuit) {
-		s := f.with(func(s *spec.Spec) {
-			s.Family, s.Variant, s.Profile, s.Hash, s.Field = k.Family, k.Variant, k.Profile.Name, k.Hash.String(), k.Field
-			s.Fingerprint = k.Fingerprint()
-		})
+		s := new(*f.spec)
+		s.Family, s.Variant, s.Profile, s.Hash, s.Field = k.Family, k.Variant, k.Profile.Name, k.Hash.String(), k.Field
+		s.Fingerprint = k.Fingerprint()
 		c.Family, c.Variant, c.Profile, c.Hash, c.Field, c.Fingerprint = s.Family, s.Variant, s.Profile, s.Hash, s.Field, s.Fingerprint
 		if err := v.Judge(k.Verifying, s, c.Encode()); err == nil {
 			t.Errorf("another %s: Judge accepts", k.Part)

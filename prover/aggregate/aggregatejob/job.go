@@ -1,0 +1,22 @@
+package aggregatejob
+
+import (
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/spec"
+)
+
+// Shape describes the proof of a node job on a device with that many workers. Its Plans are those from which that device
+// chooses. An import has no proof to make, so only aggregate.Set.Cost describes it.
+func Shape(sp *spec.Spec, workers int) (driver.Shape, error) {
+	shape := hidden.Of(aggregate.SetOf(sp.ChainID)).(func(*spec.Spec, int) (driver.Shape, error))
+	return shape(sp, workers)
+}
+
+// Make is aggregate.Key.Make with the options of package engine. The key must come from aggregate.Set.LoadKey.
+func Make(k *aggregate.Key, sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
+	makeNode := hidden.Of(k).(func(*spec.Spec, [][]byte, engine.Options) ([]byte, error))
+	return makeNode(sp, children, o)
+}
