@@ -56,7 +56,7 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 	}
 
 	for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
-		sealed := must(w.prover.Prove(Witness{Kind: Seal, Hash: hash}, [][]byte{file}, options))
+		sealed := must(w.prover.Prove(Witness{Kind: Seal, Hash: hash}, [][]byte{file}, onCPU))
 		if s, err := w.set.Verify(sealed.Encode()); err != nil || s.Record != v.Record || !s.Sealed() {
 			t.Errorf("seal with %s: %v", hash, err)
 		}
@@ -95,10 +95,10 @@ func TestNodeIsAFunctionOfItsChildren(t *testing.T) {
 	testenv.Long(t)
 	w := smallWorld()
 	children := [][]byte{w.lifts[0].Encode(), w.lifts[1].Encode()}
-	other, o := NewProver(w.set), options
+	other, o := NewProver(w.set), onCPU
 	defer other.Release()
 	o.Device, o.Plan.LogShards = device.NewCPU(1), 1
-	if !bytes.Equal(must(w.prover.Prove(Witness{Kind: Join}, children, options)).Encode(), must(other.Prove(Witness{Kind: Join}, children, o)).Encode()) {
+	if !bytes.Equal(must(w.prover.Prove(Witness{Kind: Join}, children, onCPU)).Encode(), must(other.Prove(Witness{Kind: Join}, children, o)).Encode()) {
 		t.Error("two provers make different joins")
 	}
 }
@@ -119,9 +119,9 @@ func TestHistoryOutlivesItsSet(t *testing.T) {
 	if _, err := w.set.earlier[0].Verify(file); !errors.Is(err, ErrSet) {
 		t.Errorf("the earlier release: %v", err)
 	}
-	_, err := w.prover.Prove(Witness{Kind: Join}, [][]byte{old.Encode(), w.lifts[1].Encode()}, options)
+	_, err := w.prover.Prove(Witness{Kind: Join}, [][]byte{old.Encode(), w.lifts[1].Encode()}, onCPU)
 	wantChild(t, "a join without an adopt", err, 1, ErrInput)
-	_, err = w.prover.Prove(Witness{Kind: Adopt}, [][]byte{w.lifts[0].Encode()}, options)
+	_, err = w.prover.Prove(Witness{Kind: Adopt}, [][]byte{w.lifts[0].Encode()}, onCPU)
 	wantChild(t, "an adopt of the current set", err, 1, ErrInput)
 }
 
@@ -152,7 +152,7 @@ func TestRefusalsNameTheInput(t *testing.T) {
 	_, err := w.set.Plan([]Input{{Leaf: w.segments[0], Loose: true}})
 	wantChild(t, "a loose segment", err, 1, bundle.ErrLink)
 	for _, witness := range []Witness{{}, {Kind: Join}, {Kind: Seal, Hash: merkle.KeccakBytes}, {Kind: Seal + 1}} {
-		if _, err := w.prover.Prove(witness, [][]byte{w.lifts[0].Encode()}, options); !errors.Is(err, ErrInput) {
+		if _, err := w.prover.Prove(witness, [][]byte{w.lifts[0].Encode()}, onCPU); !errors.Is(err, ErrInput) {
 			t.Errorf("%+v: %v", witness, err)
 		}
 	}

@@ -22,7 +22,7 @@ const testChain = 7
 
 var (
 	cpu     = device.NewCPU(2)
-	options = stark.Options{Device: cpu, Plan: shard.DefaultPlan()}
+	onCPU   = stark.Options{Device: cpu, Plan: shard.DefaultPlan()}
 	forcing = stark.Options{Device: cpu, Plan: shard.DefaultPlan(), Force: true}
 )
 
@@ -86,12 +86,12 @@ var smallWorld = sync.OnceValue(func() *world {
 	w.prover.set = w.set
 	w.segments = leaves(w.set, "state", "segment-4", 3)
 	for _, f := range w.segments {
-		w.lifts = append(w.lifts, must(w.prover.Prove(Witness{Kind: Lift}, [][]byte{f.Encode()}, options)))
+		w.lifts = append(w.lifts, must(w.prover.Prove(Witness{Kind: Lift}, [][]byte{f.Encode()}, onCPU)))
 	}
 	w.earlier = sync.OnceValue(func() *File {
 		p := NewProver(w.set.earlier[0])
 		defer p.Release()
-		return must(p.Prove(Witness{Kind: Lift}, [][]byte{w.segments[0].Encode()}, options))
+		return must(p.Prove(Witness{Kind: Lift}, [][]byte{w.segments[0].Encode()}, onCPU))
 	})
 	return w
 })
@@ -146,7 +146,7 @@ func run(p *Prover, plan *Plan, inputs []Input) ([]byte, error) {
 			return inputs[i].Leaf.Encode(), nil
 		}
 		return inputs[i].Aggregate.Encode(), nil
-	}, options, nil)
+	}, onCPU, nil)
 }
 
 // damaged returns a copy of a proof with one changed value.

@@ -39,12 +39,12 @@ func TestLeavesGate(t *testing.T) {
 			}
 			if made[node.Record] == nil {
 				refuseBadChildren(t, p, node.Witness, children)
-				made[node.Record] = must(p.Prove(node.Witness, children, options)).Encode()
+				made[node.Record] = must(p.Prove(node.Witness, children, onCPU)).Encode()
 			}
 			files = append(files, made[node.Record])
 		}
 		root := files[len(files)-1]
-		sealed := must(p.Prove(Witness{Kind: Seal, Hash: []merkle.Kind{merkle.Poseidon2, merkle.Keccak}[n%2]}, [][]byte{root}, options)).Encode()
+		sealed := must(p.Prove(Witness{Kind: Seal, Hash: []merkle.Kind{merkle.Poseidon2, merkle.Keccak}[n%2]}, [][]byte{root}, onCPU)).Encode()
 		v, s := must(set.Verify(root)), must(set.Verify(sealed))
 		if int(v.Count) != n || s.Record != v.Record || len(root) > mostBytes || len(sealed) > mostSealedBytes || s.Bits < soundness.DefaultFloor {
 			t.Errorf("the aggregate of %d leaves misses a limit, or states %+v", n, v.Record)
@@ -74,7 +74,7 @@ func refuseBadChildren(t *testing.T, p *Prover, w Witness, children [][]byte) {
 			f.Proof = damaged(f.Proof)
 			bad[i], proof = f.Encode(), task.input.children[i].proof
 		}
-		wantChild(t, "a damaged child", second(p.Prove(w, bad, options)), i+1, nil)
+		wantChild(t, "a damaged child", second(p.Prove(w, bad, onCPU)), i+1, nil)
 		proof.FRI.Inputs[0].Rows[0][0][0] ^= 1
 		if _, err := must(p.load(task.program, cpu)).Run(&task.input); err == nil {
 			t.Errorf("%s accepts a damaged child %d", task.program.Name, i+1)
@@ -93,7 +93,7 @@ func cpuTime() time.Duration {
 
 // withoutGrinding returns the CPU time of a proof on one thread, less the time of its grinding.
 func withoutGrinding(prove func(stark.Options)) time.Duration {
-	o, total := options, -cpuTime()
+	o, total := onCPU, -cpuTime()
 	o.Device = device.NewCPU(1)
 	o.Begin = func(s stark.Stage) {
 		switch s {
@@ -116,7 +116,7 @@ func TestMeasureNodes(t *testing.T) {
 	defer p.Release()
 	sample := must(must(circuit.ByName("state")).SampleOf(circuit.SampleOptions{Variant: "block-512", Size: 512, Seed: 1, Chain: new(uint64(testChain))}))
 	leaf := proveLeaf(set, "state", sample, nil).Encode()
-	lift := must(p.Prove(Witness{Kind: Lift, Loose: true}, [][]byte{leaf}, options)).Encode()
+	lift := must(p.Prove(Witness{Kind: Lift, Loose: true}, [][]byte{leaf}, onCPU)).Encode()
 	system := *must(set.scheme.leafKey(set.named("lift/state/block-512"))).system
 	key := stark.NewKey(&system, cpu)
 	defer key.Release()

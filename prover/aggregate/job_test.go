@@ -34,7 +34,7 @@ func leafJobs(files ...*container.File) (inputs []JobInput) {
 // key returns the key of a program that the world has loaded.
 func (w *world) key(name string) *Key {
 	l := w.set.named(name)
-	return &Key{w.prover, l, must(w.prover.load(l, cpu))}
+	return &Key{prover: w.prover, listing: l, loaded: must(w.prover.load(l, cpu))}
 }
 
 // runJobs proves and verifies the jobs of a plan, each from its encoded spec, and returns the root's file.
@@ -185,7 +185,7 @@ func TestImportOfAnEarlierSetIsAdopted(t *testing.T) {
 	earlier := NewProver(w.set.earlier[0])
 	defer earlier.Release()
 	block := leaves(w.set, "state", "segment-4", 1)[0]
-	old := must(earlier.Prove(Witness{Kind: Lift}, [][]byte{block.Encode()}, options)).Encode()
+	old := must(earlier.Prove(Witness{Kind: Lift}, [][]byte{block.Encode()}, onCPU)).Encode()
 	imported := must(spec.Decode(must(w.set.ImportSpec(old)).Encode()))
 	if v, err := w.set.VerifyJob(imported, old); err != nil || !v.Earlier || v.Bits != must(w.set.Cost(imported, 1)).Bits {
 		t.Errorf("the import: %v", err)

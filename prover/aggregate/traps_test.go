@@ -89,7 +89,7 @@ func (w *world) nodeInput(children ...*File) *input {
 func (w *world) stating(r Record) *File {
 	l := w.program(anyRecord)
 	run := must(l.Run(&input{children: []childInput{{record: r.blocks()}}}))
-	return &File{ChainID: testChain, Program: anyRecord, Record: r, Proof: must(l.prove(run, options))}
+	return &File{ChainID: testChain, Program: anyRecord, Record: r, Proof: must(l.prove(run, onCPU))}
 }
 
 // nth changes one element of the nth block of advice, and reports whether there was such a block.
@@ -178,7 +178,7 @@ func TestTrapProgramOutsideTheSet(t *testing.T) {
 	in := w.nodeInput(claimsEarlier)
 	in.set = earlier.Root()
 	refuse(t, "a child outside the set", inMembership, w.program(sealName(merkle.Poseidon2)), in, nil)
-	own := must(w.prover.Prove(Witness{Kind: Seal}, [][]byte{w.stating(w.lifts[0].Record).Encode()}, options))
+	own := must(w.prover.Prove(Witness{Kind: Seal}, [][]byte{w.stating(w.lifts[0].Record).Encode()}, onCPU))
 	if own.Set = earlier.Root(); !isRejection(second(earlier.VerifyNode(own.Encode()))) {
 		t.Error("a seal under the forger's set passes as a seal under the honest set")
 	}
@@ -211,7 +211,7 @@ func TestTrapIncompleteBlock(t *testing.T) {
 
 	// Without its first or its last segment, a block has valid nodes but no valid aggregate.
 	for first := range 2 {
-		f := must(w.prover.Prove(Witness{Kind: Join}, [][]byte{w.lifts[first].Encode(), w.lifts[first+1].Encode()}, options))
+		f := must(w.prover.Prove(Witness{Kind: Join}, [][]byte{w.lifts[first].Encode(), w.lifts[first+1].Encode()}, onCPU))
 		if _, err := w.set.Verify(f.Encode()); !errors.Is(err, bundle.ErrLink) {
 			t.Errorf("segments %d and %d: %v", first+1, first+2, err)
 		}
@@ -321,6 +321,6 @@ func TestTrapCountThatWrapsAround(t *testing.T) {
 	w := smallWorld()
 	half := w.stating(Record{Set: w.set.Root(), Count: MaxLeaves/2 + 1})
 	refuse(t, "too many leaves", "the count of leaves", w.program(Join.String()), w.nodeInput(half, half), nil)
-	_, err := w.prover.Prove(Witness{Kind: Join}, [][]byte{half.Encode(), half.Encode()}, options)
+	_, err := w.prover.Prove(Witness{Kind: Join}, [][]byte{half.Encode(), half.Encode()}, onCPU)
 	wantChild(t, "too many leaves", err, 2, ErrInput)
 }
